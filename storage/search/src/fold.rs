@@ -43,6 +43,19 @@ impl CharKind {
 
 /// The folded text.
 pub(crate) fn fold(text: &str) -> String {
+    if text.is_ascii() { fold_ascii(text) } else { fold_any(text) }
+}
+
+/// The same as [`fold_any`] in a fraction of its time: no character belongs to another, or becomes several.
+fn fold_ascii(text: &str) -> String {
+    let folded = |byte: u8| if byte.is_ascii_alphanumeric() { byte.to_ascii_lowercase() } else { b' ' };
+    let words = text.trim_matches(|c: char| !c.is_ascii_alphanumeric());
+    let mut bytes: Vec<u8> = words.bytes().map(folded).collect();
+    bytes.dedup_by(|byte, before| [*before, *byte] == *b"  ");
+    String::from_utf8(bytes).unwrap_or_default()
+}
+
+fn fold_any(text: &str) -> String {
     let mut folded = String::with_capacity(text.len());
     fold_each(text, |c, _| folded.push(c));
     folded
@@ -242,6 +255,11 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn ascii_is_folded_like_any_other_text(text in "[\\x00-\\x7f]{0,40}") {
+            prop_assert_eq!(fold_ascii(&text), fold_any(&text));
+        }
+
         #[test]
         fn a_folded_text_has_single_spaces_inside_and_whole_clusters(text in "(\\PC|[a가が\u{301}\u{200d}👍🇰\u{11a8}\u{1f3fd} ]){0,24}") {
             let folded = fold(&text);

@@ -92,6 +92,11 @@ fn pair_bytes(text: &str) -> usize {
 }
 
 fn word_bytes(text: &str) -> usize {
+    // Most words are ASCII up to a space.
+    let ascii = text.bytes().take(WORD_CHARS_MAX).take_while(u8::is_ascii_graphic).count();
+    if ascii > 0 && text.as_bytes().get(ascii) == Some(&b' ') {
+        return ascii;
+    }
     let mut chars = text.char_indices().enumerate().skip(1);
     let end = chars.find(|(n, (_, c))| *n == WORD_CHARS_MAX || CharKind::of(*c) != CharKind::Letter);
     end.map_or(text.len(), |(_, (at, _))| at)
