@@ -6,6 +6,10 @@ use madang_loadtest::cli::LoadtestCli;
 use madang_loadtest::run_outcome::RunOutcome;
 use tracing_subscriber::EnvFilter;
 
+/// With thousands of users glibc's allocator takes much of the time that nodes on the same machine need.
+#[global_allocator]
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
+
 #[tokio::main]
 async fn main() -> ExitCode {
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("warn"));

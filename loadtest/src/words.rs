@@ -27,12 +27,19 @@ pub(crate) fn sentence(chance: &mut impl Rng) -> String {
     (0..words).map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// An English word, chosen by 64 random bits. Common words come often.
-pub(crate) fn word_of(bits: u64) -> &'static str {
-    static WORDS: LazyLock<Vec<String>> = LazyLock::new(|| (0..1 << POWERS).map(english).collect());
-    let power = 1 << ((bits >> 32) % u64::from(POWERS));
-    let rank = usize::try_from(power - 1 + (bits >> 36) % power).unwrap_or_default();
-    WORDS.get(rank).map_or("", String::as_str)
+/// Adds an English word and a space. 64 random bits choose it, and common words come often.
+pub(crate) fn push_word(text: &mut Vec<u8>, bits: u64) {
+    // Each in one number, filled with zeros: whoever hears a message makes its words again to check it.
+    static WORDS: LazyLock<Vec<u64>> = LazyLock::new(|| {
+        let packed =
+            |word: String| word.bytes().rfold(u64::from(b' '), |rest, byte| rest << 8 | u64::from(byte));
+        (0..1 << POWERS).map(english).map(packed).collect()
+    });
+    let below_power = (1 << ((bits >> 32) % u64::from(POWERS))) - 1;
+    let rank = usize::try_from(below_power + (bits >> 36 & below_power)).unwrap_or_default();
+    let word = WORDS.get(rank).copied().unwrap_or(u64::from(b' '));
+    text.extend_from_slice(&word.to_le_bytes());
+    text.truncate(text.len() - word.leading_zeros() as usize / 8);
 }
 
 /// Where a word stands among all, the most common at 0. Twice as far down is half as likely (Zipf's law).
@@ -76,6 +83,19 @@ mod tests {
     use rand::rngs::StdRng;
 
     use super::*;
+
+    #[test]
+    fn the_shortest_and_the_longest_words_are_added_whole() {
+        let words: std::collections::BTreeSet<_> = (0..1 << POWERS).map(english).collect();
+        let mut text = Vec::new();
+        (0..100_000).for_each(|bits| push_word(&mut text, bits << 34));
+        let text = String::from_utf8(text).unwrap();
+        let added: Vec<_> = text.split_terminator(' ').collect();
+        assert_eq!(added.len(), 100_000);
+        assert!(added.iter().all(|word| words.contains(*word)));
+        let longest = words.iter().map(String::len).max();
+        assert_eq!((added[0], added.iter().map(|word| word.len()).max()), ("bal", longest));
+    }
 
     #[test]
     fn every_rank_has_a_word_of_its_own_in_each_language() {

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::words::word_of;
+use crate::words::push_word;
 
 /// What a made-up text says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,9 +19,10 @@ impl Payload {
     /// Writes the text, filled up to `bytes`. What it is filled with follows from its number, so that a
     /// mixed-up text is noticed.
     pub fn text(&self, bytes: usize) -> String {
-        let mut text = format!("{} {} {} ", self.user, self.number, self.sent.as_micros());
-        self.fill(&mut text, bytes);
-        text
+        let head = format!("{} {} {} ", self.user, self.number, self.sent.as_micros());
+        let filling = self.filling(bytes.saturating_sub(head.len()));
+        // All words are ASCII.
+        head + str::from_utf8(&filling).unwrap_or_default()
     }
 
     /// Reads a text; `None` when it is not one of ours or was changed.
@@ -32,9 +33,8 @@ impl Payload {
             number: parts.next()?.parse().ok()?,
             sent: Duration::from_micros(parts.next()?.parse().ok()?),
         };
-        let (filling, mut expected) = (parts.next()?, String::new());
-        payload.fill(&mut expected, filling.len());
-        (filling == expected).then_some(payload)
+        let filling = parts.next()?.as_bytes();
+        (filling == payload.filling(filling.len())).then_some(payload)
     }
 
     /// How long it took from sending to `at`.
@@ -42,20 +42,17 @@ impl Payload {
         at.saturating_duration_since(epoch).saturating_sub(self.sent)
     }
 
-    /// Adds words until the text has so many bytes. The last word may be cut off.
-    fn fill(&self, text: &mut String, bytes: usize) {
-        if text.len() >= bytes {
-            return;
-        }
+    /// So many bytes of words. The last word may be cut off.
+    fn filling(&self, bytes: usize) -> Vec<u8> {
+        let mut text = Vec::with_capacity(bytes + size_of::<u64>());
         // Knuth's multiplier and increment for 64 bits (MMIX).
         let mut state = self.number ^ ((self.user as u64) << 32);
         while text.len() < bytes {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            text.push_str(word_of(state));
-            text.push(' ');
+            push_word(&mut text, state);
         }
-        // All words are ASCII.
         text.truncate(bytes);
+        text
     }
 }
 
