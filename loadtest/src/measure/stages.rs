@@ -1,6 +1,8 @@
 //! Where the CPU time of a send and of a delivery goes: nodes under load, looked at with `perf`. Every sample counts for
 //! the innermost of our own functions on its stack, so what libraries and the kernel do for a stage is counted there.
 
+mod overhead;
+
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -23,6 +25,7 @@ const SAMPLED_S: u64 = 18;
 const LAUNCHED: &str = "users launched";
 /// Stages that the row names; the others are printed.
 const NAMED: usize = 5;
+const PERF_NEEDED: &str = "perf is needed (Debian: linux-perf)";
 
 /// The first stage that fits counts, for each function from the innermost outwards: one of these is in its name, or
 /// behind `^` begins it.
@@ -156,10 +159,12 @@ impl StagedLoad {
         let pids: Vec<String> = cluster.pids().iter().map(ToString::to_string).collect();
         let mut load = Program::start(loadtest(&self.words(&cluster, &report)?)?.stdout(Stdio::piped()))?;
         wait_until_all_send(&mut load).await?;
+        let counted = folder.path().join("counted.csv");
+        let mut counting = count_events(&pids, &counted).context(PERF_NEEDED)?;
         let mut record = Command::new("perf");
         record.args(["record", "-q", "-F", "499", "-p", &pids.join(","), "--call-graph", "dwarf,16384"]);
         record.args(["-m", "4096", "-o"]).arg(&samples).args(["--", "sleep", &SAMPLED_S.to_string()]);
-        let sampled = run(&mut record).await.context("perf is needed (Debian: linux-perf)")?;
+        let sampled = run(&mut record).await.context(PERF_NEEDED)?;
         ensure!(
             sampled.success(),
             "perf record ended with {sampled}; may this user look at other processes?"
@@ -168,7 +173,8 @@ impl StagedLoad {
         let mut script = Command::new("perf");
         script.args(["script", "-F", "comm,tid,ip,sym", "--no-inline", "-i"]);
         script.arg(&samples).stderr(Stdio::null());
-        let counts = counts(&output(&mut script, &folder.path().join("script.txt")).await?);
+        let script = output(&mut script, &folder.path().join("script.txt")).await?;
+        let stacks = stacks(&script);
         let chat: ChatCost = serde_json::from_str(&std::fs::read_to_string(&report)?)?;
         let (per_s, each) = match self.counted {
             StageUnit::Sends => (chat.acks_per_s, chat.server_cpu_s_per_million_acks),
@@ -176,7 +182,17 @@ impl StagedLoad {
         };
         let each = each.context("the load test could not read the CPU time of the nodes")?;
         println!("\n{}: {per_s:.0}/s, {each:.1} µs of CPU each\n", self.name);
-        told(counts, each)
+        let stages = told(counts(&stacks), each)?;
+        let mut overhead = if counting.wait().await?.success() {
+            overhead::events_each(&std::fs::read_to_string(&counted)?, per_s * SAMPLED_S as f64)
+        } else {
+            eprintln!("system calls were not counted: may this user read /sys/kernel/tracing?");
+            Vec::new()
+        };
+        overhead.push(overhead::memory_shares(&stacks));
+        let overhead = format!("in all stages {}", overhead.join(", "));
+        println!("{overhead}");
+        Ok(format!("{stages}; {overhead}"))
     }
 
     /// What the load test is told.
@@ -218,27 +234,44 @@ async fn wait_until_all_send(load: &mut Program) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Samples of each stage in what `perf script` prints.
-fn counts(text: &str) -> BTreeMap<&'static str, usize> {
+/// Counts events of the nodes into a file, for as long as they are sampled.
+fn count_events(pids: &[String], file: &Path) -> anyhow::Result<Program> {
+    let events = overhead::COUNTED.map(|(event, _)| event).join(",");
+    let mut stat = Command::new("perf");
+    stat.args(["stat", "-x,", "-e", &events, "-p", &pids.join(","), "-o"]).arg(file);
+    Program::start(stat.args(["--", "sleep", &SAMPLED_S.to_string()]))
+}
+
+/// The functions of each sample in what `perf script` prints, the innermost first.
+fn stacks(text: &str) -> Vec<Vec<&str>> {
+    let stacks = text.split("\n\n").map(|sample| -> Vec<&str> {
+        // Before the name stands the address.
+        sample
+            .trim_matches('\n')
+            .lines()
+            .skip(1)
+            .filter_map(|line| Some(line.trim().split_once(' ')?.1))
+            .collect()
+    });
+    stacks.filter(|stack| !stack.is_empty()).collect()
+}
+
+/// Samples of each stage.
+fn counts(stacks: &[Vec<&str>]) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
-    for sample in text.split("\n\n") {
-        let stack: Vec<&str> = sample.trim_matches('\n').lines().skip(1).collect();
-        if !stack.is_empty() {
-            *counts.entry(stage_of(&stack)).or_default() += 1;
-        }
+    for stack in stacks {
+        *counts.entry(stage_of(stack)).or_default() += 1;
     }
     counts
 }
 
 fn stage_of(stack: &[&str]) -> &'static str {
-    // Before the name stands the address.
-    let functions = stack.iter().filter_map(|line| Some(line.trim().split_once(' ')?.1));
     let fits = |function: &str, part: &str| match part.strip_prefix('^') {
         Some(begin) => function.trim_start_matches('<').starts_with(begin),
         None => function.contains(part),
     };
     let stage = |function| STAGES.iter().find(|(_, parts)| parts.iter().any(|part| fits(function, part)));
-    functions.into_iter().find_map(stage).map_or(OTHERS, |(name, _)| name)
+    stack.iter().copied().find_map(stage).map_or(OTHERS, |(name, _)| name)
 }
 
 /// Prints all stages of what takes `each_us`; answers the largest in a few words.
@@ -268,7 +301,7 @@ mod tests {
     fn a_sample_counts_for_the_innermost_function_of_ours() {
         let text = "tokio 1\n  7f memcpy\n  55 madang_storage::log::append\n  55 madang_cluster::replication::raft::write\n\n\
                     tokio 1\n  7f epoll_wait\n\ntokio 1\n  55 <ractor::actor::Actor>::run\n  55 madang_node::start\n";
-        assert_eq!(counts(text), BTreeMap::from([("log writer", 1), (OTHERS, 1), ("mailboxes", 1)]));
+        assert_eq!(counts(&stacks(text)), BTreeMap::from([("log writer", 1), (OTHERS, 1), ("mailboxes", 1)]));
     }
 
     #[test]
