@@ -206,6 +206,24 @@ fn who_reads_after_an_answer_finds_what_was_answered() {
 }
 
 #[test]
+fn the_events_of_a_room_are_cached_only_from_its_first_reader_on() {
+    run(async {
+        let (yard, cluster) = TestNode::fake(options()).await;
+        let cached = || yard.actors.meter().read().tail_bytes;
+        for number in 0..20 {
+            yard.insist(ROOM, &user("minji"), &send(&format!("m{number}"))).await;
+        }
+        assert_eq!(cached(), 0);
+        let page = yard.history(ROOM, LogPage::Newest, 50).await.unwrap();
+        assert_eq!(page.events.iter().map(|event| text_of(event)).collect::<Vec<_>>(), cluster.texts(ROOM));
+        let loaded = cached();
+        yard.insist(ROOM, &user("minji"), &send("later")).await;
+        until("the new event is cached", || cached() > loaded).await;
+        yard.actors.stop().await;
+    });
+}
+
+#[test]
 fn a_reader_does_not_wait_longer_than_a_command_may() {
     run(async {
         let (yard, cluster) = TestNode::fake(ActorOptions { answer_timeout_ms: 10, ..options() }).await;

@@ -1,6 +1,6 @@
 //! The router actor: starts owners, sends them their messages, and has them hibernate.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -41,6 +41,9 @@ pub(crate) struct ShardState {
     /// When the timer for waiting commands fires, if it is set.
     wakes_at_ms: Option<u64>,
     rooms: HashMap<ActorId, RoomId>,
+    /// The rooms whose owners were asked for a page. Only these get events: the others would cache them for nobody.
+    /// An owner loads what came before its first reader.
+    read: HashSet<RoomId>,
     _feed: TaskGuard,
     _leader: TaskGuard,
 }
@@ -84,6 +87,7 @@ impl Actor for ShardRouter {
             machine,
             wakes_at_ms: None,
             rooms: HashMap::new(),
+            read: HashSet::new(),
             _feed: feed,
             _leader: leader,
         })
@@ -147,6 +151,7 @@ impl Actor for ShardRouter {
             _ => return Ok(()),
         };
         if let Some(room) = state.rooms.remove(&who.get_id()) {
+            state.read.remove(&room);
             for message in state.machine.ended(room) {
                 state.route(room, message, &myself).await;
             }
@@ -260,6 +265,9 @@ impl ShardState {
     }
 
     fn send(&mut self, room: RoomId, owner: &ActorRef<RoomMessage>, message: RoomMessage) {
+        if matches!(message, RoomMessage::Read(_)) {
+            self.read.insert(room);
+        }
         // With any other error the message is dropped, and the reply in it reports that.
         if let Err(MessagingErr::SendErr(message)) = owner.cast(message) {
             self.machine.rejected(room, message);
@@ -282,6 +290,7 @@ impl ShardState {
     fn feed(&mut self, events: &[ShardEvent]) {
         for event in events {
             if let ShardEvent::Room(event) = event
+                && self.read.contains(&event.room)
                 && let Some(owner) = self.machine.owner(&event.room)
             {
                 // An owner that is stopping needs no events.

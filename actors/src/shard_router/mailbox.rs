@@ -58,7 +58,8 @@ pub(crate) enum ShardMessage {
         /// For the room's owner.
         message: RoomMessage,
     },
-    /// From the feed: events for the running owners. An owner notices skipped events by the gap in `seq`.
+    /// From the feed: events for the running owners that have readers. An owner notices skipped events by the gap in
+    /// `seq`.
     Fed(FeedMessage),
     /// From a timer: check for idle owners.
     Sweep,
