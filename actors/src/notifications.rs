@@ -9,13 +9,14 @@
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
-//! `follower`, `home`, `focus`, `queue`, `delivery`, `text`, `peers`.
+//! `gathered`, `follower`, `home`, `focus`, `queue`, `delivery`, `text`, `peers`.
 
 mod concerned;
 mod decision;
 mod delivery;
 mod focus;
 mod follower;
+mod gathered;
 mod home;
 mod metrics;
 mod peers;

@@ -9,28 +9,19 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::rules::command::Op;
-use madang_cluster::rules::event::{FeedBatch, RoomEvent, ShardEvent};
+use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_storage::id::{RoomId, ShardId, UserId};
-use madang_storage::row::{EventBody, NotificationReason};
-use tokio::sync::broadcast::Receiver;
-use tokio::sync::broadcast::error::RecvError;
-use tokio::time::{Instant, timeout};
+use madang_storage::row::NotificationReason;
+use tokio::time::Instant;
 
 use super::concerned::{self, Concerned};
+use super::gathered::{GatheredEvents, gather};
 use super::wire::{NotificationRequest, RoomRead, UserNotice};
 use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
-use crate::feed_gathering::next_before;
 
 /// How long until the next try after a failure, and how long to wait for events at most.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// Events are gathered for so long, so that a busy shard costs few calls …
-const GATHERED_FOR: Duration = Duration::from_millis(50);
-/// … from this many on for longer, since of many messages of a room only the newest is looked at …
-const MANY: usize = 10;
-const MANY_GATHERED_FOR: Duration = Duration::from_millis(250);
-/// … or until there are so many.
-const GATHERED_MAX: usize = 1_000;
 /// Notices that are sent to the homes at once: they store them before they answer, in limited time.
 const SENT_AT_ONCE: usize = 200;
 /// How often the position is stored at most.
@@ -61,27 +52,6 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
 /// A message to everybody, and whom it concerns for a better reason.
 type ToEverybody = (Arc<RoomEvent>, BTreeSet<UserId>);
 
-/// Plain messages of one room say the same to everybody, so only the newest of them is looked at.
-fn newest_of_plain(mut events: Vec<Arc<RoomEvent>>) -> Vec<Arc<RoomEvent>> {
-    let is_plain = |event: &RoomEvent| matches!(event.row.body, EventBody::Message { extra: None, .. });
-    let mut newest: BTreeMap<RoomId, u64> = BTreeMap::new();
-    for event in events.iter().filter(|event| is_plain(event)) {
-        let seq = newest.entry(event.room).or_default();
-        *seq = event.seq.max(*seq);
-    }
-    events.retain(|event| !is_plain(event) || newest.get(&event.room) == Some(&event.seq));
-    events
-}
-
-/// What was gathered from a feed.
-#[derive(Default)]
-struct GatheredEvents {
-    events: Vec<Arc<RoomEvent>>,
-    reads: BTreeMap<(UserId, RoomId), u64>,
-    /// The position of the newest event.
-    pos: u64,
-}
-
 impl NotificationsShared {
     /// Whether this node calls the people of a shard.
     pub(super) fn leads(&self, shard: ShardId) -> bool {
@@ -96,7 +66,7 @@ impl NotificationsShared {
         let mut done = self.catch_up(shard).await?;
         let mut saved = (done, Instant::now());
         while self.leads(shard) {
-            let Some(gathered) = gather(&mut feed).await else { return Ok(()) };
+            let Some(gathered) = gather(&mut feed, AGAIN_AFTER).await else { return Ok(()) };
             let pos = gathered.pos;
             self.tell(shard, gathered).await?;
             done = done.max(pos);
@@ -146,9 +116,10 @@ impl NotificationsShared {
         loop {
             let read = reader.events(&room, page, READ_AT_ONCE, READ_BYTES_MAX).await?;
             let is_new = |event: &&Arc<RoomEvent>| event.row.pos > known && event.row.at_ms >= oldest_ms;
-            let events: Vec<_> = read.events.iter().filter(is_new).cloned().collect();
-            let is_rest_old = events.len() < read.events.len();
-            self.tell(shard, GatheredEvents { events, ..GatheredEvents::default() }).await?;
+            let is_rest_old = !read.events.iter().all(|event| is_new(&event));
+            let mut gathered = GatheredEvents::default();
+            read.events.iter().filter(is_new).for_each(|event| gathered.keep(event));
+            self.tell(shard, gathered).await?;
             match read.events.first() {
                 Some(first) if read.more && !is_rest_old => page = LogPage::Before(first.seq),
                 _ => return Ok(()),
@@ -158,13 +129,12 @@ impl NotificationsShared {
 
     /// Tells the homes what was gathered, and waits until they have stored it.
     async fn tell(self: &Arc<Self>, shard: ShardId, gathered: GatheredEvents) -> Result<(), ClusterError> {
-        let GatheredEvents { events, reads, .. } = gathered;
-        let reads = reads.into_iter().map(|((user, room), seq)| RoomRead { user, room, seq }).collect();
+        let (reads, events) = gathered.into_parts();
         self.send(shard, reads, Vec::new()).await;
         let reader = self.parts.cluster.reader_now(shard)?;
         let mut notices = Vec::new();
         let mut to_all: BTreeMap<(RoomId, NotificationReason), ToEverybody> = BTreeMap::new();
-        for event in newest_of_plain(events) {
+        for event in events {
             let Concerned { notices: some, everybody } = concerned::find(&reader, &event).await?;
             // Of many messages in a moment only the newest calls: also whom an older one concerned more, since they
             // may have been called for that before.
@@ -218,60 +188,5 @@ impl NotificationsShared {
             }
         });
         join_all(told).await;
-    }
-}
-
-impl GatheredEvents {
-    /// Returns false if the feed has skipped something.
-    fn add(&mut self, batch: &FeedBatch) -> bool {
-        for event in batch.events.iter() {
-            match event {
-                ShardEvent::Room(event) if event.row.body.is_imported() => {
-                    self.pos = self.pos.max(event.row.pos);
-                }
-                ShardEvent::Room(event) => {
-                    self.pos = self.pos.max(event.row.pos);
-                    // Whoever sends something has read all before it, and who answers an invitation needs it no more.
-                    let has_read = matches!(
-                        event.row.body,
-                        EventBody::Message { .. } | EventBody::Joined | EventBody::Left
-                    );
-                    if has_read {
-                        self.reads.insert((event.row.user.clone(), event.room), event.seq);
-                    }
-                    if concerned::may_concern(&event.row.body) {
-                        self.events.push(Arc::clone(event));
-                    }
-                }
-                // All is read.
-                ShardEvent::Read { user, room, read_seq, unread: 0, .. } => {
-                    self.reads.insert((user.clone(), *room), *read_seq);
-                }
-                ShardEvent::Skipped => return false,
-                _ => {}
-            }
-        }
-        true
-    }
-}
-
-/// The next events, gathered for a moment. `None`: the feed has skipped some.
-async fn gather(feed: &mut Receiver<FeedBatch>) -> Option<GatheredEvents> {
-    let mut gathered = GatheredEvents::default();
-    let Ok(mut next) = timeout(AGAIN_AFTER, feed.recv()).await else { return Some(gathered) };
-    let begun = Instant::now();
-    loop {
-        match next {
-            Ok(batch) if gathered.add(&batch) => {}
-            Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed) => return None,
-        }
-        if gathered.events.len() + gathered.reads.len() >= GATHERED_MAX {
-            return Some(gathered);
-        }
-        let gathered_for = if gathered.events.len() < MANY { GATHERED_FOR } else { MANY_GATHERED_FOR };
-        match next_before(begun + gathered_for, feed).await {
-            Some(more) => next = more,
-            None => return Some(gathered),
-        }
     }
 }
