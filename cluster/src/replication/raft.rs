@@ -2,13 +2,16 @@
 //! accepts batches of commands, returns their outcomes and writes rows to the state store.
 //!
 //! Reading order: `types.rs`, `runtime.rs` (timers of its tasks), `entry.rs` (encoding of entries),
-//! `group_state.rs` (a group's rows), `log.rs` (openraft's log on our log store), `state_machine.rs` (applies
-//! entries), `applied.rs` (the applied position), `feed_source.rs` (publishes events), `snapshot.rs`,
-//! `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another node), `network.rs`
-//! (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader, members,
-//! progress), `lease.rs` (reads without asking the followers), `membership_change.rs`, `restored.rs` (begins with
-//! rows from a backup).
+//! `group_state.rs` (a group's rows) with `activity_cache.rs`, `log.rs` (openraft's log on our log store),
+//! `state_machine.rs` (applies entries), `applied.rs` (the applied position), `feed_source.rs` (publishes
+//! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
+//! node), `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
+//! members, progress), `lease.rs` (reads without asking the followers), `membership_change.rs`, `restored.rs`
+//! (begins with rows from a backup).
 
+mod activity_cache;
+#[cfg(test)]
+mod activity_cache_tests;
 mod applied;
 mod entry;
 mod entry_cache;

@@ -21,6 +21,9 @@ use crate::rules::rows::{
     event_key, identity_key, member_key, room_key, session_key, user_key, user_prefix, user_room_key,
 };
 
+/// Fewer rooms are read from their rows: it takes little time, and the lists of most people take no memory then.
+const CACHED_FROM_ROOMS: usize = 4;
+
 /// Reads one group's rows on this node.
 #[derive(Clone)]
 pub(crate) struct LocalReader {
@@ -52,6 +55,23 @@ impl LocalReader {
 
     /// How active rooms are, in order.
     pub(super) fn activity(&self, rooms: &[RoomId]) -> Result<Vec<Option<RoomActivity>>, ClusterError> {
+        if rooms.len() < CACHED_FROM_ROOMS {
+            return self.stored_activity(rooms);
+        }
+        let (mut found, read) = self.state.activity.lock().get(rooms);
+        let missing: Vec<RoomId> =
+            rooms.iter().zip(&found).filter(|(_, found)| found.is_none()).map(|(room, _)| *room).collect();
+        if missing.is_empty() {
+            return Ok(found);
+        }
+        let stored = self.stored_activity(&missing)?;
+        let existing = missing.into_iter().zip(&stored).filter_map(|(room, row)| Some((room, (*row)?)));
+        self.state.activity.lock().keep(read, existing);
+        found.iter_mut().filter(|found| found.is_none()).zip(stored).for_each(|(found, row)| *found = row);
+        Ok(found)
+    }
+
+    fn stored_activity(&self, rooms: &[RoomId]) -> Result<Vec<Option<RoomActivity>>, ClusterError> {
         let keys: Vec<Vec<u8>> = rooms.iter().map(room_key).collect();
         self.decode_all(table::ROOM, &keys, RoomActivity::decode)
     }

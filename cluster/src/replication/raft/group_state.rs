@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use bytes::Bytes;
-use madang_storage::id::ShardId;
+use madang_storage::id::{RoomId, ShardId};
 use madang_storage::row::{Row, table};
 use madang_storage::{
     Direction, GroupId, KeyBuilder, KeyRange, ScanLimit, StateBatch, StateStore, StorageError, prefix_end,
@@ -19,6 +19,7 @@ use madang_storage::{
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+use super::activity_cache::ActivityCache;
 use super::running_transfers::RunningTransfers;
 use super::types::{LogId, StoredMembership};
 use crate::replication::write_sums::{SumsByEntries, WriteSums};
@@ -68,6 +69,8 @@ pub(crate) struct GroupState {
     pub(super) transfers: Arc<RunningTransfers>,
     /// What was written since the replica was opened.
     pub(super) sums: Mutex<WriteSums>,
+    /// How active the rooms of long lists are.
+    pub(crate) activity: Mutex<ActivityCache>,
 }
 
 impl GroupState {
@@ -81,6 +84,7 @@ impl GroupState {
             generation: AtomicU32::new(generation),
             transfers: Arc::default(),
             sums: Mutex::default(),
+            activity: Mutex::default(),
         })
     }
 
@@ -154,7 +158,13 @@ impl GroupState {
         }
         batch.put(&self.key(table::SHARD, COUNTERS_KEY), &counters.encode()?);
         batch.put(&self.key(table::SHARD, APPLIED_KEY), &applied.encode()?);
-        self.store.write(batch)
+        let rooms = writes.keys().filter(|(table, _)| *table == table::ROOM);
+        self.activity
+            .lock()
+            .begin_write(rooms.filter_map(|(_, key)| key.as_slice().try_into().ok().map(RoomId)));
+        let written = self.store.write(batch);
+        self.activity.lock().end_write();
+        written
     }
 
     /// Passes all rows of one snapshot to `take`, without the generation in their keys, until it returns
@@ -204,8 +214,11 @@ impl GroupState {
         let mut batch = StateBatch::default();
         batch.put(&pointer_key(self.shard_number), &generation.to_be_bytes());
         delete_generation(&mut batch, self.shard_number, self.generation());
-        self.store.write(batch)?;
-        self.generation.store(generation, Ordering::Release);
+        self.activity.lock().begin_replacing();
+        let written =
+            self.store.write(batch).inspect(|()| self.generation.store(generation, Ordering::Release));
+        self.activity.lock().end_write();
+        written?;
         // The log up to this position may already be purged, so the switch must be durable.
         self.store.flush()
     }
