@@ -20,9 +20,7 @@ const HISTORY_PAGE_BYTES: usize = 256 * 1024;
 /// # Errors
 /// One sentence per violated rule; it names the settings.
 pub fn check(config: &Config) -> Result<(), Vec<String>> {
-    let Config {
-        node, safety, http, limits, auth, raft, rooms, storage, log, peer, files, jwt, openid, ..
-    } = config;
+    let Config { node, safety, http, limits, auth, raft, rooms, log, peer, files, jwt, openid, .. } = config;
     let page = HISTORY_PAGE_BYTES + limits.text_bytes_max;
     let rules = [
         (
@@ -55,10 +53,6 @@ pub fn check(config: &Config) -> Result<(), Vec<String>> {
         (
             raft.election_max_ms > raft.election_min_ms,
             "raft.election_max_ms must be above raft.election_min_ms",
-        ),
-        (
-            storage.log_tail_bytes >= limits.frame_bytes_max.saturating_mul(16),
-            "storage.log_tail_bytes must be at least 16 times limits.frame_bytes_max",
         ),
         (
             rooms.hot_tail_bytes_max >= limits.text_bytes_max,

@@ -357,7 +357,7 @@ section! {
         write_buffer_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
         /// Memory for the newest raft entries of all shards, which are read again while they are being
         /// agreed on.
-        log_tail_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
+        log_tail_bytes: usize = 8 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
         /// All rows are read from the disk this often, to find bytes that have changed there. 0: never.
         check_every_ms: u64 = 24 * HOUR_MS, number("milliseconds", 0, 31_536_000_000), Restart;
         /// How much of them is read in a second.

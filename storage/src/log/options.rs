@@ -44,7 +44,7 @@ impl Default for LogOptions {
             queue_items_max: 16 << 10,
             queue_bytes_max: 64 << 20,
             batch_bytes_max: 4 << 20,
-            tail_bytes_max: 32 << 20,
+            tail_bytes_max: 8 << 20,
             memtable_bytes: 32 << 20,
             sync: Sync::Fdatasync,
         }
