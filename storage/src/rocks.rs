@@ -4,10 +4,12 @@
 mod exit;
 mod failure;
 mod format;
+mod heap;
 mod open;
 mod options;
 
 pub(crate) use failure::failure;
 pub(crate) use format::{check_format, raise_format};
+pub(crate) use heap::trim_heap;
 pub(crate) use open::open;
 pub(crate) use options::{base_options, remember_places};

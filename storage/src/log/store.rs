@@ -7,7 +7,7 @@ use std::thread::{self, JoinHandle};
 
 use bytes::Bytes;
 use parking_lot::{Condvar, Mutex};
-use rocksdb::{DB, DBRecoveryMode};
+use rocksdb::{DB, DBRecoveryMode, properties};
 
 use super::entry::{GroupId, LogBounds, LogEntry};
 use super::group_log::EntryPage;
@@ -28,6 +28,8 @@ use crate::{record, rocks};
 /// The newest format of a data folder that this build reads. The log stores the format of the whole folder,
 /// so it covers the state too.
 const FORMAT_VERSION: u8 = 5;
+/// A smaller memtable stays in memory, so that a quiet node does not write a tiny file each minute.
+const FLUSHED_BYTES_MIN: u64 = 2 << 20;
 
 /// The durable raft log of all groups of a node. Clones share one store. When the last clone is dropped, the
 /// queue is drained and the writer thread ends.
@@ -232,6 +234,19 @@ impl LogStore {
     /// the disk; durable when it returns. Errors: those of the disk.
     pub fn raise_format(&self, version: u8) -> Result<(), StorageError> {
         rocks::raise_format(&self.handle.db, key::FORMAT_KEY, "log", version)
+    }
+
+    /// Gives back the memory in which RocksDB keeps what was written, if that is worth a file. It would keep it until
+    /// its memtable is full, also entries that are purged. Blocks until the file is written. Errors: those of the disk.
+    pub fn free_memory(&self) -> Result<(), StorageError> {
+        self.handle.shared.fence.check()?;
+        let (db, failed) = (&self.handle.db, |error| failure("flush the log", &error));
+        let bytes = db.property_int_value(properties::CUR_SIZE_ALL_MEM_TABLES).map_err(failed)?;
+        if bytes.is_some_and(|bytes| bytes >= FLUSHED_BYTES_MIN) {
+            db.flush().map_err(failed)?;
+            rocks::trim_heap();
+        }
+        Ok(())
     }
 
     /// Calls `listener` once appends are accepted again; immediately if they are now. There is room for one

@@ -20,6 +20,23 @@ fn a_fresh_group_is_empty() {
 }
 
 #[test]
+fn memory_is_freed_once_it_is_worth_a_file_and_the_entries_stay() {
+    let options = LogOptions { tail_bytes_max: 1 << 10, ..LogOptions::default() };
+    let (dir, log) = fresh_log(&options);
+    let written: Vec<_> = (0..40).map(|index| entry(index, &"x".repeat(100_000))).collect();
+    let held_after = |entries: &[super::LogEntry]| {
+        append_durably(&log, G, entries.to_vec());
+        log.free_memory().unwrap();
+        options.memory.memtable_used_bytes()
+    };
+    assert!(held_after(&written[..5]) > 500_000);
+    assert!(held_after(&written[5..]) < 100_000);
+    assert_eq!(read_all(&log, G), written);
+    log.close();
+    assert_eq!(read_all(&LogStore::open(&dir.path().join("log"), &options).unwrap(), G), written);
+}
+
+#[test]
 fn one_entry_at_index_zero_is_not_an_empty_log() {
     let (_dir, log) = fresh_log(&LogOptions::default());
     append_durably(&log, G, entries(0..1));
