@@ -20,6 +20,11 @@ pub fn memory_bytes(pid: u32) -> Option<u64> {
     parse_status(&std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?, "VmRSS:")
 }
 
+/// The part of that which holds files, above all the program itself. The kernel can drop it and read it again.
+pub fn file_memory_bytes(pid: u32) -> Option<u64> {
+    parse_status(&std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?, "RssFile:")
+}
+
 /// The most memory that a process has ever occupied, in bytes.
 pub fn peak_memory_bytes(pid: u32) -> Option<u64> {
     parse_status(&std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?, "VmHWM:")

@@ -12,7 +12,7 @@ use super::faults::Wrong;
 use crate::chat::{self, ChatReport, Load};
 use crate::goal::Goal;
 use crate::local::LocalCluster;
-use crate::process::{cpu_time, memory_bytes};
+use crate::process::{cpu_time, file_memory_bytes, memory_bytes};
 use crate::report::{milliseconds, table};
 
 /// The goal for a node with nothing to do, in percent of a core.
@@ -55,7 +55,9 @@ pub struct IdleReport {
     pub cpu_percent: Vec<f64>,
     /// Memory of each before anybody came.
     pub fresh_bytes: Vec<u64>,
-    /// The same after the loads.
+    /// Of that, files that the kernel can drop, above all the program.
+    pub fresh_file_bytes: Vec<u64>,
+    /// Memory of each after the loads.
     pub used_bytes: Vec<u64>,
 }
 
@@ -134,7 +136,9 @@ async fn rest(cluster: &LocalCluster, options: &CostOptions) -> anyhow::Result<I
     };
     let cpu_percent: Vec<f64> = after.iter().zip(&before).map(percent).collect();
     let fresh_bytes = memory_of_all(cluster);
-    Ok(IdleReport { nodes: cpu_percent.len(), cpu_percent, used_bytes: fresh_bytes.clone(), fresh_bytes })
+    let fresh_file_bytes = cluster.pids().into_iter().filter_map(file_memory_bytes).collect();
+    let (nodes, used_bytes) = (cpu_percent.len(), fresh_bytes.clone());
+    Ok(IdleReport { nodes, cpu_percent, fresh_bytes, fresh_file_bytes, used_bytes })
 }
 
 fn memory_of_all(cluster: &LocalCluster) -> Vec<u64> {

@@ -66,7 +66,16 @@ fn cost(report: &CostReport) -> String {
         format!("{}: {:.0} acks/s, {cpu:.0} µs CPU each", count(load.nodes, "node"), load.chat.acks_per_s)
     });
     let idle = report.idle.iter().flat_map(|idle| &idle.cpu_percent).copied().fold(0.0, f64::max);
-    format!("{}; an idle node {idle:.1} % of a core", closed.collect::<Vec<_>>().join("; "))
+    let fresh =
+        report.idle.first().and_then(|idle| idle.fresh_bytes.first().zip(idle.fresh_file_bytes.first()));
+    let fresh = fresh.map_or_else(String::new, |(all, files)| {
+        format!(
+            "; a fresh node {:.0} MB, of which {:.0} MB are program files",
+            *all as f64 / 1e6,
+            *files as f64 / 1e6
+        )
+    });
+    format!("{}; an idle node {idle:.1} % of a core{fresh}", closed.collect::<Vec<_>>().join("; "))
 }
 
 fn steady(report: &SteadyReport) -> String {

@@ -35,7 +35,8 @@ const DRILLS: [MeasuredDrill; 13] = [
     MeasuredDrill {
         name: "idle-ring",
         row: "idle connection, three nodes",
-        words: "idle --nodes 3 --connections 2000,6000,16667",
+        // Past a checkpoint, after which nodes no longer hold in memory what they wrote.
+        words: "idle --nodes 3 --connections 2000,6000,16667 --rest 75",
     },
     MeasuredDrill { name: "storm", row: "all connections cut at once", words: "storm" },
     MeasuredDrill { name: "slow", row: "members who never read", words: "slow" },

@@ -18,6 +18,8 @@ use crate::run_outcome::RunOutcome;
 const TURNS: usize = 3;
 const WARM_UP: Duration = Duration::from_secs(2);
 const TEXT_BYTES: usize = 200;
+/// Messages a second where delays are measured: so few that one has reached everybody before the next is sent.
+const DELAYS_RATE: u32 = 5;
 
 /// What is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,9 +28,11 @@ enum PeerKind {
     Acks,
     /// Messages that arrive at somebody. NATS neither stores them nor keeps them in order between senders.
     Deliveries,
+    /// The same, while only one user sends, at [`DELAYS_RATE`]. What matters is how long they take.
+    Delays,
 }
 
-/// A load: everybody sends the next message when the last one is done.
+/// A load. Unless delays are measured, everybody sends the next message when the last one is done.
 #[derive(Debug, Clone, Copy)]
 struct PeerLoad {
     kind: PeerKind,
@@ -87,6 +91,7 @@ pub async fn peers(seconds: u32, page: &Path) -> anyhow::Result<RunOutcome> {
     for load in [
         load(PeerKind::Acks, "acks, 200 × 1, beside NATS JetStream", 200, 1),
         load(PeerKind::Deliveries, "rooms of 10, 2,000 users, beside NATS", 2_000, 10),
+        load(PeerKind::Delays, "room of 5,000, 5 messages a second, beside NATS", 5_000, 5_000),
     ] {
         let (mut ours, mut theirs) = (Vec::new(), Vec::new());
         for turn in 1..=TURNS {
@@ -98,7 +103,7 @@ pub async fn peers(seconds: u32, page: &Path) -> anyhow::Result<RunOutcome> {
         let (ours, theirs) = (PeerFigures::median(&ours), PeerFigures::median(&theirs));
         let row = BenchmarkRow {
             name: load.row.to_owned(),
-            result: told(&ours, &theirs),
+            result: told(load.kind, &ours, &theirs),
             command: "make bench-peers".to_owned(),
             machine: machine_today(),
         };
@@ -108,20 +113,24 @@ pub async fn peers(seconds: u32, page: &Path) -> anyhow::Result<RunOutcome> {
     Ok(RunOutcome::Clean)
 }
 
-fn told(ours: &PeerFigures, theirs: &PeerFigures) -> String {
-    let (speed, cpu) = (ours.per_s / theirs.per_s, ours.cpu_us / theirs.cpu_us);
-    format!(
-        "{speed:.2} times as many at {cpu:.1} times the CPU each: madang {}; NATS {}",
-        ours.text(),
-        theirs.text()
-    )
+fn told(kind: PeerKind, ours: &PeerFigures, theirs: &PeerFigures) -> String {
+    let ratio = match kind {
+        PeerKind::Acks | PeerKind::Deliveries => format!("{:.2} times as many", ours.per_s / theirs.per_s),
+        PeerKind::Delays => format!("{:.2} times the p99", ours.p99_us as f64 / theirs.p99_us as f64),
+    };
+    let cpu = ours.cpu_us / theirs.cpu_us;
+    format!("{ratio} at {cpu:.1} times the CPU each: madang {}; NATS {}", ours.text(), theirs.text())
 }
 
 /// The load on one node.
 async fn madang(load: PeerLoad) -> anyhow::Result<PeerFigures> {
     let report = tempfile::NamedTempFile::new()?;
+    let pace = match load.kind {
+        PeerKind::Acks | PeerKind::Deliveries => "--closed-loop".to_owned(),
+        PeerKind::Delays => format!("--senders 1 --rate {DELAYS_RATE}"),
+    };
     let words = format!(
-        "chat --own-nodes 1 --users {} --room-size {} --closed-loop --text-bytes {} --warm-up {} --duration {} \
+        "chat --own-nodes 1 --users {} --room-size {} {pace} --text-bytes {} --warm-up {} --duration {} \
          --hear-rows-every 1000 --report-json",
         load.users,
         load.room_size,
@@ -143,7 +152,9 @@ fn of_report(kind: PeerKind, report: &Value) -> anyhow::Result<PeerFigures> {
     let number = |pointer: &str| figure(pointer)?.as_f64().with_context(|| format!("{pointer} is no number"));
     let (per_s, waits, cpu_us) = match kind {
         PeerKind::Acks => ("/acks_per_s", "/send/p99_us", "/server_cpu_s_per_million_acks"),
-        PeerKind::Deliveries => ("/heard_per_s", "/hear/p99_us", "/server_cpu_s_per_million_heard"),
+        PeerKind::Deliveries | PeerKind::Delays => {
+            ("/heard_per_s", "/hear/p99_us", "/server_cpu_s_per_million_heard")
+        }
     };
     let p99_us = figure(waits)?.as_u64().with_context(|| format!("{waits} is no whole number"))?;
     Ok(PeerFigures { per_s: number(per_s)?, p99_us, cpu_us: number(cpu_us)? })
@@ -160,7 +171,11 @@ mod tests {
         let figures = |per_s, cpu_us| PeerFigures { per_s, p99_us: 2_000, cpu_us };
         let ours = PeerFigures::median(&[figures(50.0, 9.0), figures(10.0, 4.0), figures(40.0, 5.0)]);
         assert_eq!(ours, figures(40.0, 5.0));
-        let told = told(&ours, &figures(80.0, 2.5));
+        let slower = PeerFigures { p99_us: 8_000, ..figures(80.0, 2.5) };
+        assert!(
+            told(PeerKind::Delays, &ours, &slower).starts_with("0.25 times the p99 at 2.0 times the CPU")
+        );
+        let told = told(PeerKind::Acks, &ours, &slower);
         assert!(told.starts_with("0.50 times as many at 2.0 times the CPU each: madang 40/s"), "{told}");
     }
 

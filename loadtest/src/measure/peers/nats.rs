@@ -2,6 +2,7 @@
 
 use std::net::SocketAddrV4;
 use std::path::Path;
+use std::pin::pin;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -10,7 +11,7 @@ use async_nats::Client;
 use futures_util::StreamExt;
 use tokio::task::JoinSet;
 
-use super::{PeerFigures, PeerKind, PeerLoad};
+use super::{DELAYS_RATE, PeerFigures, PeerKind, PeerLoad};
 use crate::chat::Payload;
 use crate::latency::Latencies;
 use crate::local::free_addresses;
@@ -32,7 +33,7 @@ struct LoadTimes {
     ends: Instant,
 }
 
-/// What a client has seen while it counted: acks or deliveries, and how long its own messages took.
+/// What a client has seen while it counted: acks or deliveries, and how long they took.
 type Seen = (u64, Latencies);
 
 /// Starts a server with an empty folder, and puts the load on it.
@@ -58,6 +59,7 @@ pub(super) async fn measure(load: PeerLoad, folder: &Path) -> anyhow::Result<Pee
         match load.kind {
             PeerKind::Acks => users.spawn(send(client, user, load, times)),
             PeerKind::Deliveries => users.spawn(talk(client, user, load, times)),
+            PeerKind::Delays => users.spawn(listen(client, user, load, times)),
         };
     }
     tokio::time::sleep_until(times.counts.into()).await;
@@ -128,6 +130,33 @@ async fn talk(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> 
         }
     }
     Ok((count, latencies))
+}
+
+/// Hears the first user, who sends at a fixed rate.
+async fn listen(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<Seen> {
+    const SUBJECT: &str = "talk.all";
+    let mut heard = client.subscribe(SUBJECT).await?;
+    client.flush().await?;
+    let mut due = tokio::time::interval_at(times.talks.into(), Duration::from_secs(1) / DELAYS_RATE);
+    let mut end = pin!(tokio::time::sleep_until(times.ends.into()));
+    let (mut latencies, mut number) = (Latencies::default(), 0);
+    loop {
+        tokio::select! {
+            () = &mut end => return Ok((latencies.summary().count, latencies)),
+            _ = due.tick(), if user == 0 => {
+                let payload = Payload { user, number, sent: times.talks.elapsed() };
+                client.publish(SUBJECT, payload.text(load.text_bytes).into()).await?;
+                number += 1;
+            }
+            message = heard.next() => {
+                let (now, message) = (Instant::now(), message.context("nats-server has gone")?);
+                let payload = Payload::read(str::from_utf8(&message.payload)?).context("a text was changed")?;
+                if now >= times.counts {
+                    latencies.record(payload.took(times.talks, now));
+                }
+            }
+        }
+    }
 }
 
 fn text(user: usize, number: u64, load: PeerLoad) -> String {
