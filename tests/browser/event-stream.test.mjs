@@ -9,6 +9,7 @@ import { launch } from './person.mjs';
 
 const run = Date.now().toString(36);
 const MESSAGES = 20;
+const KILLS_MAX = 6;
 const LIMIT_MS = 60_000;
 let nodes;
 let browser;
@@ -26,11 +27,11 @@ after(async () => {
 
 /** Runs in the page too. */
 function listen(address, EventSource) {
-  const listener = { heard: new Map(), opened: 0 };
+  const listener = { heard: new Map(), resumes: [] };
   listener.stream = new EventSource(address);
   listener.stream.onmessage = ({ data }) => {
     const { connect, event } = JSON.parse(data);
-    if (connect) listener.opened++;
+    if (connect) listener.resumes.push(connect.resume);
     // As the protocol says, events after the last cursor may come again.
     if (event?.kind === 'message') listener.heard.set(event.seq, event.text);
   };
@@ -55,11 +56,11 @@ test('event streams go on by themselves after their node was killed, without a h
     await page.waitForFunction(inPage, null, { timeout: LIMIT_MS });
     const end = Date.now() + LIMIT_MS;
     while (!here()) {
-      assert(Date.now() < end, `Node.js opened ${inNode.opened} times and heard ${inNode.heard.size}`);
+      assert(Date.now() < end, `Node.js opened ${inNode.resumes.length} times and heard ${inNode.heard.size}`);
       await new Promise((done) => setTimeout(done, 20));
     }
   };
-  const opened = (times) => until(`window.listener.opened >= ${times}`, () => inNode.opened >= times);
+  const opened = (times) => until(`window.listener.resumes.length >= ${times}`, () => inNode.resumes.length >= times);
   await opened(1);
   const texts = [];
   const say = async () => {
@@ -69,15 +70,26 @@ test('event streams go on by themselves after their node was killed, without a h
     }
   };
   await say();
-  for (const times of [2, 3]) {
+  await until(`window.listener.heard.size >= ${MESSAGES}`, () => inNode.heard.size >= MESSAGES);
+  const resumed = { page: 0, node: 0 };
+  for (let kills = 1; kills <= 2 || resumed.page === 0 || resumed.node === 0; kills++) {
+    assert(kills <= KILLS_MAX, `streams hardly resume: ${JSON.stringify(resumed)}`);
     const restart = await nodes.kill(0);
     // Some are said before the streams come back.
     await say();
     await restart();
-    await opened(times);
+    await opened(kills + 1);
+    const listeners = {
+      page: await page.evaluate(() => ({ ...window.listener, stream: null, heard: [...window.listener.heard] })),
+      node: { ...inNode, heard: [...inNode.heard] },
+    };
+    for (const [name, { resumes, heard }] of Object.entries(listeners)) {
+      t.diagnostic(`${name}: ${resumes[kills]}`);
+      // A node that has just started may not know yet what is current. It says so, and a client reads the history.
+      if (resumes[kills] === 'limited') continue;
+      assert.equal(resumes[kills], 'ok');
+      assert.deepEqual(textsInOrder(heard).slice(-MESSAGES), texts.slice(-MESSAGES), name);
+      resumed[name]++;
+    }
   }
-  const all = texts.length;
-  await until(`window.listener.heard.size >= ${all}`, () => inNode.heard.size >= all);
-  assert.deepEqual(textsInOrder(await page.evaluate(() => [...window.listener.heard])), texts);
-  assert.deepEqual(textsInOrder([...inNode.heard]), texts);
 });
