@@ -72,6 +72,7 @@ test('event streams go on by themselves after their node was killed, without a h
   await say();
   await until(`window.listener.heard.size >= ${MESSAGES}`, () => inNode.heard.size >= MESSAGES);
   const resumed = { page: 0, node: 0 };
+  const leftOut = { page: [], node: [] };
   for (let kills = 1; kills <= 2 || resumed.page === 0 || resumed.node === 0; kills++) {
     assert(kills <= KILLS_MAX, `streams hardly resume: ${JSON.stringify(resumed)}`);
     const restart = await nodes.kill(0);
@@ -80,15 +81,25 @@ test('event streams go on by themselves after their node was killed, without a h
     await restart();
     await opened(kills + 1);
     const listeners = {
-      page: await page.evaluate(() => ({ ...window.listener, stream: null, heard: [...window.listener.heard] })),
-      node: { ...inNode, heard: [...inNode.heard] },
+      page: () => page.evaluate(() => ({ resumes: window.listener.resumes, heard: [...window.listener.heard] })),
+      node: async () => ({ resumes: inNode.resumes, heard: [...inNode.heard] }),
     };
-    for (const [name, { resumes, heard }] of Object.entries(listeners)) {
-      t.diagnostic(`${name}: ${resumes[kills]}`);
+    for (const [name, look] of Object.entries(listeners)) {
+      const resume = (await look()).resumes[kills];
+      t.diagnostic(`${name}: ${resume}`);
       // A node that has just started may not know yet what is current. It says so, and a client reads the history.
-      if (resumes[kills] === 'limited') continue;
-      assert.equal(resumes[kills], 'ok');
-      assert.deepEqual(textsInOrder(heard).slice(-MESSAGES), texts.slice(-MESSAGES), name);
+      if (resume === 'limited') {
+        leftOut[name].push(...texts.slice(-MESSAGES));
+        continue;
+      }
+      assert.equal(resume, 'ok');
+      const isDue = (text) => !leftOut[name].includes(text);
+      const heard = async () => textsInOrder((await look()).heard).filter(isDue);
+      const end = Date.now() + LIMIT_MS;
+      while ((await heard()).at(-1) !== texts.at(-1) && Date.now() < end) {
+        await new Promise((done) => setTimeout(done, 20));
+      }
+      assert.deepEqual(await heard(), texts.filter(isDue), name);
       resumed[name]++;
     }
   }
