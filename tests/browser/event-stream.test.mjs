@@ -9,7 +9,6 @@ import { launch } from './person.mjs';
 
 const run = Date.now().toString(36);
 const MESSAGES = 20;
-const KILLS_MAX = 6;
 const LIMIT_MS = 60_000;
 let nodes;
 let browser;
@@ -27,11 +26,11 @@ after(async () => {
 
 /** Runs in the page too. */
 function listen(address, EventSource) {
-  const listener = { heard: new Map(), resumes: [] };
+  const listener = { heard: new Map(), opened: 0 };
   listener.stream = new EventSource(address);
   listener.stream.onmessage = ({ data }) => {
     const { connect, event } = JSON.parse(data);
-    if (connect) listener.resumes.push(connect.resume);
+    if (connect) listener.opened++;
     // As the protocol says, events after the last cursor may come again.
     if (event?.kind === 'message') listener.heard.set(event.seq, event.text);
   };
@@ -56,11 +55,11 @@ test('event streams go on by themselves after their node was killed, without a h
     await page.waitForFunction(inPage, null, { timeout: LIMIT_MS });
     const end = Date.now() + LIMIT_MS;
     while (!here()) {
-      assert(Date.now() < end, `Node.js opened ${inNode.resumes.length} times and heard ${inNode.heard.size}`);
+      assert(Date.now() < end, `Node.js opened ${inNode.opened} times and heard ${inNode.heard.size}`);
       await new Promise((done) => setTimeout(done, 20));
     }
   };
-  const opened = (times) => until(`window.listener.resumes.length >= ${times}`, () => inNode.resumes.length >= times);
+  const opened = (times) => until(`window.listener.opened >= ${times}`, () => inNode.opened >= times);
   await opened(1);
   const texts = [];
   const say = async () => {
@@ -70,37 +69,15 @@ test('event streams go on by themselves after their node was killed, without a h
     }
   };
   await say();
-  await until(`window.listener.heard.size >= ${MESSAGES}`, () => inNode.heard.size >= MESSAGES);
-  const resumed = { page: 0, node: 0 };
-  const leftOut = { page: [], node: [] };
-  for (let kills = 1; kills <= 2 || resumed.page === 0 || resumed.node === 0; kills++) {
-    assert(kills <= KILLS_MAX, `streams hardly resume: ${JSON.stringify(resumed)}`);
+  for (const times of [2, 3]) {
     const restart = await nodes.kill(0);
     // Some are said before the streams come back.
     await say();
     await restart();
-    await opened(kills + 1);
-    const listeners = {
-      page: () => page.evaluate(() => ({ resumes: window.listener.resumes, heard: [...window.listener.heard] })),
-      node: async () => ({ resumes: inNode.resumes, heard: [...inNode.heard] }),
-    };
-    for (const [name, look] of Object.entries(listeners)) {
-      const resume = (await look()).resumes[kills];
-      t.diagnostic(`${name}: ${resume}`);
-      // A node that has just started may not know yet what is current. It says so, and a client reads the history.
-      if (resume === 'limited') {
-        leftOut[name].push(...texts.slice(-MESSAGES));
-        continue;
-      }
-      assert.equal(resume, 'ok');
-      const isDue = (text) => !leftOut[name].includes(text);
-      const heard = async () => textsInOrder((await look()).heard).filter(isDue);
-      const end = Date.now() + LIMIT_MS;
-      while ((await heard()).at(-1) !== texts.at(-1) && Date.now() < end) {
-        await new Promise((done) => setTimeout(done, 20));
-      }
-      assert.deepEqual(await heard(), texts.filter(isDue), name);
-      resumed[name]++;
-    }
+    await opened(times);
   }
+  const all = texts.length;
+  await until(`window.listener.heard.size >= ${all}`, () => inNode.heard.size >= all);
+  assert.deepEqual(textsInOrder(await page.evaluate(() => [...window.listener.heard])), texts);
+  assert.deepEqual(textsInOrder([...inNode.heard]), texts);
 });

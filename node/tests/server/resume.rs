@@ -85,6 +85,24 @@ async fn without_a_cursor_there_is_nothing_to_resume_but_the_answer_has_one() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_first_cursor_covers_rooms_entered_just_before_so_their_missed_events_are_pushed() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    // Several rooms, since one may by chance be entered just before the hub's positions move on.
+    for _ in 0..5 {
+        let room = minji.create_room("open", &[]).await;
+        let answer = Client::open(&node).await.connect(&minji.token).await;
+        let missed = minji.send(&room, "c1", "missed").await["seq"].as_u64().unwrap();
+
+        let mut back = Client::open(&node).await;
+        assert_eq!(back.resume(&minji.token, answer["cursor"].as_str().unwrap()).await["resume"], "ok");
+        let pushes = back.pushes();
+        assert!(pushes.iter().all(|push| push.get("room_added").is_none()), "{pushes:?}");
+        assert!(events(&pushes).contains(&(room, missed)), "{pushes:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn rooms_that_were_entered_left_and_offered_meanwhile_are_told() {
     let node = TestNode::start().await;
     let (mut minji, kept, cursor) = settled(&node).await;

@@ -96,9 +96,7 @@ async fn an_event_stream_goes_on_after_a_break_where_it_was() {
     let (node, http) = (TestNode::start().await, Client::new());
     let mut minji = node.newcomer("minji").await;
     let room = minji.create_room("open", &[]).await;
-    // A cursor from before the room would bring it as `room_added`.
-    let mut poller = Poller::new(&node, &minji.token).await;
-    poller.settle(&node).await;
+    let poller = Poller::new(&node, &minji.token).await;
     let open =
         || http.get(node.url("/v1/stream")).bearer_auth(&minji.token).query(&[("cursor", &poller.cursor)]);
     let mut stream = EventStream::open(open()).await;
@@ -222,6 +220,18 @@ async fn a_poll_waits_for_pushes_and_none_comes_twice() {
     let too_long = [("cursor", poller.cursor.as_str()), ("wait_ms", "50001")];
     let request = poller.http.get(node.url("/v1/poll")).query(&too_long).bearer_auth(&minji.token);
     assert_eq!(request.send().await.unwrap().status(), StatusCode::BAD_REQUEST);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_second_poll_has_what_was_said_since_the_first_in_a_new_room() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("open", &[]).await;
+    let mut poller = Poller::new(&node, &minji.token).await;
+    say(&mut minji, &room, 0..3).await;
+    let (pushes, _) = poller.poll(&node, 0).await;
+    let heard: Vec<_> = pushes.iter().filter_map(|push| push["event"]["text"].as_str()).collect();
+    assert_eq!(heard, texts(0..3), "{pushes:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -143,6 +143,12 @@ impl RoomList {
         joined.sort_unstable();
         joined
     }
+
+    /// The position of the newest change in the list; 0 for an empty one.
+    pub fn last_change(&self) -> u64 {
+        // A row may be newer than `pos`, but the list is only known to be complete up to there.
+        self.rooms.iter().map(|(_, row)| row.pos).max().unwrap_or(0).min(self.pos)
+    }
 }
 
 /// A room that the user left between two reads is skipped.

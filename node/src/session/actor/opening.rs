@@ -29,6 +29,16 @@ enum RoomSubscriptions {
     Uncertain,
 }
 
+impl RoomSubscriptions {
+    /// The position of the room list's last change in the feed of the user's home shard; 0: not known.
+    fn list_changed(&self) -> u64 {
+        match self {
+            Self::Complete(list) => list.last_change(),
+            Self::Uncertain => 0,
+        }
+    }
+}
+
 /// How the session starts.
 enum Opened {
     Anew,
@@ -65,10 +75,11 @@ impl SessionShared {
         self.link.spawn(async move {
             let opened = async {
                 let listening = live.subscribe_to_all_rooms(&caller).await?;
-                live.resume(&caller, cursor.as_deref(), listening).await
+                let list_changed = listening.list_changed();
+                Ok((live.resume(&caller, cursor.as_deref(), listening).await?, list_changed))
             };
             match opened.await {
-                Ok(opened) => live.begin(id, &caller, opened),
+                Ok((opened, list_changed)) => live.begin(id, &caller, opened, list_changed),
                 Err(error) => {
                     tracing::warn!(user = %caller.user, %error, "a session could not be opened");
                     let close = match error {
@@ -139,7 +150,7 @@ impl SessionShared {
 
     /// Pushes the missed events, answers `connect` and releases the waiting pushes, without other pushes in
     /// between.
-    fn begin(&self, id: Option<u64>, caller: &Caller, opened: Opened) {
+    fn begin(&self, id: Option<u64>, caller: &Caller, opened: Opened, list_changed: u64) {
         let (resume, told) = match opened {
             Opened::Anew => (None, None),
             Opened::Resumed(Resumed::Reset) => (Some(Resume::Reset), None),
@@ -162,12 +173,20 @@ impl SessionShared {
             // The cursor in the response covers these pushes, so they are released first.
             self.with_registration(|hub, key| hub.release(key, None));
         }
-        let cursor = told.clone().or_else(|| self.with_registration(|hub, _| hub.delivered_positions()));
+        let cursor = told.clone().or_else(|| self.first_positions(caller, list_changed));
         let connected = self.connected(caller, resume, cursor);
         self.reply(id, Ok(&connected));
         if told.is_some() {
             self.with_registration(|hub, key| hub.release(key, told));
         }
+    }
+
+    /// Where a session begins that does not resume. The hub's positions are up to two seconds old. A room that the
+    /// user entered since then would count as new at the next resume, and come without its missed events.
+    fn first_positions(&self, caller: &Caller, list_changed: u64) -> Option<Positions> {
+        let mut positions = self.with_registration(|hub, _| hub.delivered_positions())?;
+        positions.advance(self.parts.operations.directory().home_shard(&caller.user), list_changed);
+        Some(positions)
     }
 
     fn connected(&self, caller: &Caller, resume: Option<Resume>, cursor: Option<Positions>) -> Response {
