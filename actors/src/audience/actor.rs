@@ -1,6 +1,7 @@
 //! The audience actor: receives the feed, reads the log in tasks of its own, and sends frames to the hubs.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use madang_cluster::rules::event::ShardEvent;
@@ -240,6 +241,8 @@ impl AudienceState {
     }
 
     fn tails(&mut self, look: Option<LookId>, tails: &LogEnds, myself: &ActorRef<AudienceMessage>) {
+        // Stored first: whoever finds that a room has begun reads it.
+        self.audience.looked_up_at.fetch_max(tails.pos, Ordering::AcqRel);
         for tail in &tails.rooms {
             let heal = self.audience.table.lock().head(tail.room, tail.seq);
             self.heal(heal, myself);

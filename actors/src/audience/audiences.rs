@@ -38,6 +38,8 @@ pub(crate) struct ShardAudience {
     pub(super) table: Mutex<AudienceMachine>,
     /// Everything up to this position of the shard's feed was delivered to the hubs.
     pub(super) reached: AtomicU64,
+    /// The position of the shard's feed when rooms were last looked up.
+    pub(super) looked_up_at: AtomicU64,
     /// Notified when rooms were looked up.
     pub(super) looked_up: Notify,
 }
@@ -51,6 +53,7 @@ impl Audiences {
                 actor: RestartableRef::shut(),
                 table: Mutex::default(),
                 reached: AtomicU64::new(0),
+                looked_up_at: AtomicU64::new(0),
                 looked_up: Notify::new(),
             })
         };
@@ -163,6 +166,15 @@ impl Audiences {
         self.of_shard(shard).unwrap().actor.cast(AudienceMessage::Fail);
     }
 
+    /// One position of each shard's audience.
+    fn positions(&self, of: impl Fn(&ShardAudience) -> &AtomicU64) -> Positions {
+        let mut positions = Positions::start(self.0.slots.shards());
+        for (shard, audience) in self.0.slots.all().zip(&self.0.shards) {
+            positions.advance(shard, of(audience).load(Ordering::Acquire));
+        }
+        positions
+    }
+
     /// One shard's audience.
     pub(crate) fn of_shard(&self, shard: ShardId) -> Option<&Arc<ShardAudience>> {
         self.0.shards.get(usize::from(shard.0))
@@ -184,10 +196,10 @@ impl Interest for Audiences {
     }
 
     fn reached(&self) -> Positions {
-        let mut reached = Positions::start(self.0.slots.shards());
-        for (shard, seats) in self.0.slots.all().zip(&self.0.shards) {
-            reached.advance(shard, seats.reached.load(Ordering::Acquire));
-        }
-        reached
+        self.positions(|audience| &audience.reached)
+    }
+
+    fn looked_up_at(&self) -> Positions {
+        self.positions(|audience| &audience.looked_up_at)
     }
 }

@@ -97,6 +97,12 @@ impl Hubs {
         }
     }
 
+    /// The position of every feed when rooms of its shard were last looked up. [`begun`](Self::begun) waits for
+    /// such a look-up where this node has no replica.
+    pub fn looked_up_at(&self) -> Positions {
+        self.0.interest.as_ref().map_or_else(|| Positions::start(0), |interest| interest.looked_up_at())
+    }
+
     /// Everything up to this position of a feed was sent to all hubs.
     pub(crate) fn reached(&self, at: FeedPos) {
         for hub in self.all().iter() {

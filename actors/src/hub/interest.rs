@@ -26,4 +26,8 @@ pub trait Interest: Send + Sync {
     fn reached(&self) -> Positions {
         Positions::start(0)
     }
+    /// The position of every feed when rooms of its shard were last looked up.
+    fn looked_up_at(&self) -> Positions {
+        Positions::start(0)
+    }
 }

@@ -181,10 +181,15 @@ impl SessionShared {
         }
     }
 
-    /// Where a session begins that does not resume. The hub's positions are up to two seconds old. A room that the
-    /// user entered since then would count as new at the next resume, and come without its missed events.
+    /// Where a session begins that does not resume: at the hub's positions, unless later ones are known that also
+    /// lie before the answer to `connect`.
     fn first_positions(&self, caller: &Caller, list_changed: u64) -> Option<Positions> {
         let mut positions = self.with_registration(|hub, _| hub.delivered_positions())?;
+        // In a shard without a replica here, the hub's position stands still while nobody listens. The next resume
+        // would repeat all that was said since then.
+        positions.advance_all(&self.parts.hubs.looked_up_at());
+        // Elsewhere it is up to two seconds old. A room that the user entered since then would count as new at the
+        // next resume, and come without its missed events.
         positions.advance(self.parts.operations.directory().home_shard(&caller.user), list_changed);
         Some(positions)
     }
