@@ -441,12 +441,5 @@ pub(crate) fn send(text: &str) -> RoomOp {
     }
 }
 
-/// Waits until a condition holds, for ten seconds at most.
-pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
-    let turns = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(10), turns).await.unwrap_or_else(|_| panic!("never: {what}"));
-}
+/// How long tests wait for a condition.
+pub(crate) const LIMIT: Duration = Duration::from_secs(10);

@@ -8,10 +8,11 @@ use std::time::Duration;
 use madang_cluster::rules::command::Outcome;
 use madang_cluster::{ClusterError, Leader, LogPage};
 use madang_storage::id::RoomId;
+use madang_test_support::wait_until;
 use tokio::sync::oneshot;
 
 use crate::error::ActorError;
-use crate::fake_cluster::{FakeCluster, send, text_of, until, user};
+use crate::fake_cluster::{FakeCluster, LIMIT, send, text_of, user};
 use crate::options::{ActorOptions, SendRate};
 use crate::test_node::{TestNode, options, run};
 
@@ -125,7 +126,7 @@ fn a_node_that_does_not_lead_yet_is_asked_again_until_it_does() {
     run(async {
         let pair = Pair::start_with(options(), Leader::Unknown).await;
         let answers = pair.submit(0..1);
-        until("it was asked twice", || pair.here.1.requests.load(Ordering::Relaxed) >= 2).await;
+        wait_until("it was asked twice", LIMIT, || pair.here.1.requests.load(Ordering::Relaxed) >= 2).await;
         pair.there.1.leader.send_replace(Leader::Here);
         all_decided(answers).await;
         assert_eq!(pair.there.1.texts(ROOM), texts(0..1));
@@ -180,7 +181,7 @@ fn forwarded_commands_have_places_of_their_own() {
         let mut answers = pair.submit(0..2);
         let second = answers.pop().unwrap().await.unwrap();
         assert!(matches!(second, Err(ActorError::Overloaded { limit: 1, .. })), "{second:?}");
-        until("the cluster has it", || pair.there.1.texts(ROOM).len() == 1).await;
+        wait_until("the cluster has it", LIMIT, || pair.there.1.texts(ROOM).len() == 1).await;
         pair.there.1.let_go();
         all_decided(answers).await;
         pair.stop().await;
@@ -193,7 +194,7 @@ fn a_command_under_way_is_answered_once_though_the_leader_changed() {
         let pair = Pair::start(options()).await;
         pair.there.1.hold();
         let answers = pair.submit(0..1);
-        until("the cluster has it", || pair.there.1.texts(ROOM).len() == 1).await;
+        wait_until("the cluster has it", LIMIT, || pair.there.1.texts(ROOM).len() == 1).await;
         pair.here.1.leader.send_replace(Leader::Here);
         pair.there.1.leader.send_replace(Leader::Node(1));
         all_decided(pair.submit(1..2)).await;

@@ -8,9 +8,10 @@ use madang_cluster::rules::event::{SessionEnd, ShardEvent};
 use madang_cluster::{ClusterError, LogPage};
 use madang_storage::id::{RoomId, SessionId};
 use madang_storage::row::MemberState;
+use madang_test_support::wait_until;
 
 use crate::error::ActorError;
-use crate::fake_cluster::{FakeCluster, page_of, send, text_of, until, user};
+use crate::fake_cluster::{FakeCluster, LIMIT, page_of, send, text_of, user};
 use crate::options::ActorOptions;
 use crate::outbound::Close;
 use crate::test_node::{FIRST_SHARD, TestNode, options, run};
@@ -113,7 +114,7 @@ fn a_command_that_the_cluster_has_is_answered_though_its_router_failed() {
         let (yard, cluster) = TestNode::fake(options()).await;
         cluster.hold();
         let answer = yard.actors.rooms().submit(ROOM, user("minji"), send("held"));
-        until("the cluster has it", || cluster.texts(ROOM).len() == 1).await;
+        wait_until("the cluster has it", LIMIT, || cluster.texts(ROOM).len() == 1).await;
         yard.actors.rooms().fail_shard(FIRST_SHARD);
         tokio::task::yield_now().await;
         cluster.let_go();
@@ -218,7 +219,7 @@ fn the_events_of_a_room_are_cached_only_from_its_first_reader_on() {
         assert_eq!(page.events.iter().map(|event| text_of(event)).collect::<Vec<_>>(), cluster.texts(ROOM));
         let loaded = cached();
         yard.insist(ROOM, &user("minji"), &send("later")).await;
-        until("the new event is cached", || cached() > loaded).await;
+        wait_until("the new event is cached", LIMIT, || cached() > loaded).await;
         yard.actors.stop().await;
     });
 }
@@ -245,7 +246,7 @@ fn commands_beyond_the_shards_places_are_refused_at_once() {
         let first = yard.actors.rooms().submit(ROOM, user("minji"), send("one"));
         let second = yard.actors.rooms().submit(ROOM, user("minji"), send("two")).await.unwrap();
         assert!(matches!(second, Err(ActorError::Overloaded { limit: 1, .. })), "{second:?}");
-        until("the cluster has it", || cluster.texts(ROOM).len() == 1).await;
+        wait_until("the cluster has it", LIMIT, || cluster.texts(ROOM).len() == 1).await;
         cluster.let_go();
         first.await.unwrap().unwrap().unwrap();
         yard.insist(ROOM, &user("minji"), &send("three")).await;
@@ -266,24 +267,25 @@ fn news_about_people_reach_their_sessions() {
             ShardEvent::UserRoom { user: jun.clone(), room: ROOM, state, pos: 1 }
         };
         cluster.publish(FIRST_SHARD, moved(Some(MemberState::Joined)));
-        until("the room is shown", || listener.heard().contains("added jun\n")).await;
+        wait_until("the room is shown", LIMIT, || listener.heard().contains("added jun\n")).await;
         cluster.log(ROOM, &minji, "heard");
-        until("the room is heard", || listener.heard().contains("2 heard\n")).await;
+        wait_until("the room is heard", LIMIT, || listener.heard().contains("2 heard\n")).await;
         let (user, room) = (jun.clone(), ROOM);
         cluster.publish(
             FIRST_SHARD,
             ShardEvent::Read { user, room, read_seq: 2, unread: 0, mentions: 0, unread_in_threads: 0 },
         );
-        until("reading is heard", || listener.heard().contains("read 2 0\n")).await;
+        wait_until("reading is heard", LIMIT, || listener.heard().contains("read 2 0\n")).await;
         cluster.publish(FIRST_SHARD, moved(None));
-        until("the room is gone", || listener.heard().contains("removed\n")).await;
+        wait_until("the room is gone", LIMIT, || listener.heard().contains("removed\n")).await;
         cluster.log(ROOM, &minji, "unheard");
         let user = jun.clone();
         cluster.publish(
             FIRST_SHARD,
             ShardEvent::SessionEnded { user, session: SESSION, why: SessionEnd::Revoked },
         );
-        until("the session is closed", || listener.outbound.closing() == Some(Close::REVOKED)).await;
+        wait_until("the session is closed", LIMIT, || listener.outbound.closing() == Some(Close::REVOKED))
+            .await;
         assert!(!listener.heard().contains("unheard"));
         yard.actors.stop().await;
     });
@@ -302,10 +304,10 @@ fn news_about_people_that_is_no_longer_true_is_passed_over() {
         for (room, state) in [(ROOM, joined), (other, joined), (last, None)] {
             cluster.publish(FIRST_SHARD, ShardEvent::UserRoom { user: jun.clone(), room, state, pos: 1 });
         }
-        until("all news is passed on", || listener.heard().contains("removed\n")).await;
+        wait_until("all news is passed on", LIMIT, || listener.heard().contains("removed\n")).await;
         cluster.log(ROOM, &minji, "unheard");
         cluster.log(other, &minji, "heard");
-        until("the other room is heard", || listener.heard().ends_with("1 heard\n")).await;
+        wait_until("the other room is heard", LIMIT, || listener.heard().ends_with("1 heard\n")).await;
         assert!(!listener.heard().contains("unheard"));
         yard.actors.stop().await;
     });
@@ -328,18 +330,19 @@ fn news_about_people_that_were_skipped_are_looked_up() {
         cluster.lists.lock().insert(jun.clone(), list.into_iter().collect());
         cluster.ended.lock().push(SessionId([8; 16]));
         yard.audiences.fail(FIRST_SHARD);
-        until("the session is closed", || ended.outbound.closing() == Some(Close::REVOKED)).await;
+        wait_until("the session is closed", LIMIT, || ended.outbound.closing() == Some(Close::REVOKED)).await;
         let told = |heard: &str| heard.contains("added jun\n") && heard.contains("removed\n");
-        until("both changes are told", || told(stays.heard())).await;
+        wait_until("both changes are told", LIMIT, || told(stays.heard())).await;
         cluster.log(left, &minji, "unheard");
         cluster.log(ROOM, &minji, "heard");
-        until("the new room is heard", || stays.heard().ends_with("1 heard\n")).await;
+        wait_until("the new room is heard", LIMIT, || stays.heard().ends_with("1 heard\n")).await;
         assert!(!stays.heard().contains("unheard"));
         // The next one ends because of a newer device.
         cluster.session_count.store(options().sessions_per_user_max, Ordering::Relaxed);
         cluster.ended.lock().push(SESSION);
         yard.audiences.fail(FIRST_SHARD);
-        until("the session is closed", || stays.outbound.closing() == Some(Close::DEVICE_LIMIT)).await;
+        wait_until("the session is closed", LIMIT, || stays.outbound.closing() == Some(Close::DEVICE_LIMIT))
+            .await;
         yard.actors.stop().await;
     });
 }

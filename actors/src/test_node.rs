@@ -7,12 +7,13 @@ use std::time::Duration;
 use madang_cluster::rules::command::{Reply, RoomOp};
 use madang_cluster::{EventPage, LogPage};
 use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_test_support::wait_until;
 
 use crate::actors::{ActorParts, Actors};
 use crate::audience::Audiences;
 use crate::cluster_port::ClusterPort;
 use crate::error::ActorError;
-use crate::fake_cluster::FakeCluster;
+use crate::fake_cluster::{FakeCluster, LIMIT};
 use crate::fake_encoder::Words;
 use crate::hub::{HubOptions, Hubs, LocalHub, SessionKey};
 use crate::options::{ActorOptions, PresenceOptions};
@@ -116,7 +117,7 @@ impl Listener {
     /// Waits until all of these lines have arrived, and checks that nothing else has.
     pub(crate) async fn hears(&mut self, lines: &[String]) {
         let expected = lines.concat();
-        crate::fake_cluster::until("all is heard", || self.heard().len() >= expected.len()).await;
+        wait_until("all is heard", LIMIT, || self.heard().len() >= expected.len()).await;
         assert_eq!(self.heard, expected);
     }
 }

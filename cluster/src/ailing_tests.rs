@@ -6,6 +6,7 @@ use std::time::Duration;
 use madang_storage::id::ShardId;
 use madang_storage::row::table;
 use madang_storage::{GroupId, LogOptions, LogStore, StateBatch, StateOptions, StateStore};
+use madang_test_support::wait_until;
 use tempfile::TempDir;
 
 use crate::cluster::Cluster;
@@ -30,17 +31,8 @@ async fn alone() -> (Cluster, TempDir) {
     let raft = RaftOptions { log_entries_kept: 1, purge_entries_min: 1, ..RaftOptions::default() };
     let options = ClusterOptions { shards: 4, raft, ..ClusterOptions::default() };
     let cluster = Cluster::start(options, log, state).await.unwrap();
-    until("it leads", || cluster.leads(ILL) && cluster.leads(WELL)).await;
+    wait_until("it leads", LIMIT, || cluster.leads(ILL) && cluster.leads(WELL)).await;
     (cluster, dir)
-}
-
-async fn until(what: &str, holds: impl Fn() -> bool) {
-    let turns = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(LIMIT, turns).await.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -48,8 +40,10 @@ async fn a_replica_that_ends_by_itself_leads_no_more_and_the_logs_of_others_stil
     let (cluster, _dir) = alone().await;
     let router = &cluster.parts.router;
     router.groups.shard(ILL).unwrap().here().unwrap().group.shutdown().await.unwrap();
-    until("nobody believes that it leads", || *cluster.leader(ILL).unwrap().borrow() == Leader::Unknown)
-        .await;
+    wait_until("nobody believes that it leads", LIMIT, || {
+        *cluster.leader(ILL).unwrap().borrow() == Leader::Unknown
+    })
+    .await;
     assert!(!cluster.votes(ILL), "it is read elsewhere");
 
     for _ in 0..5 {
@@ -57,7 +51,7 @@ async fn a_replica_that_ends_by_itself_leads_no_more_and_the_logs_of_others_stil
     }
     checkpoint::once(&router.groups).await.unwrap();
     let purged = || router.groups.log().bounds(GroupId(WELL.0 + 1)).unwrap().purged.is_some();
-    until("the log of another group goes", purged).await;
+    wait_until("the log of another group goes", LIMIT, purged).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -79,7 +73,7 @@ async fn a_replica_that_cannot_be_opened_is_tried_again_and_holds_up_no_other() 
         // META's state changes, so the node checks which replicas it should hold.
         let tunables = Tunables { moves_at_once, ..Tunables::default() };
         router.propose_meta(MetaOp::Tune { tunables }).await.unwrap().unwrap();
-        until("the other is opened", || well.replica().is_some()).await;
+        wait_until("the other is opened", LIMIT, || well.replica().is_some()).await;
         if ill.replica().is_none() {
             break;
         }
@@ -88,7 +82,7 @@ async fn a_replica_that_cannot_be_opened_is_tried_again_and_holds_up_no_other() 
     let mut batch = StateBatch::default();
     batch.delete(&row());
     state.write(batch).unwrap();
-    until("it is opened as soon as it can be", || ill.replica().is_some()).await;
+    wait_until("it is opened as soon as it can be", LIMIT, || ill.replica().is_some()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -9,9 +9,6 @@
 #[doc(hidden)]
 pub mod fuzz;
 mod http;
-#[cfg(test)]
-#[path = "../tests/shared/issuer.rs"]
-mod issuer;
 mod jwt;
 mod key_cache;
 mod key_source;

@@ -16,9 +16,6 @@ mod error;
 mod fcm;
 mod metrics;
 mod payload;
-#[cfg(test)]
-#[path = "../tests/shared/push_service.rs"]
-pub(crate) mod push_service;
 mod token;
 mod vapid;
 mod web;
@@ -35,7 +32,6 @@ use madang_storage::row::PushAddress;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::config::Config;
-
 use answer::{later, refused};
 use apns::ApnsClient;
 pub use error::PushError;

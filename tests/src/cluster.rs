@@ -14,9 +14,10 @@ use tempfile::TempDir;
 pub use member::ClusterMember;
 pub use report::{ClusterReport, GroupReport, NodeReport};
 
+use madang_test_support::wait_for;
+
 use crate::disk::Disk;
 use crate::network::{End, Network};
-use crate::wait_until;
 
 /// How long a cluster may take to form, or to be whole again after everything is healed.
 pub const WHOLE_WITHIN: Duration = Duration::from_secs(120);
@@ -220,7 +221,7 @@ impl TestCluster {
         let urls = &self.urls();
         let replicas = urls.len().min(REPLICAS);
         let left = end.saturating_duration_since(Instant::now());
-        wait_until("every node says that the ring is whole", left, || async move {
+        wait_for("every node says that the ring is whole", left, || async move {
             for url in urls {
                 let is_settled = urls.len() == 1 || report::is_settled(url, replicas).await;
                 if !(is_settled && report::is_ready(url).await) {

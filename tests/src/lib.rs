@@ -24,22 +24,3 @@ pub mod release;
 pub mod schedule;
 pub mod syscall;
 pub mod workload;
-
-use std::future::Future;
-use std::time::{Duration, Instant};
-
-/// Waits until `done` answers something, asking every few milliseconds. Panics with `what` at the limit.
-pub async fn wait_until<T, F: Future<Output = Option<T>>>(
-    what: &str,
-    limit: Duration,
-    mut done: impl FnMut() -> F,
-) -> T {
-    let end = Instant::now() + limit;
-    loop {
-        if let Some(value) = done().await {
-            return value;
-        }
-        assert!(Instant::now() < end, "{what}: not within {limit:?}");
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
-}

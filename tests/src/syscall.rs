@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use crate::wait_until;
+use madang_test_support::wait_for;
 
 /// A process whose system calls fail or drag for as long as this lives.
 pub struct Failing {
@@ -41,7 +41,7 @@ impl Failing {
             Err(error) => return skip(&error.to_string()),
         };
         let mut failing = Self { strace, home };
-        let attached = wait_until("strace is attached", Duration::from_secs(30), || {
+        let attached = wait_for("strace is attached", Duration::from_secs(30), || {
             let said = fs::read_to_string(&said).unwrap_or_default();
             let ended = failing.strace.try_wait().expect("strace can be waited for").is_some();
             let attached = said.contains("attached");

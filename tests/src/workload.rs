@@ -22,9 +22,10 @@ use tokio::task::JoinHandle;
 
 pub use read_back::read_back;
 
+use madang_test_support::wait_for;
+
 use crate::people::{LIMIT, PASSWORD, Person};
 use crate::record::{ChatRecord, ClientRecord, RecordClock, RoomIndex, SendOutcome, Told};
-use crate::wait_until;
 use failover_client::Roamer;
 use phase::WorkloadStage;
 use reader::WorkloadReader;
@@ -141,14 +142,14 @@ impl Workload {
     /// Waits for so many more acknowledgements than now.
     pub async fn goes_on(&self, more: u64) {
         let until = self.acked() + more;
-        wait_until("the chat goes on", GOES_ON_WITHIN, || async { (self.acked() >= until).then_some(()) })
+        wait_for("the chat goes on", GOES_ON_WITHIN, || async { (self.acked() >= until).then_some(()) })
             .await;
     }
 
     /// Waits until nobody has been answered for so long.
     pub async fn falls_silent(&self, quiet: Duration) {
         let mut last = (self.acked(), Instant::now());
-        wait_until("the chat falls silent", GOES_ON_WITHIN, || {
+        wait_for("the chat falls silent", GOES_ON_WITHIN, || {
             if self.acked() != last.0 {
                 last = (self.acked(), Instant::now());
             }

@@ -12,10 +12,10 @@ use std::time::Duration;
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{HttpClient, SendMessage};
 use madang_loadtest::local::SECRET;
+use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::node::binary;
 use madang_tests::people::{LIMIT, PASSWORD, Person, messages, read_forwards};
-use madang_tests::wait_until;
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -155,7 +155,7 @@ impl Expected {
         }
         // What was under way between shards arrives after the start.
         let (here, members) = (&here, &members);
-        wait_until("lists and members agree", LIMIT, || async move {
+        wait_for("lists and members agree", LIMIT, || async move {
             let mut listed = BTreeSet::new();
             for (user, http) in here {
                 let rooms = all(http, "/v1/rooms", "rooms", "room").await;
@@ -206,8 +206,7 @@ async fn a_backup_under_load_is_restored_into_one_node_and_into_three() {
     let enough =
         |acked: &Acked| acked.len() == TALKERS && acked.values().all(|acked| acked.len() >= SENDS_BEFORE);
     let (is_enough, now) = (&enough, &bustle);
-    wait_until("people have talked", LIMIT * 3, || async move { is_enough(&now.acked()).then_some(()) })
-        .await;
+    wait_for("people have talked", LIMIT * 3, || async move { is_enough(&now.acked()).then_some(()) }).await;
     let acked = bustle.acked();
     tokio::task::block_in_place(|| cluster.node(1).operate(&["backup", &backup]));
     bustle.end().await;

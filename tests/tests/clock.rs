@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{ClientError, SendAck, SendMessage};
+use madang_test_support::wait_for;
 use madang_tests::clock::{NodeClock, now_ms};
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::node::Node;
 use madang_tests::people::{LIMIT, Person, read_forwards};
-use madang_tests::wait_until;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -56,7 +56,7 @@ fn assert_holds<T: std::fmt::Debug>(refused: Result<T, ClientError>, name: &str,
 /// Waits for the end of something that was to hold for `for_ms` since `begun`.
 async fn ends<T>(what: &str, begun: Instant, for_ms: u64, attempt: impl AsyncFn() -> Result<T, ClientError>) {
     let limit = Duration::from_millis(for_ms + OFF_MAX_MS);
-    wait_until(&format!("the end of a {what}"), limit, || async { attempt().await.ok() }).await;
+    wait_for(&format!("the end of a {what}"), limit, || async { attempt().await.ok() }).await;
     // Between nodes a second may be missing: so exactly they know how late it is.
     assert!(
         begun.elapsed() + Duration::from_secs(1) >= Duration::from_millis(for_ms),
@@ -153,7 +153,7 @@ async fn one_wrong_time_does_not_outlive_its_cause() {
 
     clock.set_ahead(0);
     let mut number = 0;
-    wait_until("messages have the right time again", LIMIT, || {
+    wait_for("messages have the right time again", LIMIT, || {
         number += 1;
         let cid = format!("c{number}");
         let (jun, room) = (&jun, &room);

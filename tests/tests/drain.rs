@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use madang_loadtest::client::{
     Backoff, ClientConnection, Goodbye, HttpClient, NodeUrls, PushFeed, Pushes, Restarts, RetryPolicy, Steady,
 };
+use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::people::{LIMIT, PASSWORD, Person};
-use madang_tests::wait_until;
 
 const CLIENTS: usize = 24;
 const PER_SECOND: usize = 20;
@@ -94,9 +94,9 @@ async fn a_node_that_an_operator_drains_sends_its_clients_away_and_lets_them_in_
     assert_eq!(set(&told), set(&urls[1..]), "nobody is sent to a draining node");
 
     node.operate(&["undrain"]);
-    wait_until("the node lets clients in again", LIMIT, || async { people[0].connect(&urls[0]).await.ok() })
+    wait_for("the node lets clients in again", LIMIT, || async { people[0].connect(&urls[0]).await.ok() })
         .await;
-    wait_until("clients are sent to it again", LIMIT, || async {
+    wait_for("clients are sent to it again", LIMIT, || async {
         (people[0].http(&urls[1]).nodes().await.ok()?.len() == 3).then_some(())
     })
     .await;
@@ -123,7 +123,7 @@ async fn clients_are_told_at_once_where_they_can_go() {
     assert_eq!(set(&homes.into_iter().collect::<Vec<_>>()), set(&urls), "homes are on all nodes");
 
     cluster.node_mut(2).kill();
-    wait_until("nobody is sent to a dead node", LIMIT, || async {
+    wait_for("nobody is sent to a dead node", LIMIT, || async {
         (set(&people[0].http(&urls[0]).nodes().await.ok()?) == set(&urls[..2])).then_some(())
     })
     .await;

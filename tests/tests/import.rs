@@ -11,9 +11,9 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD as URL_SAFE_NO_PAD;
 use madang_loadtest::client::HttpClient;
 use madang_loadtest::local::SECRET;
+use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::wait_until;
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -155,7 +155,7 @@ async fn a_workspace_of_slack_comes_with_threads_and_dates_and_only_once() {
     let inbox = get(&minji, "/v1/me/inbox", json!({})).await;
     assert_eq!(inbox["entries"], json!([]), "nobody is called: {inbox}");
     let (http, found) = (&minji, json!({ "text": "\"day 2 number 299\"" }));
-    wait_until("the search finds what was imported", LIMIT, || async {
+    wait_for("the search finds what was imported", LIMIT, || async {
         let page = get(http, "/v1/search", found.clone()).await;
         (page["found"].as_array().map(Vec::len) == Some(1)).then_some(())
     })

@@ -1,16 +1,13 @@
 //! Promise: exactly those are called whom something concerns and who have not seen it, also when the node that
 //! decides and sends is killed.
 
-#[path = "../../node/tests/shared/push_service.rs"]
-mod push_service;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use madang_loadtest::client::{HttpClient, ServerPush};
+use madang_test_support::push_service::{Browser, PushService};
 use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::people::{LIMIT, PASSWORD, Person};
-use push_service::{Browser, PushService};
 use reqwest::Method;
 use serde_json::{Value, json};
 

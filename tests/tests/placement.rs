@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::SendMessage;
+use madang_test_support::wait_for;
 use madang_tests::authority::{Authority, Papers};
+use madang_tests::checker;
 use madang_tests::cluster::{ClusterReport, Ground, GroupReport, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person, messages, read_forwards};
 use madang_tests::workload::{Chat, Workload, read_back};
-use madang_tests::{checker, wait_until};
 use serde_json::{Value, json};
 
 /// Enough that it takes a while to copy them.
@@ -134,7 +135,7 @@ async fn all_addresses_may_change_at_a_restart() {
     assert_eq!(ids(&report), ids(&before.1), "and the same nodes");
     say(&urls[2], "after").await;
     for url in &urls {
-        wait_until("every node shows both messages", LIMIT, || async {
+        wait_for("every node shows both messages", LIMIT, || async {
             let log = read_forwards(&minji.http(url), &room).await;
             (messages(&log).len() == 2).then_some(())
         })
@@ -155,7 +156,7 @@ async fn others_stand_in_for_a_node_that_stays_away_until_it_is_back() {
     };
     let (away, _) = state(&cluster.report().await);
     cluster.node_mut(3).kill();
-    wait_until("others stand in for it", WHOLE_WITHIN, || async {
+    wait_for("others stand in for it", WHOLE_WITHIN, || async {
         let report = cluster.report().await;
         let whole =
             |group: &GroupReport| group.voters.len() >= 3 && !group.voters.contains(&away) && group.settled;
@@ -166,7 +167,7 @@ async fn others_stand_in_for_a_node_that_stays_away_until_it_is_back() {
     chat.goes_on(50).await;
 
     cluster.node_mut(3).start_and_wait(WHOLE_WITHIN).await;
-    wait_until("it has its place again", WHOLE_WITHIN, || async {
+    wait_for("it has its place again", WHOLE_WITHIN, || async {
         let report = cluster.report().await;
         let holds = report.groups.iter().filter(|group| group.voters.contains(&away)).count();
         (state(&report).1 == "up" && holds > 1).then_some(())

@@ -8,9 +8,9 @@ use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{
     Backoff, ClientConnection, HttpClient, NodeUrls, PushFeed, Restarts, RetryPolicy, ServerPush, Steady,
 };
+use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::wait_until;
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
@@ -50,7 +50,7 @@ async fn states(http: &HttpClient, people: &[Person]) -> Option<Vec<(String, Str
 /// Waits until a node shows all of these as `state`.
 async fn shows(url: &str, asker: &Person, people: &[Person], state: &str) {
     let http = asker.http(url);
-    wait_until(&format!("{url} shows all {state}"), SHOWN_WITHIN, || async {
+    wait_for(&format!("{url} shows all {state}"), SHOWN_WITHIN, || async {
         states(&http, people).await.filter(|states| states.iter().all(|(_, is)| is == state)).map(drop)
     })
     .await;

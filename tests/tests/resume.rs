@@ -9,9 +9,9 @@ use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{
     ClientConnection, ClientEvent, ClientResume, PushFeed, Pushes, SendMessage, ServerPush,
 };
+use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person, read_forwards};
-use madang_tests::wait_until;
 
 /// Between two messages of one person who talks a lot.
 const PAUSE: Duration = Duration::from_millis(20);
@@ -52,7 +52,7 @@ impl Talker {
     async fn goes_on(&self, more: u64) {
         let target = self.said.load(Ordering::Relaxed) + more;
         let said = || async { (self.said.load(Ordering::Relaxed) >= target).then_some(()) };
-        wait_until("the talk goes on", LIMIT, said).await;
+        wait_for("the talk goes on", LIMIT, said).await;
     }
 }
 

@@ -6,9 +6,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use madang_loadtest::client::HttpClient;
+use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::wait_until;
 use rand::distr::{Alphanumeric, SampleString};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -60,7 +60,7 @@ async fn a_year_of_messages_leaves_every_disk_also_of_a_node_that_was_off() {
     let (path, said) = (format!("/v1/rooms/{room}/messages"), json!({ "cid": "new", "text": "new" }));
     let _: Value = http.request(Method::POST, &path, &json!({}), Some(&said)).await.unwrap();
     let written = (MESSAGES * LETTERS / 2) as u64;
-    wait_until("the rows are on all disks", LIMIT, || {
+    wait_for("the rows are on all disks", LIMIT, || {
         let are_there = (0..3).all(|node| row_bytes(&cluster, node) > written);
         async move { are_there.then_some(()) }
     })
@@ -76,7 +76,7 @@ async fn a_year_of_messages_leaves_every_disk_also_of_a_node_that_was_off() {
     };
     let read = async |url: &String| {
         let http = minji.http(url);
-        wait_until("only the new message is left", FREE_WITHIN, || async {
+        wait_for("only the new message is left", FREE_WITHIN, || async {
             is_clean(beginning(&http, room).await)
         })
         .await
@@ -87,7 +87,7 @@ async fn a_year_of_messages_leaves_every_disk_also_of_a_node_that_was_off() {
     for url in &urls {
         assert_eq!(read(url).await, left);
     }
-    wait_until("the disks are free", FREE_WITHIN, || {
+    wait_for("the disks are free", FREE_WITHIN, || {
         let are_free = (0..3).all(|node| row_bytes(&cluster, node) < before[node] / 2);
         async move { are_free.then_some(()) }
     })

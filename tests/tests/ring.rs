@@ -5,11 +5,12 @@ use std::time::{Duration, Instant};
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{SendMessage, ServerPush};
 use madang_loadtest::meters::counted;
+use madang_test_support::wait_for;
+use madang_tests::checker;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::network::Network;
 use madang_tests::people::{LIMIT, Person, messages, read_forwards};
 use madang_tests::workload::{Chat, Settled, Workload, read_back};
-use madang_tests::{checker, wait_until};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -69,7 +70,7 @@ async fn three_nodes_with_one_seed_list_form_one_system() {
 async fn assert_found(urls: &[&String], person: &Person, count: usize) {
     let words = json!({ "text": "lunch", "limit": 100 });
     for url in urls {
-        wait_until("a search finds everything", CONVERGED_WITHIN, || async {
+        wait_for("a search finds everything", CONVERGED_WITHIN, || async {
             let page: Value =
                 person.http(url).request(Method::GET, "/v1/search", &words, None::<&Value>).await.ok()?;
             let is_whole = page["found"].as_array()?.len() == count && page["partial"] != true;
@@ -176,7 +177,7 @@ async fn assert_refused(url: &str, person: &Person, room: &str) {
 
 /// All nodes give the same log of a room, and it has this cid.
 async fn assert_converges(cluster: &TestCluster, person: &Person, room: &str, cid: &str) {
-    wait_until("all nodes show the same", CONVERGED_WITHIN, || async {
+    wait_for("all nodes show the same", CONVERGED_WITHIN, || async {
         let mut logs = Vec::new();
         for url in cluster.urls() {
             let page =

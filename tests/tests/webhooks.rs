@@ -1,17 +1,14 @@
 //! Promise: a receiver of a room's events gets all of them, in order and once for each id, also when the node that
 //! sends them is killed while they wait.
 
-#[path = "../../node/tests/shared/push_service.rs"]
-mod push_service;
-
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
 
 use madang_loadtest::client::HttpClient;
+use madang_test_support::push_service::{PushService, Received};
 use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::people::{LIMIT, Person};
-use push_service::{PushService, Received};
 use reqwest::Method;
 use serde_json::{Value, json};
 

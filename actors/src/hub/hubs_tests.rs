@@ -1,11 +1,14 @@
-use super::{Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, Logged};
-use crate::feed_position::FeedPos;
-use crate::outbound::Outbound;
+use std::sync::Arc;
+
 use bytes::Bytes;
 use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_test_support::wait_until;
 use parking_lot::Mutex;
-use std::sync::Arc;
-use std::time::Duration;
+
+use super::{Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, Logged};
+use crate::fake_cluster::LIMIT;
+use crate::feed_position::FeedPos;
+use crate::outbound::Outbound;
 
 const ROOM: RoomId = RoomId([1; 16]);
 
@@ -17,15 +20,6 @@ fn event(seq: u64) -> Deliver {
         frame: Bytes::from_static(b"event"),
         pace: DeliveryPace::AtOnce,
     }
-}
-
-async fn until(what: &str, mut holds: impl FnMut() -> bool) {
-    let turns = async {
-        while !holds() {
-            tokio::task::yield_now().await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(10), turns).await.expect(what);
 }
 
 #[derive(Default)]
@@ -56,7 +50,7 @@ fn a_thread_has_one_hub_and_its_sessions_hear_what_others_deliver() {
         local.join(key, ROOM);
         let hub = hubs.get(local.hub().id()).unwrap();
         std::thread::spawn(move || hub.try_deliver(event(1)).unwrap()).join().unwrap();
-        until("the event is queued", || outbound.waiting_bytes() == 5).await;
+        wait_until("the event is queued", LIMIT, || outbound.waiting_bytes() == 5).await;
         hubs.handled().await;
 
         local.unregister(key);
@@ -78,7 +72,7 @@ fn a_full_backlog_refuses_and_lets_senders_wait() {
         hub.try_deliver(event(2)).unwrap();
         assert_eq!(hub.try_deliver(event(3)).unwrap_err().0, event(3));
         hub.deliver(event(3)).await;
-        until("all three are queued", || outbound.waiting_bytes() == 15).await;
+        wait_until("all three are queued", LIMIT, || outbound.waiting_bytes() == 15).await;
         assert_eq!(hub.backlog_bytes(), 0);
     });
 }

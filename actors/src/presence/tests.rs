@@ -6,10 +6,11 @@ use madang_cluster::rules::command::{PresenceOp, StatusChange};
 use madang_storage::id::{RoomId, SessionId, UserId};
 use madang_storage::row;
 use madang_storage::row::{Feature, MemberState, Status, Visibility};
+use madang_test_support::wait_until;
 
 use super::observers::Observers;
 use super::visible_state::{Attention, Availability};
-use crate::fake_cluster::{FakeCluster, until, user};
+use crate::fake_cluster::{FakeCluster, LIMIT, user};
 use crate::options::{ActorOptions, OnOff, PresenceOptions};
 use crate::test_node::{Listener, TestNode, options, run};
 
@@ -39,7 +40,7 @@ fn is_online(yard: &TestNode, user: &UserId) -> bool {
 
 /// Waits until all of these lines have arrived, and checks that nothing else has.
 async fn hears(listener: &mut Listener, what: &str, lines: &str) {
-    until(what, || listener.heard().len() >= lines.len()).await;
+    wait_until(what, LIMIT, || listener.heard().len() >= lines.len()).await;
     assert_eq!(listener.heard(), lines);
 }
 
@@ -94,7 +95,7 @@ fn who_puts_every_device_down_is_idle() {
         // The laptop becomes inactive without a report from its client.
         hears(&mut jun, "minji is idle again", "minji online\nminji idle\nminji online\nminji idle\n").await;
         presence.active(&minji, LAPTOP);
-        until("minji does something", || jun.heard().ends_with("idle\nminji online\n")).await;
+        wait_until("minji does something", LIMIT, || jun.heard().ends_with("idle\nminji online\n")).await;
         yard.actors.stop().await;
     });
 }
@@ -120,12 +121,12 @@ fn a_status_is_told_and_who_is_invisible_is_offline_to_others_and_not_to_their_o
         let show =
             |visibility| PresenceOp::Show { visibility: Some(visibility), status: None, status_for_ms: None };
         cluster.show(minji.clone(), show(Visibility::Invisible));
-        until("minji hides", || jun.heard().ends_with("minji offline (lunch)\n")).await;
+        wait_until("minji hides", LIMIT, || jun.heard().ends_with("minji offline (lunch)\n")).await;
         assert_eq!(state(&yard, &minji), Availability::Offline);
         cluster.show(minji.clone(), show(Visibility::Visible));
-        until("minji shows up", || jun.heard().ends_with("minji online (lunch)\n")).await;
+        wait_until("minji shows up", LIMIT, || jun.heard().ends_with("minji online (lunch)\n")).await;
         let about_oneself = "you are Visible\nyou are Invisible\nyou are Visible\n";
-        until("minji's phone heard all", || own.heard() == about_oneself).await;
+        wait_until("minji's phone heard all", LIMIT, || own.heard() == about_oneself).await;
         yard.actors.stop().await;
     });
 }
@@ -139,12 +140,12 @@ fn large_rooms_are_not_told() {
         watch(&yard, &cluster, &haneul);
         cluster.joined.store(201, Ordering::Relaxed);
         yard.actors.presence().opened(&minji, PHONE);
-        until("minji is online", || is_online(&yard, &minji)).await;
+        wait_until("minji is online", LIMIT, || is_online(&yard, &minji)).await;
         yard.actors.presence().closed(&minji, PHONE);
-        until("minji was told of", || !is_online(&yard, &minji)).await;
+        wait_until("minji was told of", LIMIT, || !is_online(&yard, &minji)).await;
         cluster.joined.store(200, Ordering::Relaxed);
         yard.actors.presence().opened(&haneul, PHONE);
-        until("haneul is here", || jun.heard().contains("haneul online")).await;
+        wait_until("haneul is here", LIMIT, || jun.heard().contains("haneul online")).await;
         assert!(!jun.heard().contains("minji online"), "{}", jun.heard());
         yard.actors.stop().await;
     });
@@ -221,16 +222,17 @@ fn who_is_on_one_node_is_online_on_all_wherever_the_home_is() {
         let (minji, haneul) = (user("minji"), user("haneul"));
         first.actors.presence().opened(&minji, PHONE);
         second.actors.presence().opened(&haneul, PHONE);
-        until("jun hears", || jun.heard() == "minji online\n").await;
-        until("both know", || is_online(&second, &minji) && is_online(&first, &haneul)).await;
+        wait_until("jun hears", LIMIT, || jun.heard() == "minji online\n").await;
+        wait_until("both know", LIMIT, || is_online(&second, &minji) && is_online(&first, &haneul)).await;
         assert_eq!(second.actors.meter().read().users_online, 1, "counted where the connection is");
         first.actors.presence().closed(&minji, PHONE);
-        until("minji has gone", || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("minji has gone", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
         second.actors.presence().attend(&haneul, PHONE, Attention::Away);
-        until("haneul is idle", || state(&first, &haneul) == Availability::Idle).await;
+        wait_until("haneul is idle", LIMIT, || state(&first, &haneul) == Availability::Idle).await;
         // Reported on another node than the one with the connection.
         first.actors.presence().attend(&haneul, PHONE, Attention::Active);
-        until("haneul is back", || is_online(&first, &haneul) && is_online(&second, &haneul)).await;
+        wait_until("haneul is back", LIMIT, || is_online(&first, &haneul) && is_online(&second, &haneul))
+            .await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -242,17 +244,17 @@ fn who_is_on_two_nodes_and_leaves_one_stays_online() {
         let ((first, _), (second, _), mut jun) = two_nodes().await;
         let minji = user("minji");
         first.actors.presence().opened(&minji, PHONE);
-        until("minji is here", || jun.heard() == "minji online\n").await;
+        wait_until("minji is here", LIMIT, || jun.heard() == "minji online\n").await;
         second.actors.presence().opened(&minji, LAPTOP);
         second.actors.presence().attend(&minji, LAPTOP, Attention::Away);
         first.actors.presence().closed(&minji, PHONE);
-        until("the phone is gone", || state(&second, &minji) == Availability::Idle).await;
+        wait_until("the phone is gone", LIMIT, || state(&second, &minji) == Availability::Idle).await;
         // By the time that another user has come and gone, the grace period is over.
         let haneul = user("haneul");
         first.actors.presence().opened(&haneul, PHONE);
-        until("haneul is here", || is_online(&second, &haneul)).await;
+        wait_until("haneul is here", LIMIT, || is_online(&second, &haneul)).await;
         first.actors.presence().closed(&haneul, PHONE);
-        until("haneul has gone", || !is_online(&second, &haneul)).await;
+        wait_until("haneul has gone", LIMIT, || !is_online(&second, &haneul)).await;
         assert_eq!((state(&first, &minji), state(&second, &minji)), (Availability::Idle, Availability::Idle));
         assert_eq!(jun.heard(), "minji online\nminji idle\n");
         first.actors.stop().await;
@@ -267,13 +269,14 @@ fn the_users_of_a_node_that_cannot_be_reached_go_offline_after_the_grace_period(
         let mut jun = watch(&first, &one, &user("minji"));
         let minji = user("minji");
         second.actors.presence().opened(&minji, PHONE);
-        until("minji is here", || jun.heard() == "minji online\n").await;
+        wait_until("minji is here", LIMIT, || jun.heard() == "minji online\n").await;
         one.unlink(&two);
         assert!(is_online(&first, &minji), "for the grace period");
-        until("minji has gone", || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("minji has gone", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
         // The other node is reachable again, and minji was connected to it all the time.
         one.link(&two);
-        until("minji is back", || jun.heard() == "minji online\nminji offline\nminji online\n").await;
+        wait_until("minji is back", LIMIT, || jun.heard() == "minji online\nminji offline\nminji online\n")
+            .await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -286,23 +289,30 @@ fn nobody_goes_offline_while_the_home_moves_and_those_who_left_meanwhile_do() {
         let (minji, haneul) = (user("minji"), user("haneul"));
         first.actors.presence().opened(&minji, PHONE);
         second.actors.presence().opened(&haneul, PHONE);
-        until("both know", || is_online(&second, &minji) && is_online(&first, &haneul)).await;
+        wait_until("both know", LIMIT, || is_online(&second, &minji) && is_online(&first, &haneul)).await;
         for (from, to) in [(&one, (&two, 2)), (&two, (&one, 1)), (&one, (&two, 2))] {
             hand_over(from, (to.0, to.1));
             // Another user comes and goes, so that the new home is certainly at work.
             let guest = user(&format!("guest{}", to.1));
             first.actors.presence().opened(&guest, LAPTOP);
-            until("the guest is here", || is_online(&first, &guest) && is_online(&second, &guest)).await;
+            wait_until("the guest is here", LIMIT, || {
+                is_online(&first, &guest) && is_online(&second, &guest)
+            })
+            .await;
             first.actors.presence().closed(&guest, LAPTOP);
-            until("the guest has gone", || !is_online(&first, &guest) && !is_online(&second, &guest)).await;
+            wait_until("the guest has gone", LIMIT, || {
+                !is_online(&first, &guest) && !is_online(&second, &guest)
+            })
+            .await;
             assert!(is_online(&first, &minji) && is_online(&second, &minji), "home on {}", to.1);
             assert!(is_online(&first, &haneul) && is_online(&second, &haneul), "home on {}", to.1);
         }
         first.actors.presence().closed(&minji, PHONE);
         hand_over(&two, (&one, 1));
-        until("minji has gone", || !is_online(&first, &minji) && !is_online(&second, &minji)).await;
+        wait_until("minji has gone", LIMIT, || !is_online(&first, &minji) && !is_online(&second, &minji))
+            .await;
         assert!(is_online(&first, &haneul) && is_online(&second, &haneul));
-        until("jun heard it", || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("jun heard it", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -315,13 +325,14 @@ fn the_users_of_a_home_that_died_go_offline_and_those_who_moved_within_the_grace
         let (minji, haneul) = (user("minji"), user("haneul"));
         first.actors.presence().opened(&minji, PHONE);
         first.actors.presence().opened(&haneul, PHONE);
-        until("both are here", || is_online(&second, &minji) && is_online(&second, &haneul)).await;
+        wait_until("both are here", LIMIT, || is_online(&second, &minji) && is_online(&second, &haneul))
+            .await;
         one.unlink(&two);
         two.leader.send_replace(Leader::Here);
         second.actors.presence().opened(&haneul, PHONE);
-        until("minji has gone", || !is_online(&second, &minji)).await;
+        wait_until("minji has gone", LIMIT, || !is_online(&second, &minji)).await;
         assert!(is_online(&second, &haneul));
-        until("jun heard it", || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("jun heard it", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
         first.actors.stop().await;
         second.actors.stop().await;
     });
@@ -333,17 +344,18 @@ fn a_home_on_a_node_that_has_just_started_learns_from_the_others_who_was_there()
         let ((first, one), (second, two), mut jun) = two_nodes().await;
         let minji = user("minji");
         first.actors.presence().opened(&minji, PHONE);
-        until("minji is here", || jun.heard() == "minji online\n").await;
+        wait_until("minji is here", LIMIT, || jun.heard() == "minji online\n").await;
         // The home's node dies with minji's connection before the third node has heard anything.
         one.unlink(&two);
         let three = FakeCluster::of_node(3, 1);
         three.link(&two);
         two.leader.send_replace(Leader::Node(3));
         let third = TestNode::start(three.clone(), options()).await;
-        until("the new home knows", || is_online(&third, &minji)).await;
+        wait_until("the new home knows", LIMIT, || is_online(&third, &minji)).await;
         assert_eq!(jun.heard(), "minji online\n", "for the grace period");
-        until("minji has gone", || !is_online(&third, &minji) && !is_online(&second, &minji)).await;
-        until("jun heard it", || jun.heard() == "minji online\nminji offline\n").await;
+        wait_until("minji has gone", LIMIT, || !is_online(&third, &minji) && !is_online(&second, &minji))
+            .await;
+        wait_until("jun heard it", LIMIT, || jun.heard() == "minji online\nminji offline\n").await;
         for node in [first, second, third] {
             node.actors.stop().await;
         }
@@ -360,7 +372,7 @@ fn a_node_that_is_linked_late_learns_who_is_online_elsewhere() {
         let users: Vec<_> = (0..2_500).map(|number| user(&format!("user{number}"))).collect();
         users.iter().for_each(|user| first.actors.presence().opened(user, PHONE));
         one.link(&two);
-        until("all are known", || users.iter().all(|user| is_online(&second, user))).await;
+        wait_until("all are known", LIMIT, || users.iter().all(|user| is_online(&second, user))).await;
         assert!(!is_online(&second, &user("jun")));
         first.actors.stop().await;
         second.actors.stop().await;

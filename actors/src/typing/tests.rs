@@ -5,10 +5,11 @@ use madang_cluster::Leader;
 use madang_cluster::rules::command::Refusal;
 use madang_storage::id::{RoomId, SessionId};
 use madang_storage::row::MemberState;
+use madang_test_support::wait_until;
 
 use super::Typing;
 use crate::error::ActorError;
-use crate::fake_cluster::{FakeCluster, until, user};
+use crate::fake_cluster::{FakeCluster, LIMIT, user};
 use crate::test_node::{Listener, TestNode, options, run};
 
 const ROOM: RoomId = RoomId([1; 16]);
@@ -37,7 +38,7 @@ fn all_listeners_but_the_device_itself_are_told_at_once() {
         let (mut phone, mut laptop) = (listen(&yard, &cluster, PHONE), listen(&yard, &cluster, LAPTOP));
         types(&yard, Typing::On).await.unwrap().unwrap();
         types(&yard, Typing::Off).await.unwrap().unwrap();
-        until("the laptop hears", || laptop.heard() == "jun types: On\njun types: Off\n").await;
+        wait_until("the laptop hears", LIMIT, || laptop.heard() == "jun types: On\njun types: Off\n").await;
         assert_eq!(phone.heard(), "");
         yard.actors.stop().await;
     });
@@ -73,7 +74,7 @@ fn it_is_told_on_all_nodes_whichever_leads() {
         types(&second, Typing::On).await.unwrap().unwrap();
         types(&first, Typing::Off).await.unwrap().unwrap();
         let both = "jun types: On\njun types: Off\n";
-        until("both hear", || here.heard() == both && there.heard() == both).await;
+        wait_until("both hear", LIMIT, || here.heard() == both && there.heard() == both).await;
         one.unlink(&two);
         assert!(types(&second, Typing::On).await.is_err(), "nobody waits for a leader with this");
         first.actors.stop().await;

@@ -82,8 +82,8 @@ mod tests {
         let told = |missed: &mut MissedTurns, turns: u32, missing: &[u64]| {
             (0..turns).flat_map(|_| missed.turn(missing)).collect::<Vec<_>>()
         };
-        assert_eq!(told(&mut missed, MISSED_MAX - 1, &[2]), []);
-        assert_eq!(told(&mut missed, 1, &[]), [], "it is back");
+        assert_eq!(told(&mut missed, MISSED_MAX - 1, &[2]), [0_u64; 0]);
+        assert_eq!(told(&mut missed, 1, &[]), [0_u64; 0], "it is back");
         assert_eq!(told(&mut missed, 2 * MISSED_MAX, &[2, 3]), [2, 3]);
     }
 }

@@ -145,7 +145,7 @@ mod tests {
             let per_second = NonZeroU32::new(per_second).unwrap();
             super::portions(bytes, per_second).map(NonZeroU32::get).collect::<Vec<_>>()
         };
-        assert_eq!(portions(0, 4), []);
+        assert_eq!(portions(0, 4), [0_u32; 0]);
         assert_eq!(portions(2_049, 4), [3]);
         assert_eq!(portions(9 * PACE_UNIT_BYTES, 4), [4, 4, 1]);
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
+use madang_test_support::wait_until;
 use tempfile::TempDir;
 
 use crate::cluster::Cluster;
@@ -20,22 +21,16 @@ async fn node(seeds: &[&Cluster], text_bytes_max: usize) -> (Cluster, TempDir) {
     (Cluster::start(options, log, state).await.unwrap(), dir)
 }
 
-async fn until(what: &str, holds: impl Fn() -> bool) {
-    let turns = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    };
-    tokio::time::timeout(LIMIT, turns).await.unwrap_or_else(|_| panic!("never: {what}"));
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn linked_nodes_know_what_the_others_take_and_what_they_promise() {
     let (first, _first_dir) = node(&[], 16_384).await;
     let (second, _second_dir) = node(&[&first], 4_096).await;
     let (third, _third_dir) = node(&[&first, &second], 32_768).await;
     let nodes = [&first, &second, &third];
-    until("all take what all others take", || nodes.iter().all(|node| node.text_bytes_max() == 4_096)).await;
+    wait_until("all take what all others take", LIMIT, || {
+        nodes.iter().all(|node| node.text_bytes_max() == 4_096)
+    })
+    .await;
 
     // A lease needs a majority of the three voters. Without one every read would ask them.
     let holds_lease = |node: &&Cluster, group: u16| {
@@ -44,7 +39,7 @@ async fn linked_nodes_know_what_the_others_take_and_what_they_promise() {
             replica.group.members().voters.len() == nodes.len() && replica.group.holds_lease()
         })
     };
-    until("every group has a leader that need not ask", || {
+    wait_until("every group has a leader that need not ask", LIMIT, || {
         (0..=2).all(|group| nodes.iter().any(|node| holds_lease(node, group)))
     })
     .await;

@@ -2,8 +2,9 @@
 
 use bytes::Bytes;
 use madang_cluster::network::link::{ClusterSecret, LinkClientOptions, LinkError, LinkOptions, ask};
+use madang_test_support::wait_until;
 
-use crate::support::{NEVER, Node, SOON, calm, myself, wait_until};
+use crate::support::{NEVER, Node, SOON, calm, myself};
 
 fn client(secret: &str) -> LinkClientOptions {
     LinkClientOptions { secret: Some(ClusterSecret::new(secret)), tls: None }
@@ -21,7 +22,7 @@ async fn a_question_is_answered_before_and_after_the_node_joined() {
         node.links.activate(myself(1)).await.unwrap();
     }
     // The counter is updated a moment after the caller has the answer.
-    wait_until("all four are counted", || node.links.meters().asks == 4).await;
+    wait_until("all four are counted", SOON, || node.links.meters().asks == 4).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -67,7 +68,7 @@ async fn a_question_that_is_not_answered_in_time_may_have_been_heard() {
     let options = client("between us");
     let asking = ask(&options, &address, Bytes::from(NEVER), SOON);
     let closing = async {
-        wait_until("both were heard", || patient.door.asked() == 2).await;
+        wait_until("both were heard", SOON, || patient.door.asked() == 2).await;
         patient.links.shutdown().await;
     };
     let (error, ()) = tokio::join!(asking, closing);

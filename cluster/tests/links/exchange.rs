@@ -4,10 +4,9 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_cluster::network::link::{Lane, LinkError};
+use madang_test_support::wait_until;
 
-use crate::support::{
-    ECHO, FAIL, GATED, Heard, Node, PANIC, SIZED, SOON, calm, introduce, myself, pair, wait_until,
-};
+use crate::support::{ECHO, FAIL, GATED, Heard, Node, PANIC, SIZED, SOON, calm, introduce, myself, pair};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_nodes_ask_each_other_on_both_lanes() {
@@ -23,7 +22,7 @@ async fn two_nodes_ask_each_other_on_both_lanes() {
             assert!(lane.sent_bytes > 0 && lane.received_bytes > 0);
         }
     }
-    wait_until("both doors are told", || {
+    wait_until("both doors are told", SOON, || {
         one.door.count(&Heard::Linked(2)) == 1 && two.door.count(&Heard::Linked(1)) == 1
     })
     .await;
@@ -103,18 +102,18 @@ async fn a_request_without_an_answer_ends_in_time_and_holds_nobody_up() {
 async fn a_peer_that_is_removed_is_cut_off_and_one_that_shuts_down_breaks_what_waits() {
     let (one, two) = pair(calm()).await;
     let waiting = one.links.request(2, Lane::Bulk, GATED, Bytes::new(), SOON);
-    wait_until("the request is there", || two.door.heard().len() > 1).await;
+    wait_until("the request is there", SOON, || two.door.heard().len() > 1).await;
     two.links.shutdown().await;
     assert_eq!(waiting.await, Err(LinkError::Broken { node: 2 }));
     one.is_not_linked_to(2).await;
-    wait_until("the door is told", || one.door.count(&Heard::Unlinked(2)) == 1).await;
+    wait_until("the door is told", SOON, || one.door.count(&Heard::Unlinked(2)) == 1).await;
 
     let again = Node::start(calm(), myself(2)).await;
     introduce(&one, &again).await;
     again.links.set_peers(std::collections::BTreeMap::new());
     one.is_not_linked_to(2).await;
     again.is_not_linked_to(1).await;
-    wait_until("the reason is known", || {
+    wait_until("the reason is known", SOON, || {
         let answer = futures_util::FutureExt::now_or_never(one.asks(2, Lane::Bulk, ECHO, ""));
         matches!(answer, Some(Err(LinkError::Refused { why })) if why.contains("node 1 is unknown here"))
     })

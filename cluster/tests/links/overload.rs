@@ -5,10 +5,11 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use madang_cluster::network::link::{Lane, LinkError, LinkOptions, LinkRuntimes};
+use madang_test_support::wait_until;
 use tokio::runtime::{Builder, Runtime};
 
 use crate::proxy::{Flow, Proxy};
-use crate::support::{ECHO, GATED, Node, SOON, calm, introduce, myself, pair, wait_until};
+use crate::support::{ECHO, GATED, Node, SOON, calm, introduce, myself, pair};
 
 const PIECE_BYTES: usize = 64 * 1024;
 
@@ -59,7 +60,7 @@ async fn requests_beyond_what_a_peer_holds_in_hand_are_answered_busy() {
     let (one, two) = pair(narrow()).await;
     let answers: Vec<_> = (0..60).map(|_| one.links.request(2, Lane::Bulk, GATED, piece(), SOON)).collect();
     let mut more = Vec::new();
-    wait_until("some are in hand and others busy", || {
+    wait_until("some are in hand and others busy", SOON, || {
         more.push(one.links.request(2, Lane::Bulk, GATED, piece(), SOON));
         two.links.meters().bulk.overloads > 0
     })
@@ -112,7 +113,7 @@ fn a_saturated_bulk_lane_does_not_delay_raft() {
                 })
             })
             .collect();
-        wait_until("the flood", || one.links.meters().bulk.received_bytes > 32 << 20).await;
+        wait_until("the flood", SOON, || one.links.meters().bulk.received_bytes > 32 << 20).await;
         let on_raft = median(&one, Lane::Raft, Bytes::from("urgent"), 200).await;
         let on_bulk = median(&one, Lane::Bulk, Bytes::from("not urgent"), 20).await;
         flood.iter().for_each(tokio::task::JoinHandle::abort);

@@ -7,8 +7,9 @@ use std::process::{Child, Command, Stdio};
 
 use bytes::Bytes;
 use madang_cluster::network::link::{Lane, LinkError, LinkOptions};
+use madang_test_support::wait_until;
 
-use crate::support::{ECHO, GATED, Heard, Node, SOON, calm, myself, wait_until};
+use crate::support::{ECHO, GATED, Heard, Node, SOON, calm, myself};
 
 /// Set for the peer: the address of node 1.
 const NODE_ONE: &str = "MADANG_TEST_LINKS_NODE_ONE";
@@ -71,7 +72,7 @@ async fn a_stopped_process_is_noticed_and_linked_again_when_it_goes_on() {
     peer.signal("-STOP");
     assert_eq!(waiting.await, Err(LinkError::Broken { node: 2 }));
     one.is_not_linked_to(2).await;
-    wait_until("the door is told", || one.door.count(&Heard::Unlinked(2)) > 0).await;
+    wait_until("the door is told", SOON, || one.door.count(&Heard::Unlinked(2)) > 0).await;
     peer.signal("-CONT");
     one.is_linked_to(2).await;
 

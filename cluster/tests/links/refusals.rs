@@ -3,8 +3,9 @@
 use bytes::Bytes;
 use futures_util::FutureExt;
 use madang_cluster::network::link::{ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions};
+use madang_test_support::wait_until;
 
-use crate::support::{ECHO, Node, calm, myself, wait_until};
+use crate::support::{ECHO, Node, SOON, calm, myself};
 
 /// Node 1 tries to reach node 2. Answers the refusal.
 async fn why(
@@ -18,7 +19,7 @@ async fn why(
     two.knows(knows, one.address());
     one.knows(meant, two.address());
     let mut why = None;
-    wait_until("a refusal", || {
+    wait_until("a refusal", SOON, || {
         why = refusal(&one, meant.node);
         why.is_some()
     })
@@ -88,7 +89,8 @@ async fn a_node_that_has_not_joined_refuses_links_and_takes_them_later() {
     let two = Node::listen(calm()).await;
     let one = Node::start(calm(), myself(1)).await;
     one.knows(myself(2), two.address());
-    wait_until("a refusal", || refusal(&one, 2).is_some_and(|why| why.contains("has not joined"))).await;
+    wait_until("a refusal", SOON, || refusal(&one, 2).is_some_and(|why| why.contains("has not joined")))
+        .await;
     two.knows(myself(1), one.address());
     two.links.activate(myself(2)).await.unwrap();
     one.is_linked_to(2).await;

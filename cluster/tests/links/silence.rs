@@ -2,9 +2,10 @@
 
 use bytes::Bytes;
 use madang_cluster::network::link::{Lane, LinkError, LinkOptions};
+use madang_test_support::wait_until;
 
 use crate::proxy::{Flow, Proxy};
-use crate::support::{BREAK, ECHO, GATED, Heard, Node, SOON, calm, myself, pair, wait_until};
+use crate::support::{BREAK, ECHO, GATED, Heard, Node, SOON, calm, myself, pair};
 
 /// Options that detect silence quickly.
 fn attentive() -> LinkOptions {
@@ -32,7 +33,7 @@ async fn notices_and_mends(stop: impl FnOnce(&Proxy)) {
             two.links.request(1, lane, GATED, Bytes::new(), SOON),
         ]
     });
-    wait_until("the requests are there", || {
+    wait_until("the requests are there", SOON, || {
         [(&one, 2), (&two, 1)].iter().all(|(node, peer)| {
             let request = |lane| node.door.count(&Heard::Request(*peer, lane, Bytes::new()));
             request(Lane::Raft) + request(Lane::Bulk) == 2
@@ -48,7 +49,7 @@ async fn notices_and_mends(stop: impl FnOnce(&Proxy)) {
     one.is_not_linked_to(2).await;
     two.is_not_linked_to(1).await;
     assert_eq!(one.asks(2, Lane::Raft, ECHO, "").await, Err(LinkError::NotLinked { node: 2 }));
-    wait_until("both doors are told", || {
+    wait_until("both doors are told", SOON, || {
         one.door.count(&Heard::Unlinked(2)) > 0 && two.door.count(&Heard::Unlinked(1)) > 0
     })
     .await;
@@ -99,7 +100,7 @@ async fn a_peer_that_comes_back_takes_the_place_of_its_half_open_link() {
     one.is_linked_to(2).await;
     wait_until_answered(&one, 2, Lane::Raft).await;
     wait_until_answered(&one, 2, Lane::Bulk).await;
-    wait_until("the newest link is told", || two.door.count(&Heard::Linked(1)) > 1).await;
+    wait_until("the newest link is told", SOON, || two.door.count(&Heard::Linked(1)) > 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -120,7 +121,7 @@ async fn a_lane_whose_actors_die_starts_them_again_and_is_linked_again() {
     let (one, two) = pair(attentive()).await;
     let broken = one.asks(2, Lane::Bulk, BREAK, "").await;
     assert_eq!(broken, Err(LinkError::Broken { node: 2 }));
-    wait_until("the lane is linked again", || one.links.meters().bulk.reconnects == 1).await;
+    wait_until("the lane is linked again", SOON, || one.links.meters().bulk.reconnects == 1).await;
     wait_until_answered(&one, 2, Lane::Bulk).await;
     wait_until_answered(&two, 1, Lane::Bulk).await;
     assert_eq!(one.links.meters().raft.links, 1, "the other lane was not touched");
@@ -131,6 +132,6 @@ async fn an_idle_link_stays() {
     let (one, two) = pair(attentive()).await;
     let bytes = one.links.meters().raft.received_bytes;
     // Heartbeats for several times the limit of silence.
-    wait_until("many signs of life", || one.links.meters().raft.received_bytes > bytes + 2_000).await;
+    wait_until("many signs of life", SOON, || one.links.meters().raft.received_bytes > bytes + 2_000).await;
     assert_eq!((one.links.meters().raft.links, two.links.meters().bulk.links), (1, 1));
 }

@@ -3,11 +3,12 @@
 use std::io::ErrorKind;
 
 use madang_cluster::network::link::LinkOptions;
+use madang_test_support::wait_until;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::support::{Node, SOON, calm, introduce, myself, wait_until};
+use crate::support::{Node, SOON, calm, introduce, myself};
 
 fn hasty() -> LinkOptions {
     LinkOptions { handshake_timeout_ms: 500, ..calm() }
@@ -36,7 +37,7 @@ async fn garbage_and_silence_are_hung_up_on_and_counted() {
     ];
     for (n, bytes) in garbage.into_iter().enumerate() {
         is_hung_up_on(&node, bytes).await;
-        wait_until("it is counted", || node.links.meters().broken_handshakes == n as u64 + 1).await;
+        wait_until("it is counted", SOON, || node.links.meters().broken_handshakes == n as u64 + 1).await;
     }
     assert_eq!(node.links.meters().refused_handshakes, 0);
 }
@@ -69,6 +70,6 @@ async fn no_more_strangers_than_allowed_are_listened_to_and_peers_get_in_after_t
     for _ in 0..12 {
         crowd.push(TcpStream::connect(two.address()).await.unwrap());
     }
-    wait_until("the rest is refused", || two.links.meters().refused_connections >= 8).await;
+    wait_until("the rest is refused", SOON, || two.links.meters().refused_connections >= 8).await;
     introduce(&one, &two).await;
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -12,6 +12,7 @@ use madang_cluster::network::link::{
     ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions, LinkRuntimes, PeerAddress, PeerLinks,
     RequestHandler,
 };
+use madang_test_support::wait_until;
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
@@ -33,15 +34,6 @@ pub(crate) const SIZED: u8 = 5;
 
 /// The longest that a test waits for an expected event.
 pub(crate) const SOON: Duration = Duration::from_secs(30);
-
-/// Waits until `ready`; fails after [`SOON`].
-pub(crate) async fn wait_until(what: &str, mut ready: impl FnMut() -> bool) {
-    let began = Instant::now();
-    while !ready() {
-        assert!(began.elapsed() < SOON, "not in time: {what}");
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
-}
 
 /// What arrived at a node.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -190,11 +182,11 @@ impl Node {
     }
 
     pub(crate) async fn is_linked_to(&self, node: u64) {
-        wait_until(&format!("a link to node {node}"), || self.links.linked().contains(&node)).await;
+        wait_until(&format!("a link to node {node}"), SOON, || self.links.linked().contains(&node)).await;
     }
 
     pub(crate) async fn is_not_linked_to(&self, node: u64) {
-        wait_until(&format!("no link to node {node}"), || !self.links.linked().contains(&node)).await;
+        wait_until(&format!("no link to node {node}"), SOON, || !self.links.linked().contains(&node)).await;
     }
 
     pub(crate) async fn asks(

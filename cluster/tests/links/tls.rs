@@ -6,10 +6,11 @@ use bytes::Bytes;
 use madang_cluster::network::link::{
     ClusterSecret, Lane, LinkClientOptions, LinkError, LinkOptions, LinkTls, ask,
 };
+use madang_test_support::wait_until;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use tempfile::TempDir;
 
-use crate::support::{ECHO, Node, SOON, calm, myself, pair, wait_until};
+use crate::support::{ECHO, Node, SOON, calm, myself, pair};
 
 /// An authority that signs nodes' certificates.
 struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -80,7 +81,7 @@ async fn another_authority_and_another_host_are_refused() {
     let friend = authority.signs(ours.path(), "127.0.0.1");
     let error = ask(&client(Some(&friend)), &address, Bytes::new(), SOON).await.unwrap_err();
     assert!(error.to_string().contains("not valid for name"), "{error}");
-    wait_until("all are counted", || {
+    wait_until("all are counted", SOON, || {
         node.links.meters().broken_handshakes == 2 && elsewhere.links.meters().broken_handshakes == 1
     })
     .await;
@@ -99,7 +100,7 @@ async fn a_plain_node_and_one_with_tls_tell_their_operators_what_is_wrong() {
     let plain = Node::start(calm(), myself(1)).await;
     let error = ask(&client(Some(&tls)), &plain.address().to_string(), Bytes::new(), SOON).await.unwrap_err();
     assert!(matches!(error, LinkError::Unreachable { .. }), "{error:?}");
-    wait_until("both are counted", || {
+    wait_until("both are counted", SOON, || {
         plain.links.meters().broken_handshakes == 1 && secure.links.meters().broken_handshakes == 1
     })
     .await;
@@ -111,5 +112,5 @@ async fn a_silent_caller_of_a_tls_port_is_hung_up_on() {
     let tls = Authority::new().signs(dir.path(), "127.0.0.1");
     let node = Node::listen(LinkOptions { handshake_timeout_ms: 200, ..secured(&tls) }).await;
     let _silent = tokio::net::TcpStream::connect(node.address()).await.unwrap();
-    wait_until("it is counted", || node.links.meters().broken_handshakes == 1).await;
+    wait_until("it is counted", SOON, || node.links.meters().broken_handshakes == 1).await;
 }

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::meta::{NodeState, Tunables};
-
 use madang_cluster::ClusterOptions;
+use madang_cluster::rules::meta::{NodeState, Tunables};
+use madang_test_support::ask_until;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 /// How long a node must be unreachable until others replace it.
@@ -14,13 +15,13 @@ const PATIENCE: Duration = Duration::from_secs(3);
 async fn tune(node: &TestNode) {
     let substitute_after_ms = u64::try_from(PATIENCE.as_millis()).unwrap();
     let tunables = Tunables { substitute_after_ms, ..Tunables::default() };
-    until("META takes it", async || operator(node).tune(tunables.clone()).await.is_ok()).await;
+    ask_until("META takes it", LIMIT, async || operator(node).tune(tunables.clone()).await.is_ok()).await;
 }
 
 /// Waits until the node has this state, and every group is placed as the ring wants it and has three
 /// reachable voters.
 async fn stands(node: &TestNode, id: u64, state: NodeState) {
-    until(&format!("node {id} is {state}, and every group whole"), async || {
+    ask_until(&format!("node {id} is {state}, and every group whole"), LIMIT, async || {
         let overview = node.cluster.overview().await;
         let reachable = |id: &u64| overview.nodes.iter().any(|node| node.node == *id && node.reachable);
         let mut shards = overview.groups.iter().filter(|group| group.group != "meta");
@@ -50,7 +51,7 @@ async fn others_stand_in_for_a_node_that_stays_away_until_it_is_back() {
     options.peers.link.listen = address;
     let back = TestNode::start_at(left_behind, &[&nodes[0]], options).await;
     stands(&nodes[0], id, NodeState::Up).await;
-    until("it holds what it held", async || held(&back) == held_before).await;
+    ask_until("it holds what it held", LIMIT, async || held(&back) == held_before).await;
     assert_eq!(cids(&back).await, ["meanwhile"]);
 }
 

@@ -9,7 +9,9 @@ use madang_cluster::rules::command::{AccountOp, Op, RoomOp};
 use madang_cluster::{BackupCheck, BackupRow, ClusterOptions, FaultSwitch, unpack_part};
 use madang_storage::id::RoomId;
 use madang_storage::row::{Effect, MemberRow, MemberState, OutboxRow, Row, UserRoomRow, table};
+use madang_test_support::ask_until;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 const PEOPLE: u8 = 8;
@@ -108,7 +110,7 @@ async fn agreeing(fault: FaultSwitch, backups: usize) -> usize {
         let (members, listed) = joined(&back_up(&nodes[number % 3]).await);
         assert!(!members.is_empty());
         agree += usize::from(members == listed);
-        until("people go on", async || steps.load(Ordering::Relaxed) > before + 50).await;
+        ask_until("people go on", LIMIT, async || steps.load(Ordering::Relaxed) > before + 50).await;
     }
     stop.store(true, Ordering::Relaxed);
     for task in restless {

@@ -5,7 +5,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use madang_cluster::{ClusterOptions, DiskCheckOptions, FaultSwitch};
+use madang_test_support::ask_until;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 /// Enough messages for some blocks of rows.
@@ -59,7 +61,7 @@ async fn is_renewed(breach: FaultSwitch, limit: Duration) -> bool {
     damaged.checkpoint().await.unwrap();
     assert!(!damaged.metrics().damaged);
     damage_rows(nodes[1].path(), ALL);
-    until("the damage is found", async || damaged.metrics().damaged).await;
+    ask_until("the damage is found", LIMIT, async || damaged.metrics().damaged).await;
     let begun = Instant::now();
     let begins_anew = |node: &TestNode| node.cluster.meta().borrow().begins_anew(damaged.node_id());
     while !(begins_anew(&nodes[0]) && begins_anew(&nodes[1])) {
@@ -91,7 +93,7 @@ async fn a_node_starts_although_all_its_rows_are_damaged_and_begins_anew() {
     let sent = talk(&first).await;
     let (id, address) = (second.cluster.node_id(), second.cluster.peer_address());
     let has_stamp = |node: &TestNode| node.cluster.meta().borrow().nodes[&id].stamp.is_some();
-    until("its folder has a stamp, and it knows that", async || has_stamp(&second)).await;
+    ask_until("its folder has a stamp, and it knows that", LIMIT, async || has_stamp(&second)).await;
     let folder = second.stop().await;
     damage_rows(folder.path(), ALL);
 
@@ -100,7 +102,7 @@ async fn a_node_starts_although_all_its_rows_are_damaged_and_begins_anew() {
     options.peers.link.listen = address;
     let damaged = TestNode::start_at(folder, &[&first, &third], options).await;
     assert!(damaged.cluster.metrics().damaged);
-    until("it may begin anew", async || damaged.cluster.meta().borrow().begins_anew(id)).await;
+    ask_until("it may begin anew", LIMIT, async || damaged.cluster.meta().borrow().begins_anew(id)).await;
     assert_eq!(cids(&first).await, sent);
 }
 
@@ -109,7 +111,7 @@ async fn who_reads_damaged_rows_gets_them_from_another_node() {
     let options = checking(0, FaultSwitch::None);
     let first = TestNode::start_as(&[], options.clone()).await;
     let nodes = [TestNode::start_as(&[&first], options).await, first];
-    until("both hold everything", async || {
+    ask_until("both hold everything", LIMIT, async || {
         let groups = nodes[0].cluster.overview().await.groups;
         groups.iter().all(|group| group.settled && group.leader.is_some() && group.voters.len() == 2)
     })
@@ -122,7 +124,7 @@ async fn who_reads_damaged_rows_gets_them_from_another_node() {
 
     // The other one alone is no majority, so the node stays, and leads nothing any more.
     let id = nodes[0].cluster.node_id();
-    until("the other node leads everything", async || {
+    ask_until("the other node leads everything", LIMIT, async || {
         let overview = nodes[1].cluster.overview().await;
         let is_damaged = overview.nodes.iter().any(|node| node.node == id && node.state == "damaged");
         is_damaged && overview.groups.iter().all(|group| group.leader.is_some_and(|leader| leader != id))

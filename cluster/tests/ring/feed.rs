@@ -7,8 +7,10 @@ use madang_cluster::rules::event::{FeedBatch, ShardEvent};
 use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{ClusterOptions, Leader, RaftOptions};
 use madang_storage::id::{RoomId, ShardId};
+use madang_test_support::ask_until;
 use tokio::sync::broadcast::Receiver;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 /// Longer than one request for the feed waits for events.
@@ -28,7 +30,7 @@ async fn pair_without_copies() -> [TestNode; 2] {
     let first = TestNode::start_as(&[], without_copies()).await;
     let second = TestNode::start_as(&[&first], without_copies()).await;
     let nodes = [first, second];
-    until("each shard is on one node, and both know where", async || {
+    ask_until("each shard is on one node, and both know where", LIMIT, async || {
         let overview = nodes[0].cluster.overview().await;
         let leader = |node: &TestNode, shard| *node.cluster.leader(shard).unwrap().borrow();
         let known =
@@ -113,7 +115,7 @@ async fn a_listener_follows_a_shard_that_moves_to_another_node() {
         let held_before = nodes.iter().any(|node| node.cluster.holds(shard));
         third.cluster.votes(shard) && !held_before
     };
-    until("a shard moves", async || feeds.iter().any(|(shard, _)| moved(*shard))).await;
+    ask_until("a shard moves", LIMIT, async || feeds.iter().any(|(shard, _)| moved(*shard))).await;
     let (shard, feed) = feeds.iter_mut().find(|(shard, _)| moved(*shard)).unwrap();
     while feed.try_recv().is_ok() {}
     tokio::time::timeout(LIMIT, hears(feed, &third, *shard)).await.expect("after it has moved");
@@ -126,7 +128,7 @@ async fn a_node_hears_a_shard_while_its_replica_is_still_being_copied() {
     let options = ClusterOptions { raft, ..ClusterOptions::default() };
     let first = TestNode::start_as(&[], options.clone()).await;
     let shard = first.cluster.slots().of_room(&ROOM);
-    until("it leads", async || first.cluster.leads(shard)).await;
+    ask_until("it leads", LIMIT, async || first.cluster.leads(shard)).await;
     room_op(&first, room()).await.unwrap();
     for number in 0..100 {
         let RoomOp::Send { cid, after, extra, .. } = send(&format!("long-{number}")) else { unreachable!() };
@@ -141,14 +143,14 @@ async fn a_node_hears_a_shard_while_its_replica_is_still_being_copied() {
     // long as this test allows.
     first.cluster.checkpoint().await.unwrap();
     let tunables = Tunables { move_bytes_per_second: 1 << 20, ..Tunables::default() };
-    until("META takes it", async || operator(&first).tune(tunables.clone()).await.is_ok()).await;
+    ask_until("META takes it", LIMIT, async || operator(&first).tune(tunables.clone()).await.is_ok()).await;
 
     let second = TestNode::start_as(&[&first], options).await;
     second.cluster.want_feed(shard, true);
-    until("a replica is on its way", async || second.cluster.holds(shard)).await;
+    ask_until("a replica is on its way", LIMIT, async || second.cluster.holds(shard)).await;
     let mut feed = second.cluster.feed(shard).unwrap();
     tokio::time::timeout(HEARD_WITHIN, hears(&mut feed, &first, shard)).await.expect("it is deaf");
     assert!(!second.cluster.votes(shard), "not much of a test: all has been copied");
-    until("it has a vote", async || second.cluster.votes(shard)).await;
+    ask_until("it has a vote", LIMIT, async || second.cluster.votes(shard)).await;
     tokio::time::timeout(LIMIT, hears(&mut feed, &first, shard)).await.expect("from its own replica");
 }

@@ -8,8 +8,10 @@ use madang_cluster::Cluster;
 use madang_cluster::rules::command::{Op, Reply};
 use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::rules::meta::NodeState;
+use madang_test_support::ask_until;
 use tokio::task::JoinHandle;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 /// Sends messages to a room through one node until stopped. Answers the acknowledged ones.
@@ -121,7 +123,7 @@ async fn nodes_come_and_leave_while_people_talk_and_nothing_is_lost() {
 
 /// Waits until `count` nodes are up and every group is where the ring wants it.
 async fn settled(node: &TestNode, count: usize) {
-    until("everything is in its place", async || {
+    ask_until("everything is in its place", LIMIT, async || {
         let overview = node.cluster.overview().await;
         overview.nodes.len() == count && overview.ailments().is_empty()
     })

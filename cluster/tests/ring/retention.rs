@@ -10,7 +10,9 @@ use madang_cluster::rules::meta::{RetentionLimits, Tunables};
 use madang_storage::id::Cid;
 use madang_storage::row::{RoomKind, RoomLife, table};
 use madang_storage::{Direction, KeyRange, ScanLimit, StateOptions, StateStore};
+use madang_test_support::ask_until;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 const OLD: usize = 1_000;
@@ -63,15 +65,15 @@ async fn every_replica_removes_the_same_rows_also_one_that_was_away() {
 
     let retention = RetentionLimits { days: 7, every_ms: 1_000, ..RetentionLimits::default() };
     let tunables = Tunables { retention, ..Tunables::default() };
-    until("META takes it", async || operator(&one).tune(tunables.clone()).await.is_ok()).await;
-    until("the old messages are gone", async || cids(&two).await == ["new"]).await;
+    ask_until("META takes it", LIMIT, async || operator(&one).tune(tunables.clone()).await.is_ok()).await;
+    ask_until("the old messages are gone", LIMIT, async || cids(&two).await == ["new"]).await;
 
     let mut options = ClusterOptions::default();
     options.peers.link.listen = address;
     let three = TestNode::start_at(left_behind, &[&one, &two], options).await;
     let nodes = [one, two, three];
     whole(&nodes).await;
-    until("they are gone there too", async || cids(&nodes[2]).await == ["new"]).await;
+    ask_until("they are gone there too", LIMIT, async || cids(&nodes[2]).await == ["new"]).await;
     let mut all = Vec::new();
     for node in nodes {
         let folder = node.stop().await;

@@ -9,6 +9,7 @@ use madang_cluster::{Cluster, ClusterOptions, Freshness, Leader, LogPage, Operat
 use madang_storage::id::{Cid, RoomId, ShardId, UserId};
 use madang_storage::row::{EventBody, RoomKind};
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore, StorageError};
+use madang_test_support::ask_until;
 use tempfile::TempDir;
 
 pub(crate) const ROOM: RoomId = RoomId([5; 16]);
@@ -87,7 +88,7 @@ pub(crate) async fn three_as(options: &ClusterOptions) -> [TestNode; 3] {
 
 /// Waits until every node holds every shard and knows its leader.
 pub(crate) async fn whole(nodes: &[TestNode]) {
-    until("the ring is whole", async || {
+    ask_until("the ring is whole", LIMIT, async || {
         for node in nodes {
             for shard in node.cluster.slots().all() {
                 if *node.cluster.leader(shard).unwrap().borrow() == Leader::Unknown
@@ -101,15 +102,6 @@ pub(crate) async fn whole(nodes: &[TestNode]) {
         ailments.is_empty()
     })
     .await;
-}
-
-pub(crate) async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
-    let turns = async {
-        while !holds().await {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-    };
-    tokio::time::timeout(LIMIT, turns).await.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
 pub(crate) fn user(name: &str) -> UserId {

@@ -6,7 +6,9 @@ use futures_util::{StreamExt, stream};
 use madang_cluster::Cluster;
 use madang_cluster::rules::command::{ModerationOp, Op, RoomOp};
 use madang_storage::id::UserId;
+use madang_test_support::ask_until;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 /// How many users join the room concurrently.
@@ -49,17 +51,19 @@ async fn a_sweep_goes_on_where_the_leader_before_stopped() {
     let begun = Instant::now();
     room_op(&nodes[0], RoomOp::Moderation(ModerationOp::Delete)).await.unwrap();
     let shard = cluster.slots().of_room(&ROOM);
-    until("the sweep begins", async || people_left(&cluster).await < all).await;
+    ask_until("the sweep begins", LIMIT, async || people_left(&cluster).await < all).await;
     let gone = nodes.remove(leader_of(&nodes, shard));
     gone.cluster.shutdown().await.unwrap();
     let left = people_left(&nodes[0].cluster).await;
     assert!((1..all).contains(&left), "the leader went in the middle: {left} of {all} are left");
 
-    until("all are swept", async || people_left(&nodes[0].cluster).await == 0).await;
+    ask_until("all are swept", LIMIT, async || people_left(&nodes[0].cluster).await == 0).await;
     for number in [0, 1, MEMBERS / 2, MEMBERS - 1] {
         let member = member(number);
-        until("everybody's own list is without the room", async || !lists(&nodes[1].cluster, &member).await)
-            .await;
+        ask_until("everybody's own list is without the room", LIMIT, async || {
+            !lists(&nodes[1].cluster, &member).await
+        })
+        .await;
     }
     println!("{MEMBERS} people were swept in {:?}, a change of leaders included", begun.elapsed());
 }

@@ -5,7 +5,9 @@ use std::time::Duration;
 use madang_cluster::rules::command::{AccountOp, Op, Repeat, Reply, RoomOp};
 use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{Beginning, ClusterOptions, Freshness};
+use madang_test_support::ask_until;
 
+use crate::support::LIMIT;
 use crate::support::*;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -37,7 +39,8 @@ async fn what_one_node_acknowledged_every_node_shows() {
 async fn leaders_are_spread_over_the_nodes() {
     let nodes = three().await;
     let led = |node: &TestNode| node.cluster.slots().all().filter(|shard| node.cluster.leads(*shard)).count();
-    until("leaders are spread", async || nodes.iter().all(|node| (1..=2).contains(&led(node)))).await;
+    ask_until("leaders are spread", LIMIT, async || nodes.iter().all(|node| (1..=2).contains(&led(node))))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -7,15 +7,15 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::Algorithm;
+use madang_test_support::issuer::{AUDIENCE, ISSUER, Issuer, claims_with, now_s};
+use madang_test_support::push_service::PushService as KeyServer;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
-use super::issuer::{AUDIENCE, ISSUER, Issuer, claims_with, now_s};
 use super::key_cache::{FETCH_EVERY_MS, KeyCache, MissingKey};
 use super::{DeviceTokens, IdentityError, JwtError, keys};
 use crate::config::Jwt;
-use crate::push::push_service::PushService as KeyServer;
 
 const ALGORITHMS: [Algorithm; 4] = [Algorithm::HS256, Algorithm::RS256, Algorithm::ES256, Algorithm::EdDSA];
 
@@ -28,7 +28,7 @@ fn tokens(issuer: &Issuer) -> DeviceTokens {
     let file = tempfile::NamedTempFile::new().unwrap();
     let path = file.path().to_owned();
     let settings = if issuer.pem.is_empty() {
-        std::fs::write(&path, format!("{}\n", super::issuer::SECRET)).unwrap();
+        std::fs::write(&path, format!("{}\n", madang_test_support::issuer::SECRET)).unwrap();
         Jwt { secret_file: path, ..settings() }
     } else {
         std::fs::write(&path, &issuer.pem).unwrap();

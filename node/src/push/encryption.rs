@@ -70,10 +70,10 @@ fn derive(salt: &[u8], secret: &[u8], info: &[&[u8]]) -> Result<[u8; 32], Unspec
 
 #[cfg(test)]
 mod tests {
+    use madang_test_support::push_service::{Browser, decode};
     use proptest::prelude::*;
 
     use super::*;
-    use crate::push::push_service::{Browser, decode};
 
     // The example of RFC 8291, section 5 and appendix A.
     const TEXT: &[u8] = b"When I grow up, I want to be a watermelon";

@@ -3,11 +3,11 @@
 
 use madang_actors::notifications::PushText;
 use madang_storage::row::{NotificationReason, PushLanguage};
+use madang_test_support::push_service::{Browser, PushService};
 use prometheus_client::encoding::text::encode;
 use prometheus_client::registry::Registry;
 use tokio::net::TcpListener;
 
-use super::push_service::{Browser, PushService};
 use super::*;
 
 /// A notification for a device.

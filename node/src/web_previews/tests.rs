@@ -2,14 +2,12 @@
 
 use futures_util::FutureExt;
 use futures_util::future::join_all;
+use madang_test_support::wait_until;
+use madang_test_support::web_site::WebSite;
 
 use super::request_limits::{PAGES_MAX, PAGES_PER_USER_MAX};
 use super::*;
 use crate::config::LinkRule;
-use site::WebSite;
-
-#[path = "../../tests/shared/web_site.rs"]
-mod site;
 
 /// Previews that may call the first site, and a second site that they may not call.
 async fn sites(change: impl FnOnce(&mut Safety)) -> (WebPreviews, WebSite, WebSite) {
@@ -28,15 +26,6 @@ fn user(name: &str) -> UserId {
 
 async fn title(previews: &WebPreviews, link: &str) -> Option<String> {
     previews.page(&user("jun"), link).await.unwrap().map(|page| page.title.clone())
-}
-
-async fn wait_until(what: &str, is_so: impl Fn() -> bool) {
-    let waiting = async {
-        while !is_so() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(10), waiting).await.expect(what);
 }
 
 #[tokio::test]
@@ -111,7 +100,10 @@ async fn one_user_with_many_links_to_silent_sites_leaves_room_for_others() {
     let links: Vec<_> = (0..2 * PAGES_MAX).map(|n| site.url(&format!("/slow?{n}"))).collect();
     let many = join_all(links.iter().map(|link| title(&previews, link)));
     let other = async {
-        wait_until("the first are asked for", || site.asked_in_all() >= PAGES_PER_USER_MAX).await;
+        wait_until("the first are asked for", Duration::from_secs(10), || {
+            site.asked_in_all() >= PAGES_PER_USER_MAX
+        })
+        .await;
         let page = previews.page(&user("minji"), &site.url("/lunch")).await.unwrap();
         assert!(page.is_some());
         assert_eq!(site.asked_in_all(), PAGES_PER_USER_MAX + 1);
@@ -129,7 +121,10 @@ async fn pictures_come_while_many_users_wait_for_pages() {
         (0..PAGES_MAX).map(|n| (user(&format!("user{n}")), site.url(&format!("/slow?{n}")))).collect();
     let many = join_all(links.iter().map(|(user, link)| previews.page(user, link)));
     let picture = async {
-        wait_until("no more pages can be fetched", || site.asked_in_all() == PAGES_MAX).await;
+        wait_until("no more pages can be fetched", Duration::from_secs(10), || {
+            site.asked_in_all() == PAGES_MAX
+        })
+        .await;
         assert!(previews.picture(&site.url("/picture.png")).await.unwrap().is_some());
     };
     tokio::select! {
@@ -150,12 +145,12 @@ fn a_picture_is_made_small_alone_also_when_its_reader_leaves() {
         let url = site.url("/picture.png");
         tokio::select! {
             _ = previews.picture(&url) => panic!("nothing could make it small"),
-            () = wait_until("the picture is there", || !is_free()) => {}
+            () = wait_until("the picture is there", Duration::from_secs(10), || !is_free()) => {}
         }
         assert!(!is_free(), "the work waits without its reader");
         go_on.send(()).unwrap();
         busy.await.unwrap().unwrap();
-        wait_until("the work is done", is_free).await;
+        wait_until("the work is done", Duration::from_secs(10), is_free).await;
     });
 }
 

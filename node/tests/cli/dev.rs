@@ -5,10 +5,11 @@ use std::path::Path;
 use std::process::{Child, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
 
+use madang_test_support::block_for;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::program::{madang, run, wait_until};
+use crate::program::{LIMIT, madang, run};
 
 /// The distance between the first port for clients and the first for other nodes.
 const PEER_OFFSET: u16 = 10_000;
@@ -52,7 +53,7 @@ impl Dev {
     }
 
     fn wait_ready(&mut self) -> Vec<u32> {
-        wait_until("three nodes to be ready", || {
+        block_for("three nodes to be ready", LIMIT, || {
             assert!(self.child.try_wait().unwrap().is_none(), "madang dev ended");
             (1..=3).map(|number| self.ready(number)).collect()
         })
@@ -88,12 +89,12 @@ fn a_killed_node_comes_back_and_a_killed_parent_takes_its_nodes_along() {
     kill_9(first[2]);
     let status = run(&["status", "--exit-when-healthy", "--node", &dev.peer(1)]);
     assert_eq!(status.code, Some(0), "{}{}", status.out, status.err);
-    wait_until("another process of node 3", || dev.ready(3).filter(|pid| *pid != first[2]));
+    block_for("another process of node 3", LIMIT, || dev.ready(3).filter(|pid| *pid != first[2]));
 
     let second = dev.wait_ready();
     dev.child.kill().unwrap();
     dev.child.wait().unwrap();
-    wait_until("all nodes to end", || second.iter().all(|pid| !runs(*pid)).then_some(()));
+    block_for("all nodes to end", LIMIT, || second.iter().all(|pid| !runs(*pid)).then_some(()));
 }
 
 #[test]
@@ -102,7 +103,7 @@ fn sigterm_ends_all_nodes_in_good_order() {
     let pids = dev.wait_ready();
     let asked = std::process::Command::new("kill").arg(dev.child.id().to_string()).status().unwrap();
     assert!(asked.success());
-    let status = wait_until("madang dev to end", || dev.child.try_wait().unwrap());
+    let status = block_for("madang dev to end", LIMIT, || dev.child.try_wait().unwrap());
     assert_eq!(status.code(), Some(0));
     assert!(pids.iter().all(|pid| !runs(*pid)));
     for number in 1..=3 {

@@ -6,9 +6,10 @@ use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::Stdio;
 
+use madang_test_support::block_for;
 use tempfile::TempDir;
 
-use crate::program::{Serving, madang, wait_until};
+use crate::program::{LIMIT, Serving, madang};
 
 /// The number of missing log lines, as the node reports it.
 fn dropped(node: &Serving) -> u64 {
@@ -25,7 +26,7 @@ fn dropped(node: &Serving) -> u64 {
 fn a_node_whose_log_nobody_reads_serves_and_ends() {
     let more = ["--log-filter", "trace", "--set", "log.lines_waiting_max=16"];
     let mut node = Serving::start_with(madang, &more, Stdio::piped());
-    wait_until("the pipe to be full", || (dropped(&node) > 0).then_some(()));
+    block_for("the pipe to be full", LIMIT, || (dropped(&node) > 0).then_some(()));
     assert!(node.terminate().success());
 }
 
@@ -62,7 +63,7 @@ fn a_store_that_refuses_is_named_and_its_secret_is_in_no_log() {
     let path = folder.path().join("log");
     let mut node = Serving::start_with(command, &more, File::create(&path).unwrap().into());
     let log = || std::fs::read_to_string(&path).unwrap();
-    wait_until("the refusal to be logged", || log().contains("files cannot be stored").then_some(()));
+    block_for("the refusal to be logged", LIMIT, || log().contains("files cannot be stored").then_some(()));
     assert!(node.terminate().success());
     assert!(log().contains("403 Forbidden") && !log().contains(secret));
 }

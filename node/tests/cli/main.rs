@@ -1,7 +1,5 @@
 //! The program as operators use it: real processes, exit codes and output.
 
-#[path = "../shared/certificate.rs"]
-mod certificate;
 mod dev;
 mod log;
 mod open_files;

@@ -3,7 +3,9 @@
 use std::io::{ErrorKind, Read};
 use std::net::TcpStream;
 
-use crate::program::{Serving, confined, run, wait_until};
+use madang_test_support::block_for;
+
+use crate::program::{LIMIT, Serving, confined, run};
 
 const OPEN_FILES: u32 = 300;
 
@@ -22,7 +24,7 @@ fn clients_do_not_take_the_files_that_the_node_needs_itself() {
     let waits = |client: &mut TcpStream| {
         client.read(&mut [0]).is_err_and(|error| error.kind() == ErrorKind::WouldBlock)
     };
-    wait_until("half of the limit to be left", || {
+    block_for("half of the limit to be left", LIMIT, || {
         (crowd.iter_mut().filter_map(|client| waits(client).then_some(())).count() == 150).then_some(())
     });
     let status = run(&["status", "--node", node.peer(), "--exit-when-healthy"]);

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use madang_test_support::block_for;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -47,18 +48,6 @@ pub(crate) fn run(line: &[&str]) -> Said {
     Said { code: status.code(), out: text(stdout), err: text(stderr) }
 }
 
-/// Repeats `done` until it returns a value.
-pub(crate) fn wait_until<T>(what: &str, mut done: impl FnMut() -> Option<T>) -> T {
-    let end = Instant::now() + LIMIT;
-    loop {
-        if let Some(value) = done() {
-            return value;
-        }
-        assert!(Instant::now() < end, "{what}: not within {LIMIT:?}");
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
-
 /// A node that runs during the test.
 pub(crate) struct Serving {
     child: Child,
@@ -86,7 +75,7 @@ impl Serving {
         line.extend(more);
         let mut command = command(folder.path(), &line);
         let mut child = command.stdout(Stdio::null()).stderr(log).spawn().unwrap();
-        let about = wait_until("the node to be ready", || {
+        let about = block_for("the node to be ready", LIMIT, || {
             assert!(child.try_wait().unwrap().is_none(), "the node ended");
             serde_json::from_str(&std::fs::read_to_string(&ready).ok()?).ok()
         });
@@ -97,7 +86,7 @@ impl Serving {
     pub(crate) fn terminate(&mut self) -> ExitStatus {
         let asked = Command::new("kill").arg(self.child.id().to_string()).status().unwrap();
         assert!(asked.success());
-        wait_until("the node to end", || self.child.try_wait().unwrap())
+        block_for("the node to end", LIMIT, || self.child.try_wait().unwrap())
     }
 
     /// Its log, if that went to a pipe.

@@ -6,11 +6,12 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
 
+use madang_test_support::block_for;
+use madang_test_support::certificate::Issued;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 
-use crate::certificate::Issued;
-use crate::program::{LIMIT, Serving, run, wait_until};
+use crate::program::{LIMIT, Serving, run};
 
 type Stream = StreamOwned<ClientConnection, TcpStream>;
 
@@ -51,7 +52,7 @@ fn a_renewed_certificate_is_taken_over_on_sighup_and_open_connections_stay() {
     issued.renew();
     let pid = node.about["pid"].to_string();
     assert!(Command::new("kill").args(["-s", "HUP", &pid]).status().unwrap().success());
-    wait_until("the new certificate", || connect(address, issued.client()).ok());
+    block_for("the new certificate", LIMIT, || connect(address, issued.client()).ok());
     assert_eq!(ask(&mut old).unwrap(), "HTTP/1.1 200 OK");
 }
 

@@ -1,13 +1,16 @@
-use super::client::Client;
-use super::server::{start, until};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use madang_actors::feed_position::FeedPos;
 use madang_actors::hub::{
     Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, LocalHub, Logged, SessionKey,
 };
 use madang_node::edge::{Close, Closed, EdgeHandle, SessionHandler, SessionLink, frame};
 use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use madang_test_support::wait_until;
+
+use super::client::Client;
+use super::server::{LIMIT, start};
 
 const ROOM: RoomId = RoomId([7; 16]);
 const SESSION: SessionId = SessionId([1; 16]);
@@ -136,6 +139,6 @@ async fn closed_sessions_leave_the_hub() {
         client.expect_close(3502).await;
     }
     drop(clients);
-    until("all are gone", || handle.connections() == 0).await;
+    wait_until("all are gone", LIMIT, || handle.connections() == 0).await;
     assert_eq!(hearing.0.load(Ordering::SeqCst), 0);
 }

@@ -1,10 +1,11 @@
 use std::time::{Duration, Instant};
 
 use madang_node::edge::ConnectionAdmission;
+use madang_test_support::wait_until;
+use tokio::io::AsyncReadExt;
 
 use super::client::{Client, FIN, HANDSHAKE, TEXT, frame};
 use super::server::{LIMIT, TestServer};
-use tokio::io::AsyncReadExt;
 
 async fn answer(server: &TestServer, head: &str) -> (String, String) {
     let (mut client, head) = Client::request(server.addr(), head, b"").await;
@@ -91,7 +92,7 @@ async fn who_comes_too_early_waits_for_a_turn_and_who_would_wait_too_long_is_tol
     let head = format!("{HANDSHAKE}sec-websocket-protocol: madang.v1+json\r\n");
     let (early, addr) = (frame(FIN | TEXT, b"early"), server.addr());
     let second = tokio::spawn(async move { Client::request(addr, &head, &early).await });
-    super::server::until("one waits", || server.handle.deferred_handshakes().0 == 1).await;
+    wait_until("one waits", LIMIT, || server.handle.deferred_handshakes().0 == 1).await;
     let (head, body) = answer(&server, HANDSHAKE).await;
     assert!(head.starts_with("HTTP/1.1 503 ") && head.contains("retry-after: 1\r\n"), "{head}");
     assert!(body.contains("overloaded"), "{body}");
@@ -114,7 +115,7 @@ async fn who_waits_for_a_turn_hears_at_once_that_the_node_stops() {
     // The last of them has its turn after more than three seconds.
     let waits = |_| tokio::spawn(async move { Client::request(addr, HANDSHAKE, b"").await.1 });
     let waiting: Vec<_> = (0..4).map(waits).collect();
-    super::server::until("they wait", || server.handle.deferred_handshakes().0 >= 3).await;
+    wait_until("they wait", LIMIT, || server.handle.deferred_handshakes().0 >= 3).await;
     drop(first);
     let begun = Instant::now();
     server.handle.stop(LIMIT).await.unwrap();

@@ -3,8 +3,6 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 
-#[path = "../shared/certificate.rs"]
-mod certificate;
 mod client;
 mod server;
 

@@ -13,6 +13,7 @@ use madang_node::edge::{
     Close, Closed, ConnectionLabel, EdgeConfig, EdgeHandle, EdgeServer, ListeningConnection, Pushed,
     SessionFactory, SessionHandler, SessionLink,
 };
+use madang_test_support::wait_until;
 
 /// The time limit of every wait.
 pub(crate) const LIMIT: Duration = Duration::from_secs(20);
@@ -40,11 +41,11 @@ impl TestServer {
     }
 
     pub(crate) async fn until_closed(&self, expected: &[Closed]) {
-        until("the handlers hear of the end", || *self.closed.lock().unwrap() == expected).await;
+        wait_until("the handlers hear of the end", LIMIT, || *self.closed.lock().unwrap() == expected).await;
     }
 
     pub(crate) async fn until_connections(&self, count: usize) {
-        until("the number of connections", || self.handle.connections() == count).await;
+        wait_until("the number of connections", LIMIT, || self.handle.connections() == count).await;
     }
 }
 
@@ -70,15 +71,6 @@ async fn listen(request: HttpRequest) -> HttpResponse {
         match never {}
     });
     HttpResponse::Ok().streaming(futures_util::stream::iter([Ok::<_, Infallible>(first)]).chain(nothing_more))
-}
-
-pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
-    let looks = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(2)).await;
-        }
-    };
-    tokio::time::timeout(LIMIT, looks).await.unwrap_or_else(|_| panic!("not in time: {what}"));
 }
 
 /// Echoes texts, except for a few commands.

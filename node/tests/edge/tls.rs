@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_node::edge::{CertificateSource, Close, Closed, Tls, TlsOptions};
+use madang_test_support::certificate::Issued;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::version::{TLS12, TLS13};
 use rustls::{ClientConfig, HandshakeKind};
@@ -13,7 +14,6 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use super::certificate::Issued;
 use super::client::{CLOSE, Client, FIN, PING, PONG};
 use super::server::{LIMIT, TestServer};
 

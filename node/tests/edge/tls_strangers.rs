@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use madang_node::edge::{Tls, TlsOptions};
+use madang_test_support::certificate::Issued;
+use madang_test_support::wait_until;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use super::certificate::Issued;
-use super::server::{LIMIT, TestServer, until};
+use super::server::{LIMIT, TestServer};
 use super::tls::{connect, open, options, server};
 
 /// The first record of a client's handshake, cut off after its header.
@@ -30,7 +31,7 @@ async fn plain_http_is_told_that_tls_is_spoken_here() {
     let answer = hear(&mut plain).await;
     assert!(answer.starts_with("HTTP/1.1 400 Bad Request\r\n"), "{answer}");
     assert!(answer.contains("begins with https://"), "{answer}");
-    until("it is counted", || tls.meters().failures == 1).await;
+    wait_until("it is counted", LIMIT, || tls.meters().failures == 1).await;
 
     let mut other = TcpStream::connect(server.addr()).await.unwrap();
     other.write_all(b"\x00\x01 anything").await.unwrap();

@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use madang_node::edge::EdgeConfig;
+use madang_test_support::wait_until;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use super::client::Client;
-use super::server::{LIMIT, TestServer, until};
+use super::server::{LIMIT, TestServer};
 
 fn hasty(config: &mut EdgeConfig) {
     config.keep_alive = Duration::from_millis(200);
@@ -35,14 +36,14 @@ async fn is_closed(socket: &mut TcpStream) -> bool {
 async fn who_finds_no_place_is_closed_at_once_whatever_the_others_speak() {
     let server = TestServer::start(|config| config.sockets_max = 3);
     let mut websocket = Client::open(server.addr()).await;
-    until("the WebSocket is a visitor no more", || server.handle.http_sockets() == (0, 0)).await;
+    wait_until("the WebSocket is a visitor no more", LIMIT, || server.handle.http_sockets() == (0, 0)).await;
     let (first, _second) = (visitor(&server).await, visitor(&server).await);
     assert!(is_closed(&mut TcpStream::connect(server.addr()).await.unwrap()).await);
     assert_eq!(server.handle.http_sockets(), (2, 1));
     websocket.text("still here").await;
     websocket.expect_text("still here").await;
     drop(first);
-    until("a place", || server.handle.http_sockets().0 == 1).await;
+    wait_until("a place", LIMIT, || server.handle.http_sockets().0 == 1).await;
     visitor(&server).await;
 }
 
@@ -81,7 +82,7 @@ async fn a_later_request_that_does_not_go_on_ends_the_connection() {
         ended = timeout(LIMIT, reads.read(&mut end)) => assert!(matches!(ended.unwrap(), Ok(0) | Err(_))),
     }
     assert!(is_closed(&mut silent).await);
-    until("nobody is left", || server.handle.http_sockets().0 == 0).await;
+    wait_until("nobody is left", LIMIT, || server.handle.http_sockets().0 == 0).await;
     websocket.text("no visitor").await;
     websocket.expect_text("no visitor").await;
 }
@@ -92,5 +93,5 @@ async fn who_does_not_read_the_answer_is_cut_off() {
     let (_client, head) = Client::request(server.addr(), "GET /long HTTP/1.1\r\nhost: x\r\n", b"").await;
     assert!(head.starts_with("HTTP/1.1 200 "), "{head}");
     assert_eq!(server.handle.http_sockets(), (1, 0));
-    until("it is cut off", || server.handle.http_sockets() == (0, 0)).await;
+    wait_until("it is cut off", LIMIT, || server.handle.http_sockets() == (0, 0)).await;
 }

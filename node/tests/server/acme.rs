@@ -5,14 +5,14 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use madang_node::config::Config;
+use madang_test_support::certificate::Issued;
+use madang_test_support::{ask_until, skip};
 use reqwest::tls::TlsInfo;
 use reqwest::{Certificate, Client as Http};
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::certificate::Issued;
-use crate::client::wait_until;
-use crate::node::TestNode;
+use crate::node::{LIMIT, TestNode};
 
 const NAME: &str = "chat.example.org";
 /// Renewed after two thirds.
@@ -33,10 +33,10 @@ struct Pebble {
 }
 
 impl Pebble {
-    /// `None`, with a word on standard error: it is not installed.
+    /// `None`: it is not installed, and the test is skipped.
     async fn start() -> Option<Self> {
         if Command::new("pebble").arg("-h").stderr(Stdio::null()).status().is_err() {
-            eprintln!("not tested: pebble is missing; deploy/setup.sh test installs it");
+            skip("pebble, which deploy/setup.sh test-release installs");
             return None;
         }
         let listeners = [(); 5].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
@@ -64,7 +64,7 @@ impl Pebble {
         let asked_port = asked.port();
         let (_folder, processes) = (folder, processes.into());
         let pebble = Self { own, _folder, processes, directory, management, names, asked_port, network };
-        wait_until("the authority to answer", async || pebble.root().await.is_some()).await;
+        ask_until("the authority to answer", LIMIT, async || pebble.root().await.is_some()).await;
         pebble.lead_to(1).await;
         Some(pebble)
     }
@@ -90,7 +90,7 @@ impl Pebble {
     async fn lead_to(&self, number: u8) {
         let address = json!({ "ip": self.place(number).ip() });
         let url = format!("http://{}/set-default-ipv4", self.names);
-        wait_until("the name server to answer", async || {
+        ask_until("the name server to answer", LIMIT, async || {
             Http::new()
                 .post(&url)
                 .json(&address)
@@ -137,13 +137,13 @@ async fn one_certificate_comes_to_all_nodes_and_is_renewed_whichever_of_them_the
     let mut before = None;
     for asked in [2, 3, 1] {
         let mut newest = None;
-        wait_until("a new certificate", async || {
+        ask_until("a new certificate", LIMIT, async || {
             newest = shown(&nodes[0], &root).await;
             newest.is_some() && newest != before
         })
         .await;
         for node in &nodes[1..] {
-            wait_until("the same on all nodes", async || {
+            ask_until("the same on all nodes", LIMIT, async || {
                 let there = shown(node, &root).await;
                 there.is_some() && there == shown(&nodes[0], &root).await
             })

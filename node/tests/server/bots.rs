@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use madang_actors::auth::{FileAddress, SessionToken, SignedTicket};
 use madang_storage::id::{FileId, RoomId};
+use madang_test_support::ask_until;
+use madang_test_support::push_service::PushService;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
+use crate::client::Client;
 use crate::files::{self, json_of};
-use crate::node::{PASSWORD, TestNode};
-use crate::push_service::PushService;
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// Gives a bot a token with these scopes.
 async fn token(owner: &mut Client, bot: &str, scopes: &[&str]) -> String {
@@ -52,7 +53,7 @@ async fn a_bot_lives_over_http_and_websocket_like_anybody_and_everybody_sees_wha
     listening.connect(&token).await;
     minji.ask("invite", json!({ "room": room, "user": "ci" })).await;
     assert_eq!(listening.push("room_added").await["room"], json!(room));
-    wait_until("the bot has joined", async || {
+    ask_until("the bot has joined", LIMIT, async || {
         let members = jun.ask("members", json!({ "room": room })).await["members"].take();
         members.as_array().unwrap().iter().any(|member| member["bot"] == true && member["state"] == "joined")
     })
@@ -107,7 +108,7 @@ async fn each_scope_admits_to_its_own_and_nothing_makes_a_person_of_a_bot() {
         ((Method::POST, messages.as_str()), json!({ "cid": "c", "text": "hi" }), "send"),
         ((Method::POST, "/v1/rooms"), json!({ "kind": "group", "title": "ops" }), "rooms"),
     ];
-    wait_until("the bot has joined", async || {
+    ask_until("the bot has joined", LIMIT, async || {
         http(&node, &reads, (Method::GET, &messages), Value::Null).await.0 == StatusCode::OK
     })
     .await;
@@ -148,7 +149,7 @@ async fn each_scope_admits_to_its_own_and_nothing_makes_a_person_of_a_bot() {
 
 /// Waits until the bot has accepted the invitation to a room.
 async fn joined(keeper: &mut Client, room: &str) {
-    wait_until("the bot has joined", async || {
+    ask_until("the bot has joined", LIMIT, async || {
         keeper.ask("room", json!({ "room": room })).await["members"] == 2
     })
     .await;
@@ -249,7 +250,7 @@ async fn bots_fill_their_list_of_rooms_are_nobodys_contact_and_own_no_room_that_
     haru.ask("invite", json!({ "room": another, "user": "jun" })).await;
 
     minji.ask("delete_account", json!({ "password": PASSWORD })).await;
-    wait_until("the person owns the room", async || {
+    ask_until("the person owns the room", LIMIT, async || {
         let members = jun.ask("members", json!({ "room": room })).await["members"].take();
         let owner = members.as_array().unwrap().iter().find(|member| member["role"] == "owner").unwrap();
         assert_ne!(owner["user"], "ant");
@@ -324,11 +325,11 @@ async fn bots_pause_while_their_owner_is_suspended_and_go_when_the_owner_goes() 
     let (status, answer) = me().await;
     assert_eq!((status, &answer["title"]), (StatusCode::FORBIDDEN, &json!("suspended")), "{answer}");
     root.ask("restore", json!({ "user": "minji" })).await;
-    wait_until("the same token works again", async || me().await.0 == StatusCode::OK).await;
+    ask_until("the same token works again", LIMIT, async || me().await.0 == StatusCode::OK).await;
 
     let mut minji = node.again("minji").await;
     minji.ask("delete_account", json!({ "password": PASSWORD })).await;
-    wait_until("the bot is gone too", async || me().await.0 == StatusCode::UNAUTHORIZED).await;
+    ask_until("the bot is gone too", LIMIT, async || me().await.0 == StatusCode::UNAUTHORIZED).await;
     tokio::time::timeout(Duration::from_secs(10), async {
         while root.ask("profile", json!({ "user": "ci" })).await["deleted"] != true {
             tokio::time::sleep(Duration::from_millis(20)).await;

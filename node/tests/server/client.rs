@@ -252,16 +252,3 @@ impl Client {
         }
     }
 }
-
-/// Calls `ready` until it returns true.
-pub(crate) async fn wait_until(what: &str, mut ready: impl AsyncFnMut() -> bool) {
-    let tried = async {
-        let mut pause = Duration::from_millis(10);
-        while !ready().await {
-            tokio::time::sleep(pause).await;
-            // A slow machine must not bring the test over a rate limit.
-            pause = (pause * 2).min(Duration::from_millis(160));
-        }
-    };
-    assert!(tokio::time::timeout(LIMIT, tried).await.is_ok(), "{what} did not come true");
-}

@@ -1,25 +1,10 @@
 //! Deletion of accounts: what goes at once, what follows, and what stays.
 
-use std::time::Duration;
-
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
-
-/// Asks again until the answer is as expected.
-async fn until(what: &str, client: &mut Client, ask: (&str, Value), is: impl Fn(&Value) -> bool) -> Value {
-    let answered = async {
-        loop {
-            let answer = client.ask(ask.0, ask.1.clone()).await;
-            if is(&answer) {
-                return answer;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    };
-    tokio::time::timeout(LIMIT, answered).await.unwrap_or_else(|_| panic!("never: {what}"))
-}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_deleted_account_leaves_its_rooms_and_contacts_and_its_messages_stay() {
@@ -48,11 +33,17 @@ async fn a_deleted_account_leaves_its_rooms_and_contacts_and_its_messages_stay()
     let profile = jun.ask("profile", json!({ "user": "minji" })).await;
     assert_eq!((&profile["display_name"], &profile["deleted"]), (&json!("Deleted user"), &json!(true)));
     assert_eq!(jun.ask("find_users", json!({ "prefix": "minji" })).await["users"], json!([]));
-    let alone = |answer: &Value| answer["members"].as_array().unwrap().len() == 1;
-    let members = until("the group is left", &mut jun, ("members", json!({ "room": group })), alone).await;
+    let mut members = Value::Null;
+    ask_until("the group is left", LIMIT, async || {
+        members = jun.ask("members", json!({ "room": group })).await;
+        members["members"].as_array().unwrap().len() == 1
+    })
+    .await;
     assert_eq!(members["members"][0]["role"], "owner", "the room has another owner");
-    let none = |answer: &Value| answer["contacts"] == json!([]);
-    until("the contact has ended", &mut jun, ("contacts", json!({})), none).await;
+    ask_until("the contact has ended", LIMIT, async || {
+        jun.ask("contacts", json!({})).await["contacts"] == json!([])
+    })
+    .await;
 
     let history = jun.ask("history", json!({ "room": group })).await;
     let said = history["events"].as_array().unwrap().iter().find(|event| event["text"] == "so long").unwrap();

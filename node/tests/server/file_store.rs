@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use futures_util::StreamExt;
+use madang_test_support::ask_until;
 use reqwest::header::RANGE;
 use reqwest::{Client as Http, Method, Response, StatusCode};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::client::{Client, wait_until};
+use crate::client::Client;
 use crate::files::{Tus, json_of, send, upload};
-use crate::node::TestNode;
+use crate::node::{LIMIT, TestNode};
 use crate::pictures::{get, set_picture};
 use crate::seaweed::Seaweed;
 
@@ -60,7 +61,7 @@ async fn files_move_to_a_store_and_are_read_from_there_as_long_as_somebody_names
     let (file, seq) = share(&node, &mut minji, &room, "new", &large).await;
     let (preview, _) = share(&node, &mut minji, &room, "small", &small).await;
     let picture = set_picture(&node, &minji, 200).await;
-    wait_until("all files to be in the store only", async || on_disk(&folder) == 0).await;
+    ask_until("all files to be in the store only", LIMIT, async || on_disk(&folder) == 0).await;
     for (file, expected) in [(&old, &large[1..]), (&file, &large), (&preview, &small)] {
         let whole = read(&node, &minji, &room, file, None).await;
         assert_eq!(whole.status(), StatusCode::OK);
@@ -84,7 +85,7 @@ async fn files_move_to_a_store_and_are_read_from_there_as_long_as_somebody_names
     let minji = node.again("minji").await;
     let bucket = store.bucket("");
     let what = "only the files that a room and a user name to be left";
-    wait_until(what, async || bucket.list().count().await == 2).await;
+    ask_until(what, LIMIT, async || bucket.list().count().await == 2).await;
     let left = read(&node, &minji, &room, &preview, None).await;
     assert_eq!(left.bytes().await.unwrap(), small);
     assert_eq!(get(&node, &picture).await.status(), StatusCode::OK);
@@ -98,7 +99,7 @@ async fn a_store_that_is_down_loses_nothing_and_the_upload_ends_once_it_is_back(
     let room = minji.create_room("group", &[]).await;
     let body = bytes(1_000_000);
     let (file, _) = share(&node, &mut minji, &room, "before", &body).await;
-    wait_until("the file to be in the store only", async || on_disk(node.folder()) == 0).await;
+    ask_until("the file to be in the store only", LIMIT, async || on_disk(node.folder()) == 0).await;
 
     store.kill();
     let refused = read(&node, &minji, &room, &file, None).await;
@@ -133,7 +134,7 @@ async fn a_file_uploaded_at_one_node_is_read_from_the_store_at_all() {
     let body = bytes(LARGE);
     let (file, _) = share(&nodes[0], &mut minji, &room, "c1", &body).await;
     for node in &nodes {
-        wait_until("the file to be in the store only", async || on_disk(node.folder()) == 0).await;
+        ask_until("the file to be in the store only", LIMIT, async || on_disk(node.folder()) == 0).await;
     }
     for node in &nodes {
         assert!(read(node, &minji, &room, &file, None).await.bytes().await.unwrap() == body);

@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+use madang_test_support::ask_until;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// The number of listeners besides the sender.
 const CROWD: usize = 7;
@@ -187,7 +188,7 @@ async fn a_hot_room_is_told_less_and_everybody_ends_level() {
 
     // When the load falls, the steps are taken back one at a time.
     assert_eq!(tune(&scene.node, &json!({ "shed.step_down_ms": 100 })).await.0, StatusCode::OK);
-    wait_until("calm", async || {
+    ask_until("calm", LIMIT, async || {
         scene.listen(&mut told).await;
         told.iter().all(|told| told.levels.last().unwrap() == "none")
     })
@@ -199,7 +200,7 @@ async fn a_hot_room_is_told_less_and_everybody_ends_level() {
 
     // The last head says how far the log goes: a client that reads up to there has everything.
     let end = Scene::seqs_after(&mut scene.minji, &room, 0).await.last().copied().unwrap();
-    wait_until("everybody knows where the log ends", async || {
+    ask_until("everybody knows where the log ends", LIMIT, async || {
         scene.listen(&mut told).await;
         told.iter().all(|told| told.last_seq == end)
     })
@@ -275,7 +276,7 @@ async fn a_room_lets_people_in_at_its_rate_and_counts_each_once() {
     }
     let (status, _) = tune(&node, &json!({ "joins.per_s": 5, "joins.burst": 5 })).await;
     assert_eq!(status, StatusCode::OK);
-    wait_until("a full door", async || {
+    ask_until("a full door", LIMIT, async || {
         // The room's owner learns of changes in META a moment later.
         let (_, shown) = tune(&node, &json!({})).await;
         shown["tunables"]
@@ -310,7 +311,7 @@ async fn a_room_lets_people_in_at_its_rate_and_counts_each_once() {
     let (status, _) = tune(&node, &json!({ "joins.per_s": 0 })).await;
     assert_eq!(status, StatusCode::OK);
     for client in &mut storm {
-        wait_until("in", async || {
+        ask_until("in", LIMIT, async || {
             let id = client.begin("join", json!({ "room": room })).await;
             client.reply(id).await.get("error").is_none()
         })

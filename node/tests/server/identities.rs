@@ -7,14 +7,14 @@ use futures_util::future::join_all;
 use jsonwebtoken::Algorithm;
 use madang_actors::service::VouchedIdentity;
 use madang_node::config::{Config, Jwt, Openid};
+use madang_test_support::issuer::{AUDIENCE, ISSUER, Issuer, SECRET, claims_with, now_s};
+use madang_test_support::push_service::PushService as KeyServer;
 use reqwest::{Client as Http, StatusCode};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::client::Client;
-use crate::issuer::{AUDIENCE, ISSUER, Issuer, SECRET, claims_with, now_s};
 use crate::node::{LIMIT, PASSWORD, TestNode};
-use crate::push_service::PushService as KeyServer;
 use crate::stomp::StompClient;
 
 /// Accepts tokens that are signed with the shared secret.

@@ -1,10 +1,11 @@
 //! Moderation of rooms: rights, bans, mutes, slow mode, links, the directory, archiving and deletion.
 
+use madang_test_support::ask_until;
 use reqwest::{Client as Http, StatusCode};
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::{PASSWORD, TestNode};
+use crate::client::Client;
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// The error of a command that is refused, as a whole object.
 async fn error(client: &mut Client, operation: &str, fields: Value) -> Value {
@@ -324,7 +325,7 @@ async fn what_one_sets_up_for_oneself_is_told_to_ones_other_devices_only() {
     assert_eq!(ids(&desk.ask("rooms", json!({})).await), [json!(first), json!(second)]);
     assert_eq!(jun.ask("room", json!({ "room": first })).await["my"]["pinned"], false);
     phone.ask("set_my_room", json!({ "room": first, "pinned": false })).await;
-    wait_until("the pin is off", async || {
+    ask_until("the pin is off", LIMIT, async || {
         ids(&desk.ask("rooms", json!({})).await) == [json!(second), json!(first)]
     })
     .await;

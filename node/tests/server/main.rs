@@ -8,8 +8,6 @@ mod again;
 mod backup;
 mod bad_input;
 mod bots;
-#[path = "../shared/certificate.rs"]
-mod certificate;
 mod client;
 mod deletion;
 mod export;
@@ -21,8 +19,6 @@ mod http;
 mod identities;
 mod in_between;
 mod invitations;
-#[path = "../shared/issuer.rs"]
-mod issuer;
 mod keep;
 mod limits;
 mod messages;
@@ -35,8 +31,6 @@ mod people;
 mod pictures;
 mod presence;
 mod proxies;
-#[path = "../shared/push_service.rs"]
-mod push_service;
 mod restart;
 mod resume;
 mod retention;
@@ -54,6 +48,4 @@ mod talk;
 mod tls;
 mod typed;
 mod web_previews;
-#[path = "../shared/web_site.rs"]
-mod web_site;
 mod webhooks;

@@ -1,11 +1,12 @@
 //! Existing messages: edits, deletions, reactions, threads, mentions, pins and forwards, over WebSocket and
 //! HTTP.
 
+use madang_test_support::ask_until;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// A group of three users with the owner's first message in it (seq 6).
 async fn talk(node: &TestNode) -> (Client, Client, Client, String) {
@@ -215,7 +216,7 @@ async fn calls_are_counted_and_listed_over_all_rooms() {
     assert_eq!((&seen["my"]["mentions"], &seen["my"]["unread"]), (&json!(2), &json!(3)));
     assert_eq!(sora.ask("room", json!({ "room": room })).await["my"]["mentions"], 1);
     let mut listed = Value::Null;
-    wait_until("the list of mentions", async || {
+    ask_until("the list of mentions", LIMIT, async || {
         listed = jun.ask("mentions", json!({})).await;
         listed["mentions"].as_array().unwrap().len() == 3
     })
@@ -241,7 +242,7 @@ async fn calls_are_counted_and_listed_over_all_rooms() {
     assert_eq!((&read["mentions"], &read["unread"]), (&json!(1), &json!(1)));
     minji.ask("delete", json!({ "room": room, "seq": 8 })).await;
     assert_eq!(jun.ask("room", json!({ "room": room })).await["my"]["mentions"], 0);
-    wait_until("the deleted one to leave the list", async || {
+    ask_until("the deleted one to leave the list", LIMIT, async || {
         jun.ask("mentions", json!({})).await["mentions"].as_array().unwrap().len() == 2
     })
     .await;
@@ -347,7 +348,7 @@ async fn the_same_over_http() {
     .await;
     let (_, thread) = call(Method::GET, &format!("{message}/thread"), None).await;
     assert_eq!(thread["events"][0]["thread_number"], 1);
-    wait_until("the mention", async || {
+    ask_until("the mention", LIMIT, async || {
         let (_, mentions) = call(Method::GET, "/v1/me/mentions", None).await;
         mentions["mentions"][0]["text"] == "reply"
     })

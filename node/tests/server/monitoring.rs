@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use madang_test_support::certificate::Issued;
 use reqwest::{Certificate, Client};
 
-use crate::certificate::Issued;
 use crate::node::TestNode;
 
 fn file(path: &str) -> String {

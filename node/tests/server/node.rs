@@ -10,10 +10,11 @@ use madang_node::config::{Config, LiveConfig};
 use madang_node::serve::{DiskWatch, NodeError, RunningNode};
 use madang_node::telemetry::Ready;
 use madang_storage::StorageError;
+use madang_test_support::ask_until;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::client::{Client, wait_until};
+use crate::client::Client;
 
 /// The time limit of every wait, long enough for a busy machine.
 pub(crate) const LIMIT: Duration = Duration::from_secs(30);
@@ -42,7 +43,7 @@ impl TestNode {
     pub(crate) async fn start_three(change: impl Fn(&mut Config)) -> Vec<Self> {
         let nodes = Self::start_at_once(3, change).await;
         for node in &nodes {
-            wait_until("the shards to be on all nodes", async || {
+            ask_until("the shards to be on all nodes", LIMIT, async || {
                 let cluster = reqwest::get(node.url("/v1/cluster")).await.unwrap();
                 let cluster: Value = cluster.json().await.unwrap();
                 // A node that does not know the others yet is healthy by itself.

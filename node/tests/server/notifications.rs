@@ -1,11 +1,12 @@
 //! Who is called, on which devices, and what the inbox says.
 
 use madang_node::config::Config;
+use madang_test_support::ask_until;
+use madang_test_support::push_service::{Browser, PushService};
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
-use crate::push_service::{Browser, PushService};
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// "Later" is soon, and push services may be on this machine.
 fn settings(config: &mut Config) {
@@ -79,7 +80,7 @@ async fn the_inbox_says_what_concerned_the_user_and_reading_clears_it_on_all_dev
     minji.ask("request_contact", json!({ "user": "jun" })).await;
     // The invitation may be in the inbox for a moment, until it is known that jun has accepted it.
     let mut seq = 0;
-    wait_until("two things concern jun", async || {
+    ask_until("two things concern jun", LIMIT, async || {
         let inbox = jun.ask("inbox", json!({})).await;
         let unread: Vec<&Value> =
             inbox["entries"].as_array().unwrap().iter().filter(|entry| entry["unread"] == true).collect();
@@ -91,8 +92,10 @@ async fn the_inbox_says_what_concerned_the_user_and_reading_clears_it_on_all_dev
 
     jun.ask("mark_read", json!({ "room": room, "seq": seq })).await;
     let tag = format!("room-{room}");
-    wait_until("the phone hears what was read", async || phone.push("inbox").await["read"] == json!([tag]))
-        .await;
+    ask_until("the phone hears what was read", LIMIT, async || {
+        phone.push("inbox").await["read"] == json!([tag])
+    })
+    .await;
     assert_eq!(phone.ask("read_inbox", json!({})).await, json!({ "unread": 0 }));
     let inbox = jun.ask("inbox", json!({ "limit": 1 })).await;
     assert_eq!((&inbox["unread"], inbox["entries"].as_array().unwrap().len()), (&json!(0), 1));
@@ -150,7 +153,7 @@ async fn a_browser_whose_page_is_closed_is_called_through_its_push_service_until
     gone["endpoint"] = json!(service.url("/gone"));
     jun.ask("subscribe", gone).await;
     say(&mut minji, &room, "c2", json!({ "mentions": { "users": ["jun"] } })).await;
-    wait_until("the device is forgotten", async || {
+    ask_until("the device is forgotten", LIMIT, async || {
         jun.ask("notification_settings", json!({})).await["device"].is_null()
     })
     .await;
@@ -165,7 +168,7 @@ async fn what_waited_when_the_node_stopped_rings_once_after_its_restart() {
     jun.ask("subscribe", subscription(&service, &browser)).await;
     jun.ask("focus", json!({ "room": room })).await;
     say(&mut minji, &room, "c1", json!({ "mentions": { "users": ["jun"] } })).await;
-    wait_until("it is in the inbox", async || jun.ask("inbox", json!({})).await["unread"] == 1).await;
+    ask_until("it is in the inbox", LIMIT, async || jun.ask("inbox", json!({})).await["unread"] == 1).await;
     let node = TestNode::start_in(node.stop().await, settings).await;
     let message: Value = serde_json::from_slice(&browser.decrypt(&service.next().await.body)).unwrap();
     assert_eq!(message["notification"]["data"]["reason"], "mention");
@@ -238,5 +241,5 @@ async fn a_direct_message_rings_once_whatever_it_names_and_who_answers_has_read(
     assert_eq!(next().await, json!(second), "the first one rang once");
     assert_eq!(jun.ask("inbox", json!({})).await["unread"], 1);
     say(&mut jun, room, "c3", json!({})).await;
-    wait_until("who answers has read", async || jun.ask("inbox", json!({})).await["unread"] == 0).await;
+    ask_until("who answers has read", LIMIT, async || jun.ask("inbox", json!({})).await["unread"] == 0).await;
 }

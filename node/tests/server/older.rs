@@ -8,10 +8,11 @@ use madang_cluster::{Cluster, ClusterOptions};
 use madang_storage::id::{Cid, Emoji, RoomId, UserId};
 use madang_storage::row::{RoomKind, Switch};
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
+use madang_test_support::ask_until;
 use serde_json::json;
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 const ROOM: RoomId = RoomId([1; 16]);
 /// The seq of the only message in the room.
@@ -77,19 +78,19 @@ async fn older_accounts_names_and_reactions_are_as_good_as_new_ones() {
         let token = client.ask("login", with(name, typed)).await["token"].take();
         client.connect(token.as_str().unwrap()).await;
     }
-    wait_until("the password fits from another keyboard", async || {
+    ask_until("the password fits from another keyboard", LIMIT, async || {
         let mut other = Client::open(&node).await;
         other.ask("login", with("minji", typed)).await;
         let id = other.begin("login", with("minji", composed)).await;
         other.reply(id).await.get("error").is_none()
     })
     .await;
-    wait_until("the name is found as people type it", async || {
+    ask_until("the name is found as people type it", LIMIT, async || {
         let found = jun.ask("find_users", json!({ "prefix": "irem" })).await;
         found["users"][0]["user"] == "minji"
     })
     .await;
-    wait_until("the room is found in any case", async || {
+    ask_until("the room is found in any case", LIMIT, async || {
         jun.ask("open_rooms", json!({ "search": "HAUPTSTRASSE" })).await["rooms"].as_array().unwrap().len()
             == 1
     })

@@ -1,10 +1,11 @@
 //! Contacts, blocks, invitations, receipts and searches, over WebSocket and HTTP.
 
+use madang_test_support::ask_until;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 async fn contact_state(client: &mut Client, user: &str) -> String {
     let contacts = client.ask("contacts", json!({})).await;
@@ -28,7 +29,7 @@ async fn a_contact_is_asked_for_and_accepted_and_every_device_hears_of_it() {
     assert_eq!(jun.refused("accept_contact", json!({ "user": "nobody-asked" })).await, "conflict");
     assert_eq!(jun.ask("accept_contact", json!({ "user": "minji" })).await["state"], "contact");
     for device in [&mut phone, &mut minji] {
-        wait_until("the other side is a contact", async || {
+        ask_until("the other side is a contact", LIMIT, async || {
             device.push("contact").await["state"] == "contact"
         })
         .await;
@@ -139,7 +140,8 @@ async fn receipts_are_pushed_grow_only_and_hide_when_told_to() {
     jun.ask("set_privacy", json!({ "private_reading": false })).await;
     jun.ask("mark_read", json!({ "room": room, "seq": seq })).await;
     assert_eq!(of_jun(&mut minji).await, (seq, seq));
-    wait_until("the receipt is pushed", async || minji.push("receipt").await["read_seq"] == json!(seq)).await;
+    ask_until("the receipt is pushed", LIMIT, async || minji.push("receipt").await["read_seq"] == json!(seq))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,12 +1,13 @@
 //! The pictures that people show to others.
 
+use madang_test_support::ask_until;
 use reqwest::{Client as Http, Method, Response, StatusCode};
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use crate::client::{Client, wait_until};
+use crate::client::Client;
 use crate::files::json_of;
-use crate::node::{PASSWORD, TestNode};
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// A bitmap of 600 × 400 pixels.
 fn photo(colour: u8) -> Vec<u8> {
@@ -152,7 +153,7 @@ async fn a_picture_outlives_the_node_that_took_it() {
     nodes.remove(0).stop().await;
     for node in &nodes {
         for (path, bytes) in &pictures {
-            wait_until("the picture to be there", async || {
+            ask_until("the picture to be there", LIMIT, async || {
                 let response = get(node, path).await;
                 response.status() == StatusCode::OK && response.bytes().await.unwrap() == *bytes
             })

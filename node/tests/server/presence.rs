@@ -2,10 +2,11 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// A node with grace and notice times short enough for a test.
 async fn quick_node() -> TestNode {
@@ -89,7 +90,7 @@ async fn a_status_is_kept_and_the_invisible_look_offline_to_all_but_themselves()
     laptop.ask("set_presence", json!({ "state": "online" })).await;
     hears_of(&mut minji, "jun", "online").await;
     jun.ask("set_presence", json!({ "status": { "text": "soon over", "for_ms": 1 } })).await;
-    wait_until("nobody sees what does not hold", async || {
+    ask_until("nobody sees what does not hold", LIMIT, async || {
         state_of(&mut minji, "jun").await.get("status").is_none()
     })
     .await;

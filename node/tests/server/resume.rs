@@ -6,10 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// The room and seq of each event among `pushes`.
 fn events(pushes: &[Value]) -> Vec<(String, u64)> {
@@ -402,7 +403,7 @@ async fn who_is_told_nothing_gets_no_cursor_and_who_is_told_something_gets_one_s
     let room = minji.create_room("open", &[]).await;
     minji.send(&room, "c1", "hi").await;
     minji.push("cursor").await;
-    wait_until("quiet", async || {
+    ask_until("quiet", LIMIT, async || {
         jun.ask("me", json!({})).await;
         true
     })

@@ -3,12 +3,13 @@
 use std::process::Command;
 use std::sync::Arc;
 
+use madang_test_support::ask_until;
 use reqwest::Client as Http;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// Messages of the chat: more than one step removes, and than fit on a page.
 const OLD: usize = 600;
@@ -66,13 +67,13 @@ async fn what_a_room_does_not_keep_is_gone_for_everybody_and_nothing_breaks() {
         (&json!({ "days": 30 }), &json!({ "days": 30 }))
     );
     operate(&node, &["tune", "retention.days=20", "retention.messages=5000", "retention.every_ms=1000"]);
-    wait_until("the stricter limits hold", async || {
+    ask_until("the stricter limits hold", LIMIT, async || {
         let seen = jun.ask("room", json!({ "room": room })).await;
         seen["retention"] == json!({ "days": 20, "messages": 5_000 }) && seen["own_retention"]["days"] == 30
     })
     .await;
 
-    wait_until("the old messages are gone", async || {
+    ask_until("the old messages are gone", LIMIT, async || {
         texts(&jun.ask("history", json!({ "room": room })).await) == ["new words"]
     })
     .await;
@@ -98,7 +99,7 @@ async fn what_a_room_does_not_keep_is_gone_for_everybody_and_nothing_breaks() {
     }
     assert_eq!(jun.ask("mark_read", json!({ "room": room, "seq": 5 })).await["unread"], 1);
     assert_eq!(jun.ask("mark_read", json!({ "room": room, "seq": new })).await["unread"], 0);
-    wait_until("the search has forgotten them", async || {
+    ask_until("the search has forgotten them", LIMIT, async || {
         minji.ask("search", json!({ "text": "old words" })).await["found"] == json!([])
     })
     .await;
@@ -120,7 +121,7 @@ async fn backups_from_before_and_after_are_good_and_bring_back_what_they_have() 
     operate(&node, &["backup", &backups[0]]);
     operate(&node, &["tune", "retention.days=20", "retention.every_ms=1000"]);
     let oldest = json!({ "room": room, "after": 0, "limit": 3 });
-    wait_until("the old messages are gone", async || {
+    ask_until("the old messages are gone", LIMIT, async || {
         texts(&minji.ask("history", oldest.clone()).await) == ["new words"]
     })
     .await;

@@ -1,9 +1,10 @@
 //! Rooms: joining, roles, and lists.
 
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 fn ids(page: &Value) -> Vec<String> {
     page["rooms"].as_array().unwrap().iter().map(|room| room["room"].as_str().unwrap().to_owned()).collect()
@@ -218,7 +219,7 @@ async fn members_are_listed_by_page_with_names_and_who_is_online() {
     assert_eq!(second["members"], row("minji", "민지", "owner", "joined"));
     assert_eq!(second["next"], Value::Null);
     drop(jun);
-    wait_until("jun is offline", async || {
+    ask_until("jun is offline", LIMIT, async || {
         let members = minji.ask("members", json!({ "room": room })).await;
         members["members"][0]["online"] == json!(false)
     })

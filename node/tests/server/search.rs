@@ -1,9 +1,10 @@
 //! Search for messages.
 
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// The texts that are found, the newest first.
 async fn found(who: &mut Client, fields: Value) -> Vec<String> {
@@ -25,14 +26,16 @@ async fn messages_of_ones_own_rooms_are_found_as_they_are_now() {
     minji.ask("edit", json!({ "room": one, "seq": edited["seq"], "text": "Dinner is at seven" })).await;
     minji.ask("delete", json!({ "room": one, "seq": deleted["seq"] })).await;
 
-    wait_until("a new message is found", async || {
+    ask_until("a new message is found", LIMIT, async || {
         found(&mut jun, json!({ "text": "점심" })).await.len() == 1
     })
     .await;
-    wait_until("an edit is found", async || found(&mut jun, json!({ "text": "dinner" })).await.len() == 1)
-        .await;
+    ask_until("an edit is found", LIMIT, async || {
+        found(&mut jun, json!({ "text": "dinner" })).await.len() == 1
+    })
+    .await;
     assert!(found(&mut jun, json!({ "text": "lunch" })).await.is_empty());
-    wait_until("the other room is searched too", async || {
+    ask_until("the other room is searched too", LIMIT, async || {
         found(&mut minji, json!({ "text": "LUNCH" })).await == ["a secret lunch"]
     })
     .await;
@@ -60,7 +63,7 @@ async fn an_index_that_was_lost_is_made_again_from_the_log() {
     std::fs::remove_dir_all(folder.path().join("data/search")).unwrap();
     let node = TestNode::start_in(folder, |_| {}).await;
     let mut minji = node.again("minji").await;
-    wait_until("all are found again", async || {
+    ask_until("all are found again", LIMIT, async || {
         let page = minji.ask("search", json!({ "text": "word" })).await;
         let is_whole = page["found"].as_array().unwrap().len() == 5;
         assert!(is_whole || page["partial"] == true, "messages are missing, and nothing says so: {page}");

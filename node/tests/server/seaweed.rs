@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use madang_bucket::{Bucket, BucketOptions};
 use madang_node::config::Config;
+use madang_test_support::{cache_folder, skip};
 use tempfile::TempDir;
 
 /// How long the store may take to start on a busy machine: its parts wait for each other.
@@ -28,13 +29,11 @@ pub(crate) struct Seaweed {
 }
 
 impl Seaweed {
-    /// Starts the store with an empty bucket. `None`, with a word on standard error: it is not installed.
+    /// Starts the store with an empty bucket. `None`: it is not installed, and the test is skipped.
     pub(crate) async fn start() -> Option<Self> {
-        let cache = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
-        let cache = cache.or_else(|| Some(PathBuf::from(std::env::var_os("HOME")?).join(".cache")))?;
-        let program = cache.join("madang/seaweedfs/bin/weed");
+        let program = cache_folder().join("seaweedfs/bin/weed");
         if !program.exists() {
-            eprintln!("not tested: {} is missing; deploy/setup.sh test installs it", program.display());
+            skip(format!("{}, which deploy/setup.sh test-release installs", program.display()));
             return None;
         }
         let [a, b, c] = rand::random::<[u8; 3]>();

@@ -3,11 +3,12 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
+use crate::client::Client;
 use crate::http::metric;
-use crate::node::TestNode;
+use crate::node::{LIMIT, TestNode};
 
 fn now_ms() -> u64 {
     u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap()
@@ -33,7 +34,7 @@ async fn a_device_that_comes_and_goes_costs_no_commands() {
     // The node also checks regularly whether its disk works, which costs commands too.
     let spent = metric(&node, "madang_commands_total").await - commands;
     assert!(spent < f64::from(TIMES) / 4.0, "{spent}");
-    wait_until("it waits", async || metric(&node, "madang_devices_seen_waiting").await == 1.0).await;
+    ask_until("it waits", LIMIT, async || metric(&node, "madang_devices_seen_waiting").await == 1.0).await;
     assert_eq!(metric(&node, "madang_devices_seen_total").await, 0.0);
 }
 
@@ -44,7 +45,7 @@ async fn when_a_device_went_is_written_down_if_it_stays_away() {
     let session = phone.session.clone();
     let went_ms = now_ms();
     drop(phone);
-    wait_until("so is when one went", async || seen_ms(&mut desk, &session).await > went_ms).await;
+    ask_until("so is when one went", LIMIT, async || seen_ms(&mut desk, &session).await > went_ms).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -64,6 +65,6 @@ async fn of_more_devices_than_may_wait_it_is_not_written_down() {
     let node = TestNode::start_with(|config| config.session.seen_waiting_max = 1).await;
     drop((node.newcomer("minji").await, node.newcomer("jun").await));
     let dropped = "madang_devices_seen_dropped_total";
-    wait_until("one is too many", async || metric(&node, dropped).await == 1.0).await;
+    ask_until("one is too many", LIMIT, async || metric(&node, dropped).await == 1.0).await;
     assert_eq!(metric(&node, "madang_devices_seen_waiting").await, 1.0);
 }

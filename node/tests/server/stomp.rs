@@ -1,12 +1,12 @@
 //! STOMP over WebSocket. Real clients are in `tests/browser/stomp.test.mjs`.
 
 use futures_util::{SinkExt, StreamExt};
+use madang_test_support::ask_until;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
-use crate::client::wait_until;
 use crate::node::{LIMIT, PASSWORD, TestNode};
 
 pub(crate) struct StompClient(WebSocketStream<MaybeTlsStream<TcpStream>>);
@@ -120,7 +120,7 @@ async fn a_device_that_logs_in_by_password_is_gone_with_its_connection() {
     assert_eq!(devices(&mut minji).await, 2);
     // Like a phone that loses its network.
     drop(client);
-    wait_until("the device is gone", async || devices(&mut minji).await == 1).await;
+    ask_until("the device is gone", LIMIT, async || devices(&mut minji).await == 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

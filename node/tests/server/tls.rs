@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use madang_node::config::{Flag, Layers, LiveSource};
+use madang_test_support::ask_until;
+use madang_test_support::certificate::Issued;
 use reqwest::{Certificate, StatusCode};
 use rustls::ClientConfig;
 use serde_json::json;
 
-use crate::certificate::Issued;
-use crate::client::{Client, wait_until};
-use crate::node::{PASSWORD, TestNode};
+use crate::client::Client;
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 const HSTS: &str = "strict-transport-security";
 
@@ -46,7 +47,7 @@ async fn the_page_and_the_api_are_there_over_https_and_browsers_are_told_to_stay
         assert_eq!(answer.headers()[HSTS], "max-age=31536000", "{path}");
     }
     let own_socket = format!("wss://{}", node.host);
-    wait_until("the page may open sockets to the nodes of the cluster", async || {
+    ask_until("the page may open sockets to the nodes of the cluster", LIMIT, async || {
         let answer = http.get(at("/")).send().await.unwrap();
         answer.headers()["content-security-policy"].to_str().unwrap().contains(&own_socket)
     })
@@ -119,7 +120,7 @@ async fn a_renewed_certificate_is_shown_when_the_settings_are_read_again() {
     issued.renew();
     let after = http(&issued);
     source.unwrap().reload().unwrap();
-    wait_until("the new certificate", async || after.get(&url).send().await.is_ok()).await;
+    ask_until("the new certificate", LIMIT, async || after.get(&url).send().await.is_ok()).await;
     assert!(before.get(&url).send().await.is_err(), "the old certificate is still shown");
     assert_eq!(jun.ask("me", json!({})).await["user"], "jun", "a connection from before lives on");
 }

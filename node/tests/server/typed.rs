@@ -1,10 +1,11 @@
 //! Texts mean the same from any keyboard.
 
+use madang_test_support::ask_until;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
-use crate::client::{Client, wait_until};
-use crate::node::{PASSWORD, TestNode};
+use crate::client::Client;
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_user_is_named_as_phones_type_wherever_one_is() {
@@ -50,7 +51,7 @@ async fn a_password_opens_from_any_keyboard() {
     client.ask("login", with("minji", decomposed)).await;
     client.ask("sign_up", with("jun", decomposed)).await;
     // A hash of the text as typed, made by an older release, is replaced at the next login.
-    wait_until("the other keyboard fits too", async || {
+    ask_until("the other keyboard fits too", LIMIT, async || {
         client.ask("login", with("jun", decomposed)).await;
         let id = client.begin("login", with("jun", composed)).await;
         client.reply(id).await.get("error").is_none()
@@ -67,14 +68,14 @@ async fn people_and_rooms_are_found_in_any_case() {
     let room =
         minji.ask("create_room", json!({ "kind": "open", "title": "Hauptstraße" })).await["room"].take();
     for search in ["irem", "İREM", "IŞIK", "ışık"] {
-        wait_until("the name is found", async || {
+        ask_until("the name is found", LIMIT, async || {
             let found = minji.ask("find_users", json!({ "prefix": search })).await;
             found["users"] == json!([{ "user": "minji", "display_name": "İrem Işık" }])
         })
         .await;
     }
     for search in ["HAUPTSTRASSE", "hauptstraße"] {
-        wait_until("the room is found", async || {
+        ask_until("the room is found", LIMIT, async || {
             minji.ask("open_rooms", json!({ "search": search })).await["rooms"][0]["room"] == room
         })
         .await;
@@ -102,7 +103,7 @@ async fn an_emoji_that_looks_the_same_is_one_reaction_and_the_longest_is_one_too
     assert_eq!(minji.refused("react", react("\u{200b}", true)).await, "bad_request");
 
     let kiss = "\u{1f469}\u{1f3fb}\u{200d}\u{2764}\u{fe0f}\u{200d}\u{1f48b}\u{200d}\u{1f468}\u{1f3ff}";
-    wait_until("there is room for a kiss", async || {
+    ask_until("there is room for a kiss", LIMIT, async || {
         let id = minji.begin("react", react(kiss, true)).await;
         minji.reply(id).await.get("error").is_none()
     })

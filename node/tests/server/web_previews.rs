@@ -1,12 +1,12 @@
 //! Previews of web pages to which messages link.
 
+use madang_test_support::web_site::WebSite;
 use reqwest::StatusCode;
 use reqwest::header::{CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::node::{PASSWORD, TestNode};
-use crate::web_site::WebSite;
 
 async fn node_with_previews() -> TestNode {
     TestNode::start_with(|config| {

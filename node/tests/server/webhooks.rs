@@ -5,13 +5,14 @@ use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 
 use madang_node::config::Config;
+use madang_test_support::ask_until;
+use madang_test_support::push_service::{Answer, PushService, Received};
 use reqwest::{Client as Http, Response, StatusCode};
 use serde_json::{Value, json};
 use standardwebhooks::Webhook;
 
-use crate::client::{Client, wait_until};
-use crate::node::TestNode;
-use crate::push_service::{Answer, PushService, Received};
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
 
 /// Receivers may be on this machine.
 fn settings(config: &mut Config) {
@@ -121,7 +122,7 @@ async fn who_keeps_the_room_lists_and_deletes_webhooks_and_their_urls_are_shown_
     assert_eq!(curl(&made["url"], "text=a").await.status(), StatusCode::NOT_FOUND);
     let another = webhook(&mut minji, &room, json!({})).await;
     minji.ask("delete_room", json!({ "room": room })).await;
-    wait_until("it went with the room", async || {
+    ask_until("it went with the room", LIMIT, async || {
         curl(&another["url"], "text=a").await.status() == StatusCode::NOT_FOUND
     })
     .await;
@@ -207,7 +208,7 @@ async fn who_waits_for_a_place_holds_no_events_yet() {
     .await;
     webhook(&mut minji, &busy, json!({ "address": slow.url("/events") })).await;
     minji.send(&busy, "c0", "hello").await;
-    wait_until("the place is taken", async || asked.load(Ordering::SeqCst) == 1).await;
+    ask_until("the place is taken", LIMIT, async || asked.load(Ordering::SeqCst) == 1).await;
 
     let seq = minji.send(&calm, "c1", "before").await["seq"].take();
     // Meanwhile the other task has come as far as it can.
@@ -229,7 +230,7 @@ async fn it_hears_neither_itself_nor_its_own_bot() {
     let room = minji.create_room("open", &["ci"]).await;
     let mut bot = Client::open(&node).await;
     bot.connect(token["token"].as_str().unwrap()).await;
-    wait_until("the bot has joined", async || {
+    ask_until("the bot has joined", LIMIT, async || {
         minji.ask("room", json!({ "room": room })).await["members"] == 2
     })
     .await;
@@ -264,7 +265,7 @@ async fn a_receiver_that_is_gone_or_fails_for_long_is_off_until_somebody_resumes
     let made = webhook(&mut minji, &room, json!({ "address": receiver.url("/events") })).await;
     let state = async |minji: &mut Client, wanted: &str| {
         let mut found = Value::Null;
-        wait_until(wanted, async || {
+        ask_until(wanted, LIMIT, async || {
             found = minji.ask("webhooks", json!({ "room": room })).await["webhooks"][0].take();
             found["state"] == wanted
         })
@@ -316,7 +317,7 @@ async fn private_addresses_are_refused_before_anything_is_dialled() {
     webhook(&mut minji, &room, json!({ "address": address })).await;
     minji.send(&room, "c1", "secret").await;
     let mut why = String::new();
-    wait_until("it is off", async || {
+    ask_until("it is off", LIMIT, async || {
         let list = minji.ask("webhooks", json!({ "room": room })).await["webhooks"].take();
         why = list[0]["why"].as_str().unwrap_or_default().to_owned();
         list[0]["state"] == "off"

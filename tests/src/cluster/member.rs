@@ -5,13 +5,13 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
 use madang_loadtest::local::{Launch, LocalAddress, SECRET};
+use madang_test_support::wait_for;
 
 use super::report::is_ready;
 use crate::damage;
 use crate::disk::Disk;
 use crate::node::{Node, binary, launch};
 use crate::syscall::Failing;
-use crate::wait_until;
 
 /// What a [`ClusterMember`] is made of.
 pub(super) struct Birth<'a> {
@@ -194,7 +194,7 @@ impl ClusterMember {
     pub async fn start_or_refuse(&mut self, limit: Duration) -> Result<(), (ExitStatus, String)> {
         self.start();
         let MemberState::Running(node) = &mut self.state else { return Ok(()) };
-        let refused = wait_until("the node is ready or has ended", limit, || {
+        let refused = wait_for("the node is ready or has ended", limit, || {
             let outcome = match node.ended() {
                 Some(status) => Some(Err((status, node.last_words()))),
                 None => node.is_ready().then_some(Ok(())),

@@ -169,5 +169,5 @@ pub(crate) async fn head_shows(device: &Device, room: &str, path: &str, value: V
 
 /// Waits until something asked of a node is so: for what is not pushed.
 pub(crate) async fn is_told(what: &str, ask: impl AsyncFn() -> bool) {
-    madang_tests::wait_until(what, LIMIT, || async { ask().await.then_some(()) }).await;
+    madang_test_support::wait_for(what, LIMIT, || async { ask().await.then_some(()) }).await;
 }

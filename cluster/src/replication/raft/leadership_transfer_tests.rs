@@ -4,8 +4,10 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use madang_test_support::wait_until;
+
 use super::membership_change::MembershipChange;
-use super::test_network::{TestNetwork, three, until, write};
+use super::test_network::{LIMIT, TestNetwork, three, write};
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
 
@@ -25,7 +27,7 @@ async fn whoever_hands_over_holds_no_lease_although_it_was_heard_just_now() {
 
     wires.alone.store(1, Ordering::SeqCst);
     first.change(MembershipChange::HandOver(second.replica())).await.unwrap();
-    until("the second leads", || second.leader() == Leader::Here).await;
+    wait_until("the second leads", LIMIT, || second.leader() == Leader::Here).await;
     write(second).await;
     assert!(first.progress().leads, "not much of a test: it has heard of its successor");
     assert!(!first.holds_lease(), "it would show what was before its successor's answers");
@@ -41,9 +43,9 @@ async fn a_leader_that_lost_its_vote_holds_no_lease_and_leads_until_it_is_told_t
     first.change(MembershipChange::RemoveLearner(first.replica())).await.unwrap();
     assert!(!first.holds_lease(), "others may elect without it");
     write(first).await;
-    until("whoever plans finds it, to have it hand over", || first.is_followed()).await;
+    wait_until("whoever plans finds it, to have it hand over", LIMIT, || first.is_followed()).await;
 
     first.change(MembershipChange::HandOver(second.replica())).await.unwrap();
-    until("the second leads", || second.leader() == Leader::Here).await;
+    wait_until("the second leads", LIMIT, || second.leader() == Leader::Here).await;
     write(second).await;
 }

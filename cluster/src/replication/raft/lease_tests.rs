@@ -4,13 +4,14 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use madang_test_support::wait_until;
 use openraft::raft::{VoteRequest, VoteResponse};
 use openraft_rt::WatchReceiver;
 
 use super::entry::{decode, encode};
 use super::group::RaftGroup;
 use super::network::RaftCall;
-use super::test_network::{TestNetwork, three, three_unlike, until, write};
+use super::test_network::{LIMIT, TestNetwork, three, three_unlike, write};
 use super::types::TypeConfig;
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
@@ -32,7 +33,7 @@ async fn who_was_started_anew_votes_for_nobody_until_the_lease_is_over_that_it_m
 
     let applied = |node: &RaftGroup| node.raft.metrics().borrow_watched().last_applied;
     // Nobody votes for a node that has less than itself.
-    until("the third has the whole log", || applied(&third.group) == applied(&first.group)).await;
+    wait_until("the third has the whole log", LIMIT, || applied(&third.group) == applied(&first.group)).await;
     let (mut vote, last_log_id) = {
         let metrics = third.group.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -61,11 +62,11 @@ async fn a_leader_that_would_wait_long_itself_holds_no_lease_once_others_elect()
     };
     let nodes = three_unlike(&wires, [&patient, &usual, &usual]).await;
     let [first, second, third] = nodes.each_ref().map(|node| &node.group);
-    until("the first holds its lease", || first.holds_lease()).await;
+    wait_until("the first holds its lease", LIMIT, || first.holds_lease()).await;
 
     wires.alone.store(1, Ordering::SeqCst);
     let leads = |group: &RaftGroup| group.leader() == Leader::Here;
-    until("another leads", || leads(second) || leads(third)).await;
+    wait_until("another leads", LIMIT, || leads(second) || leads(third)).await;
     assert!(first.progress().leads, "not much of a test: it has heard of its successor");
     assert!(!first.holds_lease(), "it would show what was before its successor's answers");
     write(if leads(second) { second } else { third }).await;

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use bytes::Bytes;
 use futures_util::stream;
 use madang_storage::{GroupId, StateOptions, StateStore};
+use madang_test_support::wait_until;
 use openraft::entry::RaftEntry;
 use openraft::impls::leader_id_adv::LeaderId;
 use openraft::storage::RaftStateMachine;
@@ -25,7 +26,7 @@ use super::network::RaftCall;
 use super::snapshot::SnapshotRows;
 use super::snapshot_transfer::{SnapshotPart, read_parts};
 use super::state_machine::GroupMachine;
-use super::test_network::{GROUP, TestNetwork, open, three, until, write};
+use super::test_network::{GROUP, LIMIT, TestNetwork, open, three, write};
 use super::types::{GroupEntry, LogId, SnapshotMeta};
 use crate::fault_switch::FaultSwitch;
 use crate::options::RaftOptions;
@@ -162,18 +163,18 @@ async fn a_copy_that_takes_long_is_made_once_however_much_is_written_meanwhile()
     let fourth = open(4, &wires, &options).await;
     leader.checkpoint().await;
     let is_purged = || leader.log.bounds(GROUP).unwrap().purged.is_some();
-    until("the beginning of the log is gone", is_purged).await;
+    wait_until("the beginning of the log is gone", LIMIT, is_purged).await;
 
     let closed = wires.road.write().await;
     leader.group.change(MembershipChange::AddLearner(fourth.group.replica())).await.unwrap();
     let copies = || wires.copies.load(Ordering::SeqCst);
-    until("a copy is on its way", || copies() == 1).await;
+    wait_until("a copy is on its way", LIMIT, || copies() == 1).await;
     for _ in 0..20 {
         write(&leader.group).await;
         leader.checkpoint().await;
     }
     drop(closed);
-    until("it has all", || fourth.group.applied().now() == leader.group.applied().now()).await;
+    wait_until("it has all", LIMIT, || fourth.group.applied().now() == leader.group.applied().now()).await;
     assert_eq!(copies(), 1);
 }
 
@@ -196,6 +197,6 @@ async fn who_receives_a_copy_has_no_hole_between_its_rows_and_its_log() {
         fourth.answer(RaftCall::Snapshot, &encode(&part).unwrap()).await.unwrap();
     }
     let entries = leader.group.applied().now().entries;
-    until("its rows are there", || fourth.applied().now().entries == entries).await;
-    until("its log goes on behind them", || fourth.progress().log_entries == entries).await;
+    wait_until("its rows are there", LIMIT, || fourth.applied().now().entries == entries).await;
+    wait_until("its log goes on behind them", LIMIT, || fourth.progress().log_entries == entries).await;
 }

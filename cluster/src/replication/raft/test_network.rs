@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_storage::{GroupId, LogOptions, LogStore, StateOptions, StateStore};
+use madang_test_support::wait_until;
 use parking_lot::Mutex;
 use tempfile::TempDir;
 use tokio::sync::{RwLock, broadcast};
@@ -22,7 +23,7 @@ use crate::rules::command::{Command, CommandBatch, Op};
 use crate::rules::replica_id::ReplicaId;
 
 pub(super) const GROUP: GroupId = GroupId(1);
-const LIMIT: Duration = Duration::from_secs(30);
+pub(super) const LIMIT: Duration = Duration::from_secs(30);
 
 /// The network between the replicas.
 #[derive(Default)]
@@ -136,7 +137,7 @@ pub(super) async fn three_unlike(wires: &Arc<TestNetwork>, options: [&RaftOption
     let nodes = [open(1, wires, one).await, open(2, wires, two).await, open(3, wires, three).await];
     let [first, second, third] = nodes.each_ref().map(|node| &node.group);
     first.form().await.unwrap();
-    until("the first leads", || first.leader() == Leader::Here).await;
+    wait_until("the first leads", LIMIT, || first.leader() == Leader::Here).await;
     for other in [second, third] {
         first.change(MembershipChange::AddLearner(other.replica())).await.unwrap();
     }
@@ -144,7 +145,7 @@ pub(super) async fn three_unlike(wires: &Arc<TestNetwork>, options: [&RaftOption
     first.change(MembershipChange::SetVoters(all.into())).await.unwrap();
     write(first).await;
     let all_have_it = || [second, third].iter().all(|group| group.applied().now() == first.applied().now());
-    until("all have it", all_have_it).await;
+    wait_until("all have it", LIMIT, all_have_it).await;
     nodes
 }
 
@@ -153,13 +154,4 @@ pub(super) async fn write(leader: &RaftGroup) {
     let batch = CommandBatch { commands: Arc::new(vec![Command::by_node(1, Op::OutboxDone(vec![1]))]) };
     let answered = leader.write(batch).await.unwrap().outcomes().await.unwrap();
     assert!(answered.iter().all(Result::is_ok), "{answered:?}");
-}
-
-pub(super) async fn until(what: &str, holds: impl Fn() -> bool) {
-    let turns = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(LIMIT, turns).await.unwrap_or_else(|_| panic!("never: {what}"));
 }

@@ -181,8 +181,9 @@ fn json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ProviderError> {
 mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
 
+    use madang_test_support::push_service::PushService as Server;
+
     use super::*;
-    use crate::push::push_service::PushService as Server;
 
     #[tokio::test]
     async fn an_old_configuration_stays_in_use_and_not_every_login_asks_for_a_new_one() {

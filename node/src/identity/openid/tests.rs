@@ -6,14 +6,14 @@ use std::sync::Arc;
 use jsonwebtoken::Algorithm;
 use madang_actors::service::VouchedIdentity;
 use madang_cluster::rules::meta::ClusterKey;
+use madang_test_support::issuer::{Issuer, now_s};
+use madang_test_support::push_service::{PushService as Server, Received};
 use parking_lot::Mutex;
 use reqwest::Url;
 use serde_json::{Value, json};
 
 use super::{CallbackQuery, LoginError, OpenIdLogin};
 use crate::config::Openid;
-use crate::identity::issuer::{Issuer, now_s};
-use crate::push::push_service::{PushService as Server, Received};
 
 const CLIENT: &str = "madang";
 

@@ -6,9 +6,9 @@ use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED, ECDSA_P256_SHA256_FIXED_SIGN
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use madang_storage::row::PushAddress;
+use madang_test_support::push_service::{PushService, read_token};
 
 use super::*;
-use crate::push::push_service::{PushService, read_token};
 use crate::push::tests::push_to;
 
 const DEVICE: &str = "00fc13adff785122b4ad28809a3420982341241421348097878e577c991de8f0";

@@ -8,10 +8,10 @@ use aws_lc_rs::signature::{KeyPair, RSA_PKCS1_2048_8192_SHA256};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use madang_storage::row::PushAddress;
+use madang_test_support::push_service::{Answer, PushService, Received, read_token};
 use proptest::prelude::*;
 
 use super::*;
-use crate::push::push_service::{Answer, PushService, Received, read_token};
 use crate::push::tests::push_to;
 
 /// A service account as Google's console makes it, and its public key.

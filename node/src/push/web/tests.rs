@@ -2,11 +2,11 @@
 
 use madang_cluster::rules::meta::ClusterKey;
 use madang_storage::row::PushAddress;
+use madang_test_support::push_service::{Browser, PushService, vapid_contact};
 use serde_json::Value;
 
 use super::*;
 use crate::push::answer::{later, refused};
-use crate::push::push_service::{Browser, PushService, vapid_contact};
 use crate::push::tests::{push_to, subscribed, web_config};
 
 fn web(change: impl FnOnce(&mut Config)) -> WebPush {

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use madang_storage::row::PushAddress;
+use madang_test_support::push_service::PushService;
 
 use super::*;
 use crate::push::answer::later;
-use crate::push::push_service::PushService;
 use crate::push::tests::push_to;
 
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";

@@ -1,9 +1,6 @@
 //! A web site on this machine, as messages link to it: pages in two encodings, redirects, pictures, and pages that are
 //! slow, endless or none.
 
-// Each test program uses a part of this.
-#![allow(dead_code, unreachable_pub)]
-
 use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -11,7 +8,7 @@ use std::sync::{Arc, Mutex};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-const PICTURE: &[u8] = include_bytes!("../../web/icon-512.png");
+const PICTURE: &[u8] = include_bytes!("../../../node/web/icon-512.png");
 
 /// The site, with the number of requests by path.
 pub struct WebSite {

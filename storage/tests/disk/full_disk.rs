@@ -1,34 +1,29 @@
 //! On a full disk the stores report it, refuse further writes and stay readable. After a restart with free
 //! space they hold everything that was acknowledged.
 //!
-//! Needs root and `tmpfs`; where it can't be mounted the test prints the reason and passes.
-
-#![allow(clippy::expect_used, reason = "a test ends at the first thing that goes wrong")]
-
-mod support;
+//! Needs root and `tmpfs`.
 
 use std::path::PathBuf;
-use std::process::ExitCode;
 use std::sync::mpsc;
 
 use bytes::Bytes;
 use madang_storage::{
     GroupId, LogEntry, LogOptions, LogStore, StateBatch, StateOptions, StateStore, StorageError,
 };
-use support::{run, text};
+use madang_test_support::skip;
+
+use crate::command::{run, text};
 
 const G: GroupId = GroupId(1);
 
-fn main() -> ExitCode {
-    match SmallDisk::new() {
-        Err(reason) => println!("full_disk: SKIPPED, nothing was tested: {reason}"),
-        Ok(disk) => {
-            log_says_full_and_keeps_what_it_acknowledged(&disk);
-            state_says_full_and_stays_readable(&disk);
-            println!("full_disk: ok");
-        }
-    }
-    ExitCode::SUCCESS
+#[test]
+fn the_stores_say_that_the_disk_is_full_and_lose_nothing() {
+    let disk = match SmallDisk::new() {
+        Ok(disk) => disk,
+        Err(reason) => return skip(format!("root and tmpfs ({reason})")),
+    };
+    log_says_full_and_keeps_what_it_acknowledged(&disk);
+    state_says_full_and_stays_readable(&disk);
 }
 
 fn log_says_full_and_keeps_what_it_acknowledged(disk: &SmallDisk) {

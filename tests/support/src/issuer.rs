@@ -1,8 +1,5 @@
 //! An issuer of JSON Web Tokens, with keys of its own.
 
-// Each test program uses a part of this.
-#![allow(dead_code, unreachable_pub)]
-
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use jsonwebtoken::jwk::Jwk;

@@ -6,19 +6,20 @@ use std::sync::Arc;
 use rcgen::KeyPair;
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
 use rustls::{ClientConfig, RootCertStore};
 use tempfile::TempDir;
 
 /// The files; dropping this removes them.
-pub(crate) struct Issued {
-    pub(crate) certificate: PathBuf,
-    pub(crate) key: PathBuf,
+pub struct Issued {
+    pub certificate: PathBuf,
+    pub key: PathBuf,
     _folder: TempDir,
 }
 
 impl Issued {
     /// Creates a certificate for this machine.
-    pub(crate) fn new() -> Self {
+    pub fn new() -> Self {
         let folder = TempDir::new().unwrap();
         let (certificate, key) = (folder.path().join("cert.pem"), folder.path().join("key.pem"));
         let issued = Self { certificate, key, _folder: folder };
@@ -27,7 +28,7 @@ impl Issued {
     }
 
     /// Writes another certificate with another key to the same files, and returns it.
-    pub(crate) fn renew(&self) -> CertificateDer<'static> {
+    pub fn renew(&self) -> CertificateDer<'static> {
         let key = KeyPair::generate().unwrap();
         let names = ["127.0.0.1", "localhost"].map(str::to_owned);
         let certificate = rcgen::CertificateParams::new(names).unwrap().self_signed(&key).unwrap();
@@ -37,15 +38,15 @@ impl Issued {
     }
 
     /// A client that trusts only the certificate that is in the file now.
-    pub(crate) fn client(&self) -> ClientConfig {
+    pub fn client(&self) -> ClientConfig {
         self.client_of(rustls::ALL_VERSIONS)
     }
 
     /// The same, limited to these TLS versions.
-    pub(crate) fn client_of(&self, versions: &[&'static rustls::SupportedProtocolVersion]) -> ClientConfig {
+    pub fn client_of(&self, versions: &[&'static rustls::SupportedProtocolVersion]) -> ClientConfig {
         let mut roots = RootCertStore::empty();
-        for certificate in madang_cluster::network::pem::certificates(&self.certificate).unwrap() {
-            roots.add(certificate).unwrap();
+        for certificate in CertificateDer::pem_file_iter(&self.certificate).unwrap() {
+            roots.add(certificate.unwrap()).unwrap();
         }
         ClientConfig::builder_with_provider(Arc::new(default_provider()))
             .with_protocol_versions(versions)

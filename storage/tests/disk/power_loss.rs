@@ -2,23 +2,20 @@
 //!
 //! A child process writes to a log on an ext4 file system in a loop-mounted image. During the writes the file
 //! system is shut down without a flush (`FS_IOC_SHUTDOWN`, so everything not on stable storage is lost), the
-//! child is killed, the image mounted again and the log opened. Needs root and loop devices; where they are
-//! missing the test prints the reason and passes.
-
-#![allow(clippy::expect_used, reason = "a test ends at the first thing that goes wrong")]
-
-mod support;
+//! child is killed, the image mounted again and the log opened. Needs root and loop devices.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitCode, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_storage::{GroupId, LogEntry, LogOptions, LogStore, Sync};
-use support::{run, text};
+use madang_test_support::skip;
+
+use crate::command::{run, text};
 
 const CHILD_PATH: &str = "MADANG_POWER_LOSS_PATH";
 const CHILD_SYNC: &str = "MADANG_POWER_LOSS_SYNC";
@@ -27,14 +24,14 @@ const ACKS: usize = 3_000;
 const GROUPS: u16 = 8;
 const IN_FLIGHT: u64 = 32;
 
-fn main() -> ExitCode {
+/// The child is this test too, told apart by [`CHILD_PATH`].
+#[test]
+fn what_was_acknowledged_survives_a_power_cut() {
     if let Some(path) = std::env::var_os(CHILD_PATH) {
-        write_until_killed(Path::new(&path));
-        return ExitCode::SUCCESS;
+        return write_until_killed(Path::new(&path));
     }
     if let Err(reason) = Disk::new().map(drop) {
-        println!("power_loss: SKIPPED, nothing was tested: {reason}");
-        return ExitCode::SUCCESS;
+        return skip(format!("root and loop devices ({reason})"));
     }
     for round in 1..=3 {
         let outcome = cut_power("fdatasync");
@@ -46,8 +43,6 @@ fn main() -> ExitCode {
     let outcome = cut_power("never");
     println!("power_loss: negative control, not synced: {outcome:?}");
     assert!(outcome.lost > 0, "without a sync nothing was lost: this test can't notice a missing sync");
-    println!("power_loss: ok");
-    ExitCode::SUCCESS
 }
 
 #[derive(Debug)]
@@ -132,6 +127,12 @@ fn compare(log_path: &Path, acked: &[Ack], disk: Disk) -> Outcome {
 
 fn start_child(log_path: &Path, sync: &str) -> Child {
     Command::new(std::env::current_exe().expect("own path"))
+        .args([
+            "--exact",
+            std::thread::current().name().expect("the name of the test"),
+            "--nocapture",
+            "--quiet",
+        ])
         .env(CHILD_PATH, log_path)
         .env(CHILD_SYNC, sync)
         .stdout(Stdio::piped())
@@ -154,6 +155,8 @@ fn listen(child: &mut Child) -> mpsc::Receiver<Ack> {
                 ["vote", group, round] => {
                     group.parse().ok().zip(round.parse().ok()).map(|(g, r)| Ack::Vote(g, r))
                 }
+                // What the test runner says first.
+                [""] | ["running", "1", "test"] => continue,
                 // A line cut off by the kill.
                 _ => None,
             };

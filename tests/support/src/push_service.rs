@@ -1,9 +1,6 @@
 //! A service on this machine that gets what the node sends, by HTTP/1.1 and HTTP/2, and a browser that subscribes to it.
 //! The browser decrypts and checks by its own code, so that it finds errors in that of the node.
 
-// Each test program uses a part of this.
-#![allow(dead_code, unreachable_pub)]
-
 use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::sync::Arc;
