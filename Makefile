@@ -57,7 +57,7 @@ fault: ## random schedules of faults against three nodes (MADANG_FAULT_SCHEDULES
 	@$(CARGO) build --locked --workspace --bins
 	@MADANG_FAULT_SCHEDULES=$${MADANG_FAULT_SCHEDULES:-100} MADANG_FAULT_SECONDS=$${MADANG_FAULT_SECONDS:-30} \
 	  MADANG_FAULT_SHARDS=$${MADANG_FAULT_SHARDS:-16} \
-	  $(CARGO) test --locked --workspace --test fault --test control -- --nocapture --test-threads=1
+	  $(CARGO) test --locked --workspace --test promises -- fault:: control:: --nocapture --test-threads=1
 
 fuzz: ## seek inputs that break a parser, each for 60 seconds (EACH_SECONDS=600 TARGETS="stomp_stream rows")
 	@deploy/setup.sh build

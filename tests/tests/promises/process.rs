@@ -157,7 +157,7 @@ async fn a_file_that_the_disk_does_not_store_ends_the_node_too() {
 
 #[test]
 fn systemd_does_not_start_a_node_again_whose_disk_failed() {
-    let unit = include_str!("../../deploy/debian/madang.service");
+    let unit = include_str!("../../../deploy/debian/madang.service");
     assert!(unit.contains(&format!("\nRestartPreventExitStatus={DISK_FAILED}\n")), "{unit}");
 }
 

@@ -1,24 +1,15 @@
 //! Promise: what devices are pushed is enough. A day of four people and five devices on three nodes, one of
 //! which dies at noon; in the evening every device shows what a fresh one reads from any node.
 
-mod day {
-    pub(crate) mod yard;
+mod evening;
+mod morning;
+mod night;
+mod noon;
+mod order;
+mod talk;
+mod yard;
 
-    pub(crate) mod morning;
-
-    pub(crate) mod talk;
-
-    pub(crate) mod noon;
-
-    pub(crate) mod order;
-
-    pub(crate) mod evening;
-
-    pub(crate) mod night;
-}
-
-use day::yard::Yard;
-use day::{evening, morning, night, noon, order, talk};
+use yard::Yard;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_device_ends_the_day_with_what_a_fresh_one_reads_from_any_node() {

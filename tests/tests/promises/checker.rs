@@ -1,7 +1,5 @@
 //! Tests the checker with records written by hand: for every violation one that has it, and records without any.
 
-mod checker {
-    mod scale;
-    mod story;
-    mod verdicts;
-}
+mod scale;
+mod story;
+mod verdicts;

@@ -1,0 +1,30 @@
+//! The promises, each in a file of its own, against real processes. One program, since each costs a link.
+
+mod backup;
+mod checker;
+mod clock;
+mod container;
+mod control;
+mod day;
+mod drain;
+mod fault;
+mod full_disk;
+mod import;
+mod integrity;
+mod network;
+mod notifications;
+mod once_in_order;
+mod package;
+mod placement;
+mod power_cut;
+mod presence;
+mod process;
+mod recorded;
+mod replay;
+mod resume;
+mod retention;
+mod ring;
+mod tls;
+mod traces;
+mod upgrade;
+mod webhooks;
