@@ -1,6 +1,6 @@
 //! On a full disk the index says so, loses nothing that it took, and goes on when there is space again.
 //!
-//! Needs root and `tmpfs`; where it can't be mounted the test prints the reason and passes.
+//! Needs root and `tmpfs`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -10,6 +10,7 @@ use madang_search::{
     IndexChange, IndexOptions, IndexPosition, IndexedMessage, RoomRange, SearchError, SearchIndex,
     SearchQuery,
 };
+use madang_test_support::skip;
 
 const ROOM: [u8; 16] = [1; 16];
 
@@ -17,7 +18,7 @@ const ROOM: [u8; 16] = [1; 16];
 fn a_full_disk_loses_nothing_and_the_index_goes_on_with_space() {
     let disk = match SmallDisk::new() {
         Ok(disk) => disk,
-        Err(reason) => return println!("SKIPPED, nothing was tested: {reason}"),
+        Err(reason) => return skip(format!("root and tmpfs ({reason})")),
     };
     let options = IndexOptions { pending_messages_max: 1000, ..IndexOptions::default() };
     let now = Instant::now();
