@@ -79,47 +79,47 @@ impl Actors {
     }
 
     async fn begin(parts: ActorParts, options: ActorOptions) -> Result<Self, ActorsError> {
-        let ActorParts { cluster: truth, hubs, audiences, encoder } = parts;
+        let ActorParts { cluster, hubs, audiences, encoder } = parts;
         let options = Arc::new(options);
         hubs.write_with(encoder.clone());
-        let roster = ConnectedUsers::new(options.presence.idle_after_ms);
+        let connected_users = ConnectedUsers::new(options.presence.idle_after_ms);
         let presence = match options.presence.switch {
             OnOff::On => {
                 let (audiences, hubs, encoder) = (audiences.clone(), hubs.clone(), encoder.clone());
                 let announcer = Announcer { audiences, hubs, encoder };
-                PresenceHandle::start(truth.clone(), roster.clone(), announcer, options.presence)?
+                PresenceHandle::start(cluster.clone(), connected_users.clone(), announcer, options.presence)?
             }
-            OnOff::Off => PresenceHandle::off(roster.clone()),
+            OnOff::Off => PresenceHandle::off(connected_users.clone()),
         };
-        let devices = Devices::new(truth.clone(), roster.clone());
-        let typing = TypingRelay::new(truth.clone(), audiences.clone(), hubs.clone(), encoder.clone());
-        let shards: Vec<_> = truth.slots().all().map(|_| Arc::new(RestartableRef::shut())).collect();
-        let rooms = RoomActors::new(&*truth, shards.iter().cloned(), &options);
-        truth.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
+        let devices = Devices::new(cluster.clone(), connected_users.clone());
+        let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
+        let shards: Vec<_> = cluster.slots().all().map(|_| Arc::new(RestartableRef::shut())).collect();
+        let rooms = RoomActors::new(&*cluster, shards.iter().cloned(), &options);
+        cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let (budget, board) = (TailBudget::new(options.tails_bytes_max), HotRoomBoard::default());
-        let heats = HotRoomReporter::new(truth.clone(), board.clone(), hubs.levels().clone());
-        truth.serve(ServiceId::HEAT, heats.for_peers());
+        let heats = HotRoomReporter::new(cluster.clone(), board.clone(), hubs.levels().clone());
+        cluster.serve(ServiceId::HEAT, heats.for_peers());
         let meter = ActorMeter {
             counters: Arc::new(ActorCounters::default()),
             budget: budget.clone(),
             board: board.clone(),
-            connected_users: roster.clone(),
+            connected_users: connected_users.clone(),
             hubs: hubs.clone(),
         };
         let shedder = match options.shedding {
             OnOff::On => {
-                let (truth, hubs, encoder) = (truth.clone(), hubs.clone(), encoder.clone());
-                Some(shed::start(truth, hubs, encoder, meter.counters.clone()))
+                let (cluster, hubs, encoder) = (cluster.clone(), hubs.clone(), encoder.clone());
+                Some(shed::start(cluster, hubs, encoder, meter.counters.clone()))
             }
             OnOff::Off => None,
         };
         let arguments = SupervisorArguments {
-            cluster: truth,
+            cluster,
             shards,
             audiences,
             hubs,
             encoder,
-            connected_users: roster,
+            connected_users,
             presence: presence.clone(),
             typing,
             budget,

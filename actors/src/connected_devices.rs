@@ -31,9 +31,9 @@ pub struct Devices {
 }
 
 impl Devices {
-    pub(crate) fn new(truth: Arc<dyn ClusterPort>, roster: ConnectedUsers) -> Self {
-        truth.serve(ServiceId::DEVICES, Arc::new(DevicesForPeers(roster.clone())));
-        Self { cluster: truth, connected_users: roster }
+    pub(crate) fn new(cluster: Arc<dyn ClusterPort>, connected_users: ConnectedUsers) -> Self {
+        cluster.serve(ServiceId::DEVICES, Arc::new(DevicesForPeers(connected_users.clone())));
+        Self { cluster, connected_users }
     }
 
     /// The sessions of a user that are connected to this node.

@@ -94,32 +94,32 @@ pub struct PresenceHandle {
 
 impl PresenceHandle {
     /// Only records who is connected to this node.
-    pub(crate) fn off(roster: ConnectedUsers) -> Self {
-        Self { connected_users: roster, inner: None }
+    pub(crate) fn off(connected_users: ConnectedUsers) -> Self {
+        Self { connected_users, inner: None }
     }
 
     /// Starts the presence thread, and the exchange with other nodes on the current runtime. Errors: the
     /// system cannot start a thread.
     pub(crate) fn start(
-        truth: Arc<dyn ClusterPort>,
-        roster: ConnectedUsers,
+        cluster: Arc<dyn ClusterPort>,
+        connected_users: ConnectedUsers,
         announcer: Announcer,
         options: PresenceOptions,
     ) -> io::Result<Self> {
-        let core = Arc::new(PresenceCore::new(truth.clone(), roster.clone(), options));
+        let core = Arc::new(PresenceCore::new(cluster.clone(), connected_users.clone(), options));
         let thread = start_thread()?;
         let registry = Mutex::new(start_registry(&thread, &core));
         let inner =
             Arc::new(PresenceShared { core: core.clone(), thread, registry, tasks: Mutex::default() });
-        truth.serve(ServiceId::PRESENCE, Arc::new(PresenceForPeers(Arc::downgrade(&inner))));
+        cluster.serve(ServiceId::PRESENCE, Arc::new(PresenceForPeers(Arc::downgrade(&inner))));
         let mut tasks = vec![
             homes::follow_links(&inner),
             TaskGuard::start(announcer.run(core)),
             TaskGuard::start(sweep(Arc::downgrade(&inner))),
         ];
-        tasks.extend(truth.slots().all().filter_map(|shard| homes::follow_leader(&inner, shard)));
+        tasks.extend(cluster.slots().all().filter_map(|shard| homes::follow_leader(&inner, shard)));
         *inner.tasks.lock() = tasks;
-        Ok(Self { connected_users: roster, inner: Some(inner) })
+        Ok(Self { connected_users, inner: Some(inner) })
     }
 
     /// Stops the exchange with other nodes.

@@ -56,7 +56,7 @@ struct ShardLane {
 
 impl RoomActors {
     pub(crate) fn new(
-        truth: &dyn ClusterPort,
+        cluster: &dyn ClusterPort,
         gates: impl IntoIterator<Item = Arc<RestartableRef<ShardMessage>>>,
         options: &ActorOptions,
     ) -> Self {
@@ -69,7 +69,7 @@ impl RoomActors {
             reads: Arc::new(Semaphore::new(reads_max)),
             typing: Arc::new(Semaphore::new(TYPING_MAX)),
         };
-        let (slots, lanes) = (truth.slots(), gates.into_iter().map(lane).collect());
+        let (slots, lanes) = (cluster.slots(), gates.into_iter().map(lane).collect());
         Self(Arc::new(RoomsShared {
             slots,
             lanes,

@@ -20,7 +20,7 @@ use crate::options::{ActorOptions, PresenceOptions};
 use crate::outbound::Outbound;
 
 pub(crate) struct TestNode {
-    truth: Arc<dyn ClusterPort>,
+    cluster: Arc<dyn ClusterPort>,
     pub(crate) actors: Actors,
     pub(crate) audiences: Audiences,
     pub(crate) hubs: Hubs,
@@ -45,17 +45,21 @@ pub(crate) fn run(test: impl Future<Output = ()>) {
 }
 
 impl TestNode {
-    pub(crate) async fn start(truth: Arc<dyn ClusterPort>, options: ActorOptions) -> Self {
-        let audiences = Audiences::new(truth.clone());
+    pub(crate) async fn start(cluster: Arc<dyn ClusterPort>, options: ActorOptions) -> Self {
+        let audiences = Audiences::new(cluster.clone());
         let hubs = Hubs::new(
             HubOptions { notice_after_ms: 1, ..HubOptions::default() },
             Some(Arc::new(audiences.clone())),
         );
         let encoder = Arc::new(Words);
-        let parts =
-            ActorParts { cluster: truth.clone(), hubs: hubs.clone(), audiences: audiences.clone(), encoder };
+        let parts = ActorParts {
+            cluster: cluster.clone(),
+            hubs: hubs.clone(),
+            audiences: audiences.clone(),
+            encoder,
+        };
         let actors = Actors::start(parts, options).await.unwrap();
-        Self { truth, actors, audiences, hubs }
+        Self { cluster, actors, audiences, hubs }
     }
 
     pub(crate) async fn fake(options: ActorOptions) -> (Self, Arc<FakeCluster>) {
@@ -76,7 +80,7 @@ impl TestNode {
         page: LogPage,
         limit: usize,
     ) -> Result<EventPage, ActorError> {
-        let from = self.truth.reader(self.truth.slots().of_room(&room)).await.unwrap();
+        let from = self.cluster.reader(self.cluster.slots().of_room(&room)).await.unwrap();
         self.actors.rooms().history(from, room, page, limit, 1 << 20).await
     }
 

@@ -44,7 +44,7 @@ pub struct ClusterOptions {
     /// How this node finds the others, and what it reports about itself.
     pub peers: PeerOptions,
     /// Breaks a guarantee on purpose, for the test that must notice it.
-    pub breach: FaultSwitch,
+    pub fault_switch: FaultSwitch,
 }
 
 /// How the rows on the disk are checked.
@@ -143,7 +143,7 @@ impl Default for ClusterOptions {
             compare_every_ms: 60_000,
             raft: RaftOptions::default(),
             peers: PeerOptions::default(),
-            breach: FaultSwitch::None,
+            fault_switch: FaultSwitch::None,
         }
     }
 }

@@ -20,7 +20,7 @@ use crate::client::{ClientConnection, ClientError, ClientResume, PushFeed, Pushe
 pub use heard_positions::HeardPosition;
 use heard_positions::HeldLedger;
 use held_stream::HeldStream;
-use never_reads::Deaf;
+use never_reads::StalledReader;
 
 /// How long a connection may take from the first packet to the answer to `connect`.
 const CONNECT_WITHIN: Duration = Duration::from_secs(60);
@@ -151,7 +151,7 @@ fn tell(news: &[News]) -> anyhow::Result<()> {
 struct Holder {
     at_once: usize,
     held: Vec<Held>,
-    deaf: Vec<Deaf>,
+    stalled: Vec<StalledReader>,
     streams: Vec<HeldStream>,
     waiting: VecDeque<WaitingClient>,
     calls: JoinSet<Result<(Held, News), ClientError>>,
@@ -162,7 +162,7 @@ impl Holder {
         Self {
             at_once: at_once.max(1),
             held: Vec::new(),
-            deaf: Vec::new(),
+            stalled: Vec::new(),
             streams: Vec::new(),
             waiting: VecDeque::new(),
             calls: JoinSet::new(),
@@ -178,9 +178,9 @@ impl Holder {
             }
             Order::OpenDeaf { url, token } => {
                 let since = Instant::now();
-                vec![match Deaf::open(&url, &token).await {
-                    Ok(deaf) => {
-                        self.deaf.push(deaf);
+                vec![match StalledReader::open(&url, &token).await {
+                    Ok(stalled) => {
+                        self.stalled.push(stalled);
                         News::Opened { took_us: micros(since), resync: false }
                     }
                     Err(error) => News::Failed(format!("{error:#}")),

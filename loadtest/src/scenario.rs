@@ -32,7 +32,7 @@ mod resource_use;
 pub use normal_rooms::Beside;
 pub(crate) use normal_rooms::{NORMAL_ACK, NORMAL_HEAR, noticed};
 pub(crate) use own_thread::Aside;
-pub(crate) use parts::{Part, Teller};
+pub(crate) use parts::{Part, PartReporter};
 pub(crate) use people::{Crowd, Hall};
 pub(crate) use reader::{Reader, Subscription};
 pub use record::{Better, Chart, ChartLine, Figure, Knob, Mark, Record};

@@ -21,7 +21,7 @@ pub mod import;
 pub mod nodes;
 pub mod operations;
 pub mod public_http;
-pub mod push;
+pub mod push_services;
 pub mod rate_limit;
 pub mod serve;
 pub mod session;

@@ -4,7 +4,7 @@
 //!
 //! `cargo bench -p madang-actors --bench presence -- [seconds]`
 
-mod truth;
+mod fake_cluster;
 
 use std::collections::HashMap;
 use std::convert::Infallible;
@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use fake_cluster::BenchCluster;
 use madang_actors::audience::Audiences;
 use madang_actors::cluster_port::ClusterPort;
 use madang_actors::feed_position::Positions;
@@ -27,7 +28,6 @@ use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_cluster::rules::event::RoomEvent;
 use madang_storage::id::{RoomId, SessionId, UserId};
 use madang_storage::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
-use truth::Truths;
 
 const PEOPLE: usize = 10_000;
 const ROOMS_EACH: usize = 5;
@@ -124,7 +124,7 @@ impl FrameEncoder for Lines {
 
 /// One node with its share of the users.
 struct Node {
-    _truth: Arc<Truths>,
+    _cluster: Arc<BenchCluster>,
     actors: Actors,
     _hubs: Hubs,
     listeners: Vec<Outbound>,
@@ -159,12 +159,12 @@ fn rooms_of(number: usize) -> Vec<RoomId> {
     (0..ROOMS_EACH).map(row).collect()
 }
 
-async fn start(truth: Arc<Truths>, switch: OnOff, here: impl Iterator<Item = usize>) -> Node {
-    let audiences = Audiences::new(truth.clone() as Arc<dyn ClusterPort>);
+async fn start(cluster: Arc<BenchCluster>, switch: OnOff, here: impl Iterator<Item = usize>) -> Node {
+    let audiences = Audiences::new(cluster.clone() as Arc<dyn ClusterPort>);
     let hubs = Hubs::new(HubOptions::default(), Some(Arc::new(audiences.clone())));
     let presence = PresenceOptions { switch, grace_ms: GRACE_MS, ..PresenceOptions::default() };
     let parts =
-        ActorParts { cluster: truth.clone(), hubs: hubs.clone(), audiences, encoder: Arc::new(Lines) };
+        ActorParts { cluster: cluster.clone(), hubs: hubs.clone(), audiences, encoder: Arc::new(Lines) };
     let actors =
         Actors::start(parts, ActorOptions { presence, ..ActorOptions::default() }).await.expect("actors");
     let hub = hubs.local();
@@ -176,7 +176,7 @@ async fn start(truth: Arc<Truths>, switch: OnOff, here: impl Iterator<Item = usi
         actors.presence().opened(&user(number), session(number));
         listeners.push(outbound);
     }
-    Node { _truth: truth, actors, _hubs: hubs, listeners }
+    Node { _cluster: cluster, actors, _hubs: hubs, listeners }
 }
 
 impl Node {
@@ -206,20 +206,20 @@ async fn measure(nodes: usize, switch: OnOff, changes: usize, seconds: usize) {
     let members: HashMap<UserId, Vec<RoomId>> =
         (0..PEOPLE).map(|number| (user(number), rooms_of(number))).collect();
     let members = Arc::new(members);
-    let truths: Vec<Arc<Truths>> = (1..=nodes as u64)
-        .map(|node| Truths::new(node, nodes as u64, members.clone(), ROOM_MEMBERS as u64))
+    let clusters: Vec<Arc<BenchCluster>> = (1..=nodes as u64)
+        .map(|node| BenchCluster::new(node, nodes as u64, members.clone(), ROOM_MEMBERS as u64))
         .collect();
     let mut all = Vec::new();
-    for (index, truth) in truths.iter().enumerate() {
-        all.push(start(truth.clone(), switch, (index..PEOPLE).step_by(nodes)).await);
+    for (index, cluster) in clusters.iter().enumerate() {
+        all.push(start(cluster.clone(), switch, (index..PEOPLE).step_by(nodes)).await);
     }
-    if let [one, two] = truths.as_slice() {
+    if let [one, two] = clusters.as_slice() {
         one.link(two);
     }
     // Until all users are known on all nodes and were announced.
     tokio::time::sleep(Duration::from_secs(5)).await;
     all.iter().for_each(|node| node.take(&mut Heard::default()));
-    let sent_before: usize = truths.iter().map(|truth| *truth.sent.lock()).sum();
+    let sent_before: usize = clusters.iter().map(|cluster| *cluster.sent.lock()).sum();
     let (began, cpu_before, mut heard) = (Instant::now(), cpu_s(), Heard::default());
     let per_step = changes / STEPS_PER_SECOND;
     let mut next = 0_usize;
@@ -243,7 +243,7 @@ async fn measure(nodes: usize, switch: OnOff, changes: usize, seconds: usize) {
     }
     let (took, cpu) = (began.elapsed().as_secs_f64(), cpu_s() - cpu_before);
     all.iter().for_each(|node| node.take(&mut heard));
-    let sent: usize = truths.iter().map(|truth| *truth.sent.lock()).sum::<usize>() - sent_before;
+    let sent: usize = clusters.iter().map(|cluster| *cluster.sent.lock()).sum::<usize>() - sent_before;
     let per_observer = |count: usize| count as f64 / PEOPLE as f64 / took;
     println!(
         "| {nodes} | {} | {changes} | {:.2} | {:.0} | {:.1} | {:.1} % |",

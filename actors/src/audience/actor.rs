@@ -271,14 +271,14 @@ impl AudienceState {
         // The lock is held until the request is made: a listener that comes meanwhile makes its own request
         // afterwards.
         let table = self.audience.table.lock();
-        let (truth, shard) = (&self.parts.cluster, self.parts.shard);
-        let slots = truth.slots();
+        let (cluster, shard) = (&self.parts.cluster, self.parts.shard);
+        let slots = cluster.slots();
         let listens =
             !table.is_empty() || self.parts.connected_users.any_user(|user| slots.of_user(user) == shard);
         let listeners = if listens { ListenerState::Some } else { ListenerState::None };
         match self.interest.on_look(listeners, Instant::now()) {
-            Some(FeedWish::Want) => truth.want_feed(shard),
-            Some(FeedWish::Forgo) => truth.forgo_feed(shard),
+            Some(FeedWish::Want) => cluster.want_feed(shard),
+            Some(FeedWish::Forgo) => cluster.forgo_feed(shard),
             None => {}
         }
     }

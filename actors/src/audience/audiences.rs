@@ -46,8 +46,8 @@ pub(crate) struct ShardAudience {
 
 impl Audiences {
     /// Creates the audiences of all shards, without listeners.
-    pub fn new(truth: Arc<dyn ClusterPort>) -> Self {
-        let slots = truth.slots();
+    pub fn new(cluster: Arc<dyn ClusterPort>) -> Self {
+        let slots = cluster.slots();
         let seats = |_| {
             Arc::new(ShardAudience {
                 actor: RestartableRef::shut(),
@@ -57,7 +57,7 @@ impl Audiences {
                 looked_up: Notify::new(),
             })
         };
-        Self(Arc::new(AudiencesShared { cluster: truth, slots, shards: slots.all().map(seats).collect() }))
+        Self(Arc::new(AudiencesShared { cluster, slots, shards: slots.all().map(seats).collect() }))
     }
 
     /// A hub listens to these rooms from now on: every event that is applied after this call reaches it, in

@@ -36,8 +36,8 @@ struct ReporterShared {
 }
 
 impl HotRoomReporter {
-    pub(crate) fn new(truth: Arc<dyn ClusterPort>, board: HotRoomBoard, levels: ShedTable) -> Self {
-        Self(Arc::new(ReporterShared { cluster: truth, board, levels }))
+    pub(crate) fn new(cluster: Arc<dyn ClusterPort>, board: HotRoomBoard, levels: ShedTable) -> Self {
+        Self(Arc::new(ReporterShared { cluster, board, levels }))
     }
 
     /// The handler of requests from other nodes and operators. It works as long as a clone of this exists.

@@ -234,41 +234,41 @@ mod tests {
 
     #[test]
     fn a_user_is_as_active_as_the_most_active_device() {
-        let (roster, jun) = (ConnectedUsers::new(100), user("jun"));
-        assert_eq!(roster.attention(&jun), None);
-        assert_eq!(roster.enter(&jun, PHONE, 0), PresenceChanged::Yes);
-        assert_eq!(roster.enter(&jun, LAPTOP, 0), PresenceChanged::No);
-        assert_eq!(roster.attend(&jun, PHONE, Attention::Away, 1), PresenceChanged::No);
-        assert_eq!(roster.leave(&jun, LAPTOP, 2), PresenceChanged::Yes, "the phone is in a pocket");
-        assert_eq!(roster.attention(&jun), Some(Attention::Away));
-        assert_eq!(roster.attend(&jun, PHONE, Attention::Active, 3), PresenceChanged::Yes);
-        assert_eq!(roster.leave(&jun, PHONE, 4), PresenceChanged::Yes);
-        assert_eq!(roster.attention(&jun), None);
-        assert_eq!(roster.attend(&jun, PHONE, Attention::Active, 5), PresenceChanged::Unknown);
+        let (connected_users, jun) = (ConnectedUsers::new(100), user("jun"));
+        assert_eq!(connected_users.attention(&jun), None);
+        assert_eq!(connected_users.enter(&jun, PHONE, 0), PresenceChanged::Yes);
+        assert_eq!(connected_users.enter(&jun, LAPTOP, 0), PresenceChanged::No);
+        assert_eq!(connected_users.attend(&jun, PHONE, Attention::Away, 1), PresenceChanged::No);
+        assert_eq!(connected_users.leave(&jun, LAPTOP, 2), PresenceChanged::Yes, "the phone is in a pocket");
+        assert_eq!(connected_users.attention(&jun), Some(Attention::Away));
+        assert_eq!(connected_users.attend(&jun, PHONE, Attention::Active, 3), PresenceChanged::Yes);
+        assert_eq!(connected_users.leave(&jun, PHONE, 4), PresenceChanged::Yes);
+        assert_eq!(connected_users.attention(&jun), None);
+        assert_eq!(connected_users.attend(&jun, PHONE, Attention::Active, 5), PresenceChanged::Unknown);
     }
 
     #[test]
     fn who_does_nothing_is_away_after_a_while_and_back_with_the_first_thing_done() {
-        let (roster, jun) = (ConnectedUsers::new(100), user("jun"));
-        roster.enter(&jun, PHONE, 0);
-        assert_eq!(roster.sweep(99), []);
-        assert_eq!(roster.active(&jun, PHONE, 99), PresenceChanged::No);
-        assert_eq!(roster.sweep(198), []);
-        assert_eq!(roster.sweep(199), std::slice::from_ref(&jun));
-        assert_eq!(roster.sweep(300), []);
-        assert_eq!(roster.active(&jun, PHONE, 300), PresenceChanged::Yes);
-        assert_eq!(roster.attention(&jun), Some(Attention::Active));
+        let (connected_users, jun) = (ConnectedUsers::new(100), user("jun"));
+        connected_users.enter(&jun, PHONE, 0);
+        assert_eq!(connected_users.sweep(99), []);
+        assert_eq!(connected_users.active(&jun, PHONE, 99), PresenceChanged::No);
+        assert_eq!(connected_users.sweep(198), []);
+        assert_eq!(connected_users.sweep(199), std::slice::from_ref(&jun));
+        assert_eq!(connected_users.sweep(300), []);
+        assert_eq!(connected_users.active(&jun, PHONE, 300), PresenceChanged::Yes);
+        assert_eq!(connected_users.attention(&jun), Some(Attention::Active));
     }
 
     #[test]
     fn connections_of_one_session_count_until_the_last_is_gone() {
-        let (roster, jun) = (ConnectedUsers::new(100), user("jun"));
-        roster.enter(&jun, PHONE, 0);
-        roster.enter(&jun, PHONE, 0);
-        assert_eq!((roster.connections(), roster.users()), (2, 1));
-        assert_eq!(roster.leave(&jun, PHONE, 0), PresenceChanged::No);
-        assert!(roster.is_here(&jun));
-        assert_eq!(roster.leave(&jun, PHONE, 0), PresenceChanged::Yes);
-        assert_eq!((roster.connections(), roster.users()), (0, 0));
+        let (connected_users, jun) = (ConnectedUsers::new(100), user("jun"));
+        connected_users.enter(&jun, PHONE, 0);
+        connected_users.enter(&jun, PHONE, 0);
+        assert_eq!((connected_users.connections(), connected_users.users()), (2, 1));
+        assert_eq!(connected_users.leave(&jun, PHONE, 0), PresenceChanged::No);
+        assert!(connected_users.is_here(&jun));
+        assert_eq!(connected_users.leave(&jun, PHONE, 0), PresenceChanged::Yes);
+        assert_eq!((connected_users.connections(), connected_users.users()), (0, 0));
     }
 }

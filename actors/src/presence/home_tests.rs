@@ -162,7 +162,7 @@ fn step() -> impl Strategy<Value = Step> {
 /// The nodes' actual connections, and a home that gets their reports.
 struct World {
     home: PresenceHome,
-    truth: BTreeMap<u64, HashMap<UserId, Attention>>,
+    reported: BTreeMap<u64, HashMap<UserId, Attention>>,
     linked: BTreeSet<u64>,
     leases: Vec<Lease>,
     told: Vec<(SightingSource, ConnectionReport)>,
@@ -171,8 +171,8 @@ struct World {
 impl World {
     fn new(before: Vec<(UserId, Attention)>) -> Self {
         let (home, lease) = PresenceHome::begin(7, before);
-        let (truth, told) = (BTreeMap::new(), Vec::new());
-        let mut world = Self { home, truth, linked: BTreeSet::new(), leases: vec![lease], told };
+        let (reported, told) = (BTreeMap::new(), Vec::new());
+        let mut world = Self { home, reported, linked: BTreeSet::new(), leases: vec![lease], told };
         list(&mut world.home, SightingSource::Here, &[]);
         world
     }
@@ -181,7 +181,7 @@ impl World {
         match step {
             Step::Turns(node, number, word) => {
                 let user = user(&format!("user{number}"));
-                let of_node = self.truth.entry(node).or_default();
+                let of_node = self.reported.entry(node).or_default();
                 match word {
                     Some(attention) => drop(of_node.insert(user.clone(), attention)),
                     None => drop(of_node.remove(&user)),
@@ -194,7 +194,7 @@ impl World {
             Step::Breaks(node, dies) => {
                 self.linked.remove(&node);
                 if dies {
-                    self.truth.remove(&node);
+                    self.reported.remove(&node);
                 }
                 self.leases.extend(self.home.linked(&self.linked));
             }
@@ -226,13 +226,13 @@ impl World {
     fn list(&mut self, node: u64) {
         let source = SightingSource::Node(node);
         self.home.list_begins(source);
-        let words = self.truth.get(&node).into_iter().flatten();
+        let words = self.reported.get(&node).into_iter().flatten();
         self.home.told(source, words.map(|(user, attention)| (user.clone(), Some(*attention))).collect());
         self.home.list_ends(source);
     }
 
     fn true_of(&self, user: &UserId) -> HomeView {
-        let words = self.truth.values().filter_map(|of_node| of_node.get(user).copied());
+        let words = self.reported.values().filter_map(|of_node| of_node.get(user).copied());
         words.max().map_or(HomeView::Nowhere, HomeView::Here)
     }
 }
@@ -251,7 +251,7 @@ proptest! {
         let mut world = World::new(before.into_iter().collect());
         for step in steps {
             world.step(step);
-            for (node, of_node) in &world.truth {
+            for (node, of_node) in &world.reported {
                 for user in of_node.keys().filter(|_| world.linked.contains(node)) {
                     prop_assert_ne!(world.home.seen(user), HomeView::Nowhere);
                 }

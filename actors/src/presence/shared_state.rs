@@ -63,12 +63,16 @@ pub(super) struct PresenceShard {
 }
 
 impl PresenceCore {
-    pub(super) fn new(truth: Arc<dyn ClusterPort>, roster: ConnectedUsers, options: PresenceOptions) -> Self {
-        let slots = truth.slots();
+    pub(super) fn new(
+        cluster: Arc<dyn ClusterPort>,
+        connected_users: ConnectedUsers,
+        options: PresenceOptions,
+    ) -> Self {
+        let slots = cluster.slots();
         let shards = slots.all().map(|_| PresenceShard::default()).collect();
         Self {
-            cluster: truth,
-            connected_users: roster,
+            cluster,
+            connected_users,
             options,
             exchange: Exchange::default(),
             pending_notices: Mutex::default(),

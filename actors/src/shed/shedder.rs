@@ -25,12 +25,12 @@ impl Drop for Shedder {
 
 /// Starts the task. It ends when the returned guard is dropped.
 pub(crate) fn start(
-    truth: Arc<dyn ClusterPort>,
+    cluster: Arc<dyn ClusterPort>,
     hubs: Hubs,
     encoder: Arc<dyn FrameEncoder>,
     counters: Arc<ActorCounters>,
 ) -> TaskGuard {
-    let shedder = Shedder { cluster: truth, levels: hubs.levels().clone(), hubs, encoder, counters };
+    let shedder = Shedder { cluster, levels: hubs.levels().clone(), hubs, encoder, counters };
     TaskGuard::start(shedder.run())
 }
 

@@ -51,14 +51,14 @@ struct NodeLane {
 impl TypingRelay {
     /// Creates the relay and registers it for notices from other nodes.
     pub(crate) fn new(
-        truth: Arc<dyn ClusterPort>,
+        cluster: Arc<dyn ClusterPort>,
         audiences: Audiences,
         hubs: Hubs,
         encoder: Arc<dyn FrameEncoder>,
     ) -> Self {
         let listeners = LocalListeners { audiences, hubs, encoder };
-        let inner = Arc::new(RelayShared { cluster: truth.clone(), listeners, lanes: Mutex::default() });
-        truth.serve(ServiceId::TYPING, Arc::new(TypingForPeers(Arc::downgrade(&inner))));
+        let inner = Arc::new(RelayShared { cluster: cluster.clone(), listeners, lanes: Mutex::default() });
+        cluster.serve(ServiceId::TYPING, Arc::new(TypingForPeers(Arc::downgrade(&inner))));
         Self(inner)
     }
 

@@ -127,7 +127,7 @@ impl NodeBackups {
             (paused.group, KeyBuilder::shard_prefix(state.shard_number(), state.generation()))
         };
         let prefixes: BTreeMap<u16, Vec<u8>> = paused.groups.iter().map(prefix).collect();
-        let fault = router.groups.options().breach;
+        let fault = router.groups.options().fault_switch;
         let marked = NodeCut::mark((cut, paused.by), router.groups.state().clone(), prefixes, fault).await?;
         let groups = paused.groups.into_iter().map(|paused| {
             // Commands go on from here.

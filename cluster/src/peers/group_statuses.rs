@@ -17,7 +17,7 @@ const ANSWERED_WITHIN: Duration = Duration::from_secs(2);
 /// The status of each group of which this node holds a replica. Damage is reported from format 5 on: the release before
 /// cannot read it.
 pub(crate) fn of_this_node(groups: &Groups) -> Vec<GroupStatus> {
-    let tells = groups.reports_damage() && groups.options().breach != FaultSwitch::DamageUntold;
+    let tells = groups.reports_damage() && groups.options().fault_switch != FaultSwitch::DamageUntold;
     let damaged = tells && groups.state().damage().is_some();
     let status = |(group, replica): (madang_storage::GroupId, crate::replication::group_handle::Replica)| {
         let members = replica.group.members();

@@ -168,11 +168,12 @@ impl FeedWatchers {
     ) -> Result<PeerAnswer, ClusterError> {
         let known = self.0.lock().remove(&(from, group)).filter(|watcher| watcher.id == watch);
         let (handle, now) = (router.groups.get(group)?, Instant::now());
-        let deaf = || ClusterError::Unavailable { why: "this node does not hear the shard".to_owned() };
-        let hears = hears(router, handle).ok_or_else(deaf)?;
+        let unavailable =
+            || ClusterError::Unavailable { why: "this node does not hear the shard".to_owned() };
+        let hears = hears(router, handle).ok_or_else(unavailable)?;
         let Some(mut watcher) = known else {
             if !hears {
-                return Err(deaf());
+                return Err(unavailable());
             }
             let id = rand::random::<u64>().max(1);
             self.keep(from, group, FeedWatcher { id, feed: handle.feed(), asked: now, sure: now });
@@ -181,7 +182,7 @@ impl FeedWatchers {
         if hears {
             watcher.sure = now;
         } else if now - watcher.sure > ELECTED_WITHIN {
-            return Err(deaf());
+            return Err(unavailable());
         }
         let events = news(&mut watcher.feed).await;
         let answer = PeerAnswer::Feed { watch, events };

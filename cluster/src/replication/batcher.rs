@@ -48,7 +48,7 @@ impl Batcher {
     /// Starts the task that empties the queue.
     pub(crate) fn start(group: RaftGroup, options: &ClusterOptions, counters: Arc<CommandCounters>) -> Self {
         let limit = options.queue_commands_max;
-        let entries_in_flight_max = match options.breach {
+        let entries_in_flight_max = match options.fault_switch {
             // An early answer is computed from the applied rows, so no other entry may be on its way.
             FaultSwitch::AckBeforeCommit => 1,
             FaultSwitch::None
@@ -62,7 +62,7 @@ impl Batcher {
             commands: options.batch_commands_max,
             bytes: options.batch_bytes_max,
             entries: Arc::clone(&entries),
-            breach: options.breach,
+            fault_switch: options.fault_switch,
         };
         tokio::spawn(run(group, waiting, limits, Arc::clone(&counters)));
         let entries_max = u32::try_from(entries_in_flight_max).unwrap_or(u32::MAX);
@@ -106,7 +106,7 @@ struct BatchLimits {
     commands: usize,
     bytes: usize,
     entries: Arc<Semaphore>,
-    breach: FaultSwitch,
+    fault_switch: FaultSwitch,
 }
 
 async fn run(
@@ -123,7 +123,7 @@ async fn run(
         let Ok(permit) = Arc::clone(&limits.entries).acquire_owned().await else { return };
         let (commands, mut answers) = fill(first, &mut waiting, &limits);
         let guessed =
-            (limits.breach == FaultSwitch::AckBeforeCommit).then(|| guess(&group, &commands)).flatten();
+            (limits.fault_switch == FaultSwitch::AckBeforeCommit).then(|| guess(&group, &commands)).flatten();
         let written = group.write(CommandBatch { commands: Arc::new(commands) }).await;
         counters.proposed();
         if let Some(outcomes) = guessed {

@@ -150,7 +150,7 @@ impl GroupHandle {
             feed: self.feed.clone(),
             calls: self.calls(),
             options: resources.options.raft.clone(),
-            fault: resources.options.breach,
+            fault: resources.options.fault_switch,
         })
         .await?;
         let batcher = Batcher::start(group.clone(), &resources.options, Arc::clone(&resources.counters));

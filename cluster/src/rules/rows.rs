@@ -44,12 +44,12 @@ impl<'a> RowSet<'a> {
 
     /// Injects a fault; for tests only.
     #[must_use]
-    pub fn with(self, breach: FaultSwitch) -> Self {
-        Self { fault: breach, ..self }
+    pub fn with(self, fault_switch: FaultSwitch) -> Self {
+        Self { fault: fault_switch, ..self }
     }
 
     /// The injected fault.
-    pub(super) fn breach(&self) -> FaultSwitch {
+    pub(super) fn fault_switch(&self) -> FaultSwitch {
         self.fault
     }
 

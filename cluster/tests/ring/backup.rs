@@ -75,7 +75,7 @@ fn joined(rows: &[BackupRow]) -> (Joined, Joined) {
 
 /// Lets people join and leave rooms all the time, and backs up meanwhile. Answers how many backups agree.
 async fn agreeing(fault: FaultSwitch, backups: usize) -> usize {
-    let nodes = three_as(&ClusterOptions { breach: fault, ..ClusterOptions::default() }).await;
+    let nodes = three_as(&ClusterOptions { fault_switch: fault, ..ClusterOptions::default() }).await;
     let cluster = &nodes[0].cluster;
     for number in 0..PEOPLE {
         let user = user(&format!("user{number}"));

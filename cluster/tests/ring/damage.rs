@@ -22,9 +22,9 @@ const ALL: Range<usize> = 0..75;
 const MESSAGES_ONLY: Range<usize> = 25..50;
 
 /// Nodes that check their disks this often; 0: never.
-fn checking(every_ms: u64, breach: FaultSwitch) -> ClusterOptions {
+fn checking(every_ms: u64, fault_switch: FaultSwitch) -> ClusterOptions {
     let disk_check = DiskCheckOptions { every_ms, ..DiskCheckOptions::default() };
-    ClusterOptions { disk_check, breach, ..ClusterOptions::default() }
+    ClusterOptions { disk_check, fault_switch, ..ClusterOptions::default() }
 }
 
 /// Fills a room. Answers what is in it.
@@ -54,8 +54,8 @@ fn damage_rows(folder: &Path, part: Range<usize>) {
 }
 
 /// Damages the rows of one of three nodes while it runs. Answers whether the cluster has it begin anew in time.
-async fn is_renewed(breach: FaultSwitch, limit: Duration) -> bool {
-    let nodes = three_as(&checking(200, breach)).await;
+async fn is_renewed(fault_switch: FaultSwitch, limit: Duration) -> bool {
+    let nodes = three_as(&checking(200, fault_switch)).await;
     let sent = talk(&nodes[0]).await;
     let damaged = &nodes[1].cluster;
     damaged.checkpoint().await.unwrap();
@@ -135,7 +135,8 @@ async fn who_reads_damaged_rows_gets_them_from_another_node() {
 
 /// Has one of three nodes decide otherwise than the others. Answers whether it gives up its rows in time.
 async fn is_caught(compare_every_ms: u64, limit: Duration) -> bool {
-    let options = |breach| ClusterOptions { compare_every_ms, breach, ..ClusterOptions::default() };
+    let options =
+        |fault_switch| ClusterOptions { compare_every_ms, fault_switch, ..ClusterOptions::default() };
     let first = TestNode::start_as(&[], options(FaultSwitch::None)).await;
     let second = TestNode::start_as(&[&first], options(FaultSwitch::None)).await;
     let wrong = TestNode::start_as(&[&first, &second], options(FaultSwitch::WithoutDedup)).await;

@@ -53,29 +53,30 @@ async fn a_feed_that_nobody_listens_to_is_not_asked_for() {
     let nodes = pair_without_copies().await;
     room_op(&nodes[0], room()).await.unwrap();
     let shard = nodes[0].cluster.slots().of_room(&ROOM);
-    let deaf = nodes.iter().position(|node| !node.cluster.holds(shard)).expect("one holds nothing of it");
-    let deaf = &nodes[deaf];
-    let mut feed = deaf.cluster.feed(shard).unwrap();
+    let without_replica =
+        nodes.iter().position(|node| !node.cluster.holds(shard)).expect("one holds nothing of it");
+    let without_replica = &nodes[without_replica];
+    let mut feed = without_replica.cluster.feed(shard).unwrap();
     for number in 0..20 {
-        room_op(deaf, send(&format!("unheard-{number}"))).await.unwrap();
+        room_op(without_replica, send(&format!("unheard-{number}"))).await.unwrap();
     }
     tokio::time::sleep(SEVERAL_ASKS).await;
-    assert_eq!(asks(deaf), 0, "not a byte of any feed");
+    assert_eq!(asks(without_replica), 0, "not a byte of any feed");
     assert!(feed.try_recv().is_err());
 
-    deaf.cluster.want_feed(shard, true);
+    without_replica.cluster.want_feed(shard, true);
     let batch = feed.recv().await.unwrap();
     assert_eq!(*batch.events, [ShardEvent::Skipped], "what was missed is said to be missed");
-    room_op(deaf, send("heard")).await.unwrap();
+    room_op(without_replica, send("heard")).await.unwrap();
     let batch = feed.recv().await.unwrap();
     assert!(batch.events.iter().any(|event| matches!(event, ShardEvent::Room(event) if event.room == ROOM)));
 
-    deaf.cluster.want_feed(shard, false);
+    without_replica.cluster.want_feed(shard, false);
     tokio::time::sleep(SEVERAL_ASKS).await;
-    let before = asks(deaf);
-    room_op(deaf, send("unheard-again")).await.unwrap();
+    let before = asks(without_replica);
+    room_op(without_replica, send("unheard-again")).await.unwrap();
     tokio::time::sleep(SEVERAL_ASKS).await;
-    assert_eq!(asks(deaf), before);
+    assert_eq!(asks(without_replica), before);
 }
 
 /// Sends messages through `speaker` in a room of the shard until `feed` delivers one of them.
@@ -149,7 +150,7 @@ async fn a_node_hears_a_shard_while_its_replica_is_still_being_copied() {
     second.cluster.want_feed(shard, true);
     ask_until("a replica is on its way", LIMIT, async || second.cluster.holds(shard)).await;
     let mut feed = second.cluster.feed(shard).unwrap();
-    tokio::time::timeout(HEARD_WITHIN, hears(&mut feed, &first, shard)).await.expect("it is deaf");
+    tokio::time::timeout(HEARD_WITHIN, hears(&mut feed, &first, shard)).await.expect("it hears nothing");
     assert!(!second.cluster.votes(shard), "not much of a test: all has been copied");
     ask_until("it has a vote", LIMIT, async || second.cluster.votes(shard)).await;
     tokio::time::timeout(LIMIT, hears(&mut feed, &first, shard)).await.expect("from its own replica");

@@ -2,10 +2,10 @@
 
 mod absence;
 mod backup;
+mod commands;
 mod damage;
 mod feed;
 mod grow;
 mod retention;
 mod support;
 mod sweep;
-mod talk;

@@ -96,7 +96,7 @@ pub(super) async fn run(options: &SlowOptions) -> anyhow::Result<SlowReport> {
     eprintln!("{members} people sign up and enter a room");
     let (tokens, room) = gather(&nodes, &options.run_id, members).await?;
     let (speaker, others) = tokens.split_first().context("nobody to speak")?;
-    let (attentive, deaf) = others.split_at(ATTENTIVE);
+    let (attentive, stalled) = others.split_at(ATTENTIVE);
     let mut holder = HolderProcess::start(AT_ONCE)?;
     for token in attentive {
         holder.open(nodes.first(), token)?;
@@ -110,10 +110,10 @@ pub(super) async fn run(options: &SlowOptions) -> anyhow::Result<SlowReport> {
 
     let first = busy.for_a_while(0, options.duration, &mut || ()).await?;
     let known = sessions(&nodes).await?;
-    for token in deaf {
+    for token in stalled {
         holder.open_deaf(nodes.first(), token)?;
     }
-    wrong.add_complaints(&holder.opened(deaf.len(), PATIENCE).await?.complaints);
+    wrong.add_complaints(&holder.opened(stalled.len(), PATIENCE).await?.complaints);
     let before = Memory::of(node)?;
     let (mut peak, mut end) = (Growth::default(), Growth::default());
     let mut look = || {

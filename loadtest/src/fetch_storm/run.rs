@@ -12,8 +12,8 @@ use crate::flag_values::seconds;
 use crate::goal::Goal;
 use crate::meters::counted;
 use crate::scenario::{
-    Beside, Better, Findings, NORMAL_ACK, NORMAL_HEAR, Part, Played, Record, Setting, Span, Teller, figure,
-    noticed,
+    Beside, Better, Findings, NORMAL_ACK, NORMAL_HEAR, Part, PartReporter, Played, Record, Setting, Span,
+    figure, noticed,
 };
 
 /// Pages of the room's end, and old ones.
@@ -106,7 +106,7 @@ pub async fn run(args: &FetchStormArgs, setting: &Setting) -> anyhow::Result<Rec
 }
 
 impl Storm {
-    async fn read(&self, url: &str, token: &str, mut tell: Teller) -> anyhow::Result<()> {
+    async fn read(&self, url: &str, token: &str, mut tell: PartReporter) -> anyhow::Result<()> {
         let (connection, ..) = ClientConnection::connect(url, token, Pushes::Ignored, self.limit).await?;
         let mut due = tell.in_place().await? + self.calm;
         for page in &self.waves {
@@ -129,7 +129,7 @@ impl Storm {
         connection: &ClientConnection,
         page: ClientPage,
         due: Instant,
-        (row, tell): (&'static str, &Teller),
+        (row, tell): (&'static str, &PartReporter),
     ) -> Result<usize, ClientError> {
         let fields = history_fields(Some(&self.room), page, self.page);
         loop {

@@ -9,7 +9,7 @@ use crate::client::{ClientConnection, ClientPage, Pushes};
 use crate::flag_values::seconds;
 use crate::goal::Goal;
 use crate::scenario::{
-    Better, Chart, ChartLine, Findings, Hall, Part, Played, Record, Setting, Span, Teller, figure,
+    Better, Chart, ChartLine, Findings, Hall, Part, PartReporter, Played, Record, Setting, Span, figure,
 };
 
 const NEWEST: &str = "newest page";
@@ -74,7 +74,7 @@ pub async fn run(args: &HistoryArgs, setting: &Setting) -> anyhow::Result<Record
 }
 
 impl Library {
-    async fn visit(&self, url: &str, token: &str, mut tell: Teller) -> anyhow::Result<()> {
+    async fn visit(&self, url: &str, token: &str, mut tell: PartReporter) -> anyhow::Result<()> {
         let (connection, ..) = ClientConnection::connect(url, token, Pushes::Ignored, self.limit).await?;
         let mut begin = tell.in_place().await?;
         for hall in &self.halls {
@@ -96,7 +96,7 @@ impl Library {
         connection: &ClientConnection,
         hall: &Hall,
         (row, before): (&'static str, u64),
-        tell: &Teller,
+        tell: &PartReporter,
     ) -> anyhow::Result<()> {
         let wanted = if row == NEWEST { ClientPage::Newest } else { ClientPage::Before(before) };
         let asked = Instant::now();

@@ -15,11 +15,11 @@ const RECEIVE_BYTES: u32 = 4096;
 const CONNECT: u64 = 1;
 
 /// An open connection from which nothing is read.
-pub(super) struct Deaf {
+pub(super) struct StalledReader {
     _socket: WebSocketStream<TcpStream>,
 }
 
-impl Deaf {
+impl StalledReader {
     /// Opens a connection to the node at `url`, signs in, and reads no more.
     pub(super) async fn open(url: &str, token: &str) -> anyhow::Result<Self> {
         let place = url.strip_prefix("http://").context("only http:// here")?;

@@ -9,7 +9,7 @@ use tokio::sync::watch;
 
 use super::run::HotRoomArgs;
 use crate::client::{ClientConnection, NodeUrls, Pushes};
-use crate::scenario::{Crowd, Hall, Part, Reader, Setting, Speaker, Subscription, Teller};
+use crate::scenario::{Crowd, Hall, Part, PartReporter, Reader, Setting, Speaker, Subscription};
 
 /// Acks of those who talk in the hot room.
 pub(super) const HOT_ACK: &str = "hot ack";
@@ -82,7 +82,12 @@ impl Hot {
         Ok(Box::new(move |tell| Box::pin(async move { hot.live(user, subscription, tell).await })))
     }
 
-    async fn live(&self, user: usize, subscription: Subscription, mut tell: Teller) -> anyhow::Result<()> {
+    async fn live(
+        &self,
+        user: usize,
+        subscription: Subscription,
+        mut tell: PartReporter,
+    ) -> anyhow::Result<()> {
         let begun = Instant::now();
         // Whoever talks has a connection for it, so that reading does not hold it up.
         let speaks = user < self.args.senders() as usize;

@@ -9,7 +9,7 @@ use crate::client::{ClientConnection, Pushes};
 use crate::flag_values::seconds;
 use crate::goal::Goal;
 use crate::scenario::{
-    Better, Chart, ChartLine, Findings, Part, Played, Record, Setting, Span, Teller, figure,
+    Better, Chart, ChartLine, Findings, Part, PartReporter, Played, Record, Setting, Span, figure,
 };
 
 const CONNECT: &str = "connect";
@@ -70,7 +70,7 @@ impl IdleArgs {
         user: usize,
         (url, token): (&str, &str),
         limit: Duration,
-        mut tell: Teller,
+        mut tell: PartReporter,
     ) -> anyhow::Result<()> {
         let start = tell.in_place().await?;
         // Evenly over the first half of its step.

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::client::{ClientError, HttpClient};
-use crate::scenario::Teller;
+use crate::scenario::PartReporter;
 
 /// Joins that let somebody in, and those that were refused, from when they were due.
 pub(super) const JOIN: &str = "join";
@@ -57,7 +57,7 @@ impl Gates {
     }
 
     /// At this gate people knock, one after the other, at its share of the pace.
-    pub(super) async fn stand(&self, gate: usize, mut tell: Teller) -> anyhow::Result<()> {
+    pub(super) async fn stand(&self, gate: usize, mut tell: PartReporter) -> anyhow::Result<()> {
         let begin = tell.in_place().await? + self.begin_after;
         let every = Duration::from_secs_f64(self.gates as f64 / self.joins_per_s);
         let mut due = begin + every.mul_f64(gate as f64 / self.gates as f64);
@@ -70,7 +70,7 @@ impl Gates {
         Ok(())
     }
 
-    async fn knock(&self, person: usize, due: Instant, tell: &Teller) {
+    async fn knock(&self, person: usize, due: Instant, tell: &PartReporter) {
         let Some(http) = self.people.get(person) else { return };
         let joined = tokio::time::timeout(self.limit, http.join(&self.room)).await;
         let Err(error) = joined.unwrap_or(Err(ClientError::TimedOut { limit: self.limit })) else {
@@ -97,7 +97,7 @@ impl Gates {
         });
     }
 
-    fn let_in(&self, due: Instant, tell: &Teller) {
+    fn let_in(&self, due: Instant, tell: &PartReporter) {
         tell.done(JOIN, due);
         tell.count(ADMITTED, 1);
     }

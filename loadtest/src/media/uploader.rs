@@ -12,7 +12,7 @@ use super::photo::photo;
 use super::run::{MediaExchange, PATIENCE};
 use crate::accounts::patiently;
 use crate::client::{ClientConnection, ClientError, ClientFile, HttpClient, Pushes, SendAck, UploadStep};
-use crate::scenario::Teller;
+use crate::scenario::PartReporter;
 
 /// From the first byte until it can be sent.
 pub(super) const PICTURE: &str = "picture upload";
@@ -38,7 +38,7 @@ pub(super) struct Uploader {
 
 impl Uploader {
     /// Uploads everything, from the end of the calm on.
-    pub(super) async fn live(self, mut tell: Teller) -> anyhow::Result<()> {
+    pub(super) async fn live(self, mut tell: PartReporter) -> anyhow::Result<()> {
         let MediaExchange { args, limit, .. } = &*self.exchange;
         let (connection, ..) =
             ClientConnection::connect(&self.url, &self.token, Pushes::Ignored, *limit).await?;
@@ -69,19 +69,24 @@ impl Uploader {
         Ok(())
     }
 
-    async fn picture(&self, tell: &Teller) -> Result<ClientFile, ClientError> {
+    async fn picture(&self, tell: &PartReporter) -> Result<ClientFile, ClientError> {
         let photo = photo(self.exchange.args.picture_kb as usize * 1_000, rand::random());
         self.at_once("photo.jpg", photo, tell).await
     }
 
-    async fn at_once(&self, name: &str, bytes: Vec<u8>, tell: &Teller) -> Result<ClientFile, ClientError> {
+    async fn at_once(
+        &self,
+        name: &str,
+        bytes: Vec<u8>,
+        tell: &PartReporter,
+    ) -> Result<ClientFile, ClientError> {
         let length = bytes.len() as u64;
         let file = patiently(PATIENCE, || self.http.upload(&self.room, name, bytes.clone())).await?;
         tell.count(UP, length);
         Ok(file)
     }
 
-    async fn file(&self, payload: &FilePayload, tell: &Teller) -> Result<ClientFile, ClientError> {
+    async fn file(&self, payload: &FilePayload, tell: &PartReporter) -> Result<ClientFile, ClientError> {
         if payload.bytes <= PART_BYTES {
             return self.at_once("noise.bin", payload.whole(), tell).await;
         }

@@ -9,7 +9,7 @@ use super::file_payload::FilePayload;
 use super::run::{MediaExchange, PATIENCE};
 use crate::accounts::patiently;
 use crate::client::{ClientConnection, ClientError, HttpClient, Pushes, ServerPush};
-use crate::scenario::Teller;
+use crate::scenario::PartReporter;
 
 /// From asking for its address to the last byte.
 pub(super) const SHOWN: &str = "picture read";
@@ -48,7 +48,7 @@ struct BroughtContent {
 
 impl Viewer {
     /// Reads until everything that the room gets was read.
-    pub(super) async fn live(self, mut tell: Teller) -> anyhow::Result<()> {
+    pub(super) async fn live(self, mut tell: PartReporter) -> anyhow::Result<()> {
         let MediaExchange { args, limit, .. } = &*self.exchange;
         let pushes = Pushes::Plain { max: FEED_MAX };
         let (connection, mut feed, _) =
@@ -72,7 +72,7 @@ impl Viewer {
         Ok(())
     }
 
-    async fn read(&self, brought: &Brought, tell: &Teller) -> Result<(), ClientError> {
+    async fn read(&self, brought: &Brought, tell: &PartReporter) -> Result<(), ClientError> {
         let BroughtContent { r#type, file, bytes } = &brought.content;
         let begun = Instant::now();
         let mut address = patiently(PATIENCE, || self.http.file_address(&self.room, file)).await?;
@@ -101,7 +101,7 @@ impl Viewer {
         &self,
         address: &str,
         payload: Option<FilePayload>,
-        tell: &Teller,
+        tell: &PartReporter,
     ) -> Result<Option<u64>, ClientError> {
         let (mut at, mut same) = (0, true);
         let read = self.http.read_signed(address, |piece| {

@@ -11,7 +11,7 @@ use crate::client::{
     Backoff, ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, Follower, PushFeed,
     PushedEvent, Pushes, ServerPush,
 };
-use crate::scenario::{Hall, Teller};
+use crate::scenario::{Hall, PartReporter};
 
 /// What others said, from when it was due.
 pub(super) const HEAR: &str = "hear";
@@ -61,7 +61,7 @@ impl Mail {
     pub(super) async fn listen(
         &self,
         mut feed: PushFeed,
-        tell: &Teller,
+        tell: &PartReporter,
         ends: &mut watch::Receiver<Option<Ends>>,
     ) -> anyhow::Result<()> {
         let mut follower = Follower::default();
@@ -98,7 +98,7 @@ impl Mail {
         &self,
         feed: &mut PushFeed,
         follower: &mut Follower,
-        tell: &Teller,
+        tell: &PartReporter,
         ends: &mut watch::Receiver<Option<Ends>>,
     ) -> Result<(), ClientError> {
         loop {
@@ -121,7 +121,7 @@ impl Mail {
     }
 
     /// Takes one push; [`PushedEvent::Beyond`] says that something is to be read.
-    fn take(&self, push: ServerPush, follower: &mut Follower, tell: &Teller) -> PushedEvent {
+    fn take(&self, push: ServerPush, follower: &mut Follower, tell: &PartReporter) -> PushedEvent {
         match push {
             ServerPush::Event(event) => {
                 let place = follower.event(&event.room, event.seq);
@@ -142,7 +142,7 @@ impl Mail {
         }
     }
 
-    fn note(&self, event: &ClientEvent, tell: &Teller) {
+    fn note(&self, event: &ClientEvent, tell: &PartReporter) {
         tell.count(TAKEN, 1);
         let ClientEventKind::Message { text, .. } = &event.kind else { return };
         let Some(payload) = Payload::read(text).filter(|payload| payload.user != self.user) else { return };
@@ -152,7 +152,7 @@ impl Mail {
     }
 
     /// Reads what was not pushed, room by room.
-    async fn fill(&self, follower: &mut Follower, tell: &Teller) -> Result<(), ClientError> {
+    async fn fill(&self, follower: &mut Follower, tell: &PartReporter) -> Result<(), ClientError> {
         for hall in &self.rooms {
             while let Some((mut after, wait)) = follower.wants(&hall.room, rand::random::<f64>()) {
                 tokio::time::sleep(wait).await;
@@ -188,7 +188,7 @@ impl Mail {
         &self,
         mut feed: PushFeed,
         follower: &mut Follower,
-        tell: &Teller,
+        tell: &PartReporter,
     ) -> Result<PushFeed, ClientError> {
         let last = self.line.send_replace(None);
         let cursor = match last {

@@ -13,7 +13,7 @@ use super::incoming::{Ends, Mail};
 use super::plan::{DayDeed, RoomAudience, day};
 use crate::chat::Payload;
 use crate::client::{ClientConnection, ClientError, ClientPage, SendMessage};
-use crate::scenario::{Hall, Teller};
+use crate::scenario::{Hall, PartReporter};
 
 pub(super) const SEND: &str = "send";
 pub(super) const TYPING: &str = "typing";
@@ -61,7 +61,7 @@ impl Drop for Gone<'_> {
 }
 
 impl DayPerson {
-    pub(super) async fn live(&self, mut tell: Teller) -> anyhow::Result<()> {
+    pub(super) async fn live(&self, mut tell: PartReporter) -> anyhow::Result<()> {
         let gone = Gone(&self.office.home);
         let feed = self.mail.open().await?;
         let start = tell.in_place().await?;
@@ -77,7 +77,7 @@ impl DayPerson {
         Ok(())
     }
 
-    async fn work(&self, start: Instant, tell: &Teller) -> anyhow::Result<()> {
+    async fn work(&self, start: Instant, tell: &PartReporter) -> anyhow::Result<()> {
         let mut chance = StdRng::seed_from_u64(self.office.seed ^ self.mail.user as u64);
         let deeds = day(self.mail.user, self.office.messages, &mut chance);
         for (number, (at, deed)) in deeds.into_iter().enumerate() {
@@ -93,7 +93,7 @@ impl DayPerson {
         deed: DayDeed,
         number: u64,
         due: Instant,
-        tell: &Teller,
+        tell: &PartReporter,
     ) -> Result<(), ClientError> {
         match deed {
             DayDeed::Say { place, typed } => {
@@ -143,7 +143,7 @@ impl DayPerson {
         &self,
         row: &'static str,
         due: Instant,
-        tell: &Teller,
+        tell: &PartReporter,
         operation: &str,
         fields: &impl serde::Serialize,
     ) -> Result<(), ClientError> {

@@ -15,7 +15,7 @@ use super::report::findings;
 use crate::accounts::patiently;
 use crate::client::{ClientRoomKind, NewRoomOptions};
 use crate::flag_values::seconds;
-use crate::scenario::{Crowd, Hall, Part, Record, Setting, Teller};
+use crate::scenario::{Crowd, Hall, Part, PartReporter, Record, Setting};
 
 /// How long it may take to find a room or where its log ends.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -119,7 +119,7 @@ async fn conduct(
     rooms: Vec<(usize, Hall)>,
     users: usize,
     office: &Office,
-    mut tell: Teller,
+    mut tell: PartReporter,
 ) -> anyhow::Result<()> {
     tell.in_place().await?;
     let mut look = tokio::time::interval(Duration::from_millis(50));

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::time::Instant as Moment;
 
 use crate::client::{Backoff, ClientConnection, ClientError, PushFeed, Pushes, ServerPush};
-use crate::scenario::Teller;
+use crate::scenario::PartReporter;
 
 /// News of presence that were heard, frames and bytes that they, and whatever else, came in.
 pub(super) const NEWS: &str = "presence news";
@@ -74,7 +74,7 @@ pub(super) struct PresencePerson {
 }
 
 impl PresencePerson {
-    pub(super) async fn live(&self, mut tell: Teller) -> anyhow::Result<()> {
+    pub(super) async fn live(&self, mut tell: PartReporter) -> anyhow::Result<()> {
         let (mut connection, mut feed) = self.connect().await?;
         let company = &self.company;
         let start = tell.in_place().await?;
@@ -105,7 +105,7 @@ impl PresencePerson {
         &self,
         connection: &ClientConnection,
         feed: &mut PushFeed,
-        tell: &Teller,
+        tell: &PartReporter,
         until: Instant,
     ) -> Result<(), ClientError> {
         let (mut told, mut counts) = (connection.heard(), [0_u64; 3]);

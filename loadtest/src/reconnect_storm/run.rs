@@ -15,8 +15,8 @@ use crate::client::{
 use crate::flag_values::seconds;
 use crate::goal::Goal;
 use crate::scenario::{
-    Beside, Better, Crowd, Findings, Hall, NORMAL_ACK, NORMAL_HEAR, Part, Played, Record, Setting, Span,
-    Teller, noticed,
+    Beside, Better, Crowd, Findings, Hall, NORMAL_ACK, NORMAL_HEAR, Part, PartReporter, Played, Record,
+    Setting, Span, noticed,
 };
 
 /// From the cut until somebody is signed in again, and until they have what was said.
@@ -97,7 +97,7 @@ async fn say(
     halls: Vec<Hall>,
     size: usize,
     calm: Duration,
-    mut tell: Teller,
+    mut tell: PartReporter,
 ) -> anyhow::Result<()> {
     let begin = tell.in_place().await? + calm;
     tokio::time::sleep_until(begin.into()).await;
@@ -115,7 +115,7 @@ async fn say(
 }
 
 impl ReturningClient {
-    async fn live(&self, mut tell: Teller) -> anyhow::Result<()> {
+    async fn live(&self, mut tell: PartReporter) -> anyhow::Result<()> {
         let pushes = Pushes::Places { max: FEED_MAX };
         let (connection, mut feed, _) =
             ClientConnection::connect(&self.url, &self.token, pushes, self.limit).await?;
@@ -150,7 +150,7 @@ impl ReturningClient {
         &self,
         cursor: Option<&str>,
         cut: Instant,
-        tell: &Teller,
+        tell: &PartReporter,
     ) -> Result<(ClientConnection, PushFeed, Option<ClientResume>), ClientError> {
         let mut attempt = 0;
         loop {

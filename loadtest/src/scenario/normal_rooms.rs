@@ -9,7 +9,7 @@ use anyhow::bail;
 use clap::Args;
 
 use super::own_thread::Aside;
-use super::parts::{Part, Teller};
+use super::parts::{Part, PartReporter};
 use super::people::{Crowd, Hall};
 use super::record::{Better, Figure, figure};
 use super::run_options::Setting;
@@ -158,7 +158,7 @@ impl Neighbours {
         (url, token): (&str, &str),
         hall: &Hall,
         epoch: Instant,
-        mut tell: Teller,
+        mut tell: PartReporter,
     ) -> anyhow::Result<()> {
         let speaks = user == self.members(room).start;
         let pushes = if speaks { Pushes::Ignored } else { Pushes::Kept { max: FEED_MAX } };

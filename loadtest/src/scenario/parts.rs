@@ -26,7 +26,7 @@ const TURN: Duration = Duration::from_secs(1);
 const COMPLAINTS_MAX: usize = 10;
 
 /// What one user does from the beginning to the end.
-pub(crate) type Part = Box<dyn FnOnce(Teller) -> BoxFuture<'static, anyhow::Result<()>> + Send>;
+pub(crate) type Part = Box<dyn FnOnce(PartReporter) -> BoxFuture<'static, anyhow::Result<()>> + Send>;
 
 /// When everything starts: known once every part is in its place.
 #[derive(Debug, Clone)]
@@ -45,14 +45,14 @@ impl Start {
 
 /// With which a part tells what it did.
 #[derive(Debug)]
-pub(crate) struct Teller {
+pub(crate) struct PartReporter {
     board: Arc<Board>,
     rows: mpsc::Sender<Sample>,
     start: Start,
     in_place: AtomicBool,
 }
 
-impl Teller {
+impl PartReporter {
     /// This part is where it should be; waits until all are.
     pub(crate) async fn in_place(&mut self) -> anyhow::Result<Instant> {
         self.take_place();
@@ -96,7 +96,7 @@ impl Teller {
     }
 }
 
-impl Drop for Teller {
+impl Drop for PartReporter {
     fn drop(&mut self) {
         // Nobody waits for a part that failed on its way in.
         self.take_place();
@@ -187,9 +187,10 @@ impl ScenarioCast {
         let Some(part) = part else { return Ok(()) };
         let (rows, told) = mpsc::channel(ROWS_MAX);
         let start = self.start.clone();
-        let teller = Teller { board: Arc::clone(&self.board), rows, start, in_place: AtomicBool::new(false) };
+        let reporter =
+            PartReporter { board: Arc::clone(&self.board), rows, start, in_place: AtomicBool::new(false) };
         let (playing, cast) = (Arc::clone(self), Arc::clone(self));
-        let played = tokio::spawn(async move { playing.within_limit(part(teller)).await });
+        let played = tokio::spawn(async move { playing.within_limit(part(reporter)).await });
         tokio::spawn(async move {
             // A part that panicked went wrong like any other.
             if let Err(error) = played.await.unwrap_or_else(|panic| Err(panic.into())) {

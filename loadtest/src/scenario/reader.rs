@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use serde::Deserialize;
 use tokio::sync::watch;
 
-use super::parts::Teller;
+use super::parts::PartReporter;
 use crate::client::{
     Backoff, ClientConnection, ClientError, ClientPage, Follower, PushFeed, PushedEvent, Pushes, ServerPush,
     history_fields,
@@ -83,7 +83,7 @@ impl Reader {
     /// Reads until `until` is told and everything up to it was taken, however often the connection is lost.
     pub(crate) async fn read_through(
         &mut self,
-        tell: &Teller,
+        tell: &PartReporter,
         until: &mut watch::Receiver<Option<u64>>,
     ) -> anyhow::Result<()> {
         while let Err(error) = self.read_on(tell, until).await {
@@ -99,7 +99,7 @@ impl Reader {
 
     async fn read_on(
         &mut self,
-        tell: &Teller,
+        tell: &PartReporter,
         until: &mut watch::Receiver<Option<u64>>,
     ) -> Result<(), ClientError> {
         loop {
@@ -149,7 +149,7 @@ impl Reader {
     }
 
     /// Reads by pages until there is no more.
-    async fn read_pages(&mut self, tell: &Teller) -> Result<(), ClientError> {
+    async fn read_pages(&mut self, tell: &PartReporter) -> Result<(), ClientError> {
         self.read_at = None;
         let room = self.subscription.room.clone();
         loop {
@@ -214,7 +214,7 @@ impl Reader {
         Ok(())
     }
 
-    fn tell(&mut self, tell: &Teller) {
+    fn tell(&mut self, tell: &PartReporter) {
         let Taken { pushed, by_page, pages, heads } = std::mem::take(&mut self.taken);
         let counts = [("pushed", pushed), ("read by page", by_page), ("pages", pages), ("heads", heads)];
         for (what, times) in counts {

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use tokio::time::Instant as Moment;
 
-use super::parts::Teller;
+use super::parts::PartReporter;
 use crate::chat::Payload;
 use crate::client::{ClientConnection, ClientError, ClientEventKind, PushFeed, SendMessage, ServerPush};
 
@@ -32,7 +32,7 @@ impl Speaker {
     pub(crate) async fn speak(
         &self,
         connection: &ClientConnection,
-        tell: &Teller,
+        tell: &PartReporter,
         row: &'static str,
         failures: &'static str,
     ) -> anyhow::Result<()> {
@@ -68,7 +68,7 @@ pub(crate) async fn listen(
     connection: &ClientConnection,
     feed: &mut PushFeed,
     room: &str,
-    tell: &Teller,
+    tell: &PartReporter,
     (row, epoch, end): (&'static str, Instant, Instant),
 ) -> anyhow::Result<u64> {
     let mut heard = 0;

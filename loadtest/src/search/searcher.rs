@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::run::SearchedRooms;
 use crate::client::{ClientConnection, FindMessages, Pushes};
-use crate::scenario::Teller;
+use crate::scenario::PartReporter;
 
 /// Searches by one kind of word.
 pub(super) struct SearchRows {
@@ -43,7 +43,7 @@ pub(super) struct Searcher {
 
 impl Searcher {
     /// Searches until the time is over.
-    pub(super) async fn live(self, mut tell: Teller) -> anyhow::Result<()> {
+    pub(super) async fn live(self, mut tell: PartReporter) -> anyhow::Result<()> {
         let SearchedRooms { terms, limit, .. } = &*self.rooms;
         let (connection, ..) =
             ClientConnection::connect(&self.url, &self.token, Pushes::Ignored, *limit).await?;
@@ -75,7 +75,7 @@ impl Searcher {
         connection: &ClientConnection,
         row: &'static str,
         wanted: FindMessages<'_>,
-        tell: &Teller,
+        tell: &PartReporter,
     ) -> anyhow::Result<Option<String>> {
         let page = loop {
             let asked = Instant::now();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use socket2::SockRef;
 
 use crate::readers::Readers;
-use crate::yard::cpu;
+use crate::server::cpu;
 
 /// The node's ends of all connections. They belong to the edge, which must stay open during the measurement.
 pub(crate) struct Baseline(Vec<RawFd>);

@@ -12,7 +12,7 @@
 
 mod baseline;
 mod readers;
-mod yard;
+mod server;
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ use baseline::Baseline;
 use bytes::Bytes;
 use madang_node::edge::frame;
 use readers::Readers;
-use yard::Yard;
+use server::BenchServer;
 
 /// The allocator of `madang`.
 #[global_allocator]
@@ -60,16 +60,16 @@ fn main() {
 }
 
 async fn one_room(sessions: usize) {
-    let yard = Yard::open(sessions, sessions).await;
-    let mut readers = Readers::start(yard.address(), sessions);
-    yard.wait_until_all_are_in().await;
-    let baseline = Baseline::find(yard.address());
+    let server = BenchServer::open(sessions, sessions).await;
+    let mut readers = Readers::start(server.address(), sessions);
+    server.wait_until_all_are_in().await;
+    let baseline = Baseline::find(server.address());
     assert_eq!(baseline.sockets(), sessions, "all sockets are found");
     for together in [1, TOGETHER] {
         let rounds = (DELIVERIES / TURNS / sessions / together).max(2);
         let (mut pushed, mut plain) = (Duration::ZERO, Duration::ZERO);
         for _ in 0..TURNS {
-            pushed += yard.push(rounds, together, &event(), &mut readers).await;
+            pushed += server.push(rounds, together, &event(), &mut readers).await;
             plain += baseline.send(rounds, &event().repeat(together), &mut readers);
         }
         let deliveries = (TURNS * rounds * together * sessions) as f64;
@@ -78,23 +78,23 @@ async fn one_room(sessions: usize) {
         let (pushed, plain) = (micros(pushed), micros(plain));
         println!("{sessions} | {together} | {pushed:.2} µs | {plain:.2} µs | {ratio:.2}");
     }
-    yard.close().await;
+    server.close().await;
 }
 
 async fn many_rooms(sessions: usize) {
     println!("room size | sessions | CPU of a delivery");
     for size in ROOM_SIZES.into_iter().filter(|size| *size <= sessions) {
-        let yard = Yard::open(sessions, size).await;
-        let mut readers = Readers::start(yard.address(), sessions);
-        yard.wait_until_all_are_in().await;
+        let server = BenchServer::open(sessions, size).await;
+        let mut readers = Readers::start(server.address(), sessions);
+        server.wait_until_all_are_in().await;
         let rounds = (DELIVERIES / TURNS / sessions).max(2);
         let mut cheapest = Duration::MAX;
         for _ in 0..TURNS {
-            cheapest = cheapest.min(yard.push(rounds, 1, &event(), &mut readers).await);
+            cheapest = cheapest.min(server.push(rounds, 1, &event(), &mut readers).await);
         }
         let micros = cheapest.as_secs_f64() * 1e6 / (rounds * sessions) as f64;
         println!("{size} | {sessions} | {micros:.2} µs");
-        yard.close().await;
+        server.close().await;
     }
 }
 

@@ -11,7 +11,7 @@ use super::secret::SecretForms;
 use super::{bucket, options};
 use crate::config::{Config, ConfigError};
 use crate::identity::Issuers;
-use crate::push::PushServices;
+use crate::push_services::PushServices;
 
 /// Reads every file that the settings name.
 ///

@@ -41,7 +41,7 @@ use crate::edge::{EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, TlsError, 
 use crate::identity::{IdentitySettingsError, Issuers};
 use crate::nodes::Directory;
 use crate::operations::Operations;
-use crate::push::{PushError, PushServices, page_address};
+use crate::push_services::{PushError, PushServices, page_address};
 use crate::rate_limit::UserRateLimits;
 use crate::serve::drain;
 use crate::session::{JsonFrames, SessionParts, WebSocketSession};

@@ -15,7 +15,7 @@ use crate::api::messages::Event;
 use crate::config::{Safety, Webhooks};
 use crate::operations::event_answer;
 use crate::public_http::PublicHttp;
-use crate::push::{answer, now_seconds};
+use crate::push_services::{answer, now_seconds};
 
 /// What a receiver gets.
 #[derive(Serialize)]

@@ -129,8 +129,8 @@ async fn each_scope_admits_to_its_own_and_nothing_makes_a_person_of_a_bot() {
         assert_eq!((status, &answer["title"]), (StatusCode::FORBIDDEN, &json!("forbidden")), "{route}");
     }
     // Events are read too, and files are sent.
-    let mut deaf = Client::open(&node).await;
-    assert_eq!(deaf.refused("connect", json!({ "token": sends })).await, "forbidden");
+    let mut send_only = Client::open(&node).await;
+    assert_eq!(send_only.refused("connect", json!({ "token": sends })).await, "forbidden");
     let upload = |token: &str| {
         let url = node.url(&format!("/v1/rooms/{room}/files?name=a.txt"));
         reqwest::Client::new().post(url).bearer_auth(token).body("hello").send()

@@ -71,12 +71,21 @@ pub(crate) struct RaftGroup {
 impl RaftGroup {
     /// Opens the group's log and state and starts consensus.
     pub(crate) async fn open(parts: GroupParts) -> Result<Self, ClusterError> {
-        let GroupParts { group: id, replica, log, state, transport, feed, calls, options, fault: breach } =
-            parts;
+        let GroupParts {
+            group: id,
+            replica,
+            log,
+            state,
+            transport,
+            feed,
+            calls,
+            options,
+            fault: fault_switch,
+        } = parts;
         let state = Arc::new(GroupState::open(state, id)?);
         let applied = AppliedWatch::default();
         let voice = FeedSource::new(replica, feed, calls);
-        let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), breach)?;
+        let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), fault_switch)?;
         let mut log = GroupLog::new(log, id);
         let network = GroupNetwork { transport: Arc::clone(&transport), group: id };
         let patience = options.patience();

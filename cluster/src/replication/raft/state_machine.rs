@@ -54,15 +54,23 @@ impl GroupMachine {
         state: Arc<GroupState>,
         mut voice: FeedSource,
         shown: AppliedWatch,
-        breach: FaultSwitch,
+        fault_switch: FaultSwitch,
     ) -> Result<Self, StorageError> {
         let (applied, membership) = state.applied()?.map_or_else(Default::default, Applied::into_parts);
         voice.on_members(&membership, &mut Vec::new());
         let counters = state.load(COUNTERS_KEY)?.unwrap_or_default();
         state.sums.lock().restart(applied.as_ref().map_or(0, |log_id| log_id.index + 1));
         let rows = Arc::new(CachedRows::new(Arc::clone(&state)));
-        let machine =
-            Self { state, rows, feed_source: voice, shown, applied, membership, counters, fault: breach };
+        let machine = Self {
+            state,
+            rows,
+            feed_source: voice,
+            shown,
+            applied,
+            membership,
+            counters,
+            fault: fault_switch,
+        };
         machine.show();
         Ok(machine)
     }

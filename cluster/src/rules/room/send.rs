@@ -38,7 +38,7 @@ pub(super) fn send(
     let key = sent_key(place.room, place.user, said.cid);
     let hash = said.hash()?;
     if let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &key)?
-        && turn.rows.breach() != FaultSwitch::WithoutDedup
+        && turn.rows.fault_switch() != FaultSwitch::WithoutDedup
     {
         if sent.hash.is_some_and(|known| known != hash) {
             return Err(Refusal::CidConflict.into());

@@ -9,7 +9,7 @@ use madang_storage::row::PushAddress;
 use madang_test_support::push_service::{PushService, read_token};
 
 use super::*;
-use crate::push::tests::push_to;
+use crate::push_services::tests::push_to;
 
 const DEVICE: &str = "00fc13adff785122b4ad28809a3420982341241421348097878e577c991de8f0";
 

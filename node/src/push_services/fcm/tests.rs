@@ -12,7 +12,7 @@ use madang_test_support::push_service::{Answer, PushService, Received, read_toke
 use proptest::prelude::*;
 
 use super::*;
-use crate::push::tests::push_to;
+use crate::push_services::tests::push_to;
 
 /// A service account as Google's console makes it, and its public key.
 fn account(token_uri: String) -> (tempfile::NamedTempFile, Vec<u8>) {

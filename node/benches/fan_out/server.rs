@@ -18,7 +18,7 @@ use crate::readers::Readers;
 /// No pings during a measurement.
 const QUIET_MS: u32 = 3_600_000;
 
-pub(crate) struct Yard {
+pub(crate) struct BenchServer {
     edge: EdgeHandle,
     hubs: Hubs,
     arrived: Arc<AtomicUsize>,
@@ -26,7 +26,7 @@ pub(crate) struct Yard {
     rooms: usize,
 }
 
-impl Yard {
+impl BenchServer {
     /// Starts a node's side for `sessions` connections in rooms of `room_size`.
     pub(crate) async fn open(sessions: usize, room_size: usize) -> Self {
         // The limit of writes is off, because the cost of each write is measured.

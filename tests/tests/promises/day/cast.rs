@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 /// From when nothing more happens, all devices show the same after this.
 const LEVEL_WITHIN: Duration = Duration::from_secs(30);
 
-/// The stage.
-pub(crate) struct Yard {
+/// The nodes, the people and their devices.
+pub(crate) struct Cast {
     pub(crate) cluster: TestCluster,
     /// Where clients find each node.
     pub(crate) urls: Vec<String>,
@@ -26,7 +26,7 @@ pub(crate) struct Yard {
     pub(crate) haneul: Device,
 }
 
-impl Yard {
+impl Cast {
     /// Three nodes, and everybody has signed up, each somewhere else. Sora runs the place.
     pub(crate) async fn open() -> Self {
         let settings = vec![("MADANG_SAFETY__ADMINS".to_owned(), "sora".to_owned())];

@@ -6,8 +6,8 @@ use madang_test_support::push_service::{Browser, PushService, vapid_contact};
 use serde_json::Value;
 
 use super::*;
-use crate::push::answer::{later, refused};
-use crate::push::tests::{push_to, subscribed, web_config};
+use crate::push_services::answer::{later, refused};
+use crate::push_services::tests::{push_to, subscribed, web_config};
 
 fn web(change: impl FnOnce(&mut Config)) -> WebPush {
     let mut config = web_config();

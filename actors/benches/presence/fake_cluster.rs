@@ -28,7 +28,7 @@ use tokio::sync::{broadcast, watch};
 const SHARDS: u16 = 16;
 
 /// One node's view of the cluster. With two nodes, the first one leads the even shards.
-pub(crate) struct Truths {
+pub(crate) struct BenchCluster {
     me: Weak<Self>,
     node: u64,
     rooms_of: Arc<HashMap<UserId, Vec<RoomId>>>,
@@ -42,7 +42,7 @@ pub(crate) struct Truths {
     pub(crate) sent: Mutex<usize>,
 }
 
-impl Truths {
+impl BenchCluster {
     pub(crate) fn new(
         node: u64,
         nodes: u64,
@@ -75,13 +75,13 @@ impl Truths {
     }
 }
 
-impl Proposer for Truths {
+impl Proposer for BenchCluster {
     fn submit(&self, _: ShardId, _: Op, then: OnAnswer) {
         then(Ok(Ok(Reply::Done { outbox: Vec::new() })));
     }
 }
 
-impl PeerNodes for Truths {
+impl PeerNodes for BenchCluster {
     fn node_id(&self) -> u64 {
         self.node
     }
@@ -107,7 +107,7 @@ impl PeerNodes for Truths {
     }
 }
 
-impl ShardLog for Truths {
+impl ShardLog for BenchCluster {
     fn head<'a>(&'a self, _: &'a RoomId) -> ReadFuture<'a, Option<RoomHead>> {
         let (features, kind) = (Features::default(), RoomKind::Group);
         ready(Ok(Some(RoomHead { last_seq: 1, joined: self.room_members, features, kind }))).boxed()
@@ -168,7 +168,7 @@ impl ShardLog for Truths {
     }
 }
 
-impl ClusterPort for Truths {
+impl ClusterPort for BenchCluster {
     fn slots(&self) -> SlotMap {
         SlotMap::new(SHARDS)
     }

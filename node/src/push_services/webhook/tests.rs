@@ -6,8 +6,8 @@ use madang_storage::row::PushAddress;
 use madang_test_support::push_service::PushService;
 
 use super::*;
-use crate::push::answer::later;
-use crate::push::tests::push_to;
+use crate::push_services::answer::later;
+use crate::push_services::tests::push_to;
 
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
