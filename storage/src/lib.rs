@@ -20,8 +20,6 @@
 //!
 //! Uploaded files are plain files beside them ([`FileStore`]).
 //!
-//! The module [`text`] reads the text files that people edit.
-//!
 //! Never here: clocks, retries of a sync, half-applied batches, types of RocksDB in a public signature.
 //!
 //! Reading order: `error`, `record`, `fence`, `rocks`, then `log`, `state`, `files`, `id`, `row`.
@@ -38,7 +36,6 @@ mod state;
 
 pub mod id;
 pub mod row;
-pub mod text;
 
 pub use error::StorageError;
 pub use files::{CompleteFile, FileStore, PartialUpload};

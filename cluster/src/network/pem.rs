@@ -78,9 +78,8 @@ const LOCKED: &str = "it has a passphrase, which nobody could type in: `openssl 
 /// Reads the text of a file. Outside the PEM blocks any bytes are allowed, such as names in a country's code
 /// page.
 fn read(path: &Path) -> Result<String, String> {
-    let bytes =
-        madang_storage::text::read_bytes(path, FILE_BYTES_MAX).map_err(|error| error.why.to_string())?;
-    let text = madang_storage::text::decode_lossy(&bytes);
+    let bytes = madang_text::read_bytes(path, FILE_BYTES_MAX).map_err(|error| error.why.to_string())?;
+    let text = madang_text::decode_lossy(&bytes);
     match foreign::name(&bytes) {
         Some(form) if !text.contains(block::BEGIN) => Err(form.to_owned()),
         _ => Ok(text),

@@ -4,7 +4,6 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 
-use madang_storage::text;
 use rustls::crypto::aws_lc_rs;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::CertificateDer;
@@ -28,7 +27,7 @@ struct Trust {
 /// From now on certificates are good too that those in this file (PEM) have signed, and these themselves.
 pub fn trust(file: &Path) -> Result<(), ClientError> {
     let wrong = |why: &dyn std::fmt::Display| ClientError::Local(format!("{}: {why}", file.display()));
-    let text = text::read(file, BYTES_MAX).map_err(|error| ClientError::Local(error.to_string()))?;
+    let text = madang_text::read(file, BYTES_MAX).map_err(|error| ClientError::Local(error.to_string()))?;
     let read: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(text.as_bytes()).collect();
     let certificates = read.map_err(|error| wrong(&error))?;
     if certificates.is_empty() {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use madang_storage::text::decode_lossy;
+use madang_text::decode_lossy;
 
 use super::line::{Line, Stamp, parse_line};
 

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use config::{File, FileFormat, Value};
-use madang_storage::text::TextError;
+use madang_text::TextError;
 
 use super::error::ConfigError;
 
@@ -35,7 +35,7 @@ impl fmt::Debug for SettingsFile {
 impl SettingsFile {
     pub(super) fn read(path: &Path) -> Result<Self, ConfigError> {
         let unreadable = |error: TextError| ConfigError::Unreadable(error.to_string());
-        let text = madang_storage::text::read(path, BYTES_MAX).map_err(unreadable)?;
+        let text = madang_text::read(path, BYTES_MAX).map_err(unreadable)?;
         Ok(Self { path: path.to_owned(), text })
     }
 

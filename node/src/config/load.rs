@@ -125,7 +125,7 @@ impl CollectedSettings {
     }
 
     fn add_environment(&mut self, variables: &[(String, String)], flags: &[Flag]) {
-        let is_set = |(_, text): &&(String, String)| !madang_storage::text::trim(text).is_empty();
+        let is_set = |(_, text): &&(String, String)| !madang_text::trim(text).is_empty();
         let mut meant = Vec::new();
         for (name, text) in variables.iter().filter(is_set) {
             let origin = Origin::Variable(name.clone());

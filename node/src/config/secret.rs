@@ -10,7 +10,7 @@ pub struct SecretText(String);
 impl SecretText {
     /// Whether there is a secret. A blank text is none.
     pub fn is_set(&self) -> bool {
-        !madang_storage::text::trim(&self.0).is_empty()
+        !madang_text::trim(&self.0).is_empty()
     }
 
     /// The text itself.

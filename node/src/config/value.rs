@@ -1,7 +1,7 @@
 //! Parses values by the type of their setting.
 
 use config::{Value, ValueKind};
-use madang_storage::text::trim;
+use madang_text::trim;
 
 use super::setting::{SettingInfo, ValueShape};
 use super::{address, file, path};

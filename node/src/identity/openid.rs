@@ -19,7 +19,6 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use futures_util::FutureExt;
 use madang_actors::service::VouchedIdentity;
 use madang_cluster::rules::meta::ClusterKey;
-use madang_storage::text;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -269,7 +268,7 @@ fn secret(file: &Path) -> Result<Option<String>, IdentitySettingsError> {
     if file.as_os_str().is_empty() {
         return Ok(None);
     }
-    let secret = text::read_value(file, 64 * 1024);
+    let secret = madang_text::read_value(file, 64 * 1024);
     let wrong = |error| IdentitySettingsError::File { setting: "openid.client_secret_file", error };
     secret.map(Some).map_err(wrong)
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use futures_util::FutureExt;
 use futures_util::future::ready;
 use madang_actors::service::{DeviceToken, VouchedIdentity};
-use madang_storage::text::{self, TextError};
+use madang_text::TextError;
 use serde_json::Value;
 
 use super::http;
@@ -122,7 +122,7 @@ fn key_source(settings: &Jwt) -> Result<KeySource, IdentitySettingsError> {
             return Ok(KeySource::fetched(http::client()?, url));
         }
     };
-    let text = text::read_value(path, FILE_BYTES_MAX);
+    let text = madang_text::read_value(path, FILE_BYTES_MAX);
     let text = text.map_err(|error| IdentitySettingsError::File { setting, error })?;
     let keys = match setting {
         "jwt.secret_file" => VerifyingKey::secret(&text).map(|key| vec![key]),

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use madang_storage::text::TextError;
+use madang_text::TextError;
 
 /// Why an export cannot be read.
 #[derive(Debug, thiserror::Error)]

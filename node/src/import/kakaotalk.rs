@@ -13,7 +13,6 @@ use jiff::tz::TimeZone;
 use madang_actors::service::VouchedIdentity;
 use madang_storage::id::Cid;
 use madang_storage::row::{RoomKind, RoomLife};
-use madang_storage::text;
 
 use super::names::{self, one_line};
 use super::{ExportedMessage, ExportedPerson, ExportedRoom, ImportError, ReadOptions};
@@ -38,7 +37,7 @@ pub struct KakaoTalkExport {
 impl KakaoTalkExport {
     /// Reads a whole file.
     pub(super) fn open(path: &Path, options: &ReadOptions) -> Result<Self, ImportError> {
-        let chat = KakaoTalkChat::read(&text::read(path, options.unpacked_bytes_max)?)?;
+        let chat = KakaoTalkChat::read(&madang_text::read(path, options.unpacked_bytes_max)?)?;
         if chat.messages.is_empty() {
             return Err(ImportError::Unknown { file: path.to_owned(), why: "no line of it is a message" });
         }

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use madang_storage::text::read_value;
+use madang_text::read_value;
 
 /// Far more than any key or account needs.
 const FILE_BYTES_MAX: u64 = 64 * 1024;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use madang_actors::files::FileBucket;
 use madang_bucket::{Bucket, BucketOptions};
-use madang_storage::text::{self, TextProblem};
+use madang_text::TextProblem;
 
 use super::node::NodeError;
 use super::secret::FILE_BYTES_MAX;
@@ -35,9 +35,9 @@ pub(crate) fn options(files: &Files) -> Result<Option<BucketOptions>, NodeError>
         files.s3_secret_key.reveal().to_owned()
     } else {
         let wrong = |why| NodeError::Secret { setting: "files.s3_secret_key_file", file: file.clone(), why };
-        text::read(file, FILE_BYTES_MAX).map_err(|error| wrong(error.why))?
+        madang_text::read(file, FILE_BYTES_MAX).map_err(|error| wrong(error.why))?
     };
-    let secret_key = text::trim(&secret_key).to_owned();
+    let secret_key = madang_text::trim(&secret_key).to_owned();
     if secret_key.is_empty() {
         let why = TextProblem::Empty;
         return Err(NodeError::Secret { setting: "files.s3_secret_key_file", file: file.clone(), why });

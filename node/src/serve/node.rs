@@ -103,7 +103,7 @@ pub enum NodeError {
         /// The path of the file.
         file: PathBuf,
         /// What is wrong with it.
-        why: madang_storage::text::TextProblem,
+        why: madang_text::TextProblem,
     },
     /// Other nodes could not reach this one.
     #[error(transparent)]

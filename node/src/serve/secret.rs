@@ -38,17 +38,16 @@ impl SecretForms {
             return Ok(Self::of(config.peer.secret.reveal(), config.peer.secret.reveal()));
         }
         let wrong = |why| NodeError::Secret { setting: "peer.secret_file", file: file.clone(), why };
-        let bytes =
-            madang_storage::text::read_bytes(file, FILE_BYTES_MAX).map_err(|error| wrong(error.why))?;
-        let text = madang_storage::text::decode(&bytes).map_err(wrong)?;
+        let bytes = madang_text::read_bytes(file, FILE_BYTES_MAX).map_err(|error| wrong(error.why))?;
+        let text = madang_text::decode(&bytes).map_err(wrong)?;
         // The previous release could not read UTF-16.
         let before = str::from_utf8(&bytes).map_or("", str::trim);
         let found = Self::of(&text, before);
-        if found.plain.is_none() { Err(wrong(madang_storage::text::TextProblem::Empty)) } else { Ok(found) }
+        if found.plain.is_none() { Err(wrong(madang_text::TextProblem::Empty)) } else { Ok(found) }
     }
 
     fn of(text: &str, before: &str) -> Self {
-        let plain = madang_storage::text::trim(text);
+        let plain = madang_text::trim(text);
         let some = |text: &str| (!text.is_empty()).then(|| SecretText::from(text));
         Self { plain: some(plain), older: some(before).filter(|_| !plain.is_empty() && before != plain) }
     }

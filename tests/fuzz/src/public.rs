@@ -145,8 +145,8 @@ pub(crate) fn records_and_keys(bytes: &[u8]) {
 
 /// What can be decoded strictly is decoded alike when damaged bytes are allowed.
 pub(crate) fn text_file(bytes: &[u8]) {
-    let lossy = madang_storage::text::decode_lossy(bytes);
-    if let Ok(text) = madang_storage::text::decode(bytes) {
+    let lossy = madang_text::decode_lossy(bytes);
+    if let Ok(text) = madang_text::decode(bytes) {
         assert_eq!(text, lossy);
     }
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::io::{Read, Seek};
 use std::path::Path;
 
-use madang_storage::text;
 use zip::ZipArchive;
 use zip::result::ZipError;
 
@@ -90,6 +89,6 @@ impl<R: Read + Seek> SlackArchive<R> {
         if bytes.len() as u64 > self.bytes_max {
             return Err(ImportError::TooLarge { file: name.to_owned(), limit_mib: self.bytes_max >> 20 });
         }
-        text::decode(&bytes).map_err(|error| damaged(error.to_string()))
+        madang_text::decode(&bytes).map_err(|error| damaged(error.to_string()))
     }
 }

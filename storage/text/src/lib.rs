@@ -14,8 +14,7 @@
 //!
 //! Code pages are never guessed: the same bytes are valid text in several of them.
 //!
-//! Never here: the meaning of a text. This module depends on nothing else in the crate, so that other
-//! programs can use it too.
+//! Never here: the meaning of a text. It is a crate of its own, so that the load tester uses it without RocksDB.
 
 mod decode;
 mod error;
