@@ -3,30 +3,42 @@
 #
 #   deploy/release-before.sh f1c2bb5
 #
-# It shares the target folder, and so all dependencies. Its own packages get a version that no other tree has: cargo would
+# It shares the target folder, and so most dependencies. Its own packages get a version that no other tree has: cargo would
 # take those of one release for those of another.
 set -euo pipefail
+[ $# = 1 ] || { sed -n 2,4p "$0" >&2; exit 2; }
 here=$(cd "$(dirname "$0")" && pwd)
 commit=$1
 out="${XDG_CACHE_HOME:-$HOME/.cache}/madang/releases/$commit"
+mkdir -p "$out"
+# Several tests may ask at once.
+exec 9> "$out/.lock"
+flock 9
 if [ -x "$out/madang" ] && [ -x "$out/madang-loadtest" ]; then echo "$out"; exit 0; fi
 cd "$here/.."
 git cat-file -e "$commit^{commit}" 2>/dev/null || {
-  echo "release $commit is not in this copy of the repository (git fetch --unshallow gets it): upgrades are not tested" >&2
-  exit 0
+  echo "release $commit is not in this copy of the repository: git fetch --unshallow gets it" >&2
+  exit 3
 }
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 git archive "$commit" | tar -x -C "$work"
 echo "building the programs of release $commit (once, a few minutes) ..." >&2
-(
-  cd "$work"
-  version="0.0.0-of-$commit"
-  sed -i "s/^version = .*/version = \"$version\"/" Cargo.toml
-  sed -i "/^name = \"madang/{n;s/.*/version = \"$version\"/}" Cargo.lock
-  "$here/with-env.sh" cargo build --quiet --locked -p madang-node -p madang-loadtest --bins
-  mkdir -p "$out"
-  "$here/with-env.sh" bash -c 'cp "$CARGO_TARGET_DIR/debug/madang" "$CARGO_TARGET_DIR/debug/madang-loadtest" "$0/"' "$out"
-)
+cd "$work"
+version="0.0.0-of-$commit"
+sed -i "s/^version = .*/version = \"$version\"/" Cargo.toml
+sed -i "/^name = \"madang/{n;s/.*/version = \"$version\"/}" Cargo.lock
+# The programs get names of their own, or they would replace those that tests are running.
+for program in node:madang loadtest:madang-loadtest; do
+  sed -i "/^\[\[bin\]\]/{n;s/.*/name = \"${program#*:}-$commit\"/}" "${program%:*}/Cargo.toml"
+done
+# With a test among the targets, the dependencies have the features that `make test` has built them with.
+CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy
+target=$("$here/with-env.sh" printenv CARGO_TARGET_DIR)
+for program in madang-loadtest madang; do
+  install -m 755 "$target/debug/$program-$commit" "$out/.new"
+  mv "$out/.new" "$out/$program"
+  rm "$target/debug/$program-$commit"
+done
 echo "$out"
