@@ -12,8 +12,8 @@ use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{
     Cluster, ClusterError, EventPage, Leader, LogEnds, LogPage, OnAnswer, PeerService, ServiceId, ShardReader,
 };
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
-use madang_storage::row::{Features, MemberState, PresenceRow, RoomKind, UserRoomRow};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, UserRoomRow};
 use tokio::sync::{broadcast, watch};
 
 use crate::presence::Observers;

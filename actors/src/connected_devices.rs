@@ -9,7 +9,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, join_all, ready};
 use madang_cluster::{PeerService, ServiceId};
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 
 use crate::cluster_port::ClusterPort;
 use crate::presence::ConnectedUsers;

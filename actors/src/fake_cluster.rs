@@ -17,8 +17,8 @@ use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{
     ClusterError, EventPage, Freshness, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
 };
-use madang_storage::id::{Cid, RoomId, SessionId, ShardId, UserId};
-use madang_storage::row::{
+use madang_model::id::{Cid, RoomId, SessionId, ShardId, UserId};
+use madang_model::row::{
     EventBody, EventRow, Features, MemberState, PresenceRow, RoomKind, RoomNotifications, RoomRow, Until,
     UserRoomRow,
 };

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, ShardId, UserId};
-use madang_storage::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
 
 use crate::fake_cluster::text_of;
 use crate::feed_position::Positions;

@@ -35,7 +35,7 @@ pub(crate) async fn next_before(
 mod tests {
     use std::sync::Arc;
 
-    use madang_storage::id::ShardId;
+    use madang_model::id::ShardId;
     use tokio::sync::broadcast;
 
     use super::*;

@@ -4,7 +4,7 @@
 
 mod cursor;
 
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 
 pub use cursor::Cursors;
 

@@ -40,8 +40,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use madang_cluster::{Cluster, ServiceId};
+use madang_model::row::FileHash;
 use madang_storage::FileStore;
-use madang_storage::row::FileHash;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;

@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
 
 use crate::feed_position::Positions;
 use crate::notifications::PageNotification;

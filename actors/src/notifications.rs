@@ -31,8 +31,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_cluster::{Cluster, ServiceId};
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{NotificationReason, NotificationSubject};
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{NotificationReason, NotificationSubject};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, mpsc};
 

@@ -66,20 +66,19 @@ use std::time::Duration;
 
 use actix::System;
 use madang_cluster::ServiceId;
-use madang_storage::id::{SessionId, ShardId, UserId};
+use madang_model::id::{SessionId, ShardId, UserId};
 use parking_lot::Mutex;
 
+use crate::cluster_port::ClusterPort;
+use crate::feed_subscription::TaskGuard;
+use crate::options::PresenceOptions;
+use crate::presence::handle_state::PresenceShared;
 use actor::start_registry;
 use connected_users::PresenceChanged;
 use mailbox::CheckReason;
 use peer_requests::PresenceForPeers;
 use shared_state::PresenceCore;
 use wire::PresenceUpdate;
-
-use crate::cluster_port::ClusterPort;
-use crate::feed_subscription::TaskGuard;
-use crate::options::PresenceOptions;
-use crate::presence::handle_state::PresenceShared;
 
 /// How often devices are checked for inactivity.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);

@@ -7,7 +7,7 @@ use std::time::Duration;
 use madang_cluster::rules::command::{Outcome, RoomOp};
 use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{ClusterError, EventPage, LogPage, TRACED};
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tracing::Instrument;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use madang_cluster::rules::command::Outcome;
 use madang_cluster::{ClusterError, Leader, LogPage};
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use madang_test_support::wait_until;
 use tokio::sync::oneshot;
 

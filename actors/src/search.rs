@@ -20,8 +20,8 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use madang_cluster::{Cluster, ServiceId};
+use madang_model::id::ShardId;
 use madang_search::{SearchError, SearchIndex};
-use madang_storage::id::ShardId;
 use parking_lot::Mutex;
 
 pub use asking::MessageHits;

@@ -35,7 +35,7 @@ use std::time::Duration;
 
 use madang_cluster::rules::command::{AccountOp, Op, Reply, RoomOp};
 use madang_cluster::{Cluster, ServiceId};
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 
 use crate::auth::Passwords;
 use crate::connected_devices::Devices;

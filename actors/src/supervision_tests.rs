@@ -6,8 +6,8 @@ use std::sync::atomic::Ordering;
 use madang_cluster::rules::command::Reply;
 use madang_cluster::rules::event::{SessionEnd, ShardEvent};
 use madang_cluster::{ClusterError, LogPage};
-use madang_storage::id::{RoomId, SessionId};
-use madang_storage::row::MemberState;
+use madang_model::id::{RoomId, SessionId};
+use madang_model::row::MemberState;
 use madang_test_support::wait_until;
 
 use crate::error::ActorError;

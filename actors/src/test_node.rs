@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use madang_cluster::rules::command::{Reply, RoomOp};
 use madang_cluster::{EventPage, LogPage};
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_test_support::wait_until;
 
 use crate::actors::{ActorParts, Actors};

@@ -15,8 +15,8 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use madang_cluster::Cluster;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{LinkId, RoomId};
-use madang_storage::row::SigningSecret;
+use madang_model::id::{LinkId, RoomId};
+use madang_model::row::SigningSecret;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 

@@ -12,9 +12,9 @@ use madang_cluster::rules::command::{Command, Op, RoomOp, StandsIn};
 use madang_cluster::rules::command_scope::ShardCounters;
 use madang_cluster::rules::rows::{Base, RowSet};
 use madang_cluster::rules::shard::apply;
-use madang_storage::StorageError;
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::RoomKind;
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::RoomKind;
 
 const ROOM: RoomId = RoomId([1; 16]);
 const TEXT_BYTES: usize = 200;

@@ -3,9 +3,10 @@
 
 use std::time::Duration;
 
-use madang_storage::id::ShardId;
-use madang_storage::row::table;
-use madang_storage::{GroupId, LogOptions, LogStore, StateBatch, StateOptions, StateStore};
+use madang_model::GroupId;
+use madang_model::id::ShardId;
+use madang_model::row::table;
+use madang_storage::{LogOptions, LogStore, StateBatch, StateOptions, StateStore};
 use madang_test_support::wait_until;
 use tempfile::TempDir;
 

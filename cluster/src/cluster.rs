@@ -12,7 +12,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_storage::id::{RoomId, ShardId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_storage::{LogStore, StateStore};
 use tokio::sync::{broadcast, watch};
 use tracing::Instrument;

@@ -1,6 +1,6 @@
 //! The errors of the cluster layer, split by what the caller can do.
 
-use madang_storage::StorageError;
+use madang_model::StorageError;
 
 use crate::network::link::LinkError;
 

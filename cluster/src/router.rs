@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_storage::id::{ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -91,7 +91,7 @@ impl ClusterRouter {
             let why = "retention works once the upgrade of this cluster is finished: see `madang upgrade`";
             return Err(ClusterError::Misfit(why.to_owned()));
         }
-        self.propose_to(madang_storage::GroupId::META.0, Op::Meta(op)).await
+        self.propose_to(madang_model::GroupId::META.0, Op::Meta(op)).await
     }
 
     /// Changes the settings that can be tuned. Keeps who did it, once all nodes can read that. Answered when this

@@ -5,9 +5,10 @@ use std::path::Path;
 use madang_cluster::rules::command::{AccountOp, ModerationOp, Op, Refusal, Repeat, Reply, RoomOp, StandsIn};
 use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{Cluster, ClusterOptions, CommandAnswer, EventPage, Leader, LogPage};
-use madang_storage::id::{Cid, RoomId, ShardId, UserId};
-use madang_storage::row::{EventBody, RoomKind};
-use madang_storage::{LogOptions, LogStore, StateOptions, StateStore, StorageError};
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, ShardId, UserId};
+use madang_model::row::{EventBody, RoomKind};
+use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use tokio::sync::oneshot;
 
 const ROOM: RoomId = RoomId([5; 16]);
@@ -227,7 +228,7 @@ async fn a_checkpoint_lets_the_log_go_and_loses_nothing() {
         room_op(&cluster, "minji", send(&format!("c{i}"), "text", None)).await.unwrap();
     }
     cluster.checkpoint().await.unwrap();
-    let group = madang_storage::GroupId(1);
+    let group = madang_model::GroupId(1);
     let purged = async {
         while log.bounds(group).unwrap().first < 150 {
             tokio::task::yield_now().await;

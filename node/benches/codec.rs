@@ -8,13 +8,13 @@ use std::hint::black_box;
 
 use criterion::{Criterion, Throughput};
 use madang_cluster::rules::event::RoomEvent;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{EventBody, EventRow};
 use madang_node::api::messages::Sent;
 use madang_node::api::response::WebSocketReply;
 use madang_node::api::{IncomingObject, Push, Response};
 use madang_node::edge::frame;
 use madang_node::operations::event_answer;
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::{EventBody, EventRow};
 
 const ROOM: RoomId = RoomId([1; 16]);
 const TEXT_BYTES: usize = 200;

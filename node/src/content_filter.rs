@@ -15,7 +15,7 @@ mod webhook;
 
 use std::sync::Arc;
 
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 
 use crate::api::{ApiError, ErrorKind};
 use crate::config::{HookDown, Safety};

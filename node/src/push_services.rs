@@ -28,7 +28,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
 use madang_cluster::rules::meta::ClusterKey;
-use madang_storage::row::PushAddress;
+use madang_model::row::PushAddress;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::config::Config;

@@ -10,7 +10,7 @@ use governor::clock::{Clock, DefaultClock};
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
 use madang_actors::service::caller::Caller;
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use crate::api::operation::Pace;
 use crate::api::{ApiError, ErrorKind, Operation, Request};
@@ -187,7 +187,7 @@ impl<K: Hash + Eq + Clone> RateLimit<K> {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::SessionId;
+    use madang_model::id::SessionId;
     use serde_json::json;
 
     use super::*;

@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 
 use madang_actors::unicode::is_visible;
 use madang_media::{MediaLimits, Thumbnail, thumbnail};
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use moka::Expiry;
 use moka::future::Cache;
 use reqwest::Url;

@@ -15,5 +15,5 @@ pub use sender::WebhookSender;
 
 /// The text of a message in Slack's form, as people read it.
 pub(crate) fn slack_text(message: &serde_json::Value) -> String {
-    slack::text(message, &mut madang_storage::row::Mentions::default())
+    slack::text(message, &mut madang_model::row::Mentions::default())
 }

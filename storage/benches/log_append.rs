@@ -14,7 +14,8 @@ use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_storage::{GroupId, LogEntry, LogOptions, LogStore};
+use madang_model::GroupId;
+use madang_storage::{LogEntry, LogOptions, LogStore};
 
 const GROUPS: usize = 16;
 const PAYLOAD_BYTES: usize = 200;

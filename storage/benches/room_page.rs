@@ -12,7 +12,7 @@ use std::hint::black_box;
 use std::time::{Duration, Instant};
 
 use criterion::Criterion;
-use madang_storage::id::{RoomId, ShardId};
+use madang_model::id::{RoomId, ShardId};
 use madang_storage::{RoomPageLimit, StateBatch, StateOptions, StateStore, room_log_key};
 
 const SHARD: ShardId = ShardId(0);

@@ -4,9 +4,8 @@
 //! al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). So the first failure is final for
 //! this process. Invariant: an active fence is never lifted.
 
+use madang_model::StorageError;
 use parking_lot::Mutex;
-
-use crate::error::StorageError;
 
 type FenceListener = Box<dyn FnOnce(&StorageError) + Send>;
 

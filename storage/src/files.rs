@@ -15,11 +15,11 @@ use std::sync::Arc;
 use std::time::Instant;
 use std::{fs, io};
 
+use madang_model::StorageError;
+use madang_model::row::FileHash;
 use parking_lot::Mutex;
 
-use crate::error::StorageError;
 use crate::fence::Fence;
-use crate::row::FileHash;
 use disk::failed;
 
 pub use complete::CompleteFile;

@@ -1,7 +1,7 @@
 //! Durable storage of a node: the raft log of every group, and the state of its shards.
 //!
-//! The crate owns the two RocksDB instances of a node, the writer thread with one sync for all groups, the
-//! shape of keys and records, and the ids and rows that they hold. It knows no raft, no actor and no network:
+//! The crate owns the two RocksDB instances of a node, the writer thread with one sync for all groups, and the
+//! shape of keys. What they hold is in `madang_model`. It knows no raft, no actor and no network:
 //! entries and votes are opaque bytes here, and no decision about their content is made here.
 //!
 //! | instance | holds | written by | durable |
@@ -22,28 +22,21 @@
 //!
 //! Never here: clocks, retries of a sync, half-applied batches, types of RocksDB in a public signature.
 //!
-//! Reading order: `error`, `record`, `fence`, `rocks`, then `log`, `state`, `files`, `id`, `row`.
+//! Reading order: `fence`, `rocks`, then `log`, `state`, `files`.
 
-mod error;
 mod fence;
 mod memory;
-mod record;
 mod rocks;
 
 mod files;
 mod log;
 mod state;
 
-pub mod id;
-pub mod row;
-
-pub use error::StorageError;
 pub use files::{CompleteFile, FileStore, PartialUpload};
 #[doc(hidden)]
 pub use log::fuzz as log_fuzz;
-pub use log::{GroupId, LogBounds, LogEntry, LogMetrics, LogOptions, LogStore, OnDurable, Sync, SyncTimes};
+pub use log::{LogBounds, LogEntry, LogMetrics, LogOptions, LogStore, OnDurable, Sync, SyncTimes};
 pub use memory::{MemoryLimits, SharedMemory};
-pub use record::{RECORD_HEADER_BYTES, RECORD_VERSION, decode as decode_record, encode as encode_record};
 pub use state::{
     CheckProgress, Direction, DiskCheck, KeyBuilder, KeyRange, KeyReader, RoomPage, RoomPageLimit,
     RowVisitor, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore, StateView, prefix_end,

@@ -43,7 +43,7 @@ mod store_tests;
 #[cfg(test)]
 mod test_log;
 
-pub use entry::{GroupId, LogBounds, LogEntry};
+pub use entry::{LogBounds, LogEntry};
 pub use metrics::{LogMetrics, SyncTimes};
 pub use operation::OnDurable;
 pub use options::{LogOptions, Sync};

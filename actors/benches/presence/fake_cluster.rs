@@ -19,8 +19,8 @@ use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{
     ClusterError, EventPage, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
 };
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
-use madang_storage::row::{Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, watch};
 

@@ -12,7 +12,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use fake_cluster::BenchCluster;
 use madang_actors::audience::Audiences;
 use madang_actors::cluster_port::ClusterPort;
 use madang_actors::feed_position::Positions;
@@ -26,8 +25,10 @@ use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
 use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+
+use fake_cluster::BenchCluster;
 
 const PEOPLE: usize = 10_000;
 const ROOMS_EACH: usize = 5;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{ClusterError, LogEnds, LogPage};
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::Semaphore;
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, ShardId};
-use madang_storage::row::EventBody;
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::EventBody;
 
 use super::machine::{OfferAnswer, Sink};
 use crate::feed_position::FeedPos;

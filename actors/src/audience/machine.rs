@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use crate::hub::HubId;
 

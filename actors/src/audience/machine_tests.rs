@@ -2,7 +2,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use proptest::prelude::*;
 
 use super::machine::{AudienceMachine, Heal, OfferAnswer, Sink};

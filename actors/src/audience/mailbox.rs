@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use madang_cluster::{ClusterError, EventPage, LogEnds};
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::feed_progress::LookId;
 use crate::feed_subscription::FeedMessage;

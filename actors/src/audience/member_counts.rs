@@ -4,8 +4,8 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use madang_storage::id::RoomId;
-use madang_storage::row::EventBody;
+use madang_model::id::RoomId;
+use madang_model::row::EventBody;
 
 use super::receipt_batch::Gathered;
 

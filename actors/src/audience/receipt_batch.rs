@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 
 /// How long receipts are batched.
 pub(super) const GATHER_FOR: Duration = Duration::from_millis(200);

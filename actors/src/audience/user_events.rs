@@ -9,8 +9,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bytes::Bytes;
 use madang_cluster::ClusterError;
 use madang_cluster::rules::event::SessionEnd;
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
-use madang_storage::row::{MemberState, PresenceRow, UserRoomRow};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::row::{MemberState, PresenceRow, UserRoomRow};
 use tokio::sync::{Notify, mpsc};
 
 use super::audiences::ShardAudience;

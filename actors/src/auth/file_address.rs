@@ -7,7 +7,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
-use madang_storage::id::{FileId, RoomId, SessionId, UserId};
+use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use sha2::Sha256;
 
 const HOUR_MS: u64 = 3_600_000;

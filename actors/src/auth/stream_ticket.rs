@@ -9,7 +9,7 @@ use std::fmt;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use sha2::Sha256;
 
 /// How long a ticket opens a stream without a proof.

@@ -6,7 +6,7 @@ use std::fmt;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use sha2::{Digest, Sha256};
 
 /// The version prefix of a token.

@@ -105,7 +105,7 @@ fn take(bytes: &mut &[u8]) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::ShardId;
+    use madang_model::id::ShardId;
     use proptest::prelude::*;
 
     use super::*;

@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt;
 use madang_bucket::{Bucket, BucketError, BucketRead};
-use madang_storage::row::{FileHash, StoredFile};
+use madang_model::row::{FileHash, StoredFile};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
 use tokio::sync::Semaphore;

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::StreamExt;
 use madang_cluster::Freshness;
-use madang_storage::row::{FileHash, StoredFile};
+use madang_model::row::{FileHash, StoredFile};
 
 use super::bucket::FilesInBucket;
 use super::keeper::{UPLOAD_IDLE_MAX, short};

@@ -6,9 +6,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use madang_media::{MediaKind, MediaLimits, PreparedFile, UploadedFile, file_name, prepare};
+use madang_model::id::{FileId, RoomId};
+use madang_model::row::{FileDetails, FileKind, FilePreview, PreviewSize, StoredFile};
 use madang_storage::FileStore;
-use madang_storage::id::{FileId, RoomId};
-use madang_storage::row::{FileDetails, FileKind, FilePreview, PreviewSize, StoredFile};
 use tokio::time::Instant;
 
 use super::nodes::{Holders, too_few};

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use madang_storage::id::FileId;
-use madang_storage::row::{FileHash, StoredFile};
+use madang_model::id::FileId;
+use madang_model::row::{FileHash, StoredFile};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 

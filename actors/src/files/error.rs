@@ -3,7 +3,7 @@
 use madang_bucket::BucketError;
 use madang_cluster::ClusterError;
 use madang_media::MediaError;
-use madang_storage::StorageError;
+use madang_model::StorageError;
 
 /// Why something could not be done with a file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

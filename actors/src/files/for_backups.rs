@@ -6,8 +6,8 @@ use bytes::{Bytes, BytesMut};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_cluster::{ClusterError, Operator, PeerService, ServiceId};
-use madang_storage::id::ShardId;
-use madang_storage::row::StoredFile;
+use madang_model::id::ShardId;
+use madang_model::row::StoredFile;
 use serde::{Deserialize, Serialize};
 
 use super::{ClusterFiles, FilesError, FilesShared, PART_BYTES};
@@ -65,7 +65,7 @@ pub async fn read_stored(
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::row::FileHash;
+    use madang_model::row::FileHash;
 
     use super::*;
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use madang_cluster::Freshness;
 use madang_cluster::rules::meta::MetaRow;
-use madang_storage::row::{FileHash, StoredFile};
+use madang_model::row::{FileHash, StoredFile};
 
 use super::named_files::NamedFiles;
 use super::wire::{FileReply, FileRequest};

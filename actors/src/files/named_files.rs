@@ -1,8 +1,8 @@
 //! Which files the rows of a shard name: those of rooms, and the pictures of users.
 
 use madang_cluster::ShardReader;
-use madang_storage::id::{FileId, RoomId, UserId};
-use madang_storage::row::StoredFile;
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::StoredFile;
 
 use super::FilesError;
 use super::pictures::PICTURES_SINCE_FORMAT;

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_cluster::PeerService;
-use madang_storage::row::StoredFile;
+use madang_model::row::StoredFile;
 
 use super::wire::{FileReply, FileRequest, UploadAbout};
 use super::{FilesError, FilesShared, PART_BYTES};

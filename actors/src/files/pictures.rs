@@ -5,9 +5,9 @@ use std::sync::atomic::Ordering;
 
 use bytes::BytesMut;
 use madang_media::{MediaLimits, Thumbnail, is_heic, thumbnail};
+use madang_model::id::{FileId, UserId};
+use madang_model::row::{PictureRow, StoredFile};
 use madang_storage::FileStore;
-use madang_storage::id::{FileId, UserId};
-use madang_storage::row::{PictureRow, StoredFile};
 
 use super::nodes::Holders;
 use super::{ClusterFiles, FilesError, UploadWriter};

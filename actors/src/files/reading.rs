@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use madang_storage::id::ShardId;
-use madang_storage::row::StoredFile;
+use madang_model::id::ShardId;
+use madang_model::row::StoredFile;
 
 use super::bucket::ReadFromBucket;
 use super::wire::{FileReply, FileRequest};

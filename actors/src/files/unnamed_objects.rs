@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 
 /// How many objects are compared at the same time. Further ones have their turn when these are gone.
 pub(super) const OBJECTS_MAX: usize = 100_000;

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::sync::atomic::Ordering;
 
 use bytes::{Bytes, BytesMut};
-use madang_storage::id::{FileId, RoomId};
+use madang_model::id::{FileId, RoomId};
 use parking_lot::Mutex;
 
 use super::nodes::{Holders, too_few};

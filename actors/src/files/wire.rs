@@ -2,8 +2,8 @@
 //! of fields never change.
 
 use bytes::Bytes;
-use madang_storage::id::{FileId, RoomId, UserId};
-use madang_storage::row::{FileHash, StoredFile};
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{FileHash, StoredFile};
 use serde::{Deserialize, Serialize};
 
 /// What is known about an upload when it begins.

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use parking_lot::Mutex;
 
 use crate::room::{Heat, HeatReading};

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, join_all, ready};
 use madang_cluster::{ClusterError, Leader, Operator, PeerService, ServiceId};
-use madang_storage::id::{RoomId, ShardId};
+use madang_model::id::{RoomId, ShardId};
 use tokio::time::timeout;
 
 use super::board::HotRoomBoard;

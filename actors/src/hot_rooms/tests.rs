@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use madang_cluster::rules::meta::HeatLimits;
 use madang_cluster::{Leader, LogPage};
-use madang_storage::id::RoomId;
-use madang_storage::row::RoomKind;
+use madang_model::id::RoomId;
+use madang_model::row::RoomKind;
 
 use super::merge::merge;
 use super::wire::RoomLoad;

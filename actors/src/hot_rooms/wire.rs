@@ -1,8 +1,8 @@
 //! Messages about hot rooms between nodes and from operators, as MessagePack. The number of a variant (its
 //! serde name) and the order of fields never change.
 
-use madang_storage::id::RoomId;
-use madang_storage::row::RoomKind;
+use madang_model::id::RoomId;
+use madang_model::row::RoomKind;
 use serde::{Deserialize, Serialize};
 
 use crate::room::Heat;

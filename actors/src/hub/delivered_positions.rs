@@ -62,7 +62,7 @@ impl DeliveredPositions {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::ShardId;
+    use madang_model::id::ShardId;
 
     use super::*;
 

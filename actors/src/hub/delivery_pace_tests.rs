@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 
 use super::backlog::Backlog;
 use super::machine::{HubMachine, TurnEnd};

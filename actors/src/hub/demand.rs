@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use crate::shed::Demand;
 

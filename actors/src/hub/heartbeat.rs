@@ -39,7 +39,7 @@ pub(super) fn check_heartbeat(session: &mut HubSession, now: CoarseTime, options
 mod tests {
     use std::convert::Infallible;
 
-    use madang_storage::id::{SessionId, UserId};
+    use madang_model::id::{SessionId, UserId};
 
     use super::super::sessions::HubSessions;
     use super::*;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use actix::{Actor, Addr};
 use bytes::Bytes;
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use parking_lot::Mutex;
 
 use super::actor::Hub;

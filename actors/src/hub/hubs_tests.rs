@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_test_support::wait_until;
 use parking_lot::Mutex;
 

@@ -4,7 +4,7 @@ use std::future::ready;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use crate::feed_position::Positions;
 

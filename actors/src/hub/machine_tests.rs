@@ -1,3 +1,9 @@
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+
 use super::backlog::Backlog;
 use super::delivery::OutgoingFrame;
 use super::machine::{HubMachine, TurnEnd};
@@ -7,10 +13,6 @@ use super::sessions::SessionKey;
 use crate::feed_position::{FeedPos, Positions};
 use crate::outbound::{Close, CoarseTime, Outbound, frame};
 use crate::shed::ShedTable;
-use bytes::Bytes;
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
-use std::convert::Infallible;
-use std::sync::Arc;
 
 const ROOM: RoomId = RoomId([1; 16]);
 const OTHER: RoomId = RoomId([2; 16]);

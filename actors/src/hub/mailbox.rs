@@ -2,7 +2,7 @@
 
 use actix::Message;
 use bytes::Bytes;
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 
 use crate::feed_position::FeedPos;
 use crate::outbound::Close;

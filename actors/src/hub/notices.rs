@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 
 use bytes::Bytes;
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::sessions::SessionKey;
 
@@ -64,7 +64,7 @@ mod tests {
     fn keys<const N: usize>() -> [SessionKey; N] {
         let mut sessions = HubSessions::default();
         std::array::from_fn(|_| {
-            let session = madang_storage::id::SessionId([1; 16]);
+            let session = madang_model::id::SessionId([1; 16]);
             sessions.insert(Outbound::new(1_000), user("jun"), session).unwrap()
         })
     }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use slab::Slab;
 
 use super::delivery::OutgoingFrame;

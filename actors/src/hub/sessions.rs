@@ -3,7 +3,7 @@
 use std::hash::{BuildHasher, RandomState};
 
 use hashbrown::HashTable;
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use slab::Slab;
 
 use super::delivery::{Resuming, UncoveredRange};

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use madang_model::id::ShardId;
 use proptest::prelude::*;
 
 use super::delivery_pace_tests::{Bench, ROOM, frames};
@@ -11,7 +12,6 @@ use super::options::HubOptions;
 use super::sessions::SessionKey;
 use crate::feed_position::FeedPos;
 use crate::outbound::{CoarseTime, Outbound};
-use madang_storage::id::ShardId;
 
 const SHARD: ShardId = ShardId(0);
 /// Ticks in which all waiting frames are sent: a few runs of a second each at most.

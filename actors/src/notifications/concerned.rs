@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     AutomaticAuthor, EventBody, Everybody, Extra, MemberRow, MemberState, NotificationReason as Reason,
     NotificationSubject as Subject, RoomRow, Switch,
 };
@@ -172,8 +172,8 @@ fn notice(event: &RoomEvent, to: UserId, subject: Subject, reason: Reason) -> Us
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::LinkId;
-    use madang_storage::row::RoomKind;
+    use madang_model::id::LinkId;
+    use madang_model::row::RoomKind;
 
     use super::*;
 

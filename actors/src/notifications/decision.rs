@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use madang_cluster::rules::command::Ring;
-use madang_storage::row::{NotificationReason as Reason, RoomNotifications, Switch};
+use madang_model::row::{NotificationReason as Reason, RoomNotifications, Switch};
 
 /// All that the decision depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

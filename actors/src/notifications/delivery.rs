@@ -7,8 +7,8 @@ use futures_util::future::join_all;
 use madang_cluster::ClusterError;
 use madang_cluster::rules::command::NotificationOp;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{SessionId, UserId};
-use madang_storage::row::{
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{
     AutomaticAuthor, Content, EventBody, NotificationSubject as Subject, PushAddress, PushDevice,
     QueuedPushRow, Switch,
 };
@@ -63,7 +63,7 @@ impl NotificationsShared {
     async fn about(
         &self,
         row: &QueuedPushRow,
-        show: madang_storage::row::ShownInNotification,
+        show: madang_model::row::ShownInNotification,
     ) -> Result<Option<NotificationAbout>, ClusterError> {
         let cluster = &self.parts.cluster;
         let sender = cluster.reader_of_user(&row.by).await?.user(&row.by).await?;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use parking_lot::Mutex;
 
 /// How many users are remembered before those whose focus is over are forgotten.

@@ -11,8 +11,8 @@ use futures_util::future::join_all;
 use madang_cluster::rules::command::Op;
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader};
-use madang_storage::id::{RoomId, ShardId, UserId};
-use madang_storage::row::NotificationReason;
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::NotificationReason;
 use tokio::time::Instant;
 
 use super::concerned::{self, Concerned};

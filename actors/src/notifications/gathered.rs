@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_cluster::rules::event::{FeedBatch, RoomEvent, ShardEvent};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::EventBody;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::EventBody;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, timeout};
@@ -109,7 +109,7 @@ pub(super) async fn gather(feed: &mut Receiver<FeedBatch>, within: Duration) -> 
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::ShardId;
+    use madang_model::id::ShardId;
 
     use super::*;
     use crate::fake_cluster::{event, user};

@@ -9,8 +9,8 @@ use madang_cluster::rules::command::{
     AccountOp, NotificationCall, NotificationOp, Op, ReadNotifications, Ring,
 };
 use madang_cluster::{CalleeSettings, ClusterError};
-use madang_storage::id::UserId;
-use madang_storage::row::{
+use madang_model::id::UserId;
+use madang_model::row::{
     Blocked, NotificationReason as Reason, NotificationSubject, RoomNotifications, Switch,
 };
 use tokio::time::timeout;

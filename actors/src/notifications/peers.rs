@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, join_all};
 use madang_cluster::{ClusterError, Leader, PeerService, ServiceId};
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use tokio::time::timeout;
 
 use super::NotificationsShared;

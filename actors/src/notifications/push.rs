@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use madang_storage::row::{NotificationReason, PushAddress, PushLanguage};
+use madang_model::row::{NotificationReason, PushAddress, PushLanguage};
 
 /// Sends notifications to push services: Web Push, FCM, APNs or a webhook.
 pub trait PushGateway: Send + Sync + 'static {

@@ -7,8 +7,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_cluster::ClusterError;
-use madang_storage::id::{ShardId, UserId};
-use madang_storage::row::{NotificationSubject, QueuedPushRow};
+use madang_model::id::{ShardId, UserId};
+use madang_model::row::{NotificationSubject, QueuedPushRow};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 

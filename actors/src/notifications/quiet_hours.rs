@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use madang_storage::row::QuietHours;
+use madang_model::row::QuietHours;
 
 /// Minutes of a day.
 const DAY: u16 = 24 * 60;

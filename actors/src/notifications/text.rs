@@ -2,8 +2,8 @@
 
 use std::cmp::Reverse;
 
-use madang_storage::id::UserId;
-use madang_storage::row::{Content, NotificationReason as Reason, PushLanguage, ShownInNotification};
+use madang_model::id::UserId;
+use madang_model::row::{Content, NotificationReason as Reason, PushLanguage, ShownInNotification};
 
 use super::PushText;
 

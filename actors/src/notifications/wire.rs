@@ -1,8 +1,8 @@
 //! What nodes say to each other about notifications, as MessagePack. The number of a variant (its serde name)
 //! and the order of fields never change.
 
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{NotificationReason, NotificationSubject, PushLanguage};
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{NotificationReason, NotificationSubject, PushLanguage};
 use serde::{Deserialize, Serialize};
 
 /// Something that concerns a user, on its way to the user's home.

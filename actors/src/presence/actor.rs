@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::{Actor, ActorContext, ActorFutureExt, Addr, AsyncContext, Context, Handler, System, WrapFuture};
-use madang_storage::id::UserId;
-use madang_storage::row::{PresenceRow, Visibility};
+use madang_model::id::UserId;
+use madang_model::row::{PresenceRow, Visibility};
 
 use super::machine::{AbsenceKind, HomeView, PresenceEffect, PresenceMachine};
 use super::mailbox::{CheckPresence, CheckReason, Idle, ToEntry};

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
 use madang_cluster::ClusterError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Feature, MemberState};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Feature, MemberState};
 
 use super::observers::Observers;
 use super::shared_state::PresenceCore;

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::visible_state::{Availability, VisiblePresence};
 

@@ -1,5 +1,5 @@
 use madang_cluster::Leader;
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::board::{AcceptedHome, NotTheHome, PresenceBoard};
 use super::visible_state::{Availability, VisiblePresence};

@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use parking_lot::Mutex;
 
 use super::visible_state::Attention;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use actix::{Addr, System};
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use parking_lot::Mutex;
 
 use crate::feed_subscription::TaskGuard;

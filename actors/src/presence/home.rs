@@ -12,7 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::machine::HomeView;
 use super::visible_state::Attention;

@@ -1,6 +1,6 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use proptest::prelude::*;
 
 use super::home::{ConnectionReport, Lease, LeaseEnd, PresenceHome, SightingSource};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_cluster::Leader;
-use madang_storage::id::{ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 
 use super::board::{AcceptedHome, NotTheHome, PresenceBoard};
 use super::connected_users::PresenceChanged;

@@ -1,7 +1,7 @@
 //! The messages of the registry and the entries. None of them is answered.
 
 use actix::Message;
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::machine::AbsenceKind;
 

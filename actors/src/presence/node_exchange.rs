@@ -6,7 +6,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, ServiceId};
-use madang_storage::id::{ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};

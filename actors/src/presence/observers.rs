@@ -1,8 +1,8 @@
 //! Finds who sees a user's presence besides the members of the user's rooms, and who never does.
 
 use madang_cluster::{ClusterError, ShardReader};
-use madang_storage::id::UserId;
-use madang_storage::row::{Blocked, Relation};
+use madang_model::id::UserId;
+use madang_model::row::{Blocked, Relation};
 
 /// Rows in one read. There may be many more rows than contacts or blocks: ended relations keep their row, so
 /// that late messages about them are recognized.
@@ -45,7 +45,7 @@ pub(crate) async fn read_observers(reader: &ShardReader, user: &UserId) -> Resul
 mod tests {
     use madang_cluster::rules::command::{AccountOp, ContactOp, Op};
     use madang_cluster::{Cluster, ClusterOptions};
-    use madang_storage::row::{ContactSide, Effect};
+    use madang_model::row::{ContactSide, Effect};
     use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
     use tokio::sync::oneshot;
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_storage::id::{ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 
 use super::visible_state::VisiblePresence;
 

@@ -12,8 +12,8 @@ use futures_util::FutureExt;
 use madang_cluster::CommandAnswer;
 use madang_cluster::rules::command::{AccountOp, Op, PresenceOp};
 use madang_cluster::rules::slots::SlotMap;
-use madang_storage::id::{SessionId, ShardId, UserId};
-use madang_storage::row::{PresenceRow, Visibility};
+use madang_model::id::{SessionId, ShardId, UserId};
+use madang_model::row::{PresenceRow, Visibility};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

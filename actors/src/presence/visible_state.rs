@@ -1,6 +1,6 @@
 //! What others see of a user, and how it is derived.
 
-use madang_storage::row::{PresenceRow, Status, Visibility};
+use madang_model::row::{PresenceRow, Status, Visibility};
 use serde::{Deserialize, Serialize};
 
 /// Whether a connected user is active. Of several devices the greater value counts.

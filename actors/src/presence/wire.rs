@@ -1,7 +1,7 @@
 //! Messages about presence between nodes, as MessagePack. The number of a variant (its serde name) and the
 //! order of fields never change.
 
-use madang_storage::id::{SessionId, ShardId, UserId};
+use madang_model::id::{SessionId, ShardId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::visible_state::{Attention, VisiblePresence};
@@ -62,7 +62,7 @@ pub(super) enum Refused {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::row::Status;
+    use madang_model::row::Status;
 
     use super::super::visible_state::Availability;
     use super::*;

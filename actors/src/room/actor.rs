@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use madang_cluster::rules::command::{Op, Outcome, Refusal, Reply};
 use madang_cluster::{ClusterError, CommandAnswer, LogPage};
-use madang_storage::id::{RoomId, ShardId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
 use super::heat::RequestKind;

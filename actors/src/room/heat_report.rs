@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use madang_cluster::rules::meta::HeatLimits;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::heat::{HeatMeter, RequestKind};
 use crate::hot_rooms::HotRoomBoard;

@@ -6,7 +6,7 @@ use madang_cluster::rules::command::RoomOp;
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::rules::meta::JoinLimits;
 use madang_cluster::{EventPage, LogPage};
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::admission::Admission;
 use super::heat::RequestKind;

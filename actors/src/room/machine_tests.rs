@@ -4,8 +4,8 @@ use madang_cluster::LogPage;
 use madang_cluster::rules::command::RoomOp;
 use madang_cluster::rules::event::{LogChange, RoomEvent};
 use madang_cluster::rules::meta::JoinLimits;
-use madang_storage::id::{Cid, RoomId};
-use madang_storage::row::{EditedTo, EventBody, Mentions};
+use madang_model::id::{Cid, RoomId};
+use madang_model::row::{EditedTo, EventBody, Mentions};
 use proptest::prelude::*;
 
 use super::machine::{RoomEffect, RoomMachine};

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use madang_cluster::rules::event::{LogChange, RoomEvent};
 use madang_cluster::{EventPage, LogPage};
-use madang_storage::row::EventBody;
+use madang_model::row::EventBody;
 
 use super::mailbox::PageRequest;
 

@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use crate::options::SendRate;
 

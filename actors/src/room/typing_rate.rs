@@ -1,6 +1,6 @@
 //! Rate limits for typing notices, for each user and for the room.
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::send_rate::{Bucket, TooFast, UserRates};
 use crate::error::ActorError;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use madang_cluster::ServiceId;
 use madang_cluster::rules::meta::MetaRow;
-use madang_storage::id::{RoomId, ShardId};
+use madang_model::id::{RoomId, ShardId};
 use tokio::time::timeout;
 
 use super::wire::{MessageHit, MessageSearch, SearchReply};

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use madang_cluster::rules::event::RoomEvent;
+use madang_model::row::{Content, EventBody, Extra};
 use madang_search::{ContentKind, IndexChange, IndexedMessage};
-use madang_storage::row::{Content, EventBody, Extra};
 
 /// What an event means for the index.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,8 +64,8 @@ pub(super) fn current(event: &RoomEvent) -> IndexChange {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::RoomId;
-    use madang_storage::row::{Media, MediaPlace};
+    use madang_model::id::RoomId;
+    use madang_model::row::{Media, MediaPlace};
 
     use super::*;
     use crate::fake_cluster::{event, user};

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_cluster::PeerService;
+use madang_model::id::RoomId;
 use madang_search::{ContentKind, RoomRange, SearchError, SearchHit, SearchQuery};
-use madang_storage::id::RoomId;
 
 use super::SearchShared;
 use super::wire::{MessageHit, MessageSearch, SearchReply, SearchedContent};

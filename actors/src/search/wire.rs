@@ -1,7 +1,7 @@
 //! Searches between nodes, as MessagePack. The number of a variant (its serde name) and the order of fields
 //! never change.
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 
 /// A search for messages. All that is given must be true of a hit.

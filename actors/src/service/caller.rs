@@ -1,7 +1,7 @@
 //! Who calls an operation.
 
-use madang_storage::id::{SessionId, UserId};
-use madang_storage::row::{BotScope, BotScopes};
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{BotScope, BotScopes};
 
 use super::ServiceError;
 

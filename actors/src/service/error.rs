@@ -2,9 +2,9 @@
 
 use madang_cluster::ClusterError;
 use madang_cluster::rules::command::Refusal;
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::BotScope;
+use madang_model::StorageError;
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::BotScope;
 
 use crate::auth::PasswordError;
 use crate::error::ActorError;

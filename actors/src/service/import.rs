@@ -9,7 +9,7 @@ mod wire;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
-use madang_storage::id::{Cid, IdentityId, RoomId, UserId};
+use madang_model::id::{Cid, IdentityId, RoomId, UserId};
 use sha2::{Digest, Sha256};
 
 use super::operators::OPERATOR_NAME;

@@ -2,7 +2,7 @@
 //! bytes were counted, one user's texts could make other users' pages longer than their connections accept.
 
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::row::{EventBody, ReportQuote, ReportRow};
+use madang_model::row::{EventBody, ReportQuote, ReportRow};
 
 /// The size of an event, a quote or a report besides its texts.
 const BASE: usize = 128;

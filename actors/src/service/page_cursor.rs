@@ -6,7 +6,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use madang_cluster::{DirectoryEntry, Name, ReportPosition};
-use madang_storage::id::{Emoji, ReportId, RoomId, UserId};
+use madang_model::id::{Emoji, ReportId, RoomId, UserId};
 
 use super::ServiceError;
 use super::rooms::members::FoundBy;

@@ -1,8 +1,8 @@
 //! The shard readers of one operation.
 
 use madang_cluster::{Cluster, Freshness, ShardReader};
-use madang_storage::id::{RoomId, ShardId, UserId};
-use madang_storage::row::DefaultRetention;
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::DefaultRetention;
 use tokio::sync::OnceCell;
 
 use super::ServiceError;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use madang_cluster::rules::command::{Op, ReindexOp};
 use madang_cluster::{Cluster, DirectoryEntry, Name};
-use madang_storage::id::{RoomId, ShardId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use tokio::time::sleep;
 
 use super::ServiceError;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use madang_cluster::rules::command::Refusal;
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{Freshness, ShardReader};
-use madang_storage::id::{FileId, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{
     MemberRow, MemberState, Retention, Role, RoomKind, RoomLife, RoomNotifications, RoomRow, Until,
     UserRoomRow,
 };

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{ClusterError, Leader, ServiceId};
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
 
 use super::command_route::{CommandRoute, RouterStep, TurnedAway};

@@ -8,7 +8,7 @@
 use std::collections::{HashMap, VecDeque};
 
 use madang_cluster::Leader;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 /// The pause after the leader's node has answered that it does not lead.
 pub(super) const PAUSE_MS: u64 = 50;

@@ -1,5 +1,5 @@
 use madang_cluster::Leader;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::command_route::{CommandRoute, ForwardPass, PAUSE_MS, RouterStep, TurnedAway};
 

@@ -1,7 +1,7 @@
 //! The messages of a shard's router.
 
 use madang_cluster::Leader;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::command_route::ForwardPass;
 use crate::feed_subscription::FeedMessage;

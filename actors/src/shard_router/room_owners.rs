@@ -3,7 +3,7 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 /// One in this many owners hibernates at once. At the limit, this saves a search for the longest idle owner
 /// with each new one. It also bounds how many idle owners stop together.

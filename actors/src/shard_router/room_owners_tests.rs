@@ -1,4 +1,4 @@
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::room_owners::{RoomOwners, Routed};
 

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use madang_cluster::ClusterError;
 use madang_cluster::rules::command::{Outcome, RoomOp};
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 
 use crate::error::ActorError;

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use madang_cluster::rules::meta::ShedLimits;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::ladder::Ladder;
 use super::level::{ShedLevel, ShedSteps};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use bytes::Bytes;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 

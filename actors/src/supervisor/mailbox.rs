@@ -1,6 +1,6 @@
 //! The messages of the supervisor.
 
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 
 /// A message to the supervisor. The end of its children comes as a supervision event.
 #[derive(Debug)]

@@ -1,6 +1,7 @@
+use madang_model::id::ShardId;
+
 use super::mailbox::Child;
 use super::restart_backoff::RestartMachine;
-use madang_storage::id::ShardId;
 
 const SHARD: Child = Child::Shard(ShardId(1));
 

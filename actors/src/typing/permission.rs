@@ -3,8 +3,8 @@
 
 use madang_cluster::rules::command::Refusal;
 use madang_cluster::{ClusterError, ShardReader};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     Blocked, DirectBlocksRow, Feature, MemberRow, MemberState, Right, RoomKind, RoomLife, RoomRow,
 };
 
@@ -62,7 +62,7 @@ fn check(
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::row::{Role, Switch, Until};
+    use madang_model::row::{Role, Switch, Until};
 
     use super::*;
 

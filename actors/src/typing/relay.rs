@@ -9,7 +9,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::{PeerService, ServiceId};
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use parking_lot::Mutex;
 
 use super::Typing;

@@ -3,8 +3,8 @@ use std::sync::atomic::Ordering;
 
 use madang_cluster::Leader;
 use madang_cluster::rules::command::Refusal;
-use madang_storage::id::{RoomId, SessionId};
-use madang_storage::row::MemberState;
+use madang_model::id::{RoomId, SessionId};
+use madang_model::row::MemberState;
 use madang_test_support::wait_until;
 
 use super::Typing;

@@ -1,7 +1,7 @@
 //! Typing notices between nodes, as MessagePack. The number of a variant (its serde name) and the order of
 //! fields never change.
 
-use madang_storage::id::{RoomId, SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::Typing;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use madang_cluster::rules::event::{FeedBatch, ShardEvent};
 use madang_cluster::{ClusterError, WebhookPosition};
-use madang_storage::id::{LinkId, RoomId, ShardId};
+use madang_model::id::{LinkId, RoomId, ShardId};
 use tokio::sync::Notify;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;

@@ -7,8 +7,8 @@ use std::time::Duration;
 use madang_cluster::rules::command::{DeliveredUpTo, Op, RoomOp, WebhookOp};
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader, WebhookPosition};
-use madang_storage::id::{LinkId, RoomId, ShardId, UserId};
-use madang_storage::row::{AutomaticAuthor, EventBody, ReceiverState, RoomLife, WebhookTargetRow};
+use madang_model::id::{LinkId, RoomId, ShardId, UserId};
+use madang_model::row::{AutomaticAuthor, EventBody, ReceiverState, RoomLife, WebhookTargetRow};
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};
 

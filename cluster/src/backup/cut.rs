@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 use madang_storage::{StateStore, StateView};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;

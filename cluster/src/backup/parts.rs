@@ -5,8 +5,9 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
-use madang_storage::row::FileHash;
-use madang_storage::{Direction, KeyRange, ScanLimit, StateView, StorageError, prefix_end};
+use madang_model::StorageError;
+use madang_model::row::FileHash;
+use madang_storage::{Direction, KeyRange, ScanLimit, StateView, prefix_end};
 use sha2::{Digest, Sha256};
 
 use crate::peers::backup::BackupPart;

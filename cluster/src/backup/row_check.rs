@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use madang_storage::StorageError;
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::row::{
     FileRow, MemberRow, MemberState, PictureRow, RoomLife, RoomRow, Row, StoredFile, check_row, table,
 };
 

@@ -6,7 +6,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use madang_storage::{CheckProgress, DiskCheck, LogStore, StateStore, StorageError};
+use madang_model::StorageError;
+use madang_storage::{CheckProgress, DiskCheck, LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
 use crate::clock::wall_ms;

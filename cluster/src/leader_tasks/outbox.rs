@@ -13,8 +13,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use madang_storage::id::ShardId;
-use madang_storage::row::{Effect, EffectTarget};
+use madang_model::id::ShardId;
+use madang_model::row::{Effect, EffectTarget};
 use tokio::sync::Notify;
 
 use crate::error::ClusterError;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_storage::id::{RoomId, ShardId};
-use madang_storage::row::{DefaultRetention, ExpiredLog, Retention, RoomRetention};
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{DefaultRetention, ExpiredLog, Retention, RoomRetention};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 

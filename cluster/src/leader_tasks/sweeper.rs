@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use madang_storage::id::ShardId;
-use madang_storage::row::SweepRow;
+use madang_model::id::ShardId;
+use madang_model::row::SweepRow;
 use tokio::sync::Notify;
 
 use super::time_correction;

@@ -6,7 +6,7 @@ use std::future::Future;
 use std::sync::Weak;
 use std::time::Duration;
 
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 
 use crate::error::ClusterError;
 use crate::reads::reader::LocalReader;

@@ -7,7 +7,7 @@
 use std::sync::Weak;
 use std::time::{Duration, Instant};
 
-use madang_storage::StorageError;
+use madang_model::StorageError;
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;

@@ -5,7 +5,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use madang_storage::{LogStore, StorageError};
+use madang_model::StorageError;
+use madang_storage::LogStore;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 

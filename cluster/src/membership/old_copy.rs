@@ -10,7 +10,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::join_all;
-use madang_storage::{LogStore, StorageError};
+use madang_model::StorageError;
+use madang_storage::LogStore;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 

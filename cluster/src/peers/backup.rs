@@ -1,7 +1,7 @@
 //! The messages of a backup: between an operator's program and a node, and between nodes.
 
 use bytes::Bytes;
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 use serde::{Deserialize, Serialize};
 
 /// A request to a node that leads groups. `cut` names the backup.

@@ -19,7 +19,7 @@ const ANSWERED_WITHIN: Duration = Duration::from_secs(2);
 pub(crate) fn of_this_node(groups: &Groups) -> Vec<GroupStatus> {
     let tells = groups.reports_damage() && groups.options().fault_switch != FaultSwitch::DamageUntold;
     let damaged = tells && groups.state().damage().is_some();
-    let status = |(group, replica): (madang_storage::GroupId, crate::replication::group_handle::Replica)| {
+    let status = |(group, replica): (madang_model::GroupId, crate::replication::group_handle::Replica)| {
         let members = replica.group.members();
         GroupStatus {
             group: group.0,

@@ -3,13 +3,13 @@
 
 use std::num::NonZeroU32;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
-use madang_storage::GroupId;
+use madang_model::GroupId;
 use parking_lot::RwLock;
-use std::sync::Arc;
 
 use super::message::number;
 use super::settings::PeerLimits;

@@ -25,9 +25,9 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_storage::StorageError;
-use madang_storage::id::{IdentityId, RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{IdentityId, RoomId, SessionId, UserId};
+use madang_model::row::{
     DirectBlocksRow, IdentityRow, MemberRow, PresenceRow, RoomRow, SessionRow, UserRoomRow, UserRow,
 };
 

@@ -48,7 +48,7 @@ impl RemoteReader for RemoteRead {
 
 /// The linked nodes with a replica of a group, the leader first.
 pub(crate) fn who_to_ask(router: &ClusterRouter, group: u16) -> Result<Vec<u64>, ClusterError> {
-    let mut holders = router.meta.now().holders(madang_storage::GroupId(group));
+    let mut holders = router.meta.now().holders(madang_model::GroupId(group));
     let linked = router.peers.linked();
     holders.retain(|node| linked.contains(node));
     if let Leader::Node(leader) = router.groups.get(group)?.leader_now() {

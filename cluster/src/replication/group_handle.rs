@@ -4,8 +4,9 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use madang_storage::id::ShardId;
-use madang_storage::{GroupId, LogStore, StateStore};
+use madang_model::GroupId;
+use madang_model::id::ShardId;
+use madang_storage::{LogStore, StateStore};
 use parking_lot::RwLock;
 use tokio::sync::{Notify, broadcast, oneshot, watch};
 
@@ -195,6 +196,6 @@ impl GroupHandle {
     async fn forget_log(&self, resources: &GroupResources) -> Result<(), ClusterError> {
         let (done, forgotten) = oneshot::channel();
         resources.log.forget(self.id, Box::new(move |result| drop(done.send(result))))?;
-        Ok(forgotten.await.map_err(|_| madang_storage::StorageError::Closed)??)
+        Ok(forgotten.await.map_err(|_| madang_model::StorageError::Closed)??)
     }
 }

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use madang_storage::id::ShardId;
-use madang_storage::{GroupId, LogStore, StateStore};
+use madang_model::GroupId;
+use madang_model::id::ShardId;
+use madang_storage::{LogStore, StateStore};
 use tokio::sync::Notify;
 
 use super::group_handle::{GroupHandle, GroupResources, Replica};

@@ -2,7 +2,8 @@
 //! raft log. A node whose disk was wiped has no identity and becomes a new node.
 
 use bytes::Bytes;
-use madang_storage::{LogStore, StorageError};
+use madang_model::StorageError;
+use madang_storage::LogStore;
 use serde::{Deserialize, Serialize};
 use tokio::sync::oneshot;
 

@@ -36,7 +36,7 @@ impl LeaderCalls {
 mod tests {
     use std::pin::pin;
 
-    use madang_storage::id::{SessionId, UserId};
+    use madang_model::id::{SessionId, UserId};
 
     use super::*;
     use crate::rules::event::SessionEnd;

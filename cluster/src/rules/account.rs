@@ -34,9 +34,9 @@ mod suspension_tests;
 #[cfg(test)]
 mod tests;
 
-use madang_storage::StorageError;
-use madang_storage::id::{SessionId, UserId};
-use madang_storage::row::{AccountState, SessionRow, Until, UserRow, table};
+use madang_model::StorageError;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{AccountState, SessionRow, Until, UserRow, table};
 
 use super::command_scope::{CommandScope, CommandStop, end as end_of};
 use super::rows::{session_key, user_key};

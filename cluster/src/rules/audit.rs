@@ -1,7 +1,7 @@
 //! The audit log of actions by staff and moderators. An entry is written in the same command as the action.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{AuditAction, EventBody, RoomAuditAction, RoomChange, Until};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{AuditAction, EventBody, RoomAuditAction, RoomChange, Until};
 
 /// The audited action behind the event at `seq`, if it is one. Every room event passes through here. Deleting
 /// another user's message or link is audited where it is applied, since the event does not tell whose it was.

@@ -36,8 +36,8 @@ mod webhook;
 use std::fmt;
 use std::sync::Arc;
 
-use madang_storage::id::{IdentityId, RoomId, UserId};
-use madang_storage::row::Effect;
+use madang_model::id::{IdentityId, RoomId, UserId};
+use madang_model::row::Effect;
 use serde::{Deserialize, Serialize};
 
 pub use account::AccountOp;

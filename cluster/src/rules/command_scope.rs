@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     AuditAction, AuditRow, Effect, EventBody, EventRow, OutboxRow, RoomRow, Row, Until, table,
 };
 use serde::{Deserialize, Serialize};

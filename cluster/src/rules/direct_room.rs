@@ -1,8 +1,8 @@
 //! Direct rooms: the id derived from the two users, and blocks between them.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Blocked, DirectBlocksRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Blocked, DirectBlocksRow, table};
 use sha2::{Digest, Sha256};
 
 use super::command_scope::CommandScope;

@@ -1,7 +1,7 @@
 //! Applies effects from other shards' outboxes. They may arrive late, repeatedly and in any order; each
 //! receiver drops those that are not newer than its own state.
 
-use madang_storage::row::Effect;
+use madang_model::row::Effect;
 
 use super::account::{bots, contacts, files, mentions, room_list, suspension};
 use super::command_scope::{CommandScope, CommandStop};

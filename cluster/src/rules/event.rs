@@ -3,8 +3,8 @@
 use std::any::Any;
 use std::sync::{Arc, OnceLock};
 
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use madang_model::row::{
     AnnotationsRow, Blocked, EventBody, EventRow, MemberState, NotificationSubject, PresenceRow, Relation,
     RoomNotifications, Until,
 };

@@ -24,8 +24,8 @@ mod tests;
 mod tunable;
 mod tuning;
 
-use madang_storage::StorageError;
-use madang_storage::row::table;
+use madang_model::StorageError;
+use madang_model::row::table;
 
 pub use cluster_key::ClusterKey;
 pub use heat::HeatLimits;

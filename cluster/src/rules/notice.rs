@@ -1,8 +1,8 @@
 //! How far the shard's leader has looked at the shard's events for people whom they concern. A new leader goes
 //! on from there.
 
-use madang_storage::StorageError;
-use madang_storage::row::{Row, table};
+use madang_model::StorageError;
+use madang_model::row::{Row, table};
 use serde::{Deserialize, Serialize};
 
 use super::command_scope::CommandScope;

@@ -1,8 +1,8 @@
 //! Rebuilds the search names of users and rooms. The leader's node derives the names, since Unicode tables
 //! change from build to build. Here it is only checked that the shown name has not changed in the meantime.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{RoomKind, RoomLife, RoomRow, UserRow, table};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{RoomKind, RoomLife, RoomRow, UserRow, table};
 
 use super::account;
 use super::command_scope::{CommandScope, CommandStop};

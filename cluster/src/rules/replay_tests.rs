@@ -15,7 +15,7 @@ mod people;
 mod permissions;
 mod scope;
 
-use madang_storage::row::{EventRow, Row, table};
+use madang_model::row::{EventRow, Row, table};
 use proptest::prelude::*;
 
 use self::commands::commands;

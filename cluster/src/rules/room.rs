@@ -50,8 +50,8 @@ mod webhooks;
 #[cfg(test)]
 mod webhooks_tests;
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MemberState, ReadPrivacy, RoomKind};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberState, ReadPrivacy, RoomKind};
 
 use super::command_scope::{CommandScope, CommandStop};
 use crate::rules::command::{FileOp, MessageOp, ModerationOp, Reply, RoomOp};

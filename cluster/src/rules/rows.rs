@@ -5,9 +5,9 @@ mod message;
 
 use std::collections::BTreeMap;
 
-use madang_storage::StorageError;
-use madang_storage::id::{Cid, FileId, IdentityId, LinkId, ReportId, RoomId, SessionId, UserId};
-use madang_storage::row::{NotificationSubject, ReportState, Row};
+use madang_model::StorageError;
+use madang_model::id::{Cid, FileId, IdentityId, LinkId, ReportId, RoomId, SessionId, UserId};
+use madang_model::row::{NotificationSubject, ReportState, Row};
 
 pub use message::{
     annotations_key, mention_at_key, mention_key, my_reactions_key, reaction_key, reactions_prefix,
@@ -150,7 +150,7 @@ pub fn waiting_file_key(at_ms: u64, room: &RoomId, file: &FileId) -> Vec<u8> {
     [at_ms.to_be_bytes().as_slice(), &room.0, &file.0].concat()
 }
 
-/// The key of the size of all files in [`SHARD`](madang_storage::row::table::SHARD).
+/// The key of the size of all files in [`SHARD`](madang_model::row::table::SHARD).
 pub const FILES_KEY: &[u8] = b"files";
 
 /// The key of one send of a user in a room. User ids contain no byte 0, so the parts are unambiguous.
@@ -178,7 +178,7 @@ pub fn webhook_key(room: &RoomId, webhook: &LinkId) -> Vec<u8> {
     [room.0, webhook.0].concat()
 }
 
-/// The key of all invitations to sign up in [`SIGN_UP_LINKS`](madang_storage::row::table::SIGN_UP_LINKS).
+/// The key of all invitations to sign up in [`SIGN_UP_LINKS`](madang_model::row::table::SIGN_UP_LINKS).
 pub const SIGN_UP_LINKS_KEY: &[u8] = b"links";
 
 /// The key prefix of all users who signed up with one invitation. It is one byte longer than a room's id.

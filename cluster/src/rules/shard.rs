@@ -1,8 +1,8 @@
 //! The state machine of a shard. It applies one command at a time; the results are an outcome, rows and
 //! events. A refused command changes nothing.
 
-use madang_storage::StorageError;
-use madang_storage::row::table;
+use madang_model::StorageError;
+use madang_model::row::table;
 
 use super::command_scope::{CommandScope, CommandStop, ShardCounters};
 use super::rows::RowSet;

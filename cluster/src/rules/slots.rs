@@ -1,7 +1,7 @@
 //! Maps rooms and users to shards: an id is hashed to a slot, and slots are mapped to shards. Slots are
 //! ranges of the hash space, so a shard can later be split without affecting others.
 
-use madang_storage::id::{IdentityId, RoomId, ShardId, UserId};
+use madang_model::id::{IdentityId, RoomId, ShardId, UserId};
 
 /// The number of slots; never changes.
 pub const SLOTS: u16 = 1024;

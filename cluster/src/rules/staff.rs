@@ -7,9 +7,9 @@ mod suspension;
 #[cfg(test)]
 mod tests;
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{AuditAction, StaffRole, StaffRow, table};
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{AuditAction, StaffRole, StaffRow, table};
 
 use super::command_scope::{CommandScope, CommandStop};
 use super::rows::user_key;

@@ -2,8 +2,8 @@
 //! they may be deleted. Repeats change nothing.
 
 use bytes::Bytes;
-use madang_storage::id::{LinkId, RoomId, UserId};
-use madang_storage::row::{SweepRow, table};
+use madang_model::id::{LinkId, RoomId, UserId};
+use madang_model::row::{SweepRow, table};
 
 use super::account::deletion;
 use super::command_scope::{CommandScope, CommandStop};

@@ -1,7 +1,7 @@
 //! A shard for tests of its state machines: runs commands by script, and keeps what they write and tell.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{Effect, OutboxRow, Row, table};
+use madang_model::id::UserId;
+use madang_model::row::{Effect, OutboxRow, Row, table};
 
 use super::command::{AccountOp, Command, Op, Outcome, StampedBy};
 use super::command_scope::ShardCounters;

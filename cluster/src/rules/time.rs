@@ -5,8 +5,8 @@
 //! The delay of a minute exists because a clock can also go back by mistake, which is usually fixed by then.
 
 use bytes::Bytes;
-use madang_storage::StorageError;
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::row::{
     BanRow, FormerMemberRow, LinksRow, MemberRow, PresenceRow, RoomRow, Row, SuspendedRow, Until, table,
 };
 use serde::{Deserialize, Serialize};

@@ -7,10 +7,9 @@
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
-use madang_storage::row::{RoomRow, Row, WebhookTargetRow, table};
-use madang_storage::{
-    Direction, GroupId, KeyRange, LogStore, ScanLimit, StateBatch, StateStore, StorageError,
-};
+use madang_model::row::{RoomRow, Row, WebhookTargetRow, table};
+use madang_model::{GroupId, StorageError};
+use madang_storage::{Direction, KeyRange, LogStore, ScanLimit, StateBatch, StateStore};
 use tokio::sync::oneshot;
 
 use super::restored_rows::{restored, restored_target};

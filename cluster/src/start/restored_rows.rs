@@ -2,8 +2,8 @@
 //! sent to devices and programs outside is not sent, since it may have been. Effects between shards stay.
 
 use bytes::Bytes;
-use madang_storage::StorageError;
-use madang_storage::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, WebhookTargetRow, table};
+use madang_model::StorageError;
+use madang_model::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, WebhookTargetRow, table};
 
 /// The value of a row in the new cluster; `None`: it has no such row. `key` begins with the table.
 pub(super) fn restored(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
@@ -27,8 +27,8 @@ pub(super) fn restored_target(row: WebhookTargetRow, last_seq: u64) -> WebhookTa
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::SessionId;
-    use madang_storage::row::{
+    use madang_model::id::SessionId;
+    use madang_model::row::{
         AccountState, PushAddress, PushDevice, PushLanguage, ReceiverState, SigningSecret,
     };
 

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use bytes::Bytes;
 use madang_cluster::rules::command::{AccountOp, Op, RoomOp};
 use madang_cluster::{BackupCheck, BackupRow, ClusterOptions, FaultSwitch, unpack_part};
-use madang_storage::id::RoomId;
-use madang_storage::row::{Effect, MemberRow, MemberState, OutboxRow, Row, UserRoomRow, table};
+use madang_model::id::RoomId;
+use madang_model::row::{Effect, MemberRow, MemberState, OutboxRow, Row, UserRoomRow, table};
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -6,7 +6,7 @@ use madang_cluster::rules::command::{Op, RoomOp, StandsIn};
 use madang_cluster::rules::event::{FeedBatch, ShardEvent};
 use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{ClusterOptions, Leader, RaftOptions};
-use madang_storage::id::{RoomId, ShardId};
+use madang_model::id::{RoomId, ShardId};
 use madang_test_support::ask_until;
 use tokio::sync::broadcast::Receiver;
 

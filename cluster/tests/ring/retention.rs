@@ -7,8 +7,8 @@ use std::path::Path;
 use madang_cluster::ClusterOptions;
 use madang_cluster::rules::command::{ImportOp, ImportedMessage, RoomOp, StandsIn};
 use madang_cluster::rules::meta::{RetentionLimits, Tunables};
-use madang_storage::id::Cid;
-use madang_storage::row::{RoomKind, RoomLife, table};
+use madang_model::id::Cid;
+use madang_model::row::{RoomKind, RoomLife, table};
 use madang_storage::{Direction, KeyRange, ScanLimit, StateOptions, StateStore};
 use madang_test_support::ask_until;
 

@@ -5,7 +5,7 @@ use std::time::Instant;
 use futures_util::{StreamExt, stream};
 use madang_cluster::Cluster;
 use madang_cluster::rules::command::{ModerationOp, Op, RoomOp};
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -61,7 +61,7 @@ const STAGES: [(&str, &[&str]); 18] = [
     ("rows of the state", &["madang_storage::state::"]),
     (
         "records and commands as bytes",
-        &["madang_storage::row::", "madang_storage::record::", "madang_cluster::rules::command::"],
+        &["madang_model::row::", "madang_model::record::", "madang_cluster::rules::command::"],
     ),
     ("deciding", &["madang_cluster::rules::"]),
     ("links between nodes", &["madang_cluster::network::", "madang_cluster::peers::", "^ractor_cluster::"]),
@@ -307,12 +307,17 @@ mod tests {
     #[test]
     fn every_module_that_a_stage_names_exists() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let manifest = std::fs::read_to_string(root.join("Cargo.toml")).unwrap();
+        let members = manifest.split_once("members = [").unwrap().1.split_once(']').unwrap().0;
+        let members: Vec<&str> = members.split('"').skip(1).step_by(2).collect();
         for part in STAGES.iter().flat_map(|(_, parts)| *parts).filter(|part| part.ends_with("::")) {
             let Some((layer, module)) = part.strip_prefix("madang_").and_then(|part| part.split_once("::"))
             else {
                 continue;
             };
-            let module = root.join(layer).join("src").join(module.trim_end_matches("::").replace("::", "/"));
+            let folder = members.iter().find(|folder| folder.rsplit('/').next() == Some(layer));
+            let folder = folder.unwrap_or_else(|| panic!("{part}: the workspace has no such crate"));
+            let module = root.join(folder).join("src").join(module.trim_end_matches("::").replace("::", "/"));
             let is_there = module.is_dir() || module.with_extension("rs").is_file();
             assert!(is_there, "{part} is no module any more: which one does this stage stand for now?");
         }

@@ -8,10 +8,10 @@ use std::time::Duration;
 use actix_web::App;
 use bytes::Bytes;
 use madang_actors::hub::{Deliver, DeliveryPace, HubOptions, Hubs, LocalHub, SessionKey};
+use madang_model::id::{RoomId, SessionId, UserId};
 use madang_node::edge::{
     Closed, EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, SessionHandler, SessionLink,
 };
-use madang_storage::id::{RoomId, SessionId, UserId};
 
 use crate::readers::Readers;
 

@@ -3,7 +3,7 @@
 pub mod invitations;
 
 use madang_actors::service::check_new_name;
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use madang_storage::id::{FileId, RoomId};
+use madang_model::id::{FileId, RoomId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -208,12 +208,12 @@ mod tests {
     }
 
     trait ParseUser {
-        fn parse_user(&self) -> madang_storage::id::UserId;
+        fn parse_user(&self) -> madang_model::id::UserId;
     }
 
     impl ParseUser for str {
-        fn parse_user(&self) -> madang_storage::id::UserId {
-            madang_storage::id::UserId::parse(self).unwrap()
+        fn parse_user(&self) -> madang_model::id::UserId {
+            madang_model::id::UserId::parse(self).unwrap()
         }
     }
 

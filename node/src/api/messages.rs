@@ -5,7 +5,7 @@ pub mod content;
 
 use std::sync::Arc;
 
-use madang_storage::id::{Cid, Emoji, RoomId, UserId};
+use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use utoipa::ToSchema;

@@ -3,7 +3,7 @@
 pub mod notifications;
 pub mod presence;
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

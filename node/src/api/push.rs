@@ -1,6 +1,6 @@
 //! Messages that the server sends on its own: `{"event":{…}}`.
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::Serialize;
 use utoipa::ToSchema;
 

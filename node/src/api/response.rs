@@ -41,7 +41,7 @@ impl Serialize for WebSocketReply<'_> {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::{Cid, RoomId, UserId};
+    use madang_model::id::{Cid, RoomId, UserId};
 
     use super::*;
     use crate::api::messages::content::Message;

@@ -4,7 +4,7 @@ pub mod moderation;
 pub mod role;
 pub mod settings;
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -1,6 +1,6 @@
 //! Requests and responses of the search for messages.
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

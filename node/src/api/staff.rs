@@ -5,7 +5,7 @@ pub mod rooms;
 pub mod suspension;
 pub mod tunables;
 
-use madang_storage::id::{LinkId, ReportId, RoomId, UserId};
+use madang_model::id::{LinkId, ReportId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

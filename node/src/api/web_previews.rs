@@ -1,6 +1,6 @@
 //! Request and response of the previews of web pages.
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

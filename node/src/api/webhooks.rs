@@ -1,6 +1,6 @@
 //! Requests and responses of webhooks.
 
-use madang_storage::id::{LinkId, RoomId, UserId};
+use madang_model::id::{LinkId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -5,7 +5,7 @@ mod http;
 mod identity;
 mod peer;
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::section::Config;
 use crate::content_filter::{ContentFilter, links};

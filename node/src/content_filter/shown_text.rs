@@ -4,8 +4,8 @@
 //! Reports are excluded, because reporters must be able to quote. Reactions are checked by the rules but not
 //! sent to the webhook.
 
-use madang_storage::id::RoomId;
-use madang_storage::row;
+use madang_model::id::RoomId;
+use madang_model::row;
 use serde::Serialize;
 
 use crate::api::Request;
@@ -196,9 +196,8 @@ for_each_operation!(define);
 
 #[cfg(test)]
 mod tests {
-    use crate::api::request::{ClientCommand, IncomingObject};
-
     use super::*;
+    use crate::api::request::{ClientCommand, IncomingObject};
 
     #[test]
     fn whatever_others_would_see_is_found() {

@@ -9,7 +9,7 @@
 
 use std::time::Duration;
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 

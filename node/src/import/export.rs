@@ -5,8 +5,8 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
-use madang_storage::id::{Cid, IdentityId, RoomId};
-use madang_storage::row::{RoomKind, RoomLife};
+use madang_model::id::{Cid, IdentityId, RoomId};
+use madang_model::row::{RoomKind, RoomLife};
 
 use super::ImportError;
 use super::kakaotalk::KakaoTalkExport;

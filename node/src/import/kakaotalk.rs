@@ -11,8 +11,8 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 use madang_actors::service::VouchedIdentity;
-use madang_storage::id::Cid;
-use madang_storage::row::{RoomKind, RoomLife};
+use madang_model::id::Cid;
+use madang_model::row::{RoomKind, RoomLife};
 
 use super::names::{self, one_line};
 use super::{ExportedMessage, ExportedPerson, ExportedRoom, ImportError, ReadOptions};

@@ -11,8 +11,8 @@ use std::io::{Read, Seek};
 use std::path::Path;
 
 use madang_actors::service::VouchedIdentity;
-use madang_storage::id::Cid;
-use madang_storage::row::{RoomKind, RoomLife};
+use madang_model::id::Cid;
+use madang_model::row::{RoomKind, RoomLife};
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;

@@ -5,7 +5,7 @@ use std::fmt;
 
 use madang_cluster::rules::meta::NodeState;
 use madang_cluster::{Cluster, Leader};
-use madang_storage::id::{ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 
 use super::rank::{Candidate, rank};
 use crate::client::WebOrigin;

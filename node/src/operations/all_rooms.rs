@@ -2,7 +2,7 @@
 
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{PeopleList, ServiceError, SharedRoomMembers, SharedRoomView};
-use madang_storage::row::RoomLife;
+use madang_model::row::RoomLife;
 
 use super::dispatch::Operations;
 use super::{page_items, responses};

@@ -3,7 +3,7 @@
 use madang_actors::connected_devices::DeviceConnection;
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{BotTokenView, ServiceError, SessionView};
-use madang_storage::row::BotScope;
+use madang_model::row::BotScope;
 
 use super::dispatch::Operations;
 use super::responses::profile;

@@ -7,8 +7,8 @@ use futures_util::future::{BoxFuture, ready};
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{Service, ServiceError};
 use madang_cluster::Freshness;
-use madang_storage::id::RoomId;
-use madang_storage::row::MemberState;
+use madang_model::id::RoomId;
+use madang_model::row::MemberState;
 
 use super::{
     accounts, all_rooms, bots, errors, files, invitations, messages, moderation, notifications, people,

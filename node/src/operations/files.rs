@@ -4,8 +4,8 @@ use madang_actors::auth::FileAddress;
 use madang_actors::files::UploadWriter;
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{NewUpload, ServiceError};
-use madang_storage::id::{FileId, RoomId};
-use madang_storage::row::{FileKind, FileRow};
+use madang_model::id::{FileId, RoomId};
+use madang_model::row::{FileKind, FileRow};
 
 use super::dispatch::Operations;
 use super::errors;

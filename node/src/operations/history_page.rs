@@ -60,8 +60,8 @@ fn entry(shown: &RoomEvent, mine: &MyReactions) -> HistoryEntry {
 #[cfg(test)]
 mod tests {
     use madang_cluster::EventPage;
-    use madang_storage::id::{Cid, RoomId, UserId};
-    use madang_storage::row::{EventBody, EventRow};
+    use madang_model::id::{Cid, RoomId, UserId};
+    use madang_model::row::{EventBody, EventRow};
 
     use super::*;
 

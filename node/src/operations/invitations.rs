@@ -4,12 +4,11 @@ use std::time::Duration;
 
 use madang_actors::service::ServiceError;
 use madang_actors::service::caller::Caller;
-use madang_storage::row::RoomLink;
+use madang_model::row::RoomLink;
 
 use super::dispatch::Operations;
 use super::room_settings::until_ms;
-use crate::api::accounts::Empty;
-use crate::api::accounts::invitations as json;
+use crate::api::accounts::{Empty, invitations as json};
 
 pub(super) async fn create(
     operations: &Operations,

@@ -4,16 +4,15 @@ use madang_actors::service::caller::Caller;
 use madang_actors::service::{MentionPage, MessageAt, MyReactions, PinPage, ReactionPage, ServiceError};
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{Freshness, LogPage};
-use madang_storage::row;
-use madang_storage::row::{EditedTo, Mentions, Switch, VersionRow};
+use madang_model::row;
+use madang_model::row::{EditedTo, Mentions, Switch, VersionRow};
 
 use super::dispatch::Operations;
 use super::message_content::{content_shown, mentions_asked};
 use super::{history_page, page_items, responses};
 use crate::api::Operation;
 use crate::api::accounts::Empty;
-use crate::api::messages::annotations as json;
-use crate::api::messages::{History, MarkRead, Page, ReadMark, Sent};
+use crate::api::messages::{History, MarkRead, Page, ReadMark, Sent, annotations as json};
 use crate::api::people::{MarkReceived, Receipt, Receipts, ReceivedMark, Unread};
 use crate::api::rooms::InRoom;
 

@@ -2,14 +2,13 @@
 
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{ContactStep, ContactView, PeopleList, PersonView, PrivacyView, ServiceError};
-use madang_storage::row::{Findable, ReadPrivacy, Relation};
+use madang_model::row::{Findable, ReadPrivacy, Relation};
 
 use super::dispatch::Operations;
 use super::page_items;
 use super::responses::picture_path;
-use crate::api::Operation;
 use crate::api::accounts::Empty;
-use crate::api::people as json;
+use crate::api::{Operation, people as json};
 
 pub(super) async fn contacts(
     operations: &Operations,

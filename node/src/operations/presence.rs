@@ -6,8 +6,8 @@ use madang_actors::service::caller::Caller;
 use madang_actors::service::{Expiry, ServiceError};
 use madang_actors::typing::Typing;
 use madang_cluster::rules::command::StatusChange;
-use madang_storage::id::UserId;
-use madang_storage::row::{PresenceRow, Status, Visibility};
+use madang_model::id::UserId;
+use madang_model::row::{PresenceRow, Status, Visibility};
 
 use super::dispatch::Operations;
 use super::room_settings::duration;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use madang_actors::service::Expiry;
-use madang_storage::row::{Feature, Features, Retention, Right, Rights, RoomChange, Switch, Until};
+use madang_model::row::{Feature, Features, Retention, Right, Rights, RoomChange, Switch, Until};
 
 use crate::api::fields::DurationMs;
 use crate::api::rooms::moderation as json;

@@ -7,7 +7,7 @@ use madang_actors::service::caller::Caller;
 use madang_actors::service::{
     InvitationView, LinkPreview, LinkView, NewRoom, QuietPeriod, RoomDetails, ServiceError,
 };
-use madang_storage::row::{MemberState, Until};
+use madang_model::row::{MemberState, Until};
 
 use super::dispatch::Operations;
 use super::notifications::notifications_of;

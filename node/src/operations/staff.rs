@@ -2,7 +2,7 @@
 
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{AuditView, NewReport, PeopleList, ReportView, ServiceError};
-use madang_storage::row::{
+use madang_model::row::{
     AuditAction, AuditRow, Reason, ReportRow, ReportState, ReportTarget, RoomAuditAction, StaffRole,
 };
 

@@ -2,8 +2,8 @@
 
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{NewReceiver, SentMessage, ServiceError, WebhookMessage, WebhookView};
-use madang_storage::id::{LinkCode, LinkId, UserId};
-use madang_storage::row;
+use madang_model::id::{LinkCode, LinkId, UserId};
+use madang_model::row;
 
 use super::dispatch::Operations;
 use super::errors;

@@ -2,7 +2,7 @@
 //! machine.
 
 use madang_actors::notifications::PushText;
-use madang_storage::row::{NotificationReason, PushLanguage};
+use madang_model::row::{NotificationReason, PushLanguage};
 use madang_test_support::push_service::{Browser, PushService};
 use prometheus_client::encoding::text::encode;
 use prometheus_client::registry::Registry;

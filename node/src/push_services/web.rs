@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use madang_actors::notifications::{PushMessage, PushOutcome};
-use madang_storage::row::NotificationReason;
+use madang_model::row::NotificationReason;
 use reqwest::{Method, Url};
 use serde_json::json;
 use tokio::sync::{Semaphore, SemaphorePermit};

@@ -4,7 +4,7 @@
 //! restarts (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). A node that starts again
 //! would build on data that is not there.
 
-use madang_storage::StorageError;
+use madang_model::StorageError;
 use tokio::sync::watch;
 
 /// The disk did not store what was written.

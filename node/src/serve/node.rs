@@ -20,8 +20,9 @@ use madang_actors::webhooks::WebhookDelivery;
 use madang_bucket::{BucketError, BucketOptions};
 use madang_cluster::rules::meta::NodeState;
 use madang_cluster::{Beginning, Cluster, ClusterError};
+use madang_model::StorageError;
 use madang_search::{IndexOptions, SearchError, SearchIndex};
-use madang_storage::{FileStore, LogStore, SharedMemory, StateStore, StorageError};
+use madang_storage::{FileStore, LogStore, SharedMemory, StateStore};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 

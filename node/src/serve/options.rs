@@ -11,7 +11,7 @@ use madang_actors::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceO
 use madang_actors::webhooks::WebhookOptions;
 use madang_cluster::network::link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, FaultSwitch, PeerOptions, RaftOptions};
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync};
 
 use super::advertise;

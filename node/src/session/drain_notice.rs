@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 
 use super::frame_encoder::encode;
 use crate::api::Push;

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use madang_actors::hub::Hubs;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::machine::AfterAnswer;
 use crate::api::operation::AnswerSize;

@@ -10,8 +10,8 @@ use madang_actors::service::{ReadPosition, RoomView};
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
 
 use crate::api::Push;
 use crate::operations::{

@@ -2,7 +2,7 @@
 
 use madang_actors::outbound::Close;
 use madang_actors::service::caller::Caller;
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 
 use super::machine::{AfterAnswer, INVALID_IN_A_ROW_MAX, SessionEffect, SessionMachine};
 use crate::api::{ApiError, ErrorKind, IncomingObject};

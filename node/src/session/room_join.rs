@@ -3,7 +3,7 @@
 
 use madang_actors::hub::{Begun, Hubs};
 use madang_actors::service::ServiceError;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use crate::api::rooms::Room;
 

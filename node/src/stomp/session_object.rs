@@ -1,6 +1,6 @@
 //! What the session answers and pushes, as far as it matters for STOMP. Everything else is handed on as it is.
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;

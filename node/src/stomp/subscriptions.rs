@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use serde_json::json;
 
 use super::effect::{StompEffect, Wake};

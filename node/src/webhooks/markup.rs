@@ -1,8 +1,8 @@
 //! Reads the marks of texts that were written for Slack: links, mentions and three escaped characters. All else
 //! stays as it is, also what only looks like a mark.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{Everybody, Mentions};
+use madang_model::id::UserId;
+use madang_model::row::{Everybody, Mentions};
 
 /// The most users whom one message mentions.
 const USERS_MAX: usize = 50;

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 use std::time::Duration;
 
 use governor::Quota;
-use madang_storage::id::LinkId;
+use madang_model::id::LinkId;
 
 use crate::rate_limit::{OverLimit, RateLimit};
 

@@ -3,7 +3,7 @@
 
 use madang_actors::service::WebhookMessage;
 use madang_actors::unicode;
-use madang_storage::row::Mentions;
+use madang_model::row::Mentions;
 use serde_json::Value;
 
 use super::{markup, slack};

@@ -3,7 +3,7 @@
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use madang_storage::row::SigningSecret;
+use madang_model::row::SigningSecret;
 use reqwest::RequestBuilder;
 use reqwest::header::CONTENT_TYPE;
 

@@ -1,7 +1,7 @@
 //! The text of a message in Slack's form. Programs fill it in many ways, so a field of another type than expected is
 //! left out, not refused.
 
-use madang_storage::row::Mentions;
+use madang_model::row::Mentions;
 use serde_json::Value;
 
 use super::markup;

@@ -5,8 +5,8 @@ use madang_actors::feed_position::FeedPos;
 use madang_actors::hub::{
     Deliver, DeliveryPace, HubId, HubOptions, Hubs, Interest, LocalHub, Logged, SessionKey,
 };
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_node::edge::{Close, Closed, EdgeHandle, SessionHandler, SessionLink, frame};
-use madang_storage::id::{RoomId, SessionId, ShardId, UserId};
 use madang_test_support::wait_until;
 
 use super::client::Client;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use madang_actors::auth::{FileAddress, SessionToken, SignedTicket};
-use madang_storage::id::{FileId, RoomId};
+use madang_model::id::{FileId, RoomId};
 use madang_test_support::ask_until;
 use madang_test_support::push_service::PushService;
 use reqwest::{Method, StatusCode};

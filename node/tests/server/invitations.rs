@@ -1,7 +1,7 @@
 //! Who may sign up, and invitations to do so.
 
+use madang_model::id::UserId;
 use madang_node::config::SignUpRule;
-use madang_storage::id::UserId;
 use serde_json::{Value, json};
 
 use crate::client::Client;

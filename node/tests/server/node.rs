@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_model::StorageError;
 use madang_node::config::{Config, LiveConfig};
 use madang_node::serve::{DiskWatch, NodeError, RunningNode};
 use madang_node::telemetry::Ready;
-use madang_storage::StorageError;
 use madang_test_support::ask_until;
 use serde_json::Value;
 use tempfile::TempDir;

@@ -5,12 +5,12 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
+use madang_model::StorageError;
+use madang_model::row::{FileHash, StoredFile};
 use sha2::{Digest, Sha256};
 
 use super::FileStore;
 use super::disk::{failed, if_exists};
-use crate::error::StorageError;
-use crate::row::{FileHash, StoredFile};
 
 /// How long a comparison of a file with its name counts.
 const COMPARED_FOR: Duration = Duration::from_secs(24 * 3600);

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use crate::error::StorageError;
+use madang_model::StorageError;
 
 /// The error of a failed call.
 pub(super) fn failed(verb: &str, path: &Path, error: &io::Error) -> StorageError {

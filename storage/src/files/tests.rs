@@ -3,8 +3,9 @@
 use std::fs;
 use std::time::Duration;
 
+use madang_model::id::FileId;
+
 use super::*;
-use crate::id::FileId;
 
 const FILE: FileId = FileId([7; 16]);
 

@@ -6,11 +6,12 @@ use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use madang_model::StorageError;
+use madang_model::id::FileId;
+
 use super::FileStore;
 use super::complete::read_part;
 use super::disk::{failed, if_exists};
-use crate::error::StorageError;
-use crate::id::FileId;
 
 /// An upload is written to the disk whenever it has grown by so much.
 const SYNCED_EVERY_BYTES: u64 = 1 << 20;

@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use madang_model::{GroupId, StorageError};
 use tempfile::TempDir;
 
 use super::test_log::*;
-use super::{GroupId, LogOptions, LogStore};
-use crate::error::StorageError;
+use super::{LogOptions, LogStore};
 
 const G: GroupId = GroupId(1);
 
@@ -172,7 +172,7 @@ fn a_log_of_a_newer_format_is_refused() {
     log.close();
     let path = dir.path().join("log");
     let db = rocksdb::DB::open_default(&path).unwrap();
-    db.put(super::key::FORMAT_KEY, crate::record::encode(1, &[200])).unwrap();
+    db.put(super::key::FORMAT_KEY, madang_model::record::encode(1, &[200])).unwrap();
     drop(db);
     let error = LogStore::open(&path, &LogOptions::default()).unwrap_err();
     let expected = StorageError::Unsupported { what: "log".to_owned(), found: 200, supported: 5 };

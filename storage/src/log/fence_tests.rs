@@ -3,10 +3,10 @@
 use std::sync::mpsc;
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError};
 
 use super::test_log::*;
-use super::{GroupId, LogOptions, LogStore};
-use crate::error::StorageError;
+use super::{LogOptions, LogStore};
 
 const G: GroupId = GroupId(1);
 

@@ -7,9 +7,9 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError};
 
-use super::entry::{GroupId, LogBounds, LogEntry};
-use crate::error::StorageError;
+use super::entry::{LogBounds, LogEntry};
 
 /// The last purged index, and the caller's mark.
 #[derive(Debug, Clone, PartialEq, Eq)]

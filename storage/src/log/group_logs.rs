@@ -4,12 +4,12 @@
 use std::collections::{HashMap, VecDeque};
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError};
 
-use super::entry::{GroupId, LogEntry};
+use super::entry::LogEntry;
 use super::group_log::LogGroup;
 use super::operation::{LogOperation, OnDurable, Queued};
 use super::options::LogOptions;
-use crate::error::StorageError;
 
 /// Called when the queue has room again.
 pub(super) type CapacityListener = Box<dyn FnOnce() + Send>;

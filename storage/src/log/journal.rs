@@ -3,14 +3,13 @@
 
 use std::sync::Arc;
 
+use madang_model::record::RECORD_VERSION;
+use madang_model::{StorageError, record};
 use rocksdb::{DB, WriteBatch};
 
 use super::key;
 use super::operation::{LogOperation, Queued};
 use super::options::Sync;
-use crate::error::StorageError;
-use crate::record;
-use crate::record::RECORD_VERSION;
 use crate::rocks::failure;
 
 /// Puts batches on stable storage. Called by the writer thread only.

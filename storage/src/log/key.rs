@@ -1,7 +1,6 @@
 //! Keys of the log's RocksDB: `table u8 | group u16 BE | index u64 BE`. On disk: never renumber a table.
 
-use super::entry::GroupId;
-use crate::error::StorageError;
+use madang_model::{GroupId, StorageError};
 
 /// The format version of the whole store.
 pub(super) const FORMAT_KEY: &[u8] = &[0];

@@ -5,13 +5,12 @@ use std::collections::HashMap;
 use std::ops::Range;
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError, record};
 use rocksdb::{DB, DBRawIterator, ReadOptions};
 
-use super::entry::{GroupId, LogEntry};
+use super::entry::LogEntry;
 use super::group_log::{EntryPage, LogGroup, Purged};
 use super::key;
-use crate::error::StorageError;
-use crate::record;
 use crate::rocks::failure;
 
 /// Finds every group. Errors: `Corrupt` if a row can't be read or a log doesn't start right after its purge

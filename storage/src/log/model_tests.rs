@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use madang_model::GroupId;
 use proptest::prelude::*;
 use tempfile::TempDir;
 
 use super::test_log::*;
-use super::{GroupId, LogEntry, LogOptions, LogStore};
+use super::{LogEntry, LogOptions, LogStore};
 
 #[derive(Debug, Clone)]
 enum Step {

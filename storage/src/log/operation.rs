@@ -1,9 +1,9 @@
 //! The operations that wait for the writer thread, and the callbacks for their outcome.
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError};
 
-use super::entry::{GroupId, LogEntry};
-use crate::error::StorageError;
+use super::entry::LogEntry;
 
 /// Called once on the writer thread when an operation is durable or has failed. It must be quick: all other
 /// groups wait for it.

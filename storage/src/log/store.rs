@@ -6,10 +6,11 @@ use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError, record};
 use parking_lot::{Condvar, Mutex};
 use rocksdb::{DB, DBRecoveryMode, properties};
 
-use super::entry::{GroupId, LogBounds, LogEntry};
+use super::entry::{LogBounds, LogEntry};
 use super::group_log::EntryPage;
 use super::group_logs::LogGroups;
 use super::journal::{Journal, RocksJournal};
@@ -19,11 +20,10 @@ use super::operation::OnDurable;
 use super::options::LogOptions;
 use super::writer::WriterShared;
 use super::{key, torn_end};
-use crate::error::StorageError;
 use crate::fence::Fence;
 use crate::log::writer;
+use crate::rocks;
 use crate::rocks::failure;
-use crate::{record, rocks};
 
 /// The newest format of a data folder that this build reads. The log stores the format of the whole folder,
 /// so it covers the state too.

@@ -3,10 +3,10 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError};
 
 use super::test_log::*;
-use super::{GroupId, LogBounds, LogOptions, LogStore};
-use crate::error::StorageError;
+use super::{LogBounds, LogOptions, LogStore};
 
 const G: GroupId = GroupId(3);
 

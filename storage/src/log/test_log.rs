@@ -7,13 +7,13 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Duration;
 
 use bytes::Bytes;
+use madang_model::{GroupId, StorageError};
 use parking_lot::{Condvar, Mutex};
 use tempfile::TempDir;
 
 use super::journal::{Journal, RocksJournal, Synced, Written};
 use super::operation::Queued;
-use super::{GroupId, LogEntry, LogOptions, LogStore, OnDurable, Sync};
-use crate::error::StorageError;
+use super::{LogEntry, LogOptions, LogStore, OnDurable, Sync};
 
 /// The longest that a test waits for an event.
 pub(super) const LIMIT: Duration = Duration::from_secs(20);

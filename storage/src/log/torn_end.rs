@@ -8,10 +8,10 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
+use madang_model::StorageError;
 use rustix::fs::{FlockOperation, fcntl_lock};
 
 use super::wal::{WalEnd, end_of};
-use crate::error::StorageError;
 
 /// Cuts the newest write-ahead log in `path` before its last record, if that record was never written whole.
 /// Does nothing if the log ends with a whole record. Called right after RocksDB has refused to open the

@@ -5,13 +5,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use madang_model::StorageError;
 use parking_lot::{Condvar, Mutex};
 
 use super::group_logs::LogGroups;
 use super::journal::{Journal, Synced, Written};
 use super::metrics::LogCounters;
 use super::operation::Queued;
-use crate::error::StorageError;
 use crate::fence::Fence;
 
 /// State shared by the handles and the writer thread.

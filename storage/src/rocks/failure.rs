@@ -1,8 +1,7 @@
 //! Translates errors of RocksDB into errors of this crate.
 
+use madang_model::StorageError;
 use rocksdb::ErrorKind;
-
-use crate::error::StorageError;
 
 /// Translates `error`, which happened during `what`. RocksDB passes on the system's error text but not its
 /// number.

@@ -1,10 +1,9 @@
 //! The format version of a whole store, written when it is created and checked whenever it is opened.
 
+use madang_model::{StorageError, record};
 use rocksdb::{DB, WriteOptions};
 
 use super::failure::failure;
-use crate::error::StorageError;
-use crate::record;
 
 /// The version written into a new store: every release reads it.
 const FIRST: u8 = 1;

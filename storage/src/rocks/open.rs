@@ -5,11 +5,11 @@ use std::io::{Read, Seek, SeekFrom};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
+use madang_model::StorageError;
 use rocksdb::{DB, ErrorKind, Options};
 
 use super::exit::skip_destructors;
 use super::failure::failure;
-use crate::error::StorageError;
 
 /// How much of the end of RocksDB's info log is searched for the name of a corrupt file.
 const INFO_LOG_TAIL_BYTES: u64 = 64 << 10;

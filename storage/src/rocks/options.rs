@@ -1,9 +1,9 @@
 //! RocksDB options that both stores share, chosen for a small machine with many open sockets.
 
+use madang_model::StorageError;
 use rocksdb::{BlockBasedIndexType, BlockBasedOptions, DBCompressionType, Options};
 
 use super::failure::failure;
-use crate::error::StorageError;
 use crate::memory::SharedMemory;
 
 /// The most files that RocksDB keeps open per instance; sockets need the rest of the process' limit.

@@ -1,8 +1,7 @@
 //! Changes of the state that take effect together.
 
+use madang_model::record::{self, RECORD_VERSION};
 use rocksdb::WriteBatch;
-
-use crate::record::{self, RECORD_VERSION};
 
 /// Puts and deletes, applied in the order they were added, all or none.
 #[derive(Default)]

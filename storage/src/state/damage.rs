@@ -7,9 +7,8 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use madang_model::StorageError;
 use rocksdb::DB;
-
-use crate::error::StorageError;
 
 /// The file with the first damage, as text.
 pub(super) const DAMAGED: &str = "DAMAGED";

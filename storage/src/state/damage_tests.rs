@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use madang_model::StorageError;
 use tempfile::TempDir;
 
 use super::{CheckProgress, KeyRange, ScanLimit, StateBatch, StateOptions, StateStore};
-use crate::error::StorageError;
 
 const ROWS: u32 = 2_000;
 /// How long files may take to be merged.

@@ -7,11 +7,10 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use madang_model::{StorageError, record};
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{BlockBasedOptions, Cache, DB, Options, ReadOptions};
 
-use crate::error::StorageError;
-use crate::record;
 use crate::rocks::failure;
 use crate::state::store::StateStore;
 

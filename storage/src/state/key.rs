@@ -4,8 +4,8 @@
 //! The generation lets a whole shard be replaced by changing one key: a snapshot is written under a new
 //! generation, and the old one is removed later. On disk: the shape of a part never changes.
 
-use crate::error::StorageError;
-use crate::id::ShardId;
+use madang_model::StorageError;
+use madang_model::id::ShardId;
 
 /// A zero byte inside a text is written as these two bytes.
 const ESCAPED_ZERO: [u8; 2] = [0x00, 0xff];

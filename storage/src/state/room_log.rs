@@ -6,13 +6,13 @@
 use std::ops::{ControlFlow, Range};
 
 use bytes::Bytes;
+use madang_model::StorageError;
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::table::ROOM_LOG;
 
 use super::key::{KeyBuilder, KeyReader, prefix_end};
 use super::scan::{Direction, KeyRange, ScanEnd, ScanLimit};
 use super::store::StateStore;
-use crate::error::StorageError;
-use crate::id::{RoomId, ShardId};
-use crate::row::table::ROOM_LOG;
 
 /// The size limit of a page. It holds at least one event if there is one.
 pub type RoomPageLimit = ScanLimit;

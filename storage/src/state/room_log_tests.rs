@@ -1,11 +1,11 @@
 //! Pages of a room at every edge, compared with a plain list.
 
 use bytes::Bytes;
+use madang_model::id::{RoomId, ShardId};
 use proptest::prelude::*;
 use tempfile::TempDir;
 
 use super::{RoomPage, RoomPageLimit, StateBatch, StateOptions, StateStore, room_log_key};
-use crate::id::{RoomId, ShardId};
 
 const SHARD: ShardId = ShardId(4);
 const GENERATION: u32 = 2;

@@ -2,11 +2,10 @@
 
 use std::ops::ControlFlow;
 
+use madang_model::{StorageError, record};
 use rocksdb::{DBRawIterator, ReadOptions};
 
 use super::key::prefix_end;
-use crate::error::StorageError;
-use crate::record;
 use crate::rocks::failure;
 
 /// Keys from `from` up to but not including `to`; an empty `to` means up to the last key.

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use madang_model::{StorageError, record};
 use rocksdb::{DB, FlushOptions, ReadOptions, ReadTier, Snapshot, WriteOptions};
 
 use super::batch::StateBatch;
@@ -11,11 +12,10 @@ use super::disk_check::{DiskCheck, LinkFolder};
 use super::key::ROOM_PREFIX_BYTES;
 use super::options::StateOptions;
 use super::scan::{Direction, KeyRange, RowVisitor, ScanEnd, ScanLimit};
-use crate::error::StorageError;
 use crate::fence::Fence;
+use crate::rocks;
 use crate::rocks::failure;
 use crate::state::scan;
-use crate::{record, rocks};
 
 /// The format of the state that this build writes, and the newest that it reads.
 const FORMAT_VERSION: u8 = 1;

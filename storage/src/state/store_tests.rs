@@ -5,10 +5,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use madang_model::StorageError;
 use tempfile::TempDir;
 
 use super::{Direction, KeyRange, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore};
-use crate::error::StorageError;
 
 fn open(path: &Path) -> StateStore {
     StateStore::open(path, &StateOptions::default()).unwrap()
@@ -194,7 +194,7 @@ fn a_damaged_row_is_reported_with_its_key() {
     let dir = TempDir::new().unwrap();
     drop(open(dir.path()));
     let db = rocksdb::DB::open_default(dir.path()).unwrap();
-    let mut record = crate::record::encode(1, b"payload");
+    let mut record = madang_model::record::encode(1, b"payload");
     record[7] ^= 1;
     db.put(b"\x01\x02", record).unwrap();
     db.put(b"\x01\x03", b"abc").unwrap();
@@ -237,7 +237,7 @@ fn a_state_of_a_newer_format_is_refused() {
     let dir = TempDir::new().unwrap();
     drop(open(dir.path()));
     let db = rocksdb::DB::open_default(dir.path()).unwrap();
-    db.put(b"", crate::record::encode(1, &[200])).unwrap();
+    db.put(b"", madang_model::record::encode(1, &[200])).unwrap();
     drop(db);
     let error = StateStore::open(dir.path(), &StateOptions::default()).unwrap_err();
     let expected = StorageError::Unsupported { what: "state".to_owned(), found: 200, supported: 1 };

@@ -7,9 +7,8 @@ use std::path::PathBuf;
 use std::sync::mpsc;
 
 use bytes::Bytes;
-use madang_storage::{
-    GroupId, LogEntry, LogOptions, LogStore, StateBatch, StateOptions, StateStore, StorageError,
-};
+use madang_model::{GroupId, StorageError};
+use madang_storage::{LogEntry, LogOptions, LogStore, StateBatch, StateOptions, StateStore};
 use madang_test_support::skip;
 
 use crate::command::{run, text};

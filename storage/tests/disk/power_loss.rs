@@ -12,7 +12,8 @@ use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_storage::{GroupId, LogEntry, LogOptions, LogStore, Sync};
+use madang_model::GroupId;
+use madang_storage::{LogEntry, LogOptions, LogStore, Sync};
 use madang_test_support::skip;
 
 use crate::command::{run, text};

@@ -9,17 +9,18 @@ use madang_cluster::rules::command::{Command, CommandBatch};
 use madang_cluster::rules::meta::MetaRow;
 use madang_loadtest::irc::ChannelLog;
 use madang_media::{MediaLimits, UploadedFile, file_name, prepare};
-use madang_node::api::{IncomingObject, Operation, Request};
-use madang_node::webhooks::payload;
-use madang_storage::id::{LinkCode, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{LinkCode, RoomId, UserId};
+use madang_model::record::{decode as decode_record, encode as encode_record};
+use madang_model::row::{
     AccountIdentityRow, AnnotationsRow, AuditRow, BanRow, BlockRow, BotsRow, ContactRow, ContactSettingsRow,
     EventRow, FileRow, FormerMemberRow, IdentityRow, InboxRow, LeftRoomRow, LinksRow, MemberRow, MentionRow,
     MyReactionsRow, NotificationSettingsRow, OutboxRow, PictureRow, PinsRow, PresenceRow, QueuedPushRow,
     ReportRow, RoomRow, Row, SentRow, SessionRow, StaffRow, SuspensionRow, SweepRow, UserRoomRow, UserRow,
     VersionRow, WebhookTargetRow, WebhooksRow,
 };
-use madang_storage::{KeyBuilder, KeyReader, decode_record, encode_record};
+use madang_node::api::{IncomingObject, Operation, Request};
+use madang_node::webhooks::payload;
+use madang_storage::{KeyBuilder, KeyReader};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -9,8 +9,8 @@ use madang_cluster::rules::command::{
     AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
 };
 use madang_cluster::{Cluster, ClusterError, ShardReader};
-use madang_storage::id::{RoomId, ShardId, UserId};
-use madang_storage::row::{MemberState, Role, RoomKind, RoomLife, RoomRow};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{MemberState, Role, RoomKind, RoomLife, RoomRow};
 use tokio::time::sleep;
 
 use crate::auth::Checked;

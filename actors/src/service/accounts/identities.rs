@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use madang_cluster::rules::command::{AccountOp, Op, Refusal};
-use madang_storage::id::{IdentityId, SessionId, UserId};
+use madang_model::id::{IdentityId, SessionId, UserId};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
 

@@ -1,6 +1,6 @@
 //! Which user names somebody may get who logs in elsewhere.
 
-use madang_storage::id::{IdentityId, UserId};
+use madang_model::id::{IdentityId, UserId};
 
 use crate::service::operators::OPERATOR_NAME;
 

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use madang_cluster::Cluster;
 use madang_cluster::rules::command::{AccountOp, Op};
-use madang_storage::id::SessionId;
+use madang_model::id::SessionId;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use madang_cluster::rules::command::AccountOp;
-use madang_storage::id::{FileId, UserId};
-use madang_storage::row::{PictureRow, StoredFile};
+use madang_model::id::{FileId, UserId};
+use madang_model::row::{PictureRow, StoredFile};
 
 use crate::files::{FileReader, UploadWriter};
 use crate::service::caller::Caller;

@@ -2,8 +2,8 @@
 
 use madang_cluster::rules::account::NO_PASSWORD;
 use madang_cluster::rules::command::{AccountOp, Refusal};
-use madang_storage::id::{LinkSecret, SessionId, UserId};
-use madang_storage::row::{AccountState, SessionRow, UserRow};
+use madang_model::id::{LinkSecret, SessionId, UserId};
+use madang_model::row::{AccountState, SessionRow, UserRow};
 
 use super::last_seen::SeenReason;
 use crate::auth::{Checked, PasswordForm, SessionToken};

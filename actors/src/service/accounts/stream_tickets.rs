@@ -1,6 +1,6 @@
 //! Tickets with which a browser opens an event stream.
 
-use madang_storage::row::{BotScope, SessionRow};
+use madang_model::row::{BotScope, SessionRow};
 
 use super::sessions::WRONG_TOKEN;
 use crate::auth::SignedTicket;

@@ -2,8 +2,8 @@
 //! takes the file along before it is sent.
 
 use madang_cluster::rules::command::{FileOp, Refusal, RoomOp};
-use madang_storage::id::{Cid, FileId, RoomId};
-use madang_storage::row::{Content, MediaPlace};
+use madang_model::id::{Cid, FileId, RoomId};
+use madang_model::row::{Content, MediaPlace};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;

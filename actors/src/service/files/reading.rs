@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use madang_cluster::rules::command::Refusal;
-use madang_storage::id::{FileId, RoomId};
-use madang_storage::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
+use madang_model::id::{FileId, RoomId};
+use madang_model::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
 
 use crate::auth::FileAddress;
 use crate::files::FileReader;

@@ -1,8 +1,8 @@
 //! Uploads: who may begin them, how large they may be, and what becomes of them.
 
 use madang_cluster::rules::command::{FileOp, RoomOp};
-use madang_storage::id::{FileId, RoomId};
-use madang_storage::row::FileRow;
+use madang_model::id::{FileId, RoomId};
+use madang_model::row::FileRow;
 
 use crate::files::{FilesError, UploadAbout, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;

@@ -2,7 +2,7 @@
 
 use madang_cluster::rules::command::ImportOp;
 use madang_cluster::{ClusterError, Operator, ServiceId};
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 
 use super::wire::{ImportAnswer, ImportRequest, ImportedPerson, TakenNames};
 use crate::wire::{WireError, read, write};

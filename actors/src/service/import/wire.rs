@@ -2,7 +2,7 @@
 //! fields never change; new fields come last, with `#[serde(default)]`.
 
 use madang_cluster::rules::command::ImportOp;
-use madang_storage::id::{IdentityId, RoomId, UserId};
+use madang_model::id::{IdentityId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 
 /// The most people in one request.

@@ -7,8 +7,8 @@ use madang_cluster::LogPage;
 use madang_cluster::rules::command::Refusal;
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::rules::room::rights::{RoomAction, allows};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MemberRow, MemberState, Pin, VersionRow};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberRow, MemberState, Pin, VersionRow};
 
 use super::changes::MessageAt;
 use super::send::{HistoryPage, MyReactions};

@@ -10,8 +10,8 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Freshness;
 use madang_cluster::rules::command::Refusal;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{EventBody, Everybody, MemberState, MentionRow, Mentions, RoomLife, Switch};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{EventBody, Everybody, MemberState, MentionRow, Mentions, RoomLife, Switch};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
@@ -211,8 +211,8 @@ impl ShardReaders {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::Cid;
-    use madang_storage::row::{EventRow, Extra};
+    use madang_model::id::Cid;
+    use madang_model::row::{EventRow, Extra};
     use proptest::prelude::*;
 
     use super::*;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::{EventBody, RoomLife};
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{EventBody, RoomLife};
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

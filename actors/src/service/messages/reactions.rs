@@ -6,8 +6,8 @@
 
 use madang_cluster::rules::command::{MessageOp, Refusal};
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{EMOJI_BYTES_MAX, EMOJI_BYTES_MAX_OF_FORMAT_1, Emoji, UserId};
-use madang_storage::row::{EventBody, Switch};
+use madang_model::id::{EMOJI_BYTES_MAX, EMOJI_BYTES_MAX_OF_FORMAT_1, Emoji, UserId};
+use madang_model::row::{EventBody, Switch};
 
 use super::changes::MessageAt;
 use super::send::SentMessage;

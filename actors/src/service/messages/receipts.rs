@@ -4,8 +4,8 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Freshness;
 use madang_cluster::rules::command::{Refusal, Reply, RoomOp};
 use madang_cluster::rules::room::RECEIPTS_MEMBERS_MAX;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Feature, MemberState, ReadPrivacy};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Feature, MemberState, ReadPrivacy};
 use tokio::task::coop;
 
 use super::send::unexpected;

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{Freshness, LogEnds, LogPage, ShardReader};
-use madang_storage::id::{RoomId, ShardId};
-use madang_storage::row::{MemberState, UserRoomRow};
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{MemberState, UserRoomRow};
 
 use crate::feed_position::{Cursors, Positions};
 use crate::service::caller::Caller;
@@ -294,8 +294,8 @@ fn weight(event: &RoomEvent) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::id::UserId;
-    use madang_storage::row::{EventBody, EventRow};
+    use madang_model::id::UserId;
+    use madang_model::row::{EventBody, EventRow};
 
     use super::*;
 

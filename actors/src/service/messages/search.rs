@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use madang_cluster::rules::command::Refusal;
 use madang_cluster::rules::event::RoomEvent;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{EventBody, MemberState};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{EventBody, MemberState};
 
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent};
 use crate::service::caller::Caller;

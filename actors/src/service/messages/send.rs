@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use madang_cluster::rules::command::{Outcome, Repeat, Reply, RoomOp, StandsIn};
 use madang_cluster::{EventPage, Freshness, LogPage};
-use madang_storage::id::{Cid, Emoji, RoomId};
-use madang_storage::row::{AutomaticAuthor, Content, Extra};
+use madang_model::id::{Cid, Emoji, RoomId};
+use madang_model::row::{AutomaticAuthor, Content, Extra};
 use tokio::sync::oneshot;
 
 use crate::error::ActorError;

@@ -1,8 +1,8 @@
 //! Asks a node about accounts, as an operator.
 
 use madang_cluster::{ClusterError, Operator, ServiceId};
-use madang_storage::id::{LinkId, UserId};
-use madang_storage::row::{RoomLink, StaffRole};
+use madang_model::id::{LinkId, UserId};
+use madang_model::row::{RoomLink, StaffRole};
 
 use super::wire::{AccountAnswer, AccountDetails, AccountPage, AccountRefusal, AccountRequest};
 use crate::wire::{WireError, read, write};

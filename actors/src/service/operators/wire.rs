@@ -1,8 +1,8 @@
 //! Requests of operators about accounts, and the answers, as MessagePack. The number of a variant (its serde
 //! name) and the order of fields never change; new fields come last, with `#[serde(default)]`.
 
-use madang_storage::id::{LinkId, UserId};
-use madang_storage::row::{RoomLink, StaffRole, Until};
+use madang_model::id::{LinkId, UserId};
+use madang_model::row::{RoomLink, StaffRole, Until};
 use serde::{Deserialize, Serialize};
 
 /// What an operator asks a node.

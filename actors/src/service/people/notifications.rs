@@ -1,8 +1,8 @@
 //! How the caller is called: devices, settings, and the inbox.
 
 use madang_cluster::rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNotifications};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress,
     PushDevice, PushLanguage, ShownInNotification,
 };

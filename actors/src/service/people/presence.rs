@@ -3,8 +3,8 @@
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::ShardReader;
 use madang_cluster::rules::command::{AccountOp, PresenceOp, Refusal, StatusChange};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Blocked, Status, Visibility};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Blocked, Status, Visibility};
 use tokio::task::coop;
 
 use crate::presence::{Attention, VisiblePresence};

@@ -2,7 +2,7 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Name;
-use madang_storage::id::{FileId, UserId};
+use madang_model::id::{FileId, UserId};
 use tokio::task::coop;
 
 use crate::service::readers::ShardReaders;

@@ -2,7 +2,7 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::DirectoryEntry;
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

@@ -2,8 +2,8 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::rules::command::RoomOp;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::MemberState;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::MemberState;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

@@ -4,8 +4,8 @@ use madang_cluster::rules::command::{ModerationOp, Refusal, RoomOp};
 use madang_cluster::rules::room::links::{admits, link_id};
 use madang_cluster::rules::room::rights;
 use madang_cluster::rules::room::rights::RoomAction;
-use madang_storage::id::{LinkCode, LinkId, LinkSecret, RoomId};
-use madang_storage::row::{MemberRow, MemberState, Right, RoomKind, RoomLife, RoomLink};
+use madang_model::id::{LinkCode, LinkId, LinkSecret, RoomId};
+use madang_model::row::{MemberRow, MemberState, Right, RoomKind, RoomLife, RoomLink};
 
 use super::moderation::Expiry;
 use crate::service::caller::Caller;

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Freshness;
-use madang_storage::id::{RoomId, ShardId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
 use tokio::task::coop;

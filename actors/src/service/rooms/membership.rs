@@ -2,8 +2,8 @@
 
 use madang_cluster::rules::command::RoomOp;
 use madang_cluster::rules::direct_room::direct_room;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MemberState, Role, RoomKind};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberState, Role, RoomKind};
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

@@ -8,8 +8,8 @@ use madang_cluster::rules::command::{ModerationOp, Refusal, RoomOp};
 use madang_cluster::rules::meta::RetentionLimits;
 use madang_cluster::rules::room::rights;
 use madang_cluster::rules::room::rights::RoomAction;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{BanRow, RoomChange, Until};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BanRow, RoomChange, Until};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

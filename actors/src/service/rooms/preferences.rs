@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use madang_cluster::rules::command::{AccountOp, NotificationOp};
-use madang_storage::id::RoomId;
-use madang_storage::row::{RoomNotifications, Switch, Until};
+use madang_model::id::RoomId;
+use madang_model::row::{RoomNotifications, Switch, Until};
 
 use super::moderation::{Expiry, check_end};
 use crate::service::caller::Caller;

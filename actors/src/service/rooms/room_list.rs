@@ -2,8 +2,8 @@
 
 use futures_util::{StreamExt, stream};
 use madang_cluster::{Freshness, ShardReader};
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MemberState, UserRoomRow};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberState, UserRoomRow};
 use tokio::task::coop;
 
 use super::list_order::RoomOrderMetrics;

@@ -3,8 +3,8 @@
 use madang_cluster::rules::command::{Refusal, Reply, RoomOp, WebhookOp, WebhookTarget};
 use madang_cluster::rules::room::links::link_id;
 use madang_cluster::rules::room::rights::RoomAction;
-use madang_storage::id::{Cid, LinkCode, LinkId, LinkSecret, RoomId, UserId};
-use madang_storage::row::{BotScope, Mentions, ReceiverState, RoomWebhook, SigningSecret, WebhooksRow};
+use madang_model::id::{Cid, LinkCode, LinkId, LinkSecret, RoomId, UserId};
+use madang_model::row::{BotScope, Mentions, ReceiverState, RoomWebhook, SigningSecret, WebhooksRow};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;

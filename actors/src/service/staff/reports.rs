@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::rules::command::{Authority, Op, Refusal, Reply, StaffOp};
 use madang_cluster::{AuditPosition, LogPage, ReportPosition};
-use madang_storage::id::{ReportId, RoomId, ShardId, UserId};
-use madang_storage::row::{
+use madang_model::id::{ReportId, RoomId, ShardId, UserId};
+use madang_model::row::{
     AuditRow, Content, EventBody, Extra, MediaPlace, MemberState, Reason, ReportQuote, ReportRow,
     ReportState, ReportTarget, StaffRole,
 };

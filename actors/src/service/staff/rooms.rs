@@ -7,8 +7,8 @@
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::SharedRooms;
 use madang_cluster::rules::command::Refusal;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MemberRow, Role, RoomKind, RoomLife, RoomRow};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberRow, Role, RoomKind, RoomLife, RoomRow};
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

@@ -1,8 +1,8 @@
 //! Suspends users and restores them. Only for the staff.
 
 use madang_cluster::rules::command::{Authority, Refusal, StaffOp};
-use madang_storage::id::UserId;
-use madang_storage::row::SuspensionRow;
+use madang_model::id::UserId;
+use madang_model::row::SuspensionRow;
 
 use crate::service::caller::Caller;
 use crate::service::{Expiry, PeopleList, Service, ServiceError, page_cursor};

@@ -9,8 +9,8 @@ use std::time::Duration;
 use futures_util::StreamExt;
 use futures_util::future::join_all;
 use futures_util::stream::FuturesUnordered;
-use madang_storage::id::ShardId;
-use madang_storage::row::Effect;
+use madang_model::id::ShardId;
+use madang_model::row::Effect;
 use tokio::time::{Instant, sleep};
 
 use super::targets::Lanes;

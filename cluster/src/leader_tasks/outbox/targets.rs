@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 use tokio::time::Instant;
 
 /// How long a target that has not answered is left alone.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use madang_storage::id::{RoomId, ShardId, UserId};
-use madang_storage::row::{Effect, Switch};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{Effect, Switch};
 use parking_lot::Mutex;
 use proptest::prelude::*;
 use tokio::time::{Instant, sleep, timeout};

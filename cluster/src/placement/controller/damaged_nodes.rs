@@ -53,13 +53,14 @@ pub(super) fn renewal(
 
 #[cfg(test)]
 mod tests {
+    use madang_model::row::table;
+
     use super::*;
     use crate::placement::controller::plan::{plan, targets};
     use crate::rules::command::{Command, MetaOp, NewNode, Op};
     use crate::rules::folder_stamp::FolderStamp;
     use crate::rules::meta::{META_KEY, apply};
     use crate::rules::rows::{MemoryBase, RowSet};
-    use madang_storage::row::table;
 
     /// Nodes 1 to `count`, all up, with one shard.
     fn meta(count: u64) -> MetaRow {

@@ -6,7 +6,7 @@ use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_storage::GroupId;
+use madang_model::GroupId;
 use tokio_util::sync::CancellationToken;
 
 use super::absent_nodes::Absences;

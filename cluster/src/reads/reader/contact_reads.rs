@@ -1,7 +1,7 @@
 //! Typed reads of contacts, blocks and names.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{BlockRow, ContactRow, ContactSettingsRow};
+use madang_model::id::UserId;
+use madang_model::row::{BlockRow, ContactRow, ContactSettingsRow};
 
 use crate::error::ClusterError;
 use crate::reads::reader::contacts::{ContactsAnswer, ContactsQuery, Name};

@@ -1,7 +1,7 @@
 //! Reads of contacts, blocks and search names.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{BlockRow, ContactRow, ContactSettingsRow, Row, table};
+use madang_model::id::UserId;
+use madang_model::row::{BlockRow, ContactRow, ContactSettingsRow, Row, table};
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;

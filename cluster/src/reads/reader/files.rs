@@ -1,8 +1,8 @@
 //! Reads of uploaded files and profile pictures.
 
-use madang_storage::StorageError;
-use madang_storage::id::{FileId, RoomId, UserId};
-use madang_storage::row::{FileRow, FileTotalRow, PictureRow, Row, table};
+use madang_model::StorageError;
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{FileRow, FileTotalRow, PictureRow, Row, table};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key, text_id};

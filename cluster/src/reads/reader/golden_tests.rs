@@ -2,8 +2,8 @@
 
 use std::fmt::Debug;
 
-use madang_storage::id::{Cid, FileId, IdentityId, LinkId, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{Cid, FileId, IdentityId, LinkId, RoomId, UserId};
+use madang_model::row::{
     BotsRow, FileHash, IdentityRow, PictureRow, SentRow, StoredFile, SuspendedRow, WebhooksRow,
 };
 use serde::Serialize;

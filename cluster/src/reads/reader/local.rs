@@ -3,14 +3,13 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use madang_storage::id::{IdentityId, RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{IdentityId, RoomId, SessionId, UserId};
+use madang_model::row::{
     DirectBlocksRow, Effect, EventRow, IdentityRow, LeftRoomsRow, MemberRow, OutboxRow, PresenceRow,
     RoomActivity, RoomRow, Row, SessionRow, UserRoomRow, UserRow, table,
 };
-use madang_storage::{
-    Direction, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, StorageError, prefix_end,
-};
+use madang_storage::{Direction, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, prefix_end};
 
 use crate::error::ClusterError;
 use crate::reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 use serde::{Deserialize, Serialize};
 
 use crate::rules::event::RoomEvent;

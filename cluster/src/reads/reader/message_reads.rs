@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use madang_storage::id::{Emoji, RoomId, UserId};
-use madang_storage::row::{MentionRow, PinsRow, VersionRow};
+use madang_model::id::{Emoji, RoomId, UserId};
+use madang_model::row::{MentionRow, PinsRow, VersionRow};
 
 use super::log_page::{EventPage, LogPage};
 use super::{Query, QueryAnswer, ShardReader};

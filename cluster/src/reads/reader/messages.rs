@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use madang_storage::id::{Emoji, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{Emoji, RoomId, UserId};
+use madang_model::row::{
     AnnotationsRow, EventRow, MentionRow, MyReactionsRow, PinsRow, ReactionRow, Row, VersionRow, table,
 };
 use madang_storage::{Direction, KeyRange};

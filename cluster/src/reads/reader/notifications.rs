@@ -1,7 +1,7 @@
 //! Reads of how users are called.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     BlockRow, Blocked, InboxRow, NotificationSettingsRow, NotificationSubject, PushDueRow, QueuedPushRow,
     Row, UserRoomRow, table,
 };

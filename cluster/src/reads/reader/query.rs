@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use madang_storage::StorageError;
-use madang_storage::id::{Emoji, IdentityId, RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{Emoji, IdentityId, RoomId, SessionId, UserId};
+use madang_model::row::{
     DirectBlocksRow, IdentityRow, MemberRow, MentionRow, PinsRow, PresenceRow, RoomRow, SessionRow,
     UserRoomRow, UserRow, VersionRow,
 };

@@ -1,7 +1,7 @@
 //! Typed reads of rooms, members and the directory.
 
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::{BanRow, LinksRow, MemberRow, SentRow};
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{BanRow, LinksRow, MemberRow, SentRow};
 
 use crate::error::ClusterError;
 use crate::reads::reader::rooms::{DirectoryEntry, RoomsAnswer, RoomsQuery, SharedRooms};

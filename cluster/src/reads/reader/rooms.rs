@@ -1,11 +1,12 @@
 //! Reads of rooms: activity, members, the directory, bans, links, records of sends, and rows to sweep.
 
 use bytes::Bytes;
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{
     BanRow, LinksRow, MemberRow, RoomKind, RoomLife, RoomRow, Row, SentRow, SweepRow, table,
 };
-use madang_storage::{Direction, KeyRange, StorageError};
+use madang_storage::{Direction, KeyRange};
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;

@@ -1,8 +1,9 @@
 //! Reads of the staff shard, and of the audit log.
 
-use madang_storage::id::{ReportId, UserId};
-use madang_storage::row::{AuditRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, table};
-use madang_storage::{Direction, KeyRange, StorageError, prefix_end};
+use madang_model::StorageError;
+use madang_model::id::{ReportId, UserId};
+use madang_model::row::{AuditRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, table};
+use madang_storage::{Direction, KeyRange, prefix_end};
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;

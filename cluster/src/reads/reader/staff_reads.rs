@@ -1,7 +1,7 @@
 //! Typed reads of reports, the staff and the audit log.
 
-use madang_storage::id::{ReportId, UserId};
-use madang_storage::row::{AuditRow, LinksRow, ReportRow, ReportState, StaffRow, SuspensionRow};
+use madang_model::id::{ReportId, UserId};
+use madang_model::row::{AuditRow, LinksRow, ReportRow, ReportState, StaffRow, SuspensionRow};
 
 use crate::error::ClusterError;
 use crate::reads::reader::staff::{AuditPosition, ReportPosition, StaffAnswer, StaffQuery};

@@ -1,7 +1,7 @@
 //! Reads of webhooks and bots.
 
-use madang_storage::id::{LinkId, RoomId, UserId};
-use madang_storage::row::{BotsRow, SuspendedRow, WebhookTargetRow, WebhooksRow, table};
+use madang_model::id::{LinkId, RoomId, UserId};
+use madang_model::row::{BotsRow, SuspendedRow, WebhookTargetRow, WebhooksRow, table};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key};

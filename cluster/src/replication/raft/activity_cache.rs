@@ -6,8 +6,8 @@
 
 use std::collections::HashMap;
 
-use madang_storage::id::RoomId;
-use madang_storage::row::RoomActivity;
+use madang_model::id::RoomId;
+use madang_model::row::RoomActivity;
 
 /// The most rooms in each of the two generations, about 200 KB.
 pub(super) const ROOMS_MAX: usize = 3_500;

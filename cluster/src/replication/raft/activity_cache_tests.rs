@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use madang_storage::id::RoomId;
-use madang_storage::row::{RoomActivity, RoomKind, RoomLife, RoomRow, Row, table};
-use madang_storage::{GroupId, StateOptions, StateStore};
+use madang_model::GroupId;
+use madang_model::id::RoomId;
+use madang_model::row::{RoomActivity, RoomKind, RoomLife, RoomRow, Row, table};
+use madang_storage::{StateOptions, StateStore};
 use proptest::prelude::*;
 
 use super::activity_cache::{ActivityCache, ROOMS_MAX};

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use madang_storage::id::ShardId;
+use madang_model::id::ShardId;
 use tokio::sync::broadcast;
 
 use super::types::StoredMembership;

@@ -6,7 +6,8 @@ use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_storage::{GroupId, LogStore, StateStore};
+use madang_model::GroupId;
+use madang_storage::{LogStore, StateStore};
 use openraft::errors::{ClientWriteError, InitializeError, RaftError};
 use openraft::impls::ProgressResponder;
 use openraft::raft::VoteRequest;

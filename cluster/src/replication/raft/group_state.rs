@@ -11,11 +11,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use bytes::Bytes;
-use madang_storage::id::{RoomId, ShardId};
-use madang_storage::row::{Row, table};
-use madang_storage::{
-    Direction, GroupId, KeyBuilder, KeyRange, ScanLimit, StateBatch, StateStore, StorageError, prefix_end,
-};
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{Row, table};
+use madang_model::{GroupId, StorageError};
+use madang_storage::{Direction, KeyBuilder, KeyRange, ScanLimit, StateBatch, StateStore, prefix_end};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,8 @@ use std::ops::{Bound, RangeBounds};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use madang_storage::{GroupId, LogEntry, LogStore, StorageError};
+use madang_model::{GroupId, StorageError};
+use madang_storage::{LogEntry, LogStore};
 use openraft::entry::RaftEntry;
 use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use openraft::{OptionalSend, RaftLogReader};

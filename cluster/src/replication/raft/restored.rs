@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use madang_storage::{GroupId, LogStore, StateStore};
+use madang_model::GroupId;
+use madang_storage::{LogStore, StateStore};
 use openraft::storage::RaftLogStorage;
 use openraft::vote::RaftLeaderId;
 use openraft::{EmptyNode, Membership};

@@ -7,8 +7,8 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use madang_storage::StorageError;
-use madang_storage::row::table;
+use madang_model::StorageError;
+use madang_model::row::table;
 use parking_lot::Mutex;
 
 use super::group_state::{Applied, GroupState};

@@ -113,7 +113,7 @@ impl RaftGroup {
 }
 
 async fn off_thread<T: Send + 'static>(
-    job: impl FnOnce() -> Result<T, madang_storage::StorageError> + Send + 'static,
+    job: impl FnOnce() -> Result<T, madang_model::StorageError> + Send + 'static,
 ) -> Result<T, ClusterError> {
     Ok(tokio::task::spawn_blocking(job).await.map_err(unavailable)??)
 }

@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicU16, Ordering};
 
 use bytes::Bytes;
 use futures_util::stream;
-use madang_storage::{GroupId, StateOptions, StateStore};
+use madang_model::GroupId;
+use madang_storage::{StateOptions, StateStore};
 use madang_test_support::wait_until;
 use openraft::entry::RaftEntry;
 use openraft::impls::leader_id_adv::LeaderId;

@@ -9,7 +9,7 @@ use std::io;
 use std::sync::Arc;
 
 use futures_util::{Stream, TryStreamExt};
-use madang_storage::StorageError;
+use madang_model::StorageError;
 use openraft::entry::RaftPayload;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};

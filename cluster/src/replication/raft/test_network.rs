@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use madang_storage::{GroupId, LogOptions, LogStore, StateOptions, StateStore};
+use madang_model::GroupId;
+use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::wait_until;
 use parking_lot::Mutex;
 use tempfile::TempDir;

@@ -1,8 +1,8 @@
 //! Changes of a user's row that several operations share.
 
-use madang_storage::StorageError;
-use madang_storage::id::{SessionId, UserId};
-use madang_storage::row::{SessionRow, UserRow, table};
+use madang_model::StorageError;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{SessionRow, UserRow, table};
 
 use super::{identity, notifications, search_names};
 use crate::rules::command_scope::CommandScope;

@@ -1,9 +1,9 @@
 //! Bots. The list of a user's bots is in the user's shard, each bot's account in the bot's own. The list comes
 //! first, so that its limit holds; effects keep the two together afterwards.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{BotsRow, Effect, MemberState, SessionRow, SuspendedRow, UserRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BotsRow, Effect, MemberState, SessionRow, SuspendedRow, UserRow, table};
 
 use super::account_row::save;
 use super::deletion;

@@ -1,7 +1,7 @@
 //! Bots by script: their limits, their tokens, and what becomes of them with their owner.
 
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{
     BotScope, BotsRow, Effect, MemberState, SessionRow, SuspendedRow, Until, UserRow, table,
 };
 

@@ -1,9 +1,9 @@
 //! What the staff and operators do to the sessions and the password of somebody else. The act is audited in the same
 //! command.
 
-use madang_storage::StorageError;
-use madang_storage::id::{SessionId, UserId};
-use madang_storage::row::{AuditAction, UserRow};
+use madang_model::StorageError;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{AuditAction, UserRow};
 
 use super::account_row::end;
 use crate::rules::command_scope::CommandScope;

@@ -6,9 +6,9 @@
 //! enforced in the shard of the user who blocks: a request from a blocked user is declined there, however
 //! late it arrives.
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{
     BlockRow, Blocked, ContactRow, ContactSettingsRow, ContactSide, Effect, Relation, table,
 };
 

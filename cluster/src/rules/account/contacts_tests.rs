@@ -1,7 +1,7 @@
 //! Contacts and blocks of two users in two shards: by script, and with effects in any order and repeated.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     Blocked, ContactRow, ContactSettingsRow, DirectBlocksRow, Effect, Findable, MemberState, ReadPrivacy,
     Relation, Row, UserRoomRow, table,
 };

@@ -5,9 +5,9 @@
 //! Rooms and contacts are left in bounded steps. The leader finds what is left and proposes the steps; a row of
 //! [`table::DELETED_ACCOUNT`] stays until all are done, so a new leader continues.
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{
     AccountState, AuditAction, Blocked, Effect, NotificationSubject, PresenceRow, SweepRow, UserRoomRow,
     UserRow, table,
 };

@@ -1,7 +1,7 @@
 //! Deletion of accounts by script: what goes at once, and what goes in steps.
 
-use madang_storage::id::{FileId, RoomId, SessionId};
-use madang_storage::row::{
+use madang_model::id::{FileId, RoomId, SessionId};
+use madang_model::row::{
     AccountState, Effect, FileHash, MemberState, PictureRow, StoredFile, UserRoomRow, UserRow, table,
 };
 

@@ -1,8 +1,8 @@
 //! The size of a user's files in all rooms together. The rooms' shards report it at least once, in any order.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{FileTotalRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{FileTotalRow, table};
 
 use crate::rules::command_scope::CommandScope;
 use crate::rules::rows::{user_key, user_room_key};

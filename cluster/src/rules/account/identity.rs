@@ -4,9 +4,9 @@
 //! belongs. The name is written first. So two first logins at the same time agree on one account, and what a crash
 //! interrupts is completed by the next login. An account is only ever used by the identity for which it was created.
 
-use madang_storage::StorageError;
-use madang_storage::id::{IdentityId, SessionId, UserId};
-use madang_storage::row::{AccountIdentityRow, IdentityRow, SessionRow, table};
+use madang_model::StorageError;
+use madang_model::id::{IdentityId, SessionId, UserId};
+use madang_model::row::{AccountIdentityRow, IdentityRow, SessionRow, table};
 
 use crate::rules::command::Refusal;
 use crate::rules::command_scope::{CommandScope, CommandStop};

@@ -1,7 +1,7 @@
 //! Accounts of identities by script: names, sign-up, and which tokens open a session.
 
-use madang_storage::id::{IdentityId, SessionId, UserId};
-use madang_storage::row::{AccountIdentityRow, IdentityRow, SessionRow, UserRow, table};
+use madang_model::id::{IdentityId, SessionId, UserId};
+use madang_model::row::{AccountIdentityRow, IdentityRow, SessionRow, UserRow, table};
 
 use super::identity::ENDED_MAX;
 use crate::rules::command::{AccountOp, Command, Op, Outcome, Refusal};

@@ -3,9 +3,9 @@
 //! create them without limit, so only the newest are kept; of the others only the position of the latest
 //! deleted one is stored.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{LeftRoomRow, LeftRoomsRow, UserRoomRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{LeftRoomRow, LeftRoomsRow, UserRoomRow, table};
 
 use crate::rules::command_scope::CommandScope;
 use crate::rules::rows::{left_room_key, user_key, user_room_key};
@@ -48,7 +48,7 @@ fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId, number: u64) -> Result
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::row::{Effect, MemberState, Row};
+    use madang_model::row::{Effect, MemberState, Row};
 
     use super::*;
     use crate::rules::command::{Command, Op};

@@ -1,8 +1,8 @@
 //! A user's newest mentions in all rooms, by number. The rooms' shards report them at least once, in any
 //! order.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MentionNumberRow, MentionRow, Switch, table};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MentionNumberRow, MentionRow, Switch, table};
 
 use crate::rules::command_scope::{CommandScope, CommandStop};
 use crate::rules::rows::{mention_at_key, mention_key, user_key};

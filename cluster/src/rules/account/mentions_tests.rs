@@ -1,7 +1,7 @@
 //! A user's list of mentions by script: repeats, late updates, and the length of the list.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Effect, MentionNumberRow, MentionRow, Row, Switch, table};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Effect, MentionNumberRow, MentionRow, Row, Switch, table};
 
 use super::mentions::MENTIONS_MAX;
 use crate::rules::command::{Command, Op};

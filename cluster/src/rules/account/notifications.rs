@@ -1,9 +1,9 @@
 //! How a user is called: devices, settings, the inbox, and the queue of notifications that wait for the user's
 //! home to send them. Who is called, and when, is decided before.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{
     InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress,
     PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, UserRoomRow, UserRow, table,
 };

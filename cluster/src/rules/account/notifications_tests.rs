@@ -1,7 +1,7 @@
 //! Devices, the inbox and the queue of notifications by script: repeats, replacements, reading, and limits.
 
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{
     InboxRow, NotificationReason as Reason, NotificationSettingsRow, NotificationSubject as Subject,
     PushAddress, PushDevice, PushLanguage, QueuedPushRow, Row, Switch, table,
 };

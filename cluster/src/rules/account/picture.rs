@@ -1,9 +1,9 @@
 //! The picture of a user. The bytes are on the nodes that hold the user's shard, and every node removes those that no row
 //! names.
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{PictureRow, UserRow, table};
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{PictureRow, UserRow, table};
 
 use crate::rules::command_scope::CommandScope;
 use crate::rules::rows::user_key;

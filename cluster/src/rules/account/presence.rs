@@ -1,7 +1,7 @@
 //! A user's visibility, status and time of last activity.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{PresenceRow, Until, table};
+use madang_model::id::UserId;
+use madang_model::row::{PresenceRow, Until, table};
 
 use crate::rules::command::{PresenceOp, StatusChange};
 use crate::rules::command_scope::{CommandScope, CommandStop, end};

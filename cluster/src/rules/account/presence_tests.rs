@@ -1,6 +1,6 @@
 //! Visibility, status and last activity, by script.
 
-use madang_storage::row::{PresenceRow, Status, Visibility, table};
+use madang_model::row::{PresenceRow, Status, Visibility, table};
 use proptest::prelude::*;
 
 use crate::rules::command::{AccountOp, PresenceOp, Refusal, StatusChange};

@@ -1,8 +1,8 @@
 //! A user's room list, kept up to date by effects from the rooms' shards.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Effect, MemberState, NotificationSubject, Switch, Until, UserRoomRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Effect, MemberState, NotificationSubject, Switch, Until, UserRoomRow, table};
 
 use super::{bots, contacts, deletion, left_rooms, notifications};
 use crate::rules::command::Refusal;

@@ -1,9 +1,9 @@
 //! The search index of users: by user id, and by the normalized names that the node derived from the display
 //! name. Users who are not publicly findable are in a separate index, which only searches within a room read.
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{ContactSettingsRow, Findable, table};
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{ContactSettingsRow, Findable, table};
 
 use super::contacts;
 use crate::rules::command_scope::CommandScope;

@@ -1,8 +1,8 @@
 //! The suspension of a user. The staff shard decides it; the user's shard enforces it at login.
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{SuspendedRow, UserRow, table};
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{SuspendedRow, UserRow, table};
 
 use super::bots;
 use crate::rules::command::Refusal;

@@ -1,7 +1,7 @@
 //! Suspending users by script: who may do it, which sessions it ends, and that late updates change nothing.
 
-use madang_storage::id::SessionId;
-use madang_storage::row::{AuditAction, AuditRow, Effect, Row, StaffRole, SuspendedRow, Until, table};
+use madang_model::id::SessionId;
+use madang_model::row::{AuditAction, AuditRow, Effect, Row, StaffRole, SuspendedRow, Until, table};
 
 use crate::rules::command::{AccountOp, Authority, Op, Outcome, Refusal, StaffOp};
 use crate::rules::event::{SessionEnd, ShardEvent};

@@ -1,7 +1,7 @@
 //! Commands on accounts, by script.
 
-use madang_storage::id::{FileId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::id::{FileId, SessionId, UserId};
+use madang_model::row::{
     AuditAction, AuditRow, FileHash, PictureRow, Row, SessionRow, StoredFile, UserRow, table,
 };
 

@@ -1,7 +1,7 @@
 //! Operations on accounts.
 
-use madang_storage::id::{IdentityId, LinkId, RoomId, SessionId, UserId};
-use madang_storage::row::{PictureRow, Switch, Until};
+use madang_model::id::{IdentityId, LinkId, RoomId, SessionId, UserId};
+use madang_model::row::{PictureRow, Switch, Until};
 use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;

@@ -1,7 +1,7 @@
 //! Operations on bots. From format 4 on.
 
-use madang_storage::id::{SessionId, UserId};
-use madang_storage::row::BotScopes;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::BotScopes;
 use serde::{Deserialize, Serialize};
 
 use super::account::serde_hash;

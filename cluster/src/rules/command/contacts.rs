@@ -1,7 +1,7 @@
 //! Operations on a user's contacts, blocks and privacy settings.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{Findable, ReadPrivacy};
+use madang_model::id::UserId;
+use madang_model::row::{Findable, ReadPrivacy};
 use serde::{Deserialize, Serialize};
 
 /// An operation on contacts, blocks or privacy settings. Repeats change nothing.

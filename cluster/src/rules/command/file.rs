@@ -1,7 +1,7 @@
 //! Operations on uploaded files. From format 3 on.
 
-use madang_storage::id::FileId;
-use madang_storage::row::FileDetails;
+use madang_model::id::FileId;
+use madang_model::row::FileDetails;
 use serde::{Deserialize, Serialize};
 
 /// An operation on the files of a room.

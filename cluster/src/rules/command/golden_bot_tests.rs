@@ -1,7 +1,7 @@
 //! Golden bytes of the commands on bots and webhooks, checked as in `golden_tests.rs`.
 
-use madang_storage::id::{Cid, LinkId, SessionId};
-use madang_storage::row::{BotScope, Mentions, SigningSecret};
+use madang_model::id::{Cid, LinkId, SessionId};
+use madang_model::row::{BotScope, Mentions, SigningSecret};
 
 use super::golden_tests::{ROOM_HEAD, USER_HEAD, account, check, room, user};
 use super::*;

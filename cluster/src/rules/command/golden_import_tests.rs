@@ -1,10 +1,10 @@
 //! Golden bytes of the commands of imports, checked as in `golden_tests.rs`.
 
-use madang_storage::row::{RoomKind, RoomLife};
+use madang_model::id::Cid;
+use madang_model::row::{RoomKind, RoomLife};
 
 use super::golden_tests::{ROOM_HEAD, check, room, user};
 use super::*;
-use madang_storage::id::Cid;
 
 #[test]
 fn commands_of_imports_keep_their_bytes() {

@@ -1,7 +1,7 @@
 //! Golden bytes of the operations on messages.
 
-use madang_storage::id::{Cid, Emoji, FileId};
-use madang_storage::row::{
+use madang_model::id::{Cid, Emoji, FileId};
+use madang_model::row::{
     Content, EditedTo, Everybody, Extra, FileDetails, FileHash, FileKind, InThread, Mentions, StoredFile,
     Switch,
 };

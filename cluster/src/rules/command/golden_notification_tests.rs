@@ -1,7 +1,7 @@
 //! Golden bytes of the commands on notifications, checked as in `golden_tests.rs`.
 
-use madang_storage::id::SessionId;
-use madang_storage::row::{
+use madang_model::id::SessionId;
+use madang_model::row::{
     NotificationReason, NotificationSubject, PushAddress, PushDevice, PushLanguage, QuietHours,
     RoomNotifications, ShownInNotification, Switch,
 };

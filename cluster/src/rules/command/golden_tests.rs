@@ -1,14 +1,12 @@
 //! Golden bytes of commands and replies: they are in raft logs, and sent between nodes of different versions.
 
-use madang_storage::id::{Cid, FileId, IdentityId, LinkId, LinkSecret, ReportId, SessionId};
-use madang_storage::row::{
+use madang_model::id::{Cid, FileId, IdentityId, LinkId, LinkSecret, ReportId, SessionId};
+use madang_model::row::{
     Blocked, ContactSide, FileHash, Findable, PictureRow, ReadPrivacy, Reason, ReportQuote, ReportState,
-    ReportTarget, Role, RoomKind, StaffRole, StoredFile, SuspendedRow, Until,
+    ReportTarget, Role, RoomKind, StaffRole, Status, StoredFile, SuspendedRow, Until, Visibility,
 };
 
 use super::*;
-use madang_storage::row::{Status, Visibility};
-
 use crate::rules::folder_stamp::FolderStamp;
 use crate::rules::meta::{
     ClusterKey, HeatLimits, JoinLimits, NodeState, RetentionLimits, SharedCertificate, ShedLimits, Tunables,

@@ -1,7 +1,7 @@
 //! Operations of an import: what people said in another program comes into a room. From format 4 on.
 
-use madang_storage::id::{Cid, UserId};
-use madang_storage::row::{RoomKind, RoomLife};
+use madang_model::id::{Cid, UserId};
+use madang_model::row::{RoomKind, RoomLife};
 use serde::{Deserialize, Serialize};
 
 use super::StandsIn;

@@ -1,7 +1,7 @@
 //! Operations on existing messages.
 
-use madang_storage::id::{Cid, Emoji};
-use madang_storage::row::{EditedTo, Switch};
+use madang_model::id::{Cid, Emoji};
+use madang_model::row::{EditedTo, Switch};
 use serde::{Deserialize, Serialize};
 
 /// An operation on an existing message. `target` is its seq.

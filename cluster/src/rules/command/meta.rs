@@ -1,6 +1,6 @@
 //! Operations on META: forming the cluster, node membership, placement of shards, tuning, the data format.
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use serde::{Deserialize, Serialize};
 
 use crate::rules::folder_stamp::FolderStamp;

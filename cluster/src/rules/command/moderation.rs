@@ -1,7 +1,7 @@
 //! Operations on a room by its moderators and admins.
 
-use madang_storage::id::{LinkId, LinkSecret, UserId};
-use madang_storage::row::{RoomChange, Until};
+use madang_model::id::{LinkId, LinkSecret, UserId};
+use madang_model::row::{RoomChange, Until};
 use serde::{Deserialize, Serialize};
 
 /// An operation on a room by its moderators or admins.

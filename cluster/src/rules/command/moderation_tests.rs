@@ -1,8 +1,8 @@
 //! Golden bytes of the operations of moderators, and of sweeps: they are in raft logs.
 
 use bytes::Bytes;
-use madang_storage::id::{LinkId, LinkSecret, RoomId, UserId};
-use madang_storage::row::{DefaultRetention, Retention, RoomChange, Switch, Until};
+use madang_model::id::{LinkId, LinkSecret, RoomId, UserId};
+use madang_model::row::{DefaultRetention, Retention, RoomChange, Switch, Until};
 
 use super::{AccountSweep, ModerationOp, Refusal, RoomOp, SweepOp};
 

@@ -1,8 +1,8 @@
 //! Operations on how a user is called: devices, settings, the inbox and the queue of notifications. From
 //! format 4 on.
 
-use madang_storage::id::{RoomId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{
     NotificationReason, NotificationSubject, PushDevice, QuietHours, RoomNotifications, ShownInNotification,
     Switch,
 };

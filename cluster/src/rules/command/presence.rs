@@ -1,7 +1,7 @@
 //! Operations on the stored part of a user's presence. Connecting and disconnecting are not commands: they
 //! are in no log.
 
-use madang_storage::row::{Status, Visibility};
+use madang_model::row::{Status, Visibility};
 use serde::{Deserialize, Serialize};
 
 /// An operation on a user's stored presence.

@@ -1,6 +1,6 @@
 //! Operations by which a shard's leader rebuilds search names that an older build stored.
 
-use madang_storage::id::{RoomId, UserId};
+use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 
 /// Replaces the search names of a user or room, if the shown name has not changed in the meantime. Repeats

@@ -1,7 +1,7 @@
 //! Operations on rooms.
 
-use madang_storage::id::{Cid, LinkSecret, UserId};
-use madang_storage::row::{Extra, Role, RoomKind};
+use madang_model::id::{Cid, LinkSecret, UserId};
+use madang_model::row::{Extra, Role, RoomKind};
 use serde::{Deserialize, Serialize};
 
 use super::{FileOp, ImportOp, MessageOp, ModerationOp, WebhookOp};

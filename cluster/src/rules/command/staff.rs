@@ -1,7 +1,7 @@
 //! Operations in the staff shard, which holds staff, reports and suspensions.
 
-use madang_storage::id::{LinkId, LinkSecret, ReportId, UserId};
-use madang_storage::row::{Reason, ReportQuote, ReportState, ReportTarget, StaffRole, Until};
+use madang_model::id::{LinkId, LinkSecret, ReportId, UserId};
+use madang_model::row::{Reason, ReportQuote, ReportState, ReportTarget, StaffRole, Until};
 use serde::{Deserialize, Serialize};
 
 /// An operation in the staff shard.

@@ -1,8 +1,8 @@
 //! Operations by which a shard's leader deletes obsolete rows and corrects timestamps.
 
 use bytes::Bytes;
-use madang_storage::id::{FileId, RoomId, UserId};
-use madang_storage::row::DefaultRetention;
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::DefaultRetention;
 use serde::{Deserialize, Serialize};
 
 /// One bounded step. Repeats change nothing, so a new leader continues where the previous one stopped.

@@ -1,8 +1,8 @@
 //! Golden bytes of fields that exist only from format 2 on: the clock that stamped a command, and durations.
 
 use bytes::Bytes;
-use madang_storage::id::{LinkSecret, RoomId, UserId};
-use madang_storage::row::{Row, Until};
+use madang_model::id::{LinkSecret, RoomId, UserId};
+use madang_model::row::{Row, Until};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::{AccountOp, Command, ModerationOp, Op, PresenceOp, StaffOp, SweepOp};

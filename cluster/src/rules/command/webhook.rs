@@ -1,7 +1,7 @@
 //! Operations on the webhooks of a room. From format 4 on.
 
-use madang_storage::id::{Cid, LinkId, UserId};
-use madang_storage::row::{Mentions, SigningSecret};
+use madang_model::id::{Cid, LinkId, UserId};
+use madang_model::row::{Mentions, SigningSecret};
 use serde::{Deserialize, Serialize};
 
 /// An operation on a webhook.

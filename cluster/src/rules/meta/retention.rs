@@ -1,6 +1,6 @@
 //! How long messages stay in all rooms. Part of the tunable settings of META.
 
-use madang_storage::row::{DefaultRetention, Retention, Switch};
+use madang_model::row::{DefaultRetention, Retention, Switch};
 use serde::{Deserialize, Serialize};
 
 /// The operator's part of retention. From format 4 on: older nodes stop at it.

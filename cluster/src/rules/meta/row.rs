@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use madang_storage::GroupId;
-use madang_storage::id::ShardId;
-use madang_storage::row::Row;
+use madang_model::GroupId;
+use madang_model::id::ShardId;
+use madang_model::row::Row;
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -16,7 +16,7 @@ use crate::rules::command::serde_id;
 use crate::rules::folder_stamp::{FolderStamp, is_old_copy};
 use crate::rules::replica_id::ReplicaId;
 
-/// Key of [`MetaRow`] in [`SHARD`](madang_storage::row::table::SHARD) of META's group.
+/// Key of [`MetaRow`] in [`SHARD`](madang_model::row::table::SHARD) of META's group.
 pub const META_KEY: &[u8] = b"meta";
 
 /// The whole state of META. It is small, so it is one row.

@@ -3,9 +3,9 @@
 mod folders;
 mod shared;
 
-use madang_storage::GroupId;
-use madang_storage::id::ShardId;
-use madang_storage::row::{Row, table};
+use madang_model::GroupId;
+use madang_model::id::ShardId;
+use madang_model::row::{Row, table};
 use proptest::prelude::*;
 
 use super::node::{GONE_MAX, NODES_MAX};
@@ -131,8 +131,8 @@ fn only_what_can_work_is_formed() {
 
 #[test]
 fn meta_decides_nothing_about_rooms() {
-    let room = madang_storage::id::RoomId([1; 16]);
-    let user = madang_storage::id::UserId::parse("minji").unwrap();
+    let room = madang_model::id::RoomId([1; 16]);
+    let user = madang_model::id::UserId::parse("minji").unwrap();
     let command = Command::by_node(1, Op::Room { room, user, op: RoomOp::Join });
     let base = MemoryBase::default();
     assert_eq!(apply(&mut RowSet::new(&base), &command).unwrap(), Err(Refusal::WrongGroup));

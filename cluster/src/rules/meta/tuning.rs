@@ -1,6 +1,6 @@
 //! Who changed which of the settings that can be tuned at runtime, and when.
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use serde::{Deserialize, Serialize};
 
 use super::{TUNABLES, Tunables};
@@ -42,7 +42,7 @@ pub(super) fn note(
 
 #[cfg(test)]
 mod tests {
-    use madang_storage::row::Row;
+    use madang_model::row::Row;
 
     use super::*;
     use crate::rules::command::{MetaOp, NewNode};

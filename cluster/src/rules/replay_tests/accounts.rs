@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use madang_storage::id::{FileId, IdentityId, LinkId, SessionId, UserId};
-use madang_storage::row::{
+use madang_model::id::{FileId, IdentityId, LinkId, SessionId, UserId};
+use madang_model::row::{
     AccountIdentityRow, FileHash, PictureRow, Status, StoredFile, UserRow, Visibility, table,
 };
 use proptest::prelude::*;
@@ -79,7 +79,7 @@ pub(super) fn op() -> impl Strategy<Value = AccountOp> {
             AccountOp::OpenSession { session, token_hash, device, sessions_max, checked }
         });
     let password = (hash(), hash(), session());
-    let quiet = prop::option::of((0..2_000_u64).prop_map(madang_storage::row::Until));
+    let quiet = prop::option::of((0..2_000_u64).prop_map(madang_model::row::Until));
     prop_oneof![
         3 => (names(), hash()).prop_map(|(names, password_hash)| AccountOp::SignUp {
             display_name: "n".into(), password_hash, names

@@ -1,7 +1,7 @@
 //! Arbitrary commands on bots and webhooks.
 
-use madang_storage::id::{Cid, LinkId};
-use madang_storage::row::{BotScope, Effect, Everybody, Mentions, SigningSecret, SuspendedRow};
+use madang_model::id::{Cid, LinkId};
+use madang_model::row::{BotScope, Effect, Everybody, Mentions, SigningSecret, SuspendedRow};
 use proptest::prelude::*;
 
 use super::accounts::session;

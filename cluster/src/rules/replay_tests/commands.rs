@@ -1,7 +1,7 @@
 //! Arbitrary commands from arbitrary users.
 
-use madang_storage::id::{Cid, Emoji, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{Cid, Emoji, RoomId, UserId};
+use madang_model::row::{
     Content, EditedTo, Effect, Everybody, Extra, Forward, InThread, Mentions, Role, RoomKind, Switch,
 };
 use proptest::prelude::*;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use madang_storage::row::Effect;
+use madang_model::row::Effect;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 

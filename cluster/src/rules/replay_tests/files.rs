@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use madang_storage::id::{FileId, RoomId};
-use madang_storage::row::{
+use madang_model::id::{FileId, RoomId};
+use madang_model::row::{
     Content, Effect, EventBody, EventRow, FileDetails, FileHash, FileKind, FileRow, FileState, FileTotalRow,
     Media, MediaPlace, RoomLife, RoomRow, Row, StoredFile, table,
 };

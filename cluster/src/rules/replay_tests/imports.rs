@@ -1,6 +1,6 @@
 //! Arbitrary operations of imports.
 
-use madang_storage::row::{RoomKind, RoomLife};
+use madang_model::row::{RoomKind, RoomLife};
 use proptest::prelude::*;
 
 use super::commands::{cid, text, user};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_storage::row::{
+use madang_model::row::{
     AnnotationsRow, EventBody, EventRow, LinksRow, MemberRow, MemberState, MyReactionsRow, PinsRow, Role,
     RoomKind, RoomLife, RoomRow, Row, SentRow, table,
 };
@@ -142,7 +142,7 @@ fn check_that_deleted_texts_are_gone(base: &MemoryBase, events: &[ShardEvent]) {
                 let known = texts.entry((event.room, event.seq)).or_default();
                 known.insert(text.clone());
                 if let Some(extra) = extra
-                    && let madang_storage::row::Content::Opaque { data, .. } = &extra.content
+                    && let madang_model::row::Content::Opaque { data, .. } = &extra.content
                 {
                     known.insert(data.clone());
                 }

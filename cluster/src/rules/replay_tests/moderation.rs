@@ -1,8 +1,8 @@
 //! Arbitrary commands on moderation, invitation links and sweeps.
 
 use bytes::Bytes;
-use madang_storage::id::{LinkSecret, RoomId, UserId};
-use madang_storage::row::{DefaultRetention, Feature, Retention, Right, RoomChange, Until, table};
+use madang_model::id::{LinkSecret, RoomId, UserId};
+use madang_model::row::{DefaultRetention, Feature, Retention, Right, RoomChange, Until, table};
 use proptest::prelude::*;
 
 use super::commands::{SEQS, role, room, switch, user};

@@ -1,6 +1,6 @@
 //! Arbitrary commands on notifications, and their invariants.
 
-use madang_storage::row::{
+use madang_model::row::{
     InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice,
     PushDueRow, PushLanguage, QueuedPushRow, QuietHours, RoomNotifications, ShownInNotification, UserRow,
     table,

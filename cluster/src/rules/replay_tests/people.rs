@@ -1,7 +1,7 @@
 //! Arbitrary commands and effects on contacts and staff, and their invariants.
 
-use madang_storage::id::{LinkSecret, ReportId, UserId};
-use madang_storage::row::{
+use madang_model::id::{LinkSecret, ReportId, UserId};
+use madang_model::row::{
     AuditRow, BlockRow, Blocked, ContactRow, ContactSettingsRow, ContactSide, Effect, Findable, MemberRow,
     MemberState, ReadPrivacy, Reason, Relation, ReportRow, ReportState, ReportTarget, RoomRow, StaffRole,
     SuspendedRow, table,

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use madang_storage::id::{LinkSecret, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{LinkSecret, RoomId, UserId};
+use madang_model::row::{
     BanRow, Content, EventBody, EventRow, Everybody, LinksRow, MemberRow, MemberState, Right, Role,
     RoomChange, RoomKind, RoomLife, RoomLink, RoomRow, StaffRole, StaffRow, Switch, WebhooksRow, table,
 };

@@ -1,7 +1,7 @@
 //! A command changes only rows in its scope: those of its room, of its user, or of the staff shard.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Effect, EffectTarget, table};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Effect, EffectTarget, table};
 
 use crate::rules::command::{AccountOp, Op, ReindexOp, SweepOp};
 use crate::rules::notice::NOTICED_KEY;

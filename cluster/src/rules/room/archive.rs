@@ -1,8 +1,8 @@
 //! Archiving, restoring and deleting a room.
 
-use madang_storage::StorageError;
-use madang_storage::id::RoomId;
-use madang_storage::row::{EventBody, RoomKind, RoomLife, RoomRow, SweepRow, table};
+use madang_model::StorageError;
+use madang_model::id::RoomId;
+use madang_model::row::{EventBody, RoomKind, RoomLife, RoomRow, SweepRow, table};
 
 use super::MemberContext;
 use super::rights::RoomAction;

@@ -1,9 +1,9 @@
 //! Editing and deleting messages. The log holds a message in its current version. Older versions are kept in
 //! a separate table, for moderators, and are deleted with the message.
 
-use madang_storage::StorageError;
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{
     AnnotationsRow, Content, EditMark, EditedTo, EventBody, EventRow, Everybody, Extra, Mentions, Right,
     RoomAuditAction, SentRow, VersionRow, table,
 };

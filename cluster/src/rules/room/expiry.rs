@@ -2,11 +2,9 @@
 //!
 //! What is left has no gaps, and is never empty: the last event says how far the log goes.
 
-use madang_storage::StorageError;
-use madang_storage::id::{Cid, RoomId};
-use madang_storage::row::{
-    DefaultRetention, EventBody, EventRow, ExpiredLog, Extra, RoomLife, RoomRow, table,
-};
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId};
+use madang_model::row::{DefaultRetention, EventBody, EventRow, ExpiredLog, Extra, RoomLife, RoomRow, table};
 
 use super::{edits, files, message, pins, reactions};
 use crate::rules::command_scope::{CommandScope, CommandStop};

@@ -1,7 +1,7 @@
 //! Retention by script and as a property: what goes, what stays, and who notices.
 
-use madang_storage::id::Emoji;
-use madang_storage::row::{
+use madang_model::id::Emoji;
+use madang_model::row::{
     DefaultRetention, EditedTo, EventBody, Extra, InThread, Mentions, Retention, RoomChange, RoomKind,
     Switch, table,
 };

@@ -1,8 +1,8 @@
 //! The files of a room: a row for each. The bytes are on the nodes that hold the room, and every node removes
 //! those that no row names.
 
-use madang_storage::id::{FileId, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{
     Content, Effect, FileDetails, FileKind, FileRow, FileState, FileTotalRow, Media, MediaPlace, RoomLife,
     RoomRow, table,
 };

@@ -1,7 +1,7 @@
 //! Tests of the rules for files.
 
-use madang_storage::id::FileId;
-use madang_storage::row::{
+use madang_model::id::FileId;
+use madang_model::row::{
     Content, Effect, EventBody, Extra, FileDetails, FileHash, FileKind, FileRow, FileState, Media,
     MediaPlace, OutboxRow, RoomKind, Row, StoredFile, table,
 };

@@ -4,9 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     AutomaticAuthor, EventBody, Extra, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife, RoomRow,
     SentRow, table,
 };

@@ -1,6 +1,6 @@
 //! Imports by script: dates, threads, repeats, and who hears of them.
 
-use madang_storage::row::{EventBody, Role, RoomKind, RoomLife, table};
+use madang_model::row::{EventBody, Role, RoomKind, RoomLife, table};
 
 use super::test_room::{ROOM, TestRoom, cid, send, user};
 use crate::rules::command::{

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use madang_storage::StorageError;
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::row::{
     Everybody, Extra, MemberRow, MemberState, Mentions, Role, RoomKind, RoomRow, Row, Switch, table,
 };
 
@@ -78,11 +78,10 @@ fn what_is_done_in_a_room_of_100_000_costs_what_it_costs_in_a_room_of_three() {
         let extra = Some(Box::new(Extra { mentions, ..Extra::default() }));
         RoomOp::Send { cid: cid("b"), text: "hey".into(), after: None, extra, stands_in: StandsIn::Room }
     };
-    let react = MessageOp::React {
-        target: 4,
-        emoji: madang_storage::id::Emoji::parse("👍").unwrap(),
-        to: Switch::On,
-    };
+    let react =
+        MessageOp::React {
+            target: 4, emoji: madang_model::id::Emoji::parse("👍").unwrap(), to: Switch::On
+        };
     for (who, op) in [
         ("newcomer", RoomOp::Join),
         ("jun", RoomOp::Leave),

@@ -1,8 +1,8 @@
 //! Invitation links: whoever has the secret may join, as long as the link's creator has the right to invite.
 
-use madang_storage::StorageError;
-use madang_storage::id::{LinkId, LinkSecret, RoomId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{LinkId, LinkSecret, RoomId};
+use madang_model::row::{
     LinksRow, MemberRow, Right, RoomAuditAction, RoomLink, RoomRow, SweepRow, Until, table,
 };
 use sha2::{Digest, Sha256};

@@ -1,8 +1,8 @@
 //! The room and the sender's membership in it, which every command on a room loads first.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{BanRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BanRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, table};
 
 use crate::rules::command::Refusal;
 use crate::rules::command_scope::{CommandScope, CommandStop};

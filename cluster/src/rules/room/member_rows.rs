@@ -1,8 +1,8 @@
 //! The rows of a room's members, and what their own shards learn of them.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{Effect, MemberRow, MemberState, RoomRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Effect, MemberRow, MemberState, RoomRow, table};
 
 use crate::rules::command::Refusal;
 use crate::rules::command_scope::CommandScope;

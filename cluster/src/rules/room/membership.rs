@@ -1,7 +1,7 @@
 //! Joining, leaving and inviting.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{EventBody, MemberRow, MemberState, Right, Role, RoomKind, Until, table};
+use madang_model::id::UserId;
+use madang_model::row::{EventBody, MemberRow, MemberState, Right, Role, RoomKind, Until, table};
 
 use super::member_rows::{check_places, notify_invited, notify_user_shard, save_member};
 use super::rights::RoomAction;

@@ -1,8 +1,8 @@
 //! Mentions in messages. The seqs of unread mentions are kept in each member's row, and those that mention
 //! everybody in the room's row, so that counting them reads two rows.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{Effect, Everybody, MemberState, Mentions, Right, Switch};
+use madang_model::id::UserId;
+use madang_model::row::{Effect, Everybody, MemberState, Mentions, Right, Switch};
 
 use super::MemberContext;
 use super::member_rows::save_member;

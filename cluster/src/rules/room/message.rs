@@ -1,8 +1,8 @@
 //! Reads and rewrites messages in the log, with their annotations.
 
-use madang_storage::StorageError;
-use madang_storage::id::{Cid, RoomId, UserId};
-use madang_storage::row::{AnnotationsRow, AutomaticAuthor, EventBody, EventRow, Extra, table};
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{AnnotationsRow, AutomaticAuthor, EventBody, EventRow, Extra, table};
 
 use super::MemberContext;
 use crate::rules::command::{Refusal, Repeat, Reply};

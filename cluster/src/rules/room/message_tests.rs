@@ -1,8 +1,8 @@
 //! Operations on existing messages, by script: edits, deletions, reactions, pins, threads, mentions,
 //! forwards.
 
-use madang_storage::id::Emoji;
-use madang_storage::row::{
+use madang_model::id::Emoji;
+use madang_model::row::{
     Content, EditedTo, Effect, EventBody, Everybody, Extra, Forward, InThread, Mentions, OutboxRow, PinsRow,
     ReactionCount, Role, RoomKind, Row, Switch, ThreadMark, table,
 };

@@ -1,8 +1,8 @@
 //! Moderation: removing, banning and muting members.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{BanRow, EventBody, FormerMemberRow, MemberRow, Until, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BanRow, EventBody, FormerMemberRow, MemberRow, Until, table};
 
 use super::member_rows::save_member;
 use super::rights::RoomAction;

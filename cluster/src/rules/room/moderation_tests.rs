@@ -1,7 +1,7 @@
 //! Moderation by script: bans, mutes, slow mode, links, archiving and deleting.
 
-use madang_storage::id::{Emoji, LinkSecret, UserId};
-use madang_storage::row::{
+use madang_model::id::{Emoji, LinkSecret, UserId};
+use madang_model::row::{
     AuditAction, AuditRow, EditedTo, EventBody, Feature, LinksRow, MemberRow, Mentions, Right, Role,
     RoomAuditAction, RoomChange, RoomKind, RoomLife, Row, Switch, Until, table,
 };

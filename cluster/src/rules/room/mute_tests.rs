@@ -1,8 +1,8 @@
 //! A mute stays with its user: when leaving, through an invitation, and when joining again. Only moderators
 //! can shorten it.
 
-use madang_storage::id::LinkSecret;
-use madang_storage::row::{FormerMemberRow, MemberRow, Role, RoomChange, RoomKind, Until, table};
+use madang_model::id::LinkSecret;
+use madang_model::row::{FormerMemberRow, MemberRow, Role, RoomChange, RoomKind, Until, table};
 use proptest::prelude::*;
 
 use super::test_room::{ROOM, TestRoom, send, user};

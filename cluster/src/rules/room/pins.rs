@@ -1,8 +1,8 @@
 //! Pinning messages.
 
-use madang_storage::StorageError;
-use madang_storage::id::RoomId;
-use madang_storage::row::{EventBody, Pin, PinsRow, Right, Switch, table};
+use madang_model::StorageError;
+use madang_model::id::RoomId;
+use madang_model::row::{EventBody, Pin, PinsRow, Right, Switch, table};
 
 use super::rights::RoomAction;
 use super::{MemberContext, message};

@@ -1,8 +1,8 @@
 //! Reactions to messages.
 
-use madang_storage::StorageError;
-use madang_storage::id::{Emoji, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{Emoji, RoomId, UserId};
+use madang_model::row::{
     AnnotationsRow, EventBody, Feature, MyReactionsRow, ReactionCount, ReactionRow, Switch, table,
 };
 

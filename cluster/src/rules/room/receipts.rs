@@ -1,7 +1,7 @@
 //! Read and received positions of members. They never go back and are not logged as events.
 
-use madang_storage::StorageError;
-use madang_storage::row::{EventRow, Feature, MemberRow, ReadPrivacy, RoomRow, table};
+use madang_model::StorageError;
+use madang_model::row::{EventRow, Feature, MemberRow, ReadPrivacy, RoomRow, table};
 
 use super::MemberContext;
 use super::member_rows::save_member;

@@ -1,7 +1,7 @@
 //! Read positions, declined invitations, and blocks in direct rooms, by script.
 
-use madang_storage::id::LinkSecret;
-use madang_storage::row::{
+use madang_model::id::LinkSecret;
+use madang_model::row::{
     Blocked, EditedTo, Effect, Feature, MemberRow, MemberState, Mentions, RoomChange, RoomKind, Switch, table,
 };
 

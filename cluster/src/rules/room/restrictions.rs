@@ -1,8 +1,8 @@
 //! Bans, mutes and slow mode, as the other rules of a room check them.
 
-use madang_storage::StorageError;
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{BanRow, MemberRow, RoomRow, table};
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BanRow, MemberRow, RoomRow, table};
 
 use crate::rules::command_scope::CommandScope;
 use crate::rules::room::MemberContext;

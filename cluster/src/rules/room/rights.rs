@@ -1,7 +1,7 @@
 //! The permissions in a room, in one table. State machines check it before every change, and readers before
 //! they return anything.
 
-use madang_storage::row::{Feature, MemberRow, MemberState, Right, Role, RoomKind, RoomLife, RoomRow};
+use madang_model::row::{Feature, MemberRow, MemberState, Right, Role, RoomKind, RoomLife, RoomRow};
 
 use super::MemberContext;
 use super::restrictions::slow_mode_left_ms;

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use madang_storage::id::{LinkSecret, UserId};
-use madang_storage::row::{
+use madang_model::id::{LinkSecret, UserId};
+use madang_model::row::{
     BanRow, EventBody, Feature, LinksRow, MemberRow, MemberState, Right, Role, RoomChange, RoomKind,
     RoomLife, RoomRow, Row, Switch, Until, table,
 };

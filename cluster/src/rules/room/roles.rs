@@ -1,7 +1,7 @@
 //! Assigning roles, and transferring a room.
 
-use madang_storage::id::UserId;
-use madang_storage::row::{EventBody, MemberRow, MemberState, Role, Until};
+use madang_model::id::UserId;
+use madang_model::row::{EventBody, MemberRow, MemberState, Role, Until};
 
 use super::MemberContext;
 use super::member_rows::save_member;

@@ -1,7 +1,7 @@
 //! Sending messages.
 
-use madang_storage::id::Cid;
-use madang_storage::row::{Content, EventBody, Extra, MemberRow, Mentions, SentRow, table};
+use madang_model::id::Cid;
+use madang_model::row::{Content, EventBody, Extra, MemberRow, Mentions, SentRow, table};
 use sha2::{Digest, Sha256};
 
 use super::member_rows::save_member;

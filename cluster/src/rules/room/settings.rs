@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
     EventBody, MemberRow, MemberState, Right, Role, RoomChange, RoomKind, RoomLife, RoomRow, table,
 };
 

@@ -1,7 +1,7 @@
 //! Removes the members of a deleted room, in small steps.
 
-use madang_storage::id::{RoomId, UserId};
-use madang_storage::row::{MemberRow, MemberState, RoomLife, RoomRow, table};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberRow, MemberState, RoomLife, RoomRow, table};
 
 use super::member_rows::notify_user_shard;
 use crate::rules::command_scope::{CommandScope, CommandStop};

@@ -2,8 +2,8 @@
 
 use std::ops::{Deref, DerefMut};
 
-use madang_storage::id::{Cid, RoomId};
-use madang_storage::row::{AnnotationsRow, EventBody, EventRow, MemberRow, Role, RoomKind, RoomRow, table};
+use madang_model::id::{Cid, RoomId};
+use madang_model::row::{AnnotationsRow, EventBody, EventRow, MemberRow, Role, RoomKind, RoomRow, table};
 
 use crate::rules::command::{Op, Outcome, Reply, RoomOp, StandsIn};
 use crate::rules::event::ShardEvent;

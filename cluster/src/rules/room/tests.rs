@@ -1,6 +1,6 @@
 //! Commands on rooms by script, with refusals and repeats.
 
-use madang_storage::row::{EventBody, Role, RoomChange, RoomKind};
+use madang_model::row::{EventBody, Role, RoomChange, RoomKind};
 
 use super::test_room::{TestRoom, cid, create, send, user};
 use crate::rules::command::{ModerationOp, Outcome, Refusal, Repeat, Reply, RoomOp, StandsIn};

@@ -1,8 +1,8 @@
 //! Threads: replies to a root message, in the same log.
 
-use madang_storage::StorageError;
-use madang_storage::id::RoomId;
-use madang_storage::row::{AnnotationsRow, Feature, InThread, ThreadMark, table};
+use madang_model::StorageError;
+use madang_model::id::RoomId;
+use madang_model::row::{AnnotationsRow, Feature, InThread, ThreadMark, table};
 
 use super::MemberContext;
 use super::message::FoundMessage;

@@ -1,8 +1,8 @@
 //! A clock that was ahead and is set back: its effect on a room's time, mutes, bans and links.
 
 use bytes::Bytes;
-use madang_storage::id::LinkSecret;
-use madang_storage::row::{BanRow, LinksRow, MemberRow, RoomChange, RoomKind, Until, table};
+use madang_model::id::LinkSecret;
+use madang_model::row::{BanRow, LinksRow, MemberRow, RoomChange, RoomKind, Until, table};
 
 use super::test_room::{ROOM, TestRoom, send, user};
 use crate::rules::command::{ModerationOp, Op, Outcome, Refusal, Reply, RoomOp, StampedBy, SweepOp};

@@ -3,9 +3,9 @@
 //! A row for each receiver says how far it is in the room's log. Before a request its end is stored, so that
 //! another leader repeats exactly this request, with the same id.
 
-use madang_storage::StorageError;
-use madang_storage::id::{Cid, LinkId, RoomId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{Cid, LinkId, RoomId, UserId};
+use madang_model::row::{
     AutomaticAuthor, EventBody, Extra, Mentions, ReceiverState, RoomAuditAction, RoomWebhook, SentRow,
     WebhookTargetRow, WebhooksRow, table,
 };

@@ -1,7 +1,7 @@
 //! Webhooks by script: who makes them, what they post, and how far their receivers are.
 
-use madang_storage::id::{LinkId, UserId};
-use madang_storage::row::{
+use madang_model::id::{LinkId, UserId};
+use madang_model::row::{
     AutomaticAuthor, EditedTo, EventBody, Everybody, Mentions, ReceiverState, Role, RoomKind, SigningSecret,
     WebhookTargetRow, table,
 };

@@ -1,6 +1,6 @@
 //! Keys of messages' annotations. User ids and emojis contain no byte 0, so the parts are unambiguous.
 
-use madang_storage::id::{Emoji, RoomId, UserId};
+use madang_model::id::{Emoji, RoomId, UserId};
 
 use super::{event_key, user_prefix};
 

@@ -1,8 +1,8 @@
 //! The life cycle of a report: open → taken → resolved or dismissed.
 
-use madang_storage::StorageError;
-use madang_storage::id::{ReportId, UserId};
-use madang_storage::row::{
+use madang_model::StorageError;
+use madang_model::id::{ReportId, UserId};
+use madang_model::row::{
     AuditAction, Reason, ReportQuote, ReportRow, ReportState, ReportStep, ReportTarget, StaffRole, table,
 };
 

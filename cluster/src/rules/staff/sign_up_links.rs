@@ -3,9 +3,9 @@
 //! A use is taken before the account is created in the user's shard. Whoever finds the user name taken by then
 //! gives it back; whoever tries again with the same user name takes no further use.
 
-use madang_storage::StorageError;
-use madang_storage::id::{LinkId, LinkSecret, UserId};
-use madang_storage::row::{AuditAction, LinksRow, RoomLink, SweepRow, Until, table};
+use madang_model::StorageError;
+use madang_model::id::{LinkId, LinkSecret, UserId};
+use madang_model::row::{AuditAction, LinksRow, RoomLink, SweepRow, Until, table};
 
 use crate::rules::command::Refusal;
 use crate::rules::command_scope::{CommandScope, CommandStop, end};

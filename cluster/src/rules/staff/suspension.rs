@@ -1,8 +1,8 @@
 //! Suspending users from the whole cluster, for a limited time or for good.
 
-use madang_storage::StorageError;
-use madang_storage::id::UserId;
-use madang_storage::row::{AuditAction, Effect, StaffRow, SuspendedRow, SuspensionRow, Until, table};
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{AuditAction, Effect, StaffRow, SuspendedRow, SuspensionRow, Until, table};
 
 use crate::rules::command::Refusal;
 use crate::rules::command_scope::{CommandScope, CommandStop, end};

@@ -1,7 +1,7 @@
 //! Staff and reports by script: who may change a report, and that every action is audited.
 
-use madang_storage::id::{LinkSecret, ReportId, UserId};
-use madang_storage::row::{
+use madang_model::id::{LinkSecret, ReportId, UserId};
+use madang_model::row::{
     AuditAction, AuditRow, Reason, ReportQuote, ReportRow, ReportState, ReportTarget, Row, StaffRole, table,
 };
 

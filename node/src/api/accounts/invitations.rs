@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use madang_storage::id::{LinkId, LinkSecret, UserId};
+use madang_model::id::{LinkId, LinkSecret, UserId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use utoipa::ToSchema;
 

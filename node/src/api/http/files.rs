@@ -13,7 +13,7 @@ mod upload_body;
 use actix_web::http::Method;
 use actix_web::{HttpRequest, HttpResponse, guard, web};
 use madang_actors::service::caller::Caller;
-use madang_storage::id::{FileId, RoomId};
+use madang_model::id::{FileId, RoomId};
 
 use super::handle::caller;
 use super::problem;

@@ -4,9 +4,7 @@ mod moderation;
 mod operators;
 mod people;
 
-use std::sync::Arc;
-
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use actix_web::body::{self, MessageBody};
 use actix_web::dev::{Service, ServiceResponse};
@@ -16,16 +14,12 @@ use futures_util::future::{BoxFuture, ready};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::api::Dispatch;
 use crate::api::accounts::{Empty, LoggedIn};
 use crate::api::messages::Sent;
-use crate::api::{ApiError, ClientCaller, ErrorKind, Request, Response};
-use crate::client::ClientAddress;
-use crate::client::TrustedProxies;
-use crate::config::Config;
-use crate::config::LiveConfig;
-use crate::telemetry::Ready;
-use crate::telemetry::{Metrics, Readiness};
+use crate::api::{ApiError, ClientCaller, Dispatch, ErrorKind, Request, Response};
+use crate::client::{ClientAddress, TrustedProxies};
+use crate::config::{Config, LiveConfig};
+use crate::telemetry::{Metrics, Readiness, Ready};
 
 const ROOM: &str = "01K9ZZZZZZZZZZZZZZZZZZZZZZ";
 
@@ -290,8 +284,8 @@ async fn every_route_makes_the_request_that_the_command_makes() {
 async fn the_body_is_the_answer_itself() {
     let fixture = fixture();
     fixture.answers(Ok(Response::SignUp(LoggedIn {
-        user: madang_storage::id::UserId::parse("minji").unwrap(),
-        session: madang_storage::id::SessionId([0; 16]),
+        user: madang_model::id::UserId::parse("minji").unwrap(),
+        session: madang_model::id::SessionId([0; 16]),
         token: "secret".into(),
         nodes: vec!["http://a:7300".into()],
     })));

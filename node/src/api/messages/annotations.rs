@@ -1,7 +1,7 @@
 //! Requests and responses about existing messages: forwarding, edits, deletions, reactions, pins, threads,
 //! mentions.
 
-use madang_storage::id::{Cid, Emoji, RoomId, UserId};
+use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

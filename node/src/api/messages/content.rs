@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use madang_storage::id::{Cid, Emoji, FileId, LinkId, RoomId, UserId};
-use madang_storage::row;
+use madang_model::id::{Cid, Emoji, FileId, LinkId, RoomId, UserId};
+use madang_model::row;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

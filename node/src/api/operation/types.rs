@@ -1,6 +1,6 @@
 //! The types that are generated from the table of operations: operations, requests and answers.
 
-use madang_storage::row::BotScope;
+use madang_model::row::BotScope;
 use serde::{Deserializer, Serialize, Serializer};
 use utoipa::ToSchema;
 use utoipa::openapi::{RefOr, Schema};
@@ -51,7 +51,6 @@ use super::super::staff::{
 };
 use super::super::web_previews::{GetWebPreview, WebPreview};
 use super::super::webhooks::{CreateWebhook, NewWebhook, OfWebhook, Webhooks};
-
 use super::for_each_operation;
 
 /// Who may use an operation.

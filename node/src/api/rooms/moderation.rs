@@ -1,7 +1,7 @@
 //! Requests and responses of moderation: room settings, bans, mutes, invitation links, and a user's own
 //! settings for a room.
 
-use madang_storage::id::{LinkCode, LinkId, RoomId, UserId};
+use madang_model::id::{LinkCode, LinkId, RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -15,12 +15,12 @@ pub enum RoomKind {
     Open,
 }
 
-impl From<madang_storage::row::RoomKind> for RoomKind {
-    fn from(kind: madang_storage::row::RoomKind) -> Self {
+impl From<madang_model::row::RoomKind> for RoomKind {
+    fn from(kind: madang_model::row::RoomKind) -> Self {
         match kind {
-            madang_storage::row::RoomKind::Direct => Self::Direct,
-            madang_storage::row::RoomKind::Group => Self::Group,
-            madang_storage::row::RoomKind::Open => Self::Open,
+            madang_model::row::RoomKind::Direct => Self::Direct,
+            madang_model::row::RoomKind::Group => Self::Group,
+            madang_model::row::RoomKind::Open => Self::Open,
         }
     }
 }

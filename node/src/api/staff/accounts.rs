@@ -1,6 +1,6 @@
 //! Requests and responses of accounts, as the staff sees them.
 
-use madang_storage::id::{SessionId, UserId};
+use madang_model::id::{SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -1,6 +1,6 @@
 //! Requests and responses of suspensions.
 
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -9,7 +9,7 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use futures_util::TryStreamExt;
 use madang_bucket::{Bucket, BucketOptions};
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 use sha2::{Digest, Sha256};
 
 use super::folder::{BackupFolder, NewObject};

@@ -8,8 +8,8 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use indicatif::HumanBytes;
 use madang_actors::files::read_stored;
 use madang_cluster::{BackupCut, BackupPart, Operator, stored_files, unpack_part};
-use madang_storage::id::ShardId;
-use madang_storage::row::{FileHash, StoredFile, table};
+use madang_model::id::ShardId;
+use madang_model::row::{FileHash, StoredFile, table};
 
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;

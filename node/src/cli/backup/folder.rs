@@ -7,7 +7,7 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 use sha2::{Digest, Sha256};
 
 use super::manifest::BackupManifest;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::bail;
 use madang_cluster::BackupCut;
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use crate::cli::operator::user::date;

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 use anyhow::{Context, bail};
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 use sha2::{Digest, Sha256};
 
 use super::bucket::BackupBucket;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use madang_cluster::{BackupCheck, unpack_part};
-use madang_storage::row::FileHash;
+use madang_model::row::FileHash;
 
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;

@@ -6,7 +6,7 @@ use anyhow::bail;
 use clap::ValueEnum;
 use jiff::tz::TimeZone;
 use madang_actors::service::import::TakenNames;
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use crate::cli::operator::contact::ContactFlags;
 use crate::import::{ChatExport, EXPORTER_NAMES, ReadOptions};

@@ -6,7 +6,7 @@ use anyhow::bail;
 use madang_actors::service::import::client::{self, ImportedAccounts};
 use madang_actors::service::import::{ImportedPerson, PEOPLE_AT_ONCE_MAX, TakenNames};
 use madang_cluster::Operator;
-use madang_storage::id::UserId;
+use madang_model::id::UserId;
 
 use super::args::TakenNamesChoice;
 use crate::cli::operator::{patiently, stopped};

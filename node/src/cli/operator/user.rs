@@ -10,8 +10,8 @@ use std::time::Duration;
 use anyhow::bail;
 use clap::{Subcommand, ValueEnum};
 use madang_actors::service::operators::client;
-use madang_storage::id::{LinkId, UserId};
-use madang_storage::row::StaffRole;
+use madang_model::id::{LinkId, UserId};
+use madang_model::row::StaffRole;
 
 use super::contact::{ContactFlags, OperatorContact};
 use super::remove::is_yes;

@@ -7,7 +7,7 @@ use aws_lc_rs::rsa::KeySize;
 use aws_lc_rs::signature::{KeyPair, RSA_PKCS1_2048_8192_SHA256};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use madang_storage::row::PushAddress;
+use madang_model::row::PushAddress;
 use madang_test_support::push_service::{Answer, PushService, Received, read_token};
 use proptest::prelude::*;
 

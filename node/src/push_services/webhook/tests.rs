@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use madang_storage::row::PushAddress;
+use madang_model::row::PushAddress;
 use madang_test_support::push_service::PushService;
 
 use super::*;

@@ -8,7 +8,7 @@ use madang_actors::outbound::Close;
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{ResumeLimits, Resumed, RoomList, ServiceError};
 use madang_cluster::Freshness;
-use madang_storage::id::RoomId;
+use madang_model::id::RoomId;
 
 use super::{HubRegistration, SessionShared};
 use crate::api::accounts::{ClientLimits, Connected, Resume};

@@ -1,6 +1,6 @@
 //! Bodies as programs send them, written after the documentation of each.
 
-use madang_storage::row::Everybody;
+use madang_model::row::Everybody;
 use proptest::prelude::*;
 use serde_json::json;
 

@@ -7,8 +7,8 @@
 //! if few users with such names are members. Pure: `members.rs` reads what [`Walk::ask`] asks for.
 
 use madang_cluster::Name;
-use madang_storage::id::UserId;
-use madang_storage::row::MemberRow;
+use madang_model::id::UserId;
+use madang_model::row::MemberRow;
 
 /// The members found, and the position of the last one if there is a next page.
 pub(super) type MatchPage = (Vec<(UserId, MemberRow)>, Option<FoundBy>);

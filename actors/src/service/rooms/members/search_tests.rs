@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use madang_cluster::Name;
-use madang_storage::id::UserId;
-use madang_storage::row::{MemberRow, MemberState, Role};
+use madang_model::id::UserId;
+use madang_model::row::{MemberRow, MemberState, Role};
 use proptest::prelude::*;
 
 use super::search::{FoundBy, Walk, WalkBounds, WalkRequest, page_of};

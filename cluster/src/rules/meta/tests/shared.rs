@@ -1,6 +1,6 @@
 //! What META keeps for all nodes: their secret, and their certificate for clients.
 
-use madang_storage::row::Row;
+use madang_model::row::Row;
 
 use super::Meta;
 use crate::rules::command::{MetaOp, MetaRefusal};

@@ -11,8 +11,8 @@ use futures_util::{Stream, stream};
 use madang_actors::auth::FileAddress;
 use madang_actors::files::FileReader;
 use madang_actors::service::caller::Caller;
-use madang_storage::id::{FileId, RoomId, SessionId, UserId};
-use madang_storage::row::{FileRow, PreviewSize, StoredFile};
+use madang_model::id::{FileId, RoomId, SessionId, UserId};
+use madang_model::row::{FileRow, PreviewSize, StoredFile};
 use serde::Deserialize;
 
 use super::{FileResponse, answer, headers, operations, room_and_file, session};

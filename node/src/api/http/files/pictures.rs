@@ -9,7 +9,7 @@ use actix_web::body::SizedStream;
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_actors::service::{Service, ServiceError};
-use madang_storage::id::{FileId, UserId};
+use madang_model::id::{FileId, UserId};
 use tokio::runtime::Handle;
 
 use super::download::{POLICY, parts};

@@ -6,8 +6,8 @@ use madang_actors::hot_rooms::{HotRoom, HotRooms};
 use madang_actors::shed::ShedClass;
 use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{FormatView, NodeView, Overview};
-use madang_storage::id::RoomId;
-use madang_storage::row;
+use madang_model::id::RoomId;
+use madang_model::row;
 
 use super::*;
 use crate::telemetry::Finding;

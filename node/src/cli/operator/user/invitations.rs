@@ -4,12 +4,11 @@ use std::time::Duration;
 
 use madang_actors::service::operators::client;
 use madang_cluster::Overview;
-use madang_storage::id::LinkId;
-use madang_storage::row::RoomLink;
+use madang_model::id::LinkId;
+use madang_model::row::RoomLink;
 use serde::Serialize;
 
-use super::text;
-use super::{said, shown};
+use super::{said, shown, text};
 use crate::cli::operator::contact::OperatorContact;
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, note};

@@ -1,8 +1,8 @@
 //! Accounts as `madang user` prints them with `--json`. A field never changes its name or meaning.
 
 use madang_actors::service::operators::{AccountDetails, AccountSummary};
-use madang_storage::id::UserId;
-use madang_storage::row::StaffRole;
+use madang_model::id::UserId;
+use madang_model::row::StaffRole;
 use serde::Serialize;
 
 /// A page of accounts.

@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use madang_storage::id::UserId;
-use madang_storage::row::StaffRole;
+use madang_model::id::UserId;
+use madang_model::row::StaffRole;
 
 use super::invitations::InvitationReport;
 use super::report::{

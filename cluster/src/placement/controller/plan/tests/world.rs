@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use madang_storage::row::table;
+use madang_model::row::table;
 
 use super::super::{LeaderReport, META, PlacementStep, plan, targets};
 use crate::placement::controller::absent_nodes::Absences;

@@ -40,7 +40,7 @@ pub fn decode(record: &[u8]) -> Result<(u8, &[u8]), StorageError> {
 }
 
 /// Unwraps a record of the current version; errors name the value as `what`.
-pub(crate) fn open<'a>(record: &'a [u8], what: &dyn Fn() -> String) -> Result<&'a [u8], StorageError> {
+pub fn open<'a>(record: &'a [u8], what: &dyn Fn() -> String) -> Result<&'a [u8], StorageError> {
     let (version, payload) = decode(record).map_err(|error| match error {
         StorageError::Corrupt { what: why } => StorageError::Corrupt { what: format!("{}: {why}", what()) },
         other => other,

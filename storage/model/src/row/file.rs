@@ -1,4 +1,4 @@
-//! The rows of uploaded files. The bytes are in the [`FileStore`](crate::FileStore).
+//! The rows of uploaded files. The bytes are in the `FileStore` of the storage crate.
 
 use std::fmt;
 

@@ -1,8 +1,8 @@
-//! The errors of this crate, split by what the caller can do about them.
+//! The errors of the stores, split by what the caller can do about them.
 
 use std::path::PathBuf;
 
-use crate::log::GroupId;
+use crate::GroupId;
 
 /// Why the storage layer could not carry out an operation. Cheap to clone, since one failed sync answers many
 /// waiters.

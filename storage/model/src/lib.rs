@@ -1,0 +1,13 @@
+//! The types of what is stored: ids, rows, the envelope of a record, and the errors of the stores. It has no RocksDB, so
+//! that the rules and the protocol compile without waiting for it.
+//!
+//! Reading order: `error`, [`record`], [`id`], [`row`].
+
+mod error;
+mod group_id;
+pub mod id;
+pub mod record;
+pub mod row;
+
+pub use error::StorageError;
+pub use group_id::GroupId;
