@@ -5,15 +5,15 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use madang_cluster::rules::command::{Op, Refusal};
-use madang_cluster::rules::event::FeedBatch;
-use madang_cluster::rules::meta::Tunables;
-use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{
     Cluster, ClusterError, EventPage, Leader, LogEnds, LogPage, OnAnswer, PeerService, ServiceId, ShardReader,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, UserRoomRow};
+use madang_rules::command::{Op, Refusal};
+use madang_rules::event::FeedBatch;
+use madang_rules::meta::Tunables;
+use madang_rules::slots::SlotMap;
 use tokio::sync::{broadcast, watch};
 
 use crate::presence::Observers;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use madang_cluster::rules::command::{Reply, RoomOp, StandsIn};
 use madang_cluster::{Cluster, ClusterOptions, LogPage};
 use madang_model::id::{Cid, RoomId, SessionId};
 use madang_model::row::RoomKind;
+use madang_rules::command::{Reply, RoomOp, StandsIn};
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 
 use crate::fake_cluster::{text_of, user};

@@ -8,12 +8,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, ready};
-use madang_cluster::rules::command::{
-    AccountOp, Op, PresenceOp, Refusal, Repeat, Reply, RoomOp, StandsIn, StatusChange,
-};
-use madang_cluster::rules::event::{FeedBatch, RoomEvent, ShardEvent};
-use madang_cluster::rules::meta::Tunables;
-use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{
     ClusterError, EventPage, Freshness, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
 };
@@ -22,6 +16,12 @@ use madang_model::row::{
     EventBody, EventRow, Features, MemberState, PresenceRow, RoomKind, RoomNotifications, RoomRow, Until,
     UserRoomRow,
 };
+use madang_rules::command::{
+    AccountOp, Op, PresenceOp, Refusal, Repeat, Reply, RoomOp, StandsIn, StatusChange,
+};
+use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
+use madang_rules::meta::Tunables;
+use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, watch};
 

@@ -1,9 +1,9 @@
 //! A frame encoder for tests.
 
 use bytes::Bytes;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_rules::event::RoomEvent;
 
 use crate::fake_cluster::text_of;
 use crate::feed_position::Positions;

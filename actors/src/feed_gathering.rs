@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::event::FeedBatch;
+use madang_rules::event::FeedBatch;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
 use tokio::time::{Instant, sleep_until};

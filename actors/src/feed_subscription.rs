@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use madang_cluster::rules::event::FeedBatch;
+use madang_rules::event::FeedBatch;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};

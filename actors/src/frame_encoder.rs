@@ -2,9 +2,9 @@
 //! JSON.
 
 use bytes::Bytes;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_rules::event::RoomEvent;
 
 use crate::feed_position::Positions;
 use crate::notifications::PageNotification;

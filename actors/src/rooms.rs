@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::rules::command::{Outcome, RoomOp};
-use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{ClusterError, EventPage, LogPage, TRACED};
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use madang_rules::command::{Outcome, RoomOp};
+use madang_rules::slots::SlotMap;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tracing::Instrument;
 

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use madang_cluster::rules::command::Outcome;
 use madang_cluster::{ClusterError, Leader, LogPage};
 use madang_model::id::RoomId;
+use madang_rules::command::Outcome;
 use madang_test_support::wait_until;
 use tokio::sync::oneshot;
 

@@ -33,9 +33,9 @@ mod page_cursor;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::rules::command::{AccountOp, Op, Reply, RoomOp};
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
+use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 
 use crate::auth::Passwords;
 use crate::connected_devices::Devices;

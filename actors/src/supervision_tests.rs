@@ -3,11 +3,11 @@
 
 use std::sync::atomic::Ordering;
 
-use madang_cluster::rules::command::Reply;
-use madang_cluster::rules::event::{SessionEnd, ShardEvent};
 use madang_cluster::{ClusterError, LogPage};
 use madang_model::id::{RoomId, SessionId};
 use madang_model::row::MemberState;
+use madang_rules::command::Reply;
+use madang_rules::event::{SessionEnd, ShardEvent};
 use madang_test_support::wait_until;
 
 use crate::error::ActorError;

@@ -4,9 +4,9 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::rules::command::{Reply, RoomOp};
 use madang_cluster::{EventPage, LogPage};
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use madang_rules::command::{Reply, RoomOp};
 use madang_test_support::wait_until;
 
 use crate::actors::{ActorParts, Actors};

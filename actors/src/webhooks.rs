@@ -14,9 +14,9 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use madang_cluster::Cluster;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{LinkId, RoomId};
 use madang_model::row::SigningSecret;
+use madang_rules::event::RoomEvent;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 

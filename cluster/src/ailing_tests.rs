@@ -6,6 +6,8 @@ use std::time::Duration;
 use madang_model::GroupId;
 use madang_model::id::ShardId;
 use madang_model::row::table;
+use madang_rules::command::{MetaOp, Op};
+use madang_rules::meta::{MetaRow, RetentionLimits, Tunables};
 use madang_storage::{LogOptions, LogStore, StateBatch, StateOptions, StateStore};
 use madang_test_support::wait_until;
 use tempfile::TempDir;
@@ -16,8 +18,6 @@ use crate::options::{ClusterOptions, RaftOptions};
 use crate::replication::checkpoint;
 use crate::replication::known_leader::Leader;
 use crate::replication::raft::GroupState;
-use crate::rules::command::{MetaOp, Op};
-use crate::rules::meta::{MetaRow, RetentionLimits, Tunables};
 
 const LIMIT: Duration = Duration::from_secs(30);
 /// The shard that fails, and a healthy one that comes after it.

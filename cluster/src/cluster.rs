@@ -13,6 +13,10 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::command::{MetaOp, Op, Outcome};
+use madang_rules::event::FeedBatch;
+use madang_rules::meta::{MetaRow, SharedCertificate, Tunables};
+use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore};
 use tokio::sync::{broadcast, watch};
 use tracing::Instrument;
@@ -33,10 +37,6 @@ use crate::replication::checkpoint;
 use crate::replication::identity::Beginning;
 use crate::replication::known_leader::Leader;
 use crate::replication::metrics::ClusterMetrics;
-use crate::rules::command::{MetaOp, Op, Outcome};
-use crate::rules::event::FeedBatch;
-use crate::rules::meta::{MetaRow, SharedCertificate, Tunables};
-use crate::rules::slots::SlotMap;
 use crate::start;
 
 /// The target of spans that belong to traces. Logs never show them, and without a collector they cost nothing.

@@ -10,7 +10,7 @@
 //!
 //! Never here: passwords in clear, client JSON, rate limits, presence.
 //!
-//! Each module uses only those before it: [`rules`], [`network`], [`replication`], `reads` (the rows of a
+//! Each module uses only those before it: [`network`], [`replication`], `reads` (the rows of a
 //! shard), `peers` (requests between nodes), `clock`, `router` (commands to the leader of a group),
 //! `remote_reads`, `leader_tasks`, `backup`, `integrity`, [`placement`], `membership`, `node_parts`, `operators`,
 //! `peer_requests`, `start`, [`Cluster`].
@@ -21,7 +21,6 @@ mod backup;
 mod clock;
 mod cluster;
 mod error;
-mod fault_switch;
 mod integrity;
 mod leader_tasks;
 mod membership;
@@ -37,14 +36,12 @@ mod reads;
 mod remote_reads;
 pub mod replication;
 mod router;
-pub mod rules;
 mod start;
 
 pub use backup::parts::{BackupRow, unpack_part};
 pub use backup::row_check::{BackupCheck, stored_files};
 pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
-pub use fault_switch::FaultSwitch;
 pub use operators::client::Operator;
 pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
 pub use peers::backup::{BackupCut, BackupPart};

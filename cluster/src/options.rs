@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use crate::fault_switch::FaultSwitch;
+use madang_rules::fault_switch::FaultSwitch;
+
 use crate::network::link::LinkOptions;
 
 /// Room for a raft entry and its envelope besides the largest message, in bytes.

@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
+use madang_rules::command::Command;
 
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
@@ -25,7 +26,6 @@ use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::read_barrier::current_here;
 use crate::replication::known_leader::Leader;
 use crate::router::settle_here;
-use crate::rules::command::Command;
 
 /// Handles peers' requests. Until this node is part of a cluster, it only answers who it is.
 pub(crate) struct PeerRequests {

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_model::id::{ShardId, UserId};
+use madang_rules::command::{AccountOp, Command, MetaOp, Op, Outcome, RoomOp};
+use madang_rules::meta::{MetaRow, RetentionLimits, Tunables};
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -20,8 +22,6 @@ use crate::replication::groups::Groups;
 use crate::replication::identity::Identity;
 use crate::replication::known_leader::Leader;
 use crate::replication::known_meta::KnownMeta;
-use crate::rules::command::{AccountOp, Command, MetaOp, Op, Outcome, RoomOp};
-use crate::rules::meta::{MetaRow, RetentionLimits, Tunables};
 
 /// How long to wait before a failed command is sent again to the same leader.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(25);

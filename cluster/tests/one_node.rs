@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use madang_cluster::rules::command::{AccountOp, ModerationOp, Op, Refusal, Repeat, Reply, RoomOp, StandsIn};
-use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{Cluster, ClusterOptions, CommandAnswer, EventPage, Leader, LogPage};
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, RoomKind};
+use madang_rules::command::{AccountOp, ModerationOp, Op, Refusal, Repeat, Reply, RoomOp, StandsIn};
+use madang_rules::event::ShardEvent;
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use tokio::sync::oneshot;
 

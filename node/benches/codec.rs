@@ -7,7 +7,6 @@
 use std::hint::black_box;
 
 use criterion::{Criterion, Throughput};
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, EventRow};
 use madang_node::api::messages::Sent;
@@ -15,6 +14,7 @@ use madang_node::api::response::WebSocketReply;
 use madang_node::api::{IncomingObject, Push, Response};
 use madang_node::edge::frame;
 use madang_node::operations::event_answer;
+use madang_rules::event::RoomEvent;
 
 const ROOM: RoomId = RoomId([1; 16]);
 const TEXT_BYTES: usize = 200;

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use madang_cluster::Cluster;
-use madang_cluster::rules::meta::{ClusterKey, MetaRow, SharedCertificate};
+use madang_rules::meta::{ClusterKey, MetaRow, SharedCertificate};
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Http;

@@ -3,7 +3,7 @@
 use aws_lc_rs::agreement::{ECDH_P256, PrivateKey};
 use aws_lc_rs::hmac;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
-use madang_cluster::rules::meta::ClusterKey;
+use madang_rules::meta::ClusterKey;
 
 /// A key pair of P-256.
 pub(crate) struct DerivedKey {

@@ -27,8 +27,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
-use madang_cluster::rules::meta::ClusterKey;
 use madang_model::row::PushAddress;
+use madang_rules::meta::ClusterKey;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::config::Config;

@@ -12,15 +12,15 @@ use madang_actors::cluster_port::{
 };
 use madang_actors::presence::Observers;
 use madang_actors::service::RoomView;
-use madang_cluster::rules::command::{Op, Refusal, Reply};
-use madang_cluster::rules::event::FeedBatch;
-use madang_cluster::rules::meta::Tunables;
-use madang_cluster::rules::slots::SlotMap;
 use madang_cluster::{
     ClusterError, EventPage, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
+use madang_rules::command::{Op, Refusal, Reply};
+use madang_rules::event::FeedBatch;
+use madang_rules::meta::Tunables;
+use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, watch};
 

@@ -24,9 +24,9 @@ use madang_actors::service::{ReadPosition, RoomView};
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
 use madang_actors::{ActorParts, Actors, FrameEncoder};
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_rules::event::RoomEvent;
 
 use fake_cluster::BenchCluster;
 

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{ClusterError, LogEnds, LogPage};
 use madang_model::id::{RoomId, UserId};
+use madang_rules::event::ShardEvent;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::Semaphore;
 

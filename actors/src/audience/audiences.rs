@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_cluster::rules::slots::SlotMap;
 use madang_model::id::{RoomId, ShardId};
+use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

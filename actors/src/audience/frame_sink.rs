@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
+use madang_rules::event::RoomEvent;
 
 use super::machine::{OfferAnswer, Sink};
 use crate::feed_position::FeedPos;

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::RoomId;
+use madang_rules::event::RoomEvent;
 
 use crate::hub::HubId;
 

@@ -1,8 +1,8 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::RoomId;
+use madang_rules::event::RoomEvent;
 use proptest::prelude::*;
 
 use super::machine::{AudienceMachine, Heal, OfferAnswer, Sink};

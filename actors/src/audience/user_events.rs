@@ -8,9 +8,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 use madang_cluster::ClusterError;
-use madang_cluster::rules::event::SessionEnd;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{MemberState, PresenceRow, UserRoomRow};
+use madang_rules::event::SessionEnd;
 use tokio::sync::{Notify, mpsc};
 
 use super::audiences::ShardAudience;

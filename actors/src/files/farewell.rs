@@ -7,8 +7,8 @@ use std::sync::{Arc, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_cluster::rules::meta::NodeState;
 use madang_cluster::{ClusterError, PeerService, ServiceId};
+use madang_rules::meta::NodeState;
 
 use super::FilesShared;
 use super::wire::{FileReply, FileRequest};

@@ -11,8 +11,8 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use madang_cluster::Freshness;
-use madang_cluster::rules::meta::MetaRow;
 use madang_model::row::{FileHash, StoredFile};
+use madang_rules::meta::MetaRow;
 
 use super::named_files::NamedFiles;
 use super::wire::{FileReply, FileRequest};

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use futures_util::future::join_all;
 use madang_cluster::ServiceId;
-use madang_cluster::rules::meta::MetaRow;
 use madang_model::id::{RoomId, ShardId};
+use madang_rules::meta::MetaRow;
 
 use super::wire::{FileReply, FileRequest};
 use super::{FilesError, FilesShared};

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use madang_cluster::rules::meta::HeatLimits;
 use madang_model::id::RoomId;
+use madang_rules::meta::HeatLimits;
 
 use super::wire::RoomLoad;
 

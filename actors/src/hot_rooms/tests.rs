@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::rules::meta::HeatLimits;
 use madang_cluster::{Leader, LogPage};
 use madang_model::id::RoomId;
 use madang_model::row::RoomKind;
+use madang_rules::meta::HeatLimits;
 
 use super::merge::merge;
 use super::wire::RoomLoad;

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     AutomaticAuthor, EventBody, Everybody, Extra, MemberRow, MemberState, NotificationReason as Reason,
     NotificationSubject as Subject, RoomRow, Switch,
 };
+use madang_rules::event::RoomEvent;
 
 use super::wire::UserNotice;
 

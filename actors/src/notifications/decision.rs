@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::command::Ring;
 use madang_model::row::{NotificationReason as Reason, RoomNotifications, Switch};
+use madang_rules::command::Ring;
 
 /// All that the decision depends on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

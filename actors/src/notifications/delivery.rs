@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::ClusterError;
-use madang_cluster::rules::command::NotificationOp;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
     AutomaticAuthor, Content, EventBody, NotificationSubject as Subject, PushAddress, PushDevice,
     QueuedPushRow, Switch,
 };
+use madang_rules::command::NotificationOp;
+use madang_rules::event::RoomEvent;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 

@@ -8,11 +8,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_cluster::rules::command::Op;
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::NotificationReason;
+use madang_rules::command::Op;
+use madang_rules::event::RoomEvent;
 use tokio::time::Instant;
 
 use super::concerned::{self, Concerned};

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::rules::event::{FeedBatch, RoomEvent, ShardEvent};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::EventBody;
+use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, timeout};

@@ -5,14 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::rules::command::{
-    AccountOp, NotificationCall, NotificationOp, Op, ReadNotifications, Ring,
-};
 use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::UserId;
 use madang_model::row::{
     Blocked, NotificationReason as Reason, NotificationSubject, RoomNotifications, Switch,
 };
+use madang_rules::command::{AccountOp, NotificationCall, NotificationOp, Op, ReadNotifications, Ring};
 use tokio::time::timeout;
 
 use super::NotificationsShared;

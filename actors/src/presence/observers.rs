@@ -43,9 +43,9 @@ pub(crate) async fn read_observers(reader: &ShardReader, user: &UserId) -> Resul
 
 #[cfg(test)]
 mod tests {
-    use madang_cluster::rules::command::{AccountOp, ContactOp, Op};
     use madang_cluster::{Cluster, ClusterOptions};
     use madang_model::row::{ContactSide, Effect};
+    use madang_rules::command::{AccountOp, ContactOp, Op};
     use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
     use tokio::sync::oneshot;
 

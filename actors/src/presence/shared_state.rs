@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 
 use futures_util::FutureExt;
 use madang_cluster::CommandAnswer;
-use madang_cluster::rules::command::{AccountOp, Op, PresenceOp};
-use madang_cluster::rules::slots::SlotMap;
 use madang_model::id::{SessionId, ShardId, UserId};
 use madang_model::row::{PresenceRow, Visibility};
+use madang_rules::command::{AccountOp, Op, PresenceOp};
+use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

@@ -2,10 +2,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use madang_cluster::Leader;
-use madang_cluster::rules::command::{PresenceOp, StatusChange};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row;
 use madang_model::row::{Feature, MemberState, Status, Visibility};
+use madang_rules::command::{PresenceOp, StatusChange};
 use madang_test_support::wait_until;
 
 use super::observers::Observers;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
-use madang_cluster::rules::command::{Op, Outcome, Refusal, Reply};
 use madang_cluster::{ClusterError, CommandAnswer, LogPage};
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::command::{Op, Outcome, Refusal, Reply};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
 use super::heat::RequestKind;

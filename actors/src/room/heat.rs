@@ -7,8 +7,8 @@
 //! seconds are averaged, so a rate is exact over its window, lags by one second, and is 0 once the window has
 //! passed.
 
-use madang_cluster::rules::command::{RoomOp, WebhookOp};
-use madang_cluster::rules::meta::HeatLimits;
+use madang_rules::command::{RoomOp, WebhookOp};
+use madang_rules::meta::HeatLimits;
 
 /// Seconds over which a rate is averaged.
 const WINDOW_S: usize = 3;

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::meta::HeatLimits;
 use madang_model::id::RoomId;
+use madang_rules::meta::HeatLimits;
 
 use super::heat::{HeatMeter, RequestKind};
 use crate::hot_rooms::HotRoomBoard;

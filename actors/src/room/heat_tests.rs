@@ -1,6 +1,6 @@
-use madang_cluster::rules::command::{MessageOp, RoomOp};
-use madang_cluster::rules::meta::HeatLimits;
 use madang_model::id::UserId;
+use madang_rules::command::{MessageOp, RoomOp};
+use madang_rules::meta::HeatLimits;
 use proptest::prelude::*;
 
 use super::heat::{Heat, HeatMeter, HeatReading, RequestKind};

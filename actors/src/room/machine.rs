@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use madang_cluster::rules::command::RoomOp;
-use madang_cluster::rules::event::RoomEvent;
-use madang_cluster::rules::meta::JoinLimits;
 use madang_cluster::{EventPage, LogPage};
 use madang_model::id::UserId;
+use madang_rules::command::RoomOp;
+use madang_rules::event::RoomEvent;
+use madang_rules::meta::JoinLimits;
 
 use super::admission::Admission;
 use super::heat::RequestKind;

@@ -1,11 +1,11 @@
 use std::sync::Arc;
 
 use madang_cluster::LogPage;
-use madang_cluster::rules::command::RoomOp;
-use madang_cluster::rules::event::{LogChange, RoomEvent};
-use madang_cluster::rules::meta::JoinLimits;
 use madang_model::id::{Cid, RoomId};
 use madang_model::row::{EditedTo, EventBody, Mentions};
+use madang_rules::command::RoomOp;
+use madang_rules::event::{LogChange, RoomEvent};
+use madang_rules::meta::JoinLimits;
 use proptest::prelude::*;
 
 use super::machine::{RoomEffect, RoomMachine};

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use madang_cluster::rules::command::{Outcome, RoomOp};
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, EventPage, LogPage};
 use madang_model::id::{SessionId, UserId};
+use madang_rules::command::{Outcome, RoomOp};
+use madang_rules::event::RoomEvent;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::shared_reads::{PageKey, SharedPage};

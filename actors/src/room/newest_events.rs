@@ -4,9 +4,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use madang_cluster::rules::event::{LogChange, RoomEvent};
 use madang_cluster::{EventPage, LogPage};
 use madang_model::row::EventBody;
+use madang_rules::event::{LogChange, RoomEvent};
 
 use super::mailbox::PageRequest;
 

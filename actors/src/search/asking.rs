@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::ServiceId;
-use madang_cluster::rules::meta::MetaRow;
 use madang_model::id::{RoomId, ShardId};
+use madang_rules::meta::MetaRow;
 use tokio::time::timeout;
 
 use super::wire::{MessageHit, MessageSearch, SearchReply};

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::row::{Content, EventBody, Extra};
+use madang_rules::event::RoomEvent;
 use madang_search::{ContentKind, IndexChange, IndexedMessage};
 
 /// What an event means for the index.

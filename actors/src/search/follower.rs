@@ -5,11 +5,11 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use madang_cluster::rules::event::{FeedBatch, RoomEvent, ShardEvent};
-use madang_cluster::rules::meta::MetaRow;
 use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
+use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
+use madang_rules::meta::MetaRow;
 use madang_search::{IndexChange, IndexPosition, SearchError};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;

@@ -1,10 +1,10 @@
 //! The errors of operations, split by what the client can do.
 
 use madang_cluster::ClusterError;
-use madang_cluster::rules::command::Refusal;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::BotScope;
+use madang_rules::command::Refusal;
 
 use crate::auth::PasswordError;
 use crate::error::ActorError;

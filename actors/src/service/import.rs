@@ -8,8 +8,8 @@ mod handler;
 mod wire;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
 use madang_model::id::{Cid, IdentityId, RoomId, UserId};
+use madang_rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
 use sha2::{Digest, Sha256};
 
 use super::operators::OPERATOR_NAME;

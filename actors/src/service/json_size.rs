@@ -1,8 +1,8 @@
 //! Estimates the size of items in a page's JSON. JSON writes one control character as six. If only the stored
 //! bytes were counted, one user's texts could make other users' pages longer than their connections accept.
 
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::row::{EventBody, ReportQuote, ReportRow};
+use madang_rules::event::RoomEvent;
 
 /// The size of an event, a quote or a report besides its texts.
 const BASE: usize = 128;

@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use madang_cluster::rules::command::{Op, ReindexOp};
 use madang_cluster::{Cluster, DirectoryEntry, Name};
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::command::{Op, ReindexOp};
 use tokio::time::sleep;
 
 use super::ServiceError;

@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
-use madang_cluster::rules::command::Refusal;
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{Freshness, ShardReader};
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{
     MemberRow, MemberState, Retention, Role, RoomKind, RoomLife, RoomNotifications, RoomRow, Until,
     UserRoomRow,
 };
+use madang_rules::command::Refusal;
+use madang_rules::event::RoomEvent;
 
 use super::readers::ShardReaders;
 use super::{ServiceError, json_size};

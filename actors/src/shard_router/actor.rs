@@ -4,9 +4,9 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{ClusterError, Leader, ServiceId};
 use madang_model::id::RoomId;
+use madang_rules::event::ShardEvent;
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
 
 use super::command_route::{CommandRoute, RouterStep, TurnedAway};

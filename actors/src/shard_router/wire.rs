@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 use madang_cluster::ClusterError;
-use madang_cluster::rules::command::{Outcome, RoomOp};
 use madang_model::id::{RoomId, SessionId, UserId};
+use madang_rules::command::{Outcome, RoomOp};
 use serde::{Deserialize, Serialize};
 
 use crate::error::ActorError;
@@ -152,7 +152,7 @@ impl From<RoomFailure> for ActorError {
 
 #[cfg(test)]
 mod tests {
-    use madang_cluster::rules::command::{Refusal, Reply};
+    use madang_rules::command::{Refusal, Reply};
 
     use super::*;
     use crate::fake_cluster::user;

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use madang_cluster::rules::meta::ShedLimits;
 use madang_model::id::RoomId;
+use madang_rules::meta::ShedLimits;
 
 use super::ladder::Ladder;
 use super::level::{ShedLevel, ShedSteps};

@@ -5,7 +5,7 @@
 //! exceeded for long enough: a room that suddenly is a hundred times too busy does not stop at each level
 //! while other rooms wait. It falls one level at a time.
 
-use madang_cluster::rules::meta::ShedLimits;
+use madang_rules::meta::ShedLimits;
 
 use super::level::{ShedClass, ShedLevel};
 

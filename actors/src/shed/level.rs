@@ -1,6 +1,6 @@
 //! The shed levels, and what is left out at each.
 
-use madang_cluster::rules::meta::ShedLimits;
+use madang_rules::meta::ShedLimits;
 use serde::{Deserialize, Serialize};
 
 /// What is shed in a room, in this order. Sent between nodes: the number of a variant (its serde name) never

@@ -3,7 +3,7 @@
 //! While nobody waits for the threads that deliver, a room may have as many deliveries as META allows. On a busy node it
 //! is shed from a tenth of that on. Deliveries that nobody waits for are no reason to leave anything out.
 
-use madang_cluster::rules::meta::ShedLimits;
+use madang_rules::meta::ShedLimits;
 
 /// On a busy node a room is shed from this part of a threshold on …
 const BUSY_PART: u32 = 10;

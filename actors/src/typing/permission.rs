@@ -1,12 +1,12 @@
 //! Decides whether a user may send typing notices to a room. Notices are not in the log, so no replicated
 //! state machine decides this. The rules follow the current rows of the room's shard on its leader.
 
-use madang_cluster::rules::command::Refusal;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     Blocked, DirectBlocksRow, Feature, MemberRow, MemberState, Right, RoomKind, RoomLife, RoomRow,
 };
+use madang_rules::command::Refusal;
 
 use crate::cluster_port::TypingPermission;
 

@@ -2,9 +2,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use madang_cluster::Leader;
-use madang_cluster::rules::command::Refusal;
 use madang_model::id::{RoomId, SessionId};
 use madang_model::row::MemberState;
+use madang_rules::command::Refusal;
 use madang_test_support::wait_until;
 
 use super::Typing;

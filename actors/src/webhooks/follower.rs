@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_cluster::rules::event::{FeedBatch, ShardEvent};
 use madang_cluster::{ClusterError, WebhookPosition};
 use madang_model::id::{LinkId, RoomId, ShardId};
+use madang_rules::event::{FeedBatch, ShardEvent};
 use tokio::sync::Notify;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;

@@ -4,11 +4,11 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use madang_cluster::rules::command::{DeliveredUpTo, Op, RoomOp, WebhookOp};
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{ClusterError, LogPage, ShardReader, WebhookPosition};
 use madang_model::id::{LinkId, RoomId, ShardId, UserId};
 use madang_model::row::{AutomaticAuthor, EventBody, ReceiverState, RoomLife, WebhookTargetRow};
+use madang_rules::command::{DeliveredUpTo, Op, RoomOp, WebhookOp};
+use madang_rules::event::RoomEvent;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};
 

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_model::row::FileHash;
+use madang_rules::fault_switch::FaultSwitch;
 use madang_storage::{StateStore, StateView};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use super::parts::{self, PackedPart};
 use crate::error::ClusterError;
-use crate::fault_switch::FaultSwitch;
 use crate::peers::backup::BackupPart;
 
 /// After this time without a request the rows are given up. While they are kept, RocksDB cannot remove old versions.

@@ -7,12 +7,12 @@ use std::ops::ControlFlow;
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::row::FileHash;
+use madang_rules::slots::hash;
 use madang_storage::{Direction, KeyRange, ScanLimit, StateView, prefix_end};
 use sha2::{Digest, Sha256};
 
 use crate::peers::backup::BackupPart;
 use crate::replication::raft::GroupState;
-use crate::rules::slots::hash;
 
 /// The size of a part on average, before compression, in bytes.
 const PART_BYTES: u64 = 256 << 10;

@@ -6,10 +6,10 @@ use madang_model::StorageError;
 use madang_model::row::{
     FileRow, MemberRow, MemberState, PictureRow, RoomLife, RoomRow, Row, StoredFile, check_row, table,
 };
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::meta::{META_KEY, MetaRow};
 
 use super::parts::BackupRow;
-use crate::rules::command_scope::{COUNTERS_KEY, ShardCounters};
-use crate::rules::meta::{META_KEY, MetaRow};
 
 /// The length of a room's id, with which keys begin.
 const ROOM_BYTES: usize = 16;

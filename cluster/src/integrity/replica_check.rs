@@ -8,6 +8,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
+use madang_rules::meta::MetaRow;
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 use tokio_util::sync::CancellationToken;
@@ -16,7 +17,6 @@ use crate::error::ClusterError;
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::replication::write_sums::{SumsByEntries, SumsComparison, compare};
 use crate::router::ClusterRouter;
-use crate::rules::meta::MetaRow;
 
 /// The hash of the running program. Replicas are compared only with those of the same one: another may rightly write
 /// something else.

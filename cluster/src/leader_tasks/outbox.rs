@@ -15,6 +15,8 @@ use std::time::Duration;
 
 use madang_model::id::ShardId;
 use madang_model::row::{Effect, EffectTarget};
+use madang_rules::command::Op;
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use tokio::sync::Notify;
 
 use crate::error::ClusterError;
@@ -22,8 +24,6 @@ use crate::leader_tasks::task::LeaderTask;
 use crate::reads::reader::LocalReader;
 use crate::replication::leader_calls::LeaderCalls;
 use crate::router::ClusterRouter;
-use crate::rules::command::Op;
-use crate::rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use round::{OutboxPort, WaitingEffect};
 
 /// Delivers a shard's outbox.

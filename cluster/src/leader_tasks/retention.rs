@@ -7,15 +7,15 @@ use std::time::Duration;
 
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{DefaultRetention, ExpiredLog, Retention, RoomRetention};
+use madang_rules::command::{Op, Reply, SweepOp};
+use madang_rules::meta::RetentionLimits;
+use madang_rules::room::expiry::has_expired;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::error::ClusterError;
 use crate::reads::reader::LocalReader;
 use crate::router::ClusterRouter;
-use crate::rules::command::{Op, Reply, SweepOp};
-use crate::rules::meta::RetentionLimits;
-use crate::rules::room::expiry::has_expired;
 
 /// How often to check whether a shard is due.
 const LOOK_EVERY: Duration = Duration::from_millis(500);

@@ -10,6 +10,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use madang_model::id::ShardId;
 use madang_model::row::SweepRow;
+use madang_rules::command::{Op, Reply, SweepOp};
+use madang_rules::room::WAITING_FILE_MS;
+use madang_rules::sweep::Swept;
 use tokio::sync::Notify;
 
 use super::time_correction;
@@ -18,9 +21,6 @@ use crate::leader_tasks::task::LeaderTask;
 use crate::reads::reader::LocalReader;
 use crate::replication::leader_calls::LeaderCalls;
 use crate::router::ClusterRouter;
-use crate::rules::command::{Op, Reply, SweepOp};
-use crate::rules::room::WAITING_FILE_MS;
-use crate::rules::sweep::Swept;
 
 /// The most sweeps that are read at once.
 const SWEEPS_AT_ONCE: usize = 64;

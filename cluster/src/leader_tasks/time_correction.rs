@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use madang_model::id::ShardId;
+use madang_rules::command::{Op, SweepOp};
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::time::TABLES;
 
 use crate::error::ClusterError;
 use crate::reads::reader::LocalReader;
 use crate::router::ClusterRouter;
-use crate::rules::command::{Op, SweepOp};
-use crate::rules::command_scope::{COUNTERS_KEY, ShardCounters};
-use crate::rules::time::TABLES;
 
 /// Corrects a shard, if its clock was set back and has run on for a minute since. If this node stops leading,
 /// the new leader starts from the beginning.

@@ -6,8 +6,9 @@
 
 use std::time::{Duration, Instant};
 
+use madang_rules::meta::MetaRow;
+
 use crate::network::link::PROTOCOL_VERSION;
-use crate::rules::meta::MetaRow;
 
 /// Since when every node can read the newest format, as this node has observed it. This is not stored: a
 /// restarted node starts to count again.
@@ -42,8 +43,9 @@ fn is_ready(meta: &MetaRow) -> bool {
 mod tests {
     use std::collections::BTreeMap;
 
+    use madang_rules::meta::{NodeRow, NodeState, Tunables};
+
     use super::*;
-    use crate::rules::meta::{NodeRow, NodeState, Tunables};
 
     const AFTER: Duration = Duration::from_secs(3_600);
 

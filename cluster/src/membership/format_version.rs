@@ -8,6 +8,8 @@ use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use madang_model::StorageError;
+use madang_rules::command::MetaOp;
+use madang_rules::meta::{ClusterKey, MetaRow};
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
@@ -16,8 +18,6 @@ use crate::network::link::PROTOCOL_VERSION;
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest};
 use crate::replication::known_leader::Leader;
 use crate::router::ClusterRouter;
-use crate::rules::command::MetaOp;
-use crate::rules::meta::{ClusterKey, MetaRow};
 
 /// How often a node checks whether it is time to switch.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -4,11 +4,11 @@
 use std::sync::Weak;
 use std::time::Duration;
 
+use madang_rules::command::MetaOp;
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
 use super::old_copy;
-use crate::rules::command::MetaOp;
 
 /// How long to wait before a failed report is sent again.
 const AGAIN_AFTER: Duration = Duration::from_millis(500);

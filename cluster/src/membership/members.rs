@@ -3,6 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use madang_model::folder_stamp::FolderStamp;
+use madang_rules::command::NewNode;
+use madang_rules::meta::{MetaRow, NodeState};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -14,9 +17,6 @@ use crate::peers::message::ClusterView;
 use crate::peers::raft_transport::LinkTransport;
 use crate::replication::identity::Identity;
 use crate::router::ClusterRouter;
-use crate::rules::command::NewNode;
-use crate::rules::folder_stamp::FolderStamp;
-use crate::rules::meta::{MetaRow, NodeState};
 
 /// What this node knows about the members of its cluster, besides META's state.
 pub(crate) struct Membership {

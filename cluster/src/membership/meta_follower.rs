@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::StorageError;
+use madang_rules::meta::{META_KEY, MetaRow, NodeState};
+use madang_rules::replica_id::ReplicaId;
 use madang_storage::LogStore;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
@@ -17,8 +19,6 @@ use crate::reads::reader::LocalReader;
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::groups::Groups;
 use crate::replication::raft::AppliedWatch;
-use crate::rules::meta::{META_KEY, MetaRow, NodeState};
-use crate::rules::replica_id::ReplicaId;
 
 /// The name under which META's state is saved beside the log.
 const REMEMBERED: &str = "cluster";

@@ -11,6 +11,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::join_all;
 use madang_model::StorageError;
+use madang_model::folder_stamp::FolderStamp;
+use madang_rules::command::{MetaRefusal, Refusal};
+use madang_rules::meta::MetaRow;
 use madang_storage::LogStore;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
@@ -19,9 +22,6 @@ use super::members::Membership;
 use crate::error::ClusterError;
 use crate::network::link::PeerLinks;
 use crate::peers::message::{OperatorAnswer, OperatorRequest, decode, encode};
-use crate::rules::command::{MetaRefusal, Refusal};
-use crate::rules::folder_stamp::FolderStamp;
-use crate::rules::meta::MetaRow;
 
 /// The name under which the stamp is saved beside the log.
 const STAMP: &str = "stamp";

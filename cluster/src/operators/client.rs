@@ -7,16 +7,15 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_rules::command::MetaOp;
+use madang_rules::meta::{NodeState, Tunables};
 
 use crate::error::ClusterError;
 use crate::network::link::{LinkClientOptions, ask};
 use crate::peers::backup::{BackupAnswer, BackupCut, BackupPart, BackupRequest};
-use crate::peers::message::FormatView;
-use crate::peers::message::{OperatorAnswer, OperatorRequest, decode, encode};
+use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
-use crate::rules::command::MetaOp;
-use crate::rules::meta::{NodeState, Tunables};
 
 /// How long a node may take to answer.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(10);

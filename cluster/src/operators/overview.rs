@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use madang_rules::meta::NodeState;
+use madang_rules::replica_id::ReplicaId;
+
 use crate::peers::group_statuses;
 use crate::peers::message::GroupStatus;
 use crate::peers::overview::{GroupView, NodeView, Overview};
 use crate::placement::controller::targets;
 use crate::replication::group_handle::GroupHandle;
 use crate::router::ClusterRouter;
-use crate::rules::meta::NodeState;
-use crate::rules::replica_id::ReplicaId;
 
 /// The state of the cluster, as far as its nodes can be reached.
 pub(crate) async fn overview(router: &ClusterRouter) -> Overview {

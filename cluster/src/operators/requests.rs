@@ -2,6 +2,7 @@
 //! operators' command lines.
 
 use bytes::Bytes;
+use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 
 use super::overview::overview;
 use crate::backup::begin;
@@ -11,7 +12,6 @@ use crate::node_parts::NodeParts;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
 use crate::peers::service::ServiceId;
 use crate::router::ClusterRouter;
-use crate::rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 
 /// The services above the cluster layer that operators may use.
 const FOR_OPERATORS: [ServiceId; 4] =

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_rules::fault_switch::FaultSwitch;
 use tokio::time::timeout;
 
 use super::Peers;
 use super::message::{GroupStatus, PeerAnswer, PeerRequest};
-use crate::fault_switch::FaultSwitch;
 use crate::replication::groups::Groups;
 
 /// How long a node may take to answer.

@@ -3,10 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
+use madang_model::folder_stamp::FolderStamp;
+use madang_rules::command::{Command, MetaOp, NewNode, Outcome, serde_id};
+use madang_rules::event::ShardEvent;
+use madang_rules::replica_id::ReplicaId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-
-use bytes::Bytes;
 
 use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::overview::Overview;
@@ -15,10 +18,6 @@ use crate::error::ClusterError;
 use crate::reads::reader::{Query, QueryAnswer};
 use crate::replication::raft::MembershipChange;
 use crate::replication::write_sums::SumsByEntries;
-use crate::rules::command::{Command, MetaOp, NewNode, Outcome, serde_id};
-use crate::rules::event::ShardEvent;
-use crate::rules::folder_stamp::FolderStamp;
-use crate::rules::replica_id::ReplicaId;
 
 /// The numbers of the cluster layer's own services. Higher numbers belong to the layers above:
 /// [`crate::ServiceId`].

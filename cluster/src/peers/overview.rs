@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use madang_rules::meta::{NodeState, Tunables};
 use serde::{Deserialize, Serialize};
-
-use crate::rules::meta::{NodeState, Tunables};
 
 /// The state of the whole cluster, as one node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

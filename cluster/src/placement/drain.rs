@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
+use madang_rules::command::MetaOp;
+use madang_rules::meta::NodeState;
+use madang_rules::replica_id::ReplicaId;
 use tokio::time::{Instant, timeout_at};
 
 use crate::replication::group_handle::{GroupHandle, Replica};
 use crate::replication::known_leader::Leader;
 use crate::replication::raft::MembershipChange;
 use crate::router::ClusterRouter;
-use crate::rules::command::MetaOp;
-use crate::rules::meta::NodeState;
-use crate::rules::replica_id::ReplicaId;
 
 /// How long META may take to mark this node as draining. Without that, leadership might be transferred back.
 const TOLD_WITHIN: Duration = Duration::from_secs(1);

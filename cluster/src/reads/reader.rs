@@ -30,9 +30,9 @@ use madang_model::id::{IdentityId, RoomId, SessionId, UserId};
 use madang_model::row::{
     DirectBlocksRow, IdentityRow, MemberRow, PresenceRow, RoomRow, SessionRow, UserRoomRow, UserRow,
 };
+use madang_rules::event::RoomEvent;
 
 use crate::error::ClusterError;
-use crate::rules::event::RoomEvent;
 
 pub use contacts::Name;
 pub use files::FileEntry;

@@ -10,6 +10,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_model::id::ShardId;
+use madang_rules::event::{FeedBatch, ShardEvent};
 use parking_lot::Mutex;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
 use tokio::sync::{broadcast, watch};
@@ -23,7 +24,6 @@ use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::known_leader::Leader;
 use crate::router::ClusterRouter;
-use crate::rules::event::{FeedBatch, ShardEvent};
 
 /// How long a request waits for an event before the answer is empty.
 const NEWS_WITHIN: Duration = Duration::from_secs(1);

@@ -5,15 +5,15 @@
 
 use std::sync::Arc;
 
+use madang_rules::command::{Command, CommandBatch, Outcome};
+use madang_rules::fault_switch::FaultSwitch;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use super::early_answer::guess;
 use crate::error::ClusterError;
-use crate::fault_switch::FaultSwitch;
 use crate::options::ClusterOptions;
 use crate::replication::metrics::CommandCounters;
 use crate::replication::raft::RaftGroup;
-use crate::rules::command::{Command, CommandBatch, Outcome};
 
 /// The answer to a submitted command.
 pub type CommandAnswer = Result<Outcome, ClusterError>;

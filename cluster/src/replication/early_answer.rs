@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use super::known_leader::Leader;
 use super::raft::RaftGroup;
+use madang_rules::command::{Command, Outcome};
+use madang_rules::command_scope::COUNTERS_KEY;
 #[cfg(doc)]
-use crate::fault_switch::FaultSwitch;
-use crate::rules::command::{Command, Outcome};
-use crate::rules::command_scope::COUNTERS_KEY;
-use crate::rules::rows::RowSet;
-use crate::rules::shard;
+use madang_rules::fault_switch::FaultSwitch;
+use madang_rules::rows::RowSet;
+use madang_rules::shard;
 
 /// The answers, from the applied rows. `None` if only the usual answer is possible: this node does not lead,
 /// cannot read its rows, or the group is META.

@@ -6,6 +6,8 @@ use std::sync::atomic::AtomicU64;
 
 use madang_model::GroupId;
 use madang_model::id::ShardId;
+use madang_rules::event::FeedBatch;
+use madang_rules::replica_id::ReplicaId;
 use madang_storage::{LogStore, StateStore};
 use parking_lot::RwLock;
 use tokio::sync::{Notify, broadcast, oneshot, watch};
@@ -17,8 +19,6 @@ use crate::replication::known_leader::{KnownLeader, Leader};
 use crate::replication::leader_calls::LeaderCalls;
 use crate::replication::metrics::CommandCounters;
 use crate::replication::raft::{GroupParts, GroupState, PeerTransport, RaftGroup};
-use crate::rules::event::FeedBatch;
-use crate::rules::replica_id::ReplicaId;
 
 /// What all groups on this node share.
 pub(crate) struct GroupResources {

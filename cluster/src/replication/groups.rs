@@ -5,6 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use madang_model::GroupId;
 use madang_model::id::ShardId;
+use madang_rules::meta::MetaRow;
+use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore};
 use tokio::sync::Notify;
 
@@ -12,8 +14,6 @@ use super::group_handle::{GroupHandle, GroupResources, Replica};
 use super::known_leader::Leader;
 use crate::error::ClusterError;
 use crate::options::ClusterOptions;
-use crate::rules::meta::MetaRow;
-use crate::rules::slots::SlotMap;
 
 /// All groups.
 pub(crate) struct Groups {

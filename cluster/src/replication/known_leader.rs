@@ -3,10 +3,9 @@
 
 use std::sync::Arc;
 
+use madang_rules::replica_id::ReplicaId;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
-
-use crate::rules::replica_id::ReplicaId;
 
 /// The leader of a group, as far as this node knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
+use madang_rules::meta::MetaRow;
 use tokio::sync::watch;
-
-use crate::rules::meta::MetaRow;
 
 /// The newest state that this node has. Others can wait for changes.
 pub(crate) struct KnownMeta(watch::Sender<Arc<MetaRow>>);

@@ -1,9 +1,8 @@
 //! Wakes the tasks of a shard's leader when an event in the shard's feed asks for them. Most events ask for none, and a
 //! task that heard the feed would wake for each.
 
+use madang_rules::event::ShardEvent;
 use tokio::sync::Notify;
-
-use crate::rules::event::ShardEvent;
 
 /// The calls for the tasks of one shard. One that nobody waits for is kept.
 #[derive(Debug, Default)]
@@ -37,9 +36,9 @@ mod tests {
     use std::pin::pin;
 
     use madang_model::id::{SessionId, UserId};
+    use madang_rules::event::SessionEnd;
 
     use super::*;
-    use crate::rules::event::SessionEnd;
 
     #[test]
     fn events_wake_the_tasks_that_they_ask_for() {

@@ -9,6 +9,8 @@ use std::ops::ControlFlow;
 use bytes::Bytes;
 use madang_model::row::{RoomRow, Row, WebhookTargetRow, table};
 use madang_model::{GroupId, StorageError};
+use madang_rules::command::NewNode;
+use madang_rules::meta::{self, META_KEY, MetaRow};
 use madang_storage::{Direction, KeyRange, LogStore, ScanLimit, StateBatch, StateStore};
 use tokio::sync::oneshot;
 
@@ -20,8 +22,6 @@ use crate::membership::meta_follower::remember;
 use crate::network::link::PROTOCOL_VERSION;
 use crate::replication::identity::Identity;
 use crate::replication::raft::{GroupState, RestoredGroup};
-use crate::rules::command::NewNode;
-use crate::rules::meta::{self, META_KEY, MetaRow};
 
 /// The name under which the log notes that a restore has begun.
 const UNFINISHED: &str = "restore";

@@ -5,6 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_model::folder_stamp::FolderStamp;
+use madang_rules::command::{MetaOp, NewNode};
+use madang_rules::meta::{ClusterKey, MetaRow, Tunables};
+use madang_rules::replica_id::ReplicaId;
+use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore};
 use tokio_util::sync::CancellationToken;
 
@@ -14,9 +19,8 @@ use crate::clock::ClusterClock;
 use crate::error::ClusterError;
 use crate::integrity::{disk_check, replica_check};
 use crate::leader_tasks::outbox::Delivering;
-use crate::leader_tasks::retention;
 use crate::leader_tasks::sweeper::Sweeping;
-use crate::leader_tasks::task;
+use crate::leader_tasks::{retention, task};
 use crate::membership::members::{Membership, describe};
 use crate::membership::meta_follower::recall;
 use crate::membership::{
@@ -41,11 +45,6 @@ use crate::replication::groups::Groups;
 use crate::replication::identity::{Beginning, Identity};
 use crate::replication::known_meta::KnownMeta;
 use crate::router::ClusterRouter;
-use crate::rules::command::{MetaOp, NewNode};
-use crate::rules::folder_stamp::FolderStamp;
-use crate::rules::meta::{ClusterKey, MetaRow, Tunables};
-use crate::rules::replica_id::ReplicaId;
-use crate::rules::slots::SlotMap;
 
 /// How long a seed may take to answer.
 const PROBE_WITHIN: Duration = Duration::from_secs(3);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use madang_cluster::ClusterOptions;
-use madang_cluster::rules::meta::{NodeState, Tunables};
+use madang_rules::meta::{NodeState, Tunables};
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
-use madang_cluster::rules::command::{AccountOp, Op, RoomOp};
-use madang_cluster::{BackupCheck, BackupRow, ClusterOptions, FaultSwitch, unpack_part};
+use madang_cluster::{BackupCheck, BackupRow, ClusterOptions, unpack_part};
 use madang_model::id::RoomId;
 use madang_model::row::{Effect, MemberRow, MemberState, OutboxRow, Row, UserRoomRow, table};
+use madang_rules::command::{AccountOp, Op, RoomOp};
+use madang_rules::fault_switch::FaultSwitch;
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::command::{AccountOp, Op, Repeat, Reply, RoomOp};
-use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{Beginning, ClusterOptions, Freshness};
+use madang_rules::command::{AccountOp, Op, Repeat, Reply, RoomOp};
+use madang_rules::event::ShardEvent;
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -4,7 +4,8 @@ use std::ops::Range;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use madang_cluster::{ClusterOptions, DiskCheckOptions, FaultSwitch};
+use madang_cluster::{ClusterOptions, DiskCheckOptions};
+use madang_rules::fault_switch::FaultSwitch;
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::command::{Op, RoomOp, StandsIn};
-use madang_cluster::rules::event::{FeedBatch, ShardEvent};
-use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{ClusterOptions, Leader, RaftOptions};
 use madang_model::id::{RoomId, ShardId};
+use madang_rules::command::{Op, RoomOp, StandsIn};
+use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::meta::Tunables;
 use madang_test_support::ask_until;
 use tokio::sync::broadcast::Receiver;
 

@@ -5,9 +5,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use madang_cluster::Cluster;
-use madang_cluster::rules::command::{Op, Reply};
-use madang_cluster::rules::event::ShardEvent;
-use madang_cluster::rules::meta::NodeState;
+use madang_rules::command::{Op, Reply};
+use madang_rules::event::ShardEvent;
+use madang_rules::meta::NodeState;
 use madang_test_support::ask_until;
 use tokio::task::JoinHandle;
 

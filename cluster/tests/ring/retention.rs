@@ -5,10 +5,10 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 use madang_cluster::ClusterOptions;
-use madang_cluster::rules::command::{ImportOp, ImportedMessage, RoomOp, StandsIn};
-use madang_cluster::rules::meta::{RetentionLimits, Tunables};
 use madang_model::id::Cid;
 use madang_model::row::{RoomKind, RoomLife, table};
+use madang_rules::command::{ImportOp, ImportedMessage, RoomOp, StandsIn};
+use madang_rules::meta::{RetentionLimits, Tunables};
 use madang_storage::{Direction, KeyRange, ScanLimit, StateOptions, StateStore};
 use madang_test_support::ask_until;
 

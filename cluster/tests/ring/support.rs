@@ -4,11 +4,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use madang_cluster::network::link::LinkClientOptions;
-use madang_cluster::rules::command::{Op, Outcome, RoomOp, StandsIn};
 use madang_cluster::{Cluster, ClusterOptions, Freshness, Leader, LogPage, Operator};
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, RoomKind};
+use madang_rules::command::{Op, Outcome, RoomOp, StandsIn};
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::ask_until;
 use tempfile::TempDir;

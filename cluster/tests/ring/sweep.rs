@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use futures_util::{StreamExt, stream};
 use madang_cluster::Cluster;
-use madang_cluster::rules::command::{ModerationOp, Op, RoomOp};
 use madang_model::id::UserId;
+use madang_rules::command::{ModerationOp, Op, RoomOp};
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;

@@ -61,9 +61,9 @@ const STAGES: [(&str, &[&str]); 18] = [
     ("rows of the state", &["madang_storage::state::"]),
     (
         "records and commands as bytes",
-        &["madang_model::row::", "madang_model::record::", "madang_cluster::rules::command::"],
+        &["madang_model::row::", "madang_model::record::", "madang_rules::command::"],
     ),
-    ("deciding", &["madang_cluster::rules::"]),
+    ("deciding", &["madang_rules::"]),
     ("links between nodes", &["madang_cluster::network::", "madang_cluster::peers::", "^ractor_cluster::"]),
     ("raft beside openraft", &["madang_cluster::replication::raft::"]),
     ("openraft", &["openraft::"]),

@@ -8,9 +8,9 @@ mod people;
 
 use madang_actors::service::import::client::{ImportOutcome, change_room};
 use madang_cluster::Operator;
-use madang_cluster::rules::command::{ImportOp, ImportedMessage, StandsIn};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::RoomKind;
+use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
 
 use super::operator::user::date;
 use super::operator::{patiently, stopped, wait};

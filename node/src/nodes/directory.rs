@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use madang_cluster::rules::meta::NodeState;
 use madang_cluster::{Cluster, Leader};
 use madang_model::id::{ShardId, UserId};
+use madang_rules::meta::NodeState;
 
 use super::rank::{Candidate, rank};
 use crate::client::WebOrigin;

@@ -2,7 +2,7 @@
 //! nowhere else.
 
 use madang_actors::service::ServiceError;
-use madang_cluster::rules::command::Refusal;
+use madang_rules::command::Refusal;
 
 use crate::api::accounts::ClientLimits;
 use crate::api::{ApiError, ErrorKind, Operation};

@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use madang_actors::service::{HistoryPage, MyReactions};
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{Freshness, LogPage};
+use madang_rules::event::RoomEvent;
 
 use super::responses::{event, event_for};
 use crate::api::messages;

@@ -2,13 +2,13 @@
 
 use madang_actors::service::NewMessage;
 use madang_actors::service::messages::reactions;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{Cid, Emoji, UserId};
 use madang_model::row;
 use madang_model::row::{
     AnnotationsRow, AutomaticAuthor, Content, EditedTo, Everybody, Extra, InThread, Media, MediaPlace,
     Mentions,
 };
+use madang_rules::event::RoomEvent;
 
 use crate::api::messages::{EventKind, Send, content as parts};
 

@@ -3,13 +3,13 @@
 use madang_actors::notifications::PageNotification;
 use madang_actors::service::ServiceError;
 use madang_actors::service::caller::Caller;
-use madang_cluster::rules::command::QuietHoursChange;
 use madang_model::id::UserId;
 use madang_model::row;
 use madang_model::row::{
     InboxEntry, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushLanguage,
     RoomNotifications, ShownInNotification, Switch,
 };
+use madang_rules::command::QuietHoursChange;
 
 use super::dispatch::Operations;
 use super::page_items;

@@ -5,9 +5,9 @@ use madang_actors::service;
 use madang_actors::service::caller::Caller;
 use madang_actors::service::{Expiry, ServiceError};
 use madang_actors::typing::Typing;
-use madang_cluster::rules::command::StatusChange;
 use madang_model::id::UserId;
 use madang_model::row::{PresenceRow, Status, Visibility};
+use madang_rules::command::StatusChange;
 
 use super::dispatch::Operations;
 use super::room_settings::duration;

@@ -8,10 +8,10 @@ use madang_actors::service::{
     SessionView,
 };
 use madang_cluster::Freshness;
-use madang_cluster::rules::command::Repeat;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{FileId, SessionId, UserId};
 use madang_model::row::{BotScope, EventBody, MemberState, Role, RoomKind, RoomLife, Switch, Until};
+use madang_rules::command::Repeat;
+use madang_rules::event::RoomEvent;
 
 use super::message_content::{deleted_event, edit_event, message_event, reaction_event};
 use crate::api::people::presence;

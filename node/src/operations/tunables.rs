@@ -3,7 +3,7 @@
 use madang_actors::service::caller::Caller;
 use madang_actors::service::operators::OPERATOR_NAME;
 use madang_actors::service::{ServiceError, TunablesView};
-use madang_cluster::rules::meta::TuningChange;
+use madang_rules::meta::TuningChange;
 
 use super::dispatch::Operations;
 use crate::api::accounts::Empty;

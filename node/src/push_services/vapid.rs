@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use madang_cluster::rules::meta::ClusterKey;
+use madang_rules::meta::ClusterKey;
 use parking_lot::Mutex;
 use reqwest::Url;
 use serde_json::json;

@@ -8,11 +8,11 @@
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_cluster::rules::command::Op;
-use madang_cluster::rules::event::ShardEvent;
 use madang_cluster::{Cluster, ClusterError, Leader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::Effect;
+use madang_rules::command::Op;
+use madang_rules::event::ShardEvent;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio_util::sync::CancellationToken;
@@ -131,7 +131,7 @@ async fn read_back(
 
 /// Waits for the canary's own event.
 async fn wait_for_event(
-    mut feed: Receiver<madang_cluster::rules::event::FeedBatch>,
+    mut feed: Receiver<madang_rules::event::FeedBatch>,
     user: &UserId,
 ) -> Result<(), ProbeError> {
     let mine = |event: &ShardEvent| matches!(event, ShardEvent::UserRoom { user: who, .. } if who == user);

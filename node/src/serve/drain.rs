@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_cluster::rules::meta::{MetaRow, NodeState};
 use madang_cluster::{ClientLoad, Cluster, Leader};
+use madang_rules::meta::{MetaRow, NodeState};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 

@@ -10,8 +10,9 @@ use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, Typ
 use madang_actors::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions, SignUpPolicy};
 use madang_actors::webhooks::WebhookOptions;
 use madang_cluster::network::link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
-use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, FaultSwitch, PeerOptions, RaftOptions};
+use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
 use madang_model::id::UserId;
+use madang_rules::fault_switch::FaultSwitch;
 use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync};
 
 use super::advertise;

@@ -9,9 +9,9 @@ use madang_actors::presence::VisiblePresence;
 use madang_actors::service::{ReadPosition, RoomView};
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_rules::event::RoomEvent;
 
 use crate::api::Push;
 use crate::operations::{

@@ -4,6 +4,7 @@
 //! Reading order: `error`, [`record`], [`id`], [`row`].
 
 mod error;
+pub mod folder_stamp;
 mod group_id;
 pub mod id;
 pub mod record;

@@ -5,8 +5,6 @@ use std::fmt::{Debug, Display};
 use madang_actors::auth::{SessionToken, SignedTicket};
 use madang_actors::feed_position::Cursors;
 use madang_cluster::network::pem;
-use madang_cluster::rules::command::{Command, CommandBatch};
-use madang_cluster::rules::meta::MetaRow;
 use madang_loadtest::irc::ChannelLog;
 use madang_media::{MediaLimits, UploadedFile, file_name, prepare};
 use madang_model::id::{LinkCode, RoomId, UserId};
@@ -20,6 +18,8 @@ use madang_model::row::{
 };
 use madang_node::api::{IncomingObject, Operation, Request};
 use madang_node::webhooks::payload;
+use madang_rules::command::{Command, CommandBatch};
+use madang_rules::meta::MetaRow;
 use madang_storage::{KeyBuilder, KeyReader};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

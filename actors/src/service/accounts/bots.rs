@@ -1,8 +1,8 @@
 //! Bots: accounts without a password, which a user owns and gives tokens.
 
-use madang_cluster::rules::command::{AccountOp, BotOp, Refusal};
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{BotScopes, SuspendedRow};
+use madang_rules::command::{AccountOp, BotOp, Refusal};
 
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;

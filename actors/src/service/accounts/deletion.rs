@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use madang_cluster::rules::command::{
-    AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
-};
 use madang_cluster::{Cluster, ClusterError, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, Role, RoomKind, RoomLife, RoomRow};
+use madang_rules::command::{
+    AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
+};
 use tokio::time::sleep;
 
 use crate::auth::Checked;

@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::command::{AccountOp, Op, Refusal};
 use madang_model::id::{IdentityId, SessionId, UserId};
+use madang_rules::command::{AccountOp, Op, Refusal};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
 
@@ -152,7 +152,7 @@ impl Service {
     }
 
     /// Opens a session, and creates the account before if there is none. Answers the user. Logins at the same time,
-    /// on any node, agree on one account: see `cluster/src/rules/account/identity.rs`.
+    /// on any node, agree on one account: see `cluster/rules/src/account/identity.rs`.
     async fn open_identity_session(
         &self,
         identity: &VouchedIdentity,

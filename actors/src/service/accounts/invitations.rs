@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::command::{Authority, Refusal, StaffOp};
-use madang_cluster::rules::room::links::link_id;
-use madang_cluster::rules::staff::sign_up_links::admitting;
 use madang_model::id::{LinkId, LinkSecret, UserId};
 use madang_model::row::{AccountState, RoomLink};
+use madang_rules::command::{Authority, Refusal, StaffOp};
+use madang_rules::room::links::link_id;
+use madang_rules::staff::sign_up_links::admitting;
 
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};

@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
 use madang_cluster::Cluster;
-use madang_cluster::rules::command::{AccountOp, Op};
 use madang_model::id::SessionId;
+use madang_rules::command::{AccountOp, Op};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use madang_cluster::rules::command::AccountOp;
 use madang_model::id::{FileId, UserId};
 use madang_model::row::{PictureRow, StoredFile};
+use madang_rules::command::AccountOp;
 
 use crate::files::{FileReader, UploadWriter};
 use crate::service::caller::Caller;

@@ -1,9 +1,9 @@
 //! Accounts and sessions: sign-up, log-in and log-out, passwords, profiles, tokens.
 
-use madang_cluster::rules::account::NO_PASSWORD;
-use madang_cluster::rules::command::{AccountOp, Refusal};
 use madang_model::id::{LinkSecret, SessionId, UserId};
 use madang_model::row::{AccountState, SessionRow, UserRow};
+use madang_rules::account::NO_PASSWORD;
+use madang_rules::command::{AccountOp, Refusal};
 
 use super::last_seen::SeenReason;
 use crate::auth::{Checked, PasswordForm, SessionToken};

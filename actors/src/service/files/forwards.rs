@@ -1,9 +1,9 @@
 //! Files of forwarded and reported messages. A room's files are on the nodes that hold the room, so a forward
 //! takes the file along before it is sent.
 
-use madang_cluster::rules::command::{FileOp, Refusal, RoomOp};
 use madang_model::id::{Cid, FileId, RoomId};
 use madang_model::row::{Content, MediaPlace};
+use madang_rules::command::{FileOp, Refusal, RoomOp};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;

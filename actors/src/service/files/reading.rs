@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use madang_cluster::rules::command::Refusal;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
+use madang_rules::command::Refusal;
 
 use crate::auth::FileAddress;
 use crate::files::FileReader;

@@ -1,8 +1,8 @@
 //! Uploads: who may begin them, how large they may be, and what becomes of them.
 
-use madang_cluster::rules::command::{FileOp, RoomOp};
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::FileRow;
+use madang_rules::command::{FileOp, RoomOp};
 
 use crate::files::{FilesError, UploadAbout, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
@@ -115,7 +115,7 @@ impl Service {
     /// Refuses while some nodes run a release that knows no files, or if the settings switch files off.
     pub(crate) fn check_files_are_on(&self) -> Result<(), ServiceError> {
         if self.0.options.files.file_bytes_max == 0 {
-            return Err(madang_cluster::rules::command::Refusal::SwitchedOff.into());
+            return Err(madang_rules::command::Refusal::SwitchedOff.into());
         }
         if self.0.cluster.format_version() < FILES_SINCE_FORMAT {
             let why = "files can be uploaded once the upgrade of this cluster is finished";
@@ -161,7 +161,7 @@ impl Service {
 impl From<FilesError> for ServiceError {
     fn from(error: FilesError) -> Self {
         match error {
-            FilesError::NoUpload => madang_cluster::rules::command::Refusal::NoFile.into(),
+            FilesError::NoUpload => madang_rules::command::Refusal::NoFile.into(),
             FilesError::NoPicture(why) => Self::BadRequest { what: why.to_owned() },
             FilesError::Superseded => Self::Unavailable(error.to_string()),
             // The reason may name a path on the disk: it is for the operator.

@@ -1,8 +1,8 @@
 //! Asks a node to import something.
 
-use madang_cluster::rules::command::ImportOp;
 use madang_cluster::{ClusterError, Operator, ServiceId};
 use madang_model::id::{RoomId, UserId};
+use madang_rules::command::ImportOp;
 
 use super::wire::{ImportAnswer, ImportRequest, ImportedPerson, TakenNames};
 use crate::wire::{WireError, read, write};

@@ -1,8 +1,8 @@
 //! Requests of imports, and the answers, as MessagePack. The number of a variant (its serde name) and the order of
 //! fields never change; new fields come last, with `#[serde(default)]`.
 
-use madang_cluster::rules::command::ImportOp;
 use madang_model::id::{IdentityId, RoomId, UserId};
+use madang_rules::command::ImportOp;
 use serde::{Deserialize, Serialize};
 
 /// The most people in one request.

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use madang_cluster::LogPage;
-use madang_cluster::rules::command::Refusal;
-use madang_cluster::rules::event::RoomEvent;
-use madang_cluster::rules::room::rights::{RoomAction, allows};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberRow, MemberState, Pin, VersionRow};
+use madang_rules::command::Refusal;
+use madang_rules::event::RoomEvent;
+use madang_rules::room::rights::{RoomAction, allows};
 
 use super::changes::MessageAt;
 use super::send::{HistoryPage, MyReactions};

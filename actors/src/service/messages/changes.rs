@@ -1,8 +1,8 @@
 //! Changes of sent messages: editing, deleting, pinning, and forwarding to another room.
 
-use madang_cluster::rules::command::{MessageOp, Refusal, Repeat, RoomOp};
 use madang_model::id::{Cid, RoomId};
 use madang_model::row::{BotScope, Content, EditedTo, EventBody, Extra, Forward, MemberState, Switch};
+use madang_rules::command::{MessageOp, Refusal, Repeat, RoomOp};
 
 use super::send::{NewMessage, PendingCommand, SentMessage};
 use crate::service::caller::Caller;

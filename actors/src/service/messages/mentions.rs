@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Freshness;
-use madang_cluster::rules::command::Refusal;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, Everybody, MemberState, MentionRow, Mentions, RoomLife, Switch};
+use madang_rules::command::Refusal;
+use madang_rules::event::RoomEvent;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

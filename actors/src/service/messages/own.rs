@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, RoomLife};
+use madang_rules::event::RoomEvent;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

@@ -4,10 +4,10 @@
 //! Older rows may have an emoji as it was typed, and keep it. A new reaction uses the spelling that the
 //! message already has, and clients see one reaction for all spellings.
 
-use madang_cluster::rules::command::{MessageOp, Refusal};
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{EMOJI_BYTES_MAX, EMOJI_BYTES_MAX_OF_FORMAT_1, Emoji, UserId};
 use madang_model::row::{EventBody, Switch};
+use madang_rules::command::{MessageOp, Refusal};
+use madang_rules::event::RoomEvent;
 
 use super::changes::MessageAt;
 use super::send::SentMessage;

@@ -2,10 +2,10 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Freshness;
-use madang_cluster::rules::command::{Refusal, Reply, RoomOp};
-use madang_cluster::rules::room::RECEIPTS_MEMBERS_MAX;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Feature, MemberState, ReadPrivacy};
+use madang_rules::command::{Refusal, Reply, RoomOp};
+use madang_rules::room::RECEIPTS_MEMBERS_MAX;
 use tokio::task::coop;
 
 use super::send::unexpected;

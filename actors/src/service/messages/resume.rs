@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::rules::event::RoomEvent;
 use madang_cluster::{Freshness, LogEnds, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{MemberState, UserRoomRow};
+use madang_rules::event::RoomEvent;
 
 use crate::feed_position::{Cursors, Positions};
 use crate::service::caller::Caller;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_cluster::rules::command::Refusal;
-use madang_cluster::rules::event::RoomEvent;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, MemberState};
+use madang_rules::command::Refusal;
+use madang_rules::event::RoomEvent;
 
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent};
 use crate::service::caller::Caller;

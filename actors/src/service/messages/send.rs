@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_cluster::rules::command::{Outcome, Repeat, Reply, RoomOp, StandsIn};
 use madang_cluster::{EventPage, Freshness, LogPage};
 use madang_model::id::{Cid, Emoji, RoomId};
 use madang_model::row::{AutomaticAuthor, Content, Extra};
+use madang_rules::command::{Outcome, Repeat, Reply, RoomOp, StandsIn};
 use tokio::sync::oneshot;
 
 use crate::error::ActorError;

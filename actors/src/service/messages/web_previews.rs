@@ -1,7 +1,7 @@
 //! What the previews of web pages need from the cluster: the text that has the link, and signatures.
 
-use madang_cluster::rules::command::Refusal;
 use madang_model::row::EventBody;
+use madang_rules::command::Refusal;
 
 use super::changes::MessageAt;
 use crate::auth::WebPictureAddress;

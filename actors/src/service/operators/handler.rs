@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::PeerService;
-use madang_cluster::rules::command::StaffOp;
+use madang_rules::command::StaffOp;
 
 use super::accounts::operator;
 use super::wire::{AccountAnswer, AccountRefusal, AccountRequest};

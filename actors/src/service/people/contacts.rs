@@ -2,12 +2,12 @@
 
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
-use madang_cluster::rules::command::{AccountOp, ContactOp, Op, Refusal, Reply};
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{FileId, UserId};
 use madang_model::row::{
     Blocked, ContactRow, ContactSettingsRow, Findable, MemberState, ReadPrivacy, Relation,
 };
+use madang_rules::command::{AccountOp, ContactOp, Op, Refusal, Reply};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

@@ -1,11 +1,11 @@
 //! How the caller is called: devices, settings, and the inbox.
 
-use madang_cluster::rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNotifications};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress,
     PushDevice, PushLanguage, ShownInNotification,
 };
+use madang_rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNotifications};
 
 use crate::notifications::{NOTIFICATIONS_SINCE_FORMAT, NotificationMetrics, Notifications};
 use crate::service::caller::Caller;

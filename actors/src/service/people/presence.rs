@@ -2,9 +2,9 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::ShardReader;
-use madang_cluster::rules::command::{AccountOp, PresenceOp, Refusal, StatusChange};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, Status, Visibility};
+use madang_rules::command::{AccountOp, PresenceOp, Refusal, StatusChange};
 use tokio::task::coop;
 
 use crate::presence::{Attention, VisiblePresence};

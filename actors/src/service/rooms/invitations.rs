@@ -1,9 +1,9 @@
 //! Pending invitations.
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::rules::command::RoomOp;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::MemberState;
+use madang_rules::command::RoomOp;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

@@ -1,11 +1,11 @@
 //! Invitation links: creating, listing and previewing them, and joining a room by one.
 
-use madang_cluster::rules::command::{ModerationOp, Refusal, RoomOp};
-use madang_cluster::rules::room::links::{admits, link_id};
-use madang_cluster::rules::room::rights;
-use madang_cluster::rules::room::rights::RoomAction;
 use madang_model::id::{LinkCode, LinkId, LinkSecret, RoomId};
 use madang_model::row::{MemberRow, MemberState, Right, RoomKind, RoomLife, RoomLink};
+use madang_rules::command::{ModerationOp, Refusal, RoomOp};
+use madang_rules::room::links::{admits, link_id};
+use madang_rules::room::rights;
+use madang_rules::room::rights::RoomAction;
 
 use super::moderation::Expiry;
 use crate::service::caller::Caller;

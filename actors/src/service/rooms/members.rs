@@ -11,9 +11,9 @@ use std::collections::HashMap;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Name;
-use madang_cluster::rules::command::Refusal;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::MemberRow;
+use madang_rules::command::Refusal;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

@@ -1,9 +1,9 @@
 //! Creating rooms, joining and leaving, invitations, and roles.
 
-use madang_cluster::rules::command::RoomOp;
-use madang_cluster::rules::direct_room::direct_room;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Role, RoomKind};
+use madang_rules::command::RoomOp;
+use madang_rules::direct_room::direct_room;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Cluster;
-use madang_cluster::rules::command::{ModerationOp, Refusal, RoomOp};
-use madang_cluster::rules::meta::RetentionLimits;
-use madang_cluster::rules::room::rights;
-use madang_cluster::rules::room::rights::RoomAction;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{BanRow, RoomChange, Until};
+use madang_rules::command::{ModerationOp, Refusal, RoomOp};
+use madang_rules::meta::RetentionLimits;
+use madang_rules::room::rights;
+use madang_rules::room::rights::RoomAction;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;

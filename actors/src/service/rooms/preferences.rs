@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::command::{AccountOp, NotificationOp};
 use madang_model::id::RoomId;
 use madang_model::row::{RoomNotifications, Switch, Until};
+use madang_rules::command::{AccountOp, NotificationOp};
 
 use super::moderation::{Expiry, check_end};
 use crate::service::caller::Caller;

@@ -1,10 +1,10 @@
 //! The webhooks of a room: who keeps the room makes and deletes them, and programs post messages through them.
 
-use madang_cluster::rules::command::{Refusal, Reply, RoomOp, WebhookOp, WebhookTarget};
-use madang_cluster::rules::room::links::link_id;
-use madang_cluster::rules::room::rights::RoomAction;
 use madang_model::id::{Cid, LinkCode, LinkId, LinkSecret, RoomId, UserId};
 use madang_model::row::{BotScope, Mentions, ReceiverState, RoomWebhook, SigningSecret, WebhooksRow};
+use madang_rules::command::{Refusal, Reply, RoomOp, WebhookOp, WebhookTarget};
+use madang_rules::room::links::link_id;
+use madang_rules::room::rights::RoomAction;
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;

@@ -1,7 +1,7 @@
 //! Accounts, as the staff sees and changes them. Staff members are dismissed before somebody acts on their account.
 
-use madang_cluster::rules::command::{AccountOp, Refusal};
 use madang_model::id::{SessionId, UserId};
+use madang_rules::command::{AccountOp, Refusal};
 
 use crate::service::caller::Caller;
 use crate::service::operators::{AccountPage, AccountSummary};

@@ -3,13 +3,13 @@
 use std::borrow::Cow;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::rules::command::{Authority, Op, Refusal, Reply, StaffOp};
 use madang_cluster::{AuditPosition, LogPage, ReportPosition};
 use madang_model::id::{ReportId, RoomId, ShardId, UserId};
 use madang_model::row::{
     AuditRow, Content, EventBody, Extra, MediaPlace, MemberState, Reason, ReportQuote, ReportRow,
     ReportState, ReportTarget, StaffRole,
 };
+use madang_rules::command::{Authority, Op, Refusal, Reply, StaffOp};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;

@@ -6,9 +6,9 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::SharedRooms;
-use madang_cluster::rules::command::Refusal;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberRow, Role, RoomKind, RoomLife, RoomRow};
+use madang_rules::command::Refusal;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;

@@ -1,8 +1,8 @@
 //! Suspends users and restores them. Only for the staff.
 
-use madang_cluster::rules::command::{Authority, Refusal, StaffOp};
 use madang_model::id::UserId;
 use madang_model::row::SuspensionRow;
+use madang_rules::command::{Authority, Refusal, StaffOp};
 
 use crate::service::caller::Caller;
 use crate::service::{Expiry, PeopleList, Service, ServiceError, page_cursor};

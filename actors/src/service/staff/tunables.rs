@@ -1,6 +1,6 @@
 //! The settings of the running cluster, as admins see and change them.
 
-use madang_cluster::rules::meta::{Tunable, Tunables, TuningChange};
+use madang_rules::meta::{Tunable, Tunables, TuningChange};
 
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};

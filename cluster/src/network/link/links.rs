@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use madang_model::folder_stamp::FolderStamp;
 use tokio::net::TcpListener;
 use tokio::time::timeout;
 
@@ -20,7 +21,6 @@ use super::request_handler::RequestHandler;
 use super::shared_state::LinksShared;
 use super::tls::TlsEnds;
 use super::{client, link_events};
-use crate::rules::folder_stamp::FolderStamp;
 
 /// How long shutting down waits for tasks that do not end.
 const SHUTDOWN_WITHIN: Duration = Duration::from_secs(5);

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::time::Instant;
 
 use hmac::Mac;
+use madang_model::folder_stamp::{FolderStamp, is_old_copy};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -26,7 +27,6 @@ use super::request_handler::RequestHandler;
 use super::secret::ClusterSecret;
 use super::table::LinkTable;
 use super::tls::{TlsEnds, is_distrust};
-use crate::rules::folder_stamp::{FolderStamp, is_old_copy};
 
 /// What a frame may hold beside its batch, in bytes: headers of envelopes and of ractor_cluster.
 const FRAME_HEAD_BYTES: usize = 64 * 1024;

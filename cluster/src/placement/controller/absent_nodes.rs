@@ -7,8 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use madang_rules::meta::{MetaRow, NodeRow, NodeState};
+
 use super::plan::PlacementStep;
-use crate::rules::meta::{MetaRow, NodeRow, NodeState};
 
 /// A node is taken back after this fraction of the time after which it is marked as away.
 const BACK_AFTER_PART: u32 = 10;

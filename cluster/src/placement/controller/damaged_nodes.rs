@@ -4,8 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use madang_rules::meta::{MetaRow, NodeState};
+
 use super::plan::{LeaderReport, PlacementStep};
-use crate::rules::meta::{MetaRow, NodeState};
 
 /// META's state as the planner must see it: a damaged node counts as draining, so it keeps its replicas, and neither
 /// leads nor gets more.
@@ -53,14 +54,14 @@ pub(super) fn renewal(
 
 #[cfg(test)]
 mod tests {
+    use madang_model::folder_stamp::FolderStamp;
     use madang_model::row::table;
+    use madang_rules::command::{Command, MetaOp, NewNode, Op};
+    use madang_rules::meta::{META_KEY, apply};
+    use madang_rules::rows::{MemoryBase, RowSet};
 
     use super::*;
     use crate::placement::controller::plan::{plan, targets};
-    use crate::rules::command::{Command, MetaOp, NewNode, Op};
-    use crate::rules::folder_stamp::FolderStamp;
-    use crate::rules::meta::{META_KEY, apply};
-    use crate::rules::rows::{MemoryBase, RowSet};
 
     /// Nodes 1 to `count`, all up, with one shard.
     fn meta(count: u64) -> MetaRow {

@@ -16,11 +16,11 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use group::{CopySlot, GroupPlan};
+use madang_rules::meta::{MetaRow, NodeState};
 
 use crate::placement::ring;
 use crate::placement::ring::ring_node::RingNode;
-use crate::rules::meta::{MetaRow, NodeState};
+use group::{CopySlot, GroupPlan};
 
 /// META's own group.
 const META: u16 = 0;

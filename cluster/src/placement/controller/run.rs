@@ -7,6 +7,9 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_model::GroupId;
+use madang_rules::command::MetaOp;
+use madang_rules::meta::{MetaRow, NodeState};
+use madang_rules::replica_id::{NODE_MAX, ReplicaId};
 use tokio_util::sync::CancellationToken;
 
 use super::absent_nodes::Absences;
@@ -19,9 +22,6 @@ use crate::peers::message::{GroupStatus, PeerAnswer, PeerRequest};
 use crate::peers::service::ServiceId;
 use crate::replication::raft::MembershipChange;
 use crate::router::ClusterRouter;
-use crate::rules::command::MetaOp;
-use crate::rules::meta::{MetaRow, NodeState};
-use crate::rules::replica_id::{NODE_MAX, ReplicaId};
 
 /// The interval between rounds while there is something to do.
 const LOOK_SOON: Duration = Duration::from_millis(100);

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use madang_rules::slots::hash;
+
 use super::ring_node::RingNode;
-use crate::rules::slots::hash;
 
 /// Virtual nodes of a node of weight 100.
 const POINTS: u64 = 64;

@@ -2,12 +2,12 @@
 
 use madang_model::id::UserId;
 use madang_model::row::{BlockRow, ContactRow, ContactSettingsRow, Row, table};
+use madang_rules::rows::{other_key, user_key, user_prefix};
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
 use crate::error::ClusterError;
-use crate::rules::rows::{other_key, user_key, user_prefix};
 
 /// A search name, and the user who has it.
 pub type Name = (String, UserId);

@@ -3,12 +3,12 @@
 use madang_model::StorageError;
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{FileRow, FileTotalRow, PictureRow, Row, table};
+use madang_rules::rows::{FILES_KEY, file_key, user_key};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key, text_id};
 use super::{Query, QueryAnswer, ShardReader};
 use crate::error::ClusterError;
-use crate::rules::rows::{FILES_KEY, file_key, user_key};
 
 /// A file of a room.
 pub type FileEntry = (RoomId, FileId, FileRow);

@@ -9,16 +9,16 @@ use madang_model::row::{
     DirectBlocksRow, Effect, EventRow, IdentityRow, LeftRoomsRow, MemberRow, OutboxRow, PresenceRow,
     RoomActivity, RoomRow, Row, SessionRow, UserRoomRow, UserRow, table,
 };
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::event::RoomEvent;
+use madang_rules::rows::{
+    event_key, identity_key, member_key, room_key, session_key, user_key, user_prefix, user_room_key,
+};
 use madang_storage::{Direction, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, prefix_end};
 
 use crate::error::ClusterError;
 use crate::reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};
 use crate::replication::raft::GroupState;
-use crate::rules::command_scope::{COUNTERS_KEY, ShardCounters};
-use crate::rules::event::RoomEvent;
-use crate::rules::rows::{
-    event_key, identity_key, member_key, room_key, session_key, user_key, user_prefix, user_room_key,
-};
 
 /// Fewer rooms are read from their rows: it takes little time, and the lists of most people take no memory then.
 const CACHED_FROM_ROOMS: usize = 4;

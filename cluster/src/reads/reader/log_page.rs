@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use madang_model::id::RoomId;
+use madang_rules::event::RoomEvent;
 use serde::{Deserialize, Serialize};
-
-use crate::rules::event::RoomEvent;
 
 /// Which part of a room's log to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use madang_model::id::{Emoji, RoomId, UserId};
 use madang_model::row::{MentionRow, PinsRow, VersionRow};
+use madang_rules::event::RoomEvent;
 
 use super::log_page::{EventPage, LogPage};
 use super::{Query, QueryAnswer, ShardReader};
 use crate::error::ClusterError;
-use crate::rules::event::RoomEvent;
 
 /// Sends a query and unwraps the matching answer.
 macro_rules! ask {

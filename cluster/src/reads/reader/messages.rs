@@ -7,16 +7,16 @@ use madang_model::id::{Emoji, RoomId, UserId};
 use madang_model::row::{
     AnnotationsRow, EventRow, MentionRow, MyReactionsRow, PinsRow, ReactionRow, Row, VersionRow, table,
 };
+use madang_rules::event::RoomEvent;
+use madang_rules::rows::{
+    annotations_key, event_key, my_reactions_key, reactions_prefix, room_key, thread_key, thread_prefix,
+    user_prefix, versions_prefix,
+};
 use madang_storage::{Direction, KeyRange};
 
 use super::local::{LocalReader, odd_key, text_id};
 use super::log_page::{EventPage, LogPage};
 use crate::error::ClusterError;
-use crate::rules::event::RoomEvent;
-use crate::rules::rows::{
-    annotations_key, event_key, my_reactions_key, reactions_prefix, room_key, thread_key, thread_prefix,
-    user_prefix, versions_prefix,
-};
 
 /// A reaction: emoji, user and time.
 pub(crate) type ReactionAt = (Emoji, UserId, u64);

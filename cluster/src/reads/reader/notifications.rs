@@ -5,13 +5,13 @@ use madang_model::row::{
     BlockRow, Blocked, InboxRow, NotificationSettingsRow, NotificationSubject, PushDueRow, QueuedPushRow,
     Row, UserRoomRow, table,
 };
+use madang_rules::notice::{NOTICED_KEY, NoticedRow};
+use madang_rules::rows::{other_key, push_due_key, user_key, user_room_key};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key};
 use super::{Query, QueryAnswer, ReadSource, ShardReader, is_damaged};
 use crate::error::ClusterError;
-use crate::rules::notice::{NOTICED_KEY, NoticedRow};
-use crate::rules::rows::{other_key, push_due_key, user_key, user_room_key};
 
 /// Reads about notifications. Sent between nodes: the numbers never change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,6 +9,7 @@ use madang_model::row::{
     DirectBlocksRow, IdentityRow, MemberRow, MentionRow, PinsRow, PresenceRow, RoomRow, SessionRow,
     UserRoomRow, UserRow, VersionRow,
 };
+use madang_rules::event::RoomEvent;
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
@@ -21,7 +22,6 @@ use super::rooms::{RoomsAnswer, RoomsQuery};
 use super::staff::{StaffAnswer, StaffQuery};
 use super::webhooks::{WebhooksAnswer, WebhooksQuery};
 use crate::error::ClusterError;
-use crate::rules::event::RoomEvent;
 
 /// Up to this many rows are read on the calling thread. Moving a smaller read to another thread would cost as
 /// much as the read, and much more when all clients of a node reconnect at once.

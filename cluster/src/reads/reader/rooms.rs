@@ -6,14 +6,14 @@ use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{
     BanRow, LinksRow, MemberRow, RoomKind, RoomLife, RoomRow, Row, SentRow, SweepRow, table,
 };
+use madang_rules::rows::{directory_key, member_key, room_key, sent_key, sent_prefix};
+use madang_rules::time::Correction;
 use madang_storage::{Direction, KeyRange};
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
 use crate::error::ClusterError;
-use crate::rules::rows::{directory_key, member_key, room_key, sent_key, sent_prefix};
-use crate::rules::time::Correction;
 
 /// Up to this many rooms or members are read on the calling thread, more on a blocking thread.
 const ROWS_AT_ONCE: usize = 16;

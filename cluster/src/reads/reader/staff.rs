@@ -3,13 +3,13 @@
 use madang_model::StorageError;
 use madang_model::id::{ReportId, UserId};
 use madang_model::row::{AuditRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, table};
+use madang_rules::rows::{SIGN_UP_LINKS_KEY, report_key, user_key};
 use madang_storage::{Direction, KeyRange, prefix_end};
 use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
 use crate::error::ClusterError;
-use crate::rules::rows::{SIGN_UP_LINKS_KEY, report_key, user_key};
 
 /// A report's position in the queue: its time and id.
 pub type ReportPosition = (u64, ReportId);

@@ -2,13 +2,13 @@
 
 use madang_model::id::{LinkId, RoomId, UserId};
 use madang_model::row::{BotsRow, SuspendedRow, WebhookTargetRow, WebhooksRow, table};
+use madang_rules::rows::{room_key, user_key, webhook_key};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key};
 use super::query::FEW_ROWS;
 use super::{Query, QueryAnswer, ShardReader};
 use crate::error::ClusterError;
-use crate::rules::rows::{room_key, user_key, webhook_key};
 
 /// A webhook and its room.
 pub type WebhookPosition = (RoomId, LinkId);

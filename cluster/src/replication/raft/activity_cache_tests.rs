@@ -5,13 +5,13 @@ use std::sync::Arc;
 use madang_model::GroupId;
 use madang_model::id::RoomId;
 use madang_model::row::{RoomActivity, RoomKind, RoomLife, RoomRow, Row, table};
+use madang_rules::rows::room_key;
 use madang_storage::{StateOptions, StateStore};
 use proptest::prelude::*;
 
 use super::activity_cache::{ActivityCache, ROOMS_MAX};
 use super::group_state::{Applied, GroupState};
 use crate::reads::reader::LocalReader;
-use crate::rules::rows::room_key;
 
 fn room(number: usize) -> RoomId {
     RoomId((number as u128).to_be_bytes())

@@ -5,12 +5,12 @@
 use std::sync::Arc;
 
 use madang_model::id::ShardId;
+use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::replica_id::ReplicaId;
 use tokio::sync::broadcast;
 
 use super::types::StoredMembership;
 use crate::replication::leader_calls::LeaderCalls;
-use crate::rules::event::{FeedBatch, ShardEvent};
-use crate::rules::replica_id::ReplicaId;
 
 /// The connection from a replica to the shard's feed on this node.
 #[derive(Clone)]

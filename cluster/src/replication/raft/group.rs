@@ -7,6 +7,10 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_model::GroupId;
+use madang_rules::command::{CommandBatch, Outcome};
+use madang_rules::event::FeedBatch;
+use madang_rules::fault_switch::FaultSwitch;
+use madang_rules::replica_id::ReplicaId;
 use madang_storage::{LogStore, StateStore};
 use openraft::errors::{ClientWriteError, InitializeError, RaftError};
 use openraft::impls::ProgressResponder;
@@ -26,12 +30,8 @@ use super::snapshot_transfer::Receiving;
 use super::state_machine::GroupMachine;
 use super::types::{Outcomes, TypeConfig};
 use crate::error::ClusterError;
-use crate::fault_switch::FaultSwitch;
 use crate::options::RaftOptions;
 use crate::replication::leader_calls::LeaderCalls;
-use crate::rules::command::{CommandBatch, Outcome};
-use crate::rules::event::FeedBatch;
-use crate::rules::replica_id::ReplicaId;
 
 /// The parts of a group.
 pub(crate) struct GroupParts {

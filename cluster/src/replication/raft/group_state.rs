@@ -14,6 +14,8 @@ use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{Row, table};
 use madang_model::{GroupId, StorageError};
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::rows::{Base, RowKey};
 use madang_storage::{Direction, KeyBuilder, KeyRange, ScanLimit, StateBatch, StateStore, prefix_end};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -22,8 +24,6 @@ use super::activity_cache::ActivityCache;
 use super::running_transfers::RunningTransfers;
 use super::types::{LogId, StoredMembership};
 use crate::replication::write_sums::{SumsByEntries, WriteSums};
-use crate::rules::command_scope::{COUNTERS_KEY, ShardCounters};
-use crate::rules::rows::{Base, RowKey};
 
 /// The shard number of META's rows.
 const META_SHARD: ShardId = ShardId(u16::MAX);

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use madang_rules::replica_id::ReplicaId;
 use openraft::errors::{Fatal, LinearizableReadError, RaftError};
 use openraft::{RaftMetrics, ReadPolicy};
 use openraft_rt::{Instant, WatchReceiver};
@@ -15,7 +16,6 @@ use super::types::TypeConfig;
 use crate::error::ClusterError;
 use crate::replication::known_leader::Leader;
 use crate::replication::raft::lease;
-use crate::rules::replica_id::ReplicaId;
 
 /// How long a majority may take to confirm the leader.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(2);

@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use madang_rules::replica_id::ReplicaId;
 use openraft::{ChangeMembers, EmptyNode};
 use serde::{Deserialize, Serialize};
 
 use super::group::{RaftGroup, unavailable};
 use crate::error::ClusterError;
-use crate::rules::replica_id::ReplicaId;
 
 /// How long a change may take to be committed.
 const AGREED_WITHIN: Duration = Duration::from_secs(10);

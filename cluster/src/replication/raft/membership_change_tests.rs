@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use madang_rules::replica_id::ReplicaId;
 use openraft::{EmptyNode, EntryPayload, Membership};
 
 use super::group::RaftGroup;
@@ -11,7 +12,6 @@ use super::group_status::GroupMembers;
 use super::membership_change::MembershipChange;
 use super::test_network::{TestNetwork, three};
 use crate::options::RaftOptions;
-use crate::rules::replica_id::ReplicaId;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_change_of_voters_that_was_cut_short_goes_on_to_its_end() {

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::GroupId;
+use madang_rules::replica_id::ReplicaId;
 use openraft::EmptyNode;
 use openraft::alias::SnapshotOf;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
@@ -24,7 +25,6 @@ use super::group_state::GroupState;
 use super::snapshot::SnapshotRows;
 use super::snapshot_transfer::{SnapshotPart, read_parts};
 use super::types::{SnapshotMeta, TypeConfig, Vote};
-use crate::rules::replica_id::ReplicaId;
 
 /// The kind of a raft request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use madang_model::GroupId;
+use madang_rules::replica_id::ReplicaId;
 use madang_storage::{LogStore, StateStore};
 use openraft::storage::RaftLogStorage;
 use openraft::vote::RaftLeaderId;
@@ -15,7 +16,6 @@ use super::group_state::{Applied, GroupState};
 use super::log::GroupLog;
 use super::types::{LogId, StoredMembership, Vote};
 use crate::error::ClusterError;
-use crate::rules::replica_id::ReplicaId;
 
 /// The term and the index of the log entry that stands for the restored rows.
 const TERM: u64 = 1;

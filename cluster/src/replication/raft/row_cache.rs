@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use madang_model::StorageError;
 use madang_model::row::table;
+use madang_rules::command_scope::ShardCounters;
+use madang_rules::rows::{Base, RowKey, RowSet};
 use parking_lot::Mutex;
 
 use super::group_state::{Applied, GroupState};
-use crate::rules::command_scope::ShardCounters;
-use crate::rules::rows::{Base, RowKey, RowSet};
 
 /// The cached tables: every send reads and writes a row in each of them.
 const TABLES: [u8; 2] = [table::ROOM, table::MEMBER];

@@ -8,6 +8,11 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use bytes::Bytes;
 use futures_util::stream;
 use madang_model::GroupId;
+use madang_rules::command::{Command, CommandBatch};
+use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::fault_switch::FaultSwitch;
+use madang_rules::replica_id::ReplicaId;
+use madang_rules::strategies::commands;
 use madang_storage::{StateOptions, StateStore};
 use madang_test_support::wait_until;
 use openraft::entry::RaftEntry;
@@ -29,12 +34,7 @@ use super::snapshot_transfer::{SnapshotPart, read_parts};
 use super::state_machine::GroupMachine;
 use super::test_network::{GROUP, LIMIT, TestNetwork, open, three, write};
 use super::types::{GroupEntry, LogId, SnapshotMeta};
-use crate::fault_switch::FaultSwitch;
 use crate::options::RaftOptions;
-use crate::rules::command::{Command, CommandBatch};
-use crate::rules::event::{FeedBatch, ShardEvent};
-use crate::rules::replay_tests::commands::commands;
-use crate::rules::replica_id::ReplicaId;
 
 /// Each case uses its own shard in the two stores.
 const CASES: u32 = 40;

@@ -10,6 +10,12 @@ use std::sync::Arc;
 
 use futures_util::{Stream, TryStreamExt};
 use madang_model::StorageError;
+use madang_rules::command::{CommandBatch, Outcome};
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::event::ShardEvent;
+use madang_rules::fault_switch::FaultSwitch;
+use madang_rules::rows::{Base, RowSet};
+use madang_rules::{meta, shard};
 use openraft::entry::RaftPayload;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
@@ -20,12 +26,6 @@ use super::group_state::{Applied, GroupState};
 use super::row_cache::CachedRows;
 use super::snapshot::{ExportBuilder, SnapshotRows};
 use super::types::{LogId, Outcomes, SnapshotMeta, StoredMembership, TypeConfig};
-use crate::fault_switch::FaultSwitch;
-use crate::rules::command::{CommandBatch, Outcome};
-use crate::rules::command_scope::{COUNTERS_KEY, ShardCounters};
-use crate::rules::event::ShardEvent;
-use crate::rules::rows::{Base, RowSet};
-use crate::rules::{meta, shard};
 
 /// Rows are written when they reach this many bytes, also in the middle of a long replay.
 const WRITE_BYTES_MAX: usize = 1 << 20;

@@ -8,6 +8,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::GroupId;
+use madang_rules::command::{Command, CommandBatch, Op};
+use madang_rules::fault_switch::FaultSwitch;
+use madang_rules::replica_id::ReplicaId;
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::wait_until;
 use parking_lot::Mutex;
@@ -17,11 +20,8 @@ use tokio::sync::{RwLock, broadcast};
 use super::group::{GroupParts, RaftGroup};
 use super::membership_change::MembershipChange;
 use super::network::{PeerTransport, RaftAnswer, RaftCall, TransportError};
-use crate::fault_switch::FaultSwitch;
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
-use crate::rules::command::{Command, CommandBatch, Op};
-use crate::rules::replica_id::ReplicaId;
 
 pub(super) const GROUP: GroupId = GroupId(1);
 pub(super) const LIMIT: Duration = Duration::from_secs(30);

@@ -3,11 +3,11 @@
 
 use std::fmt;
 
+use madang_rules::command::{CommandBatch, Outcome};
 use openraft::EmptyNode;
 use serde::{Deserialize, Serialize};
 
 use super::runtime::AlignedRuntime;
-use crate::rules::command::{CommandBatch, Outcome};
 
 openraft::declare_raft_types!(
     /// The types of every group.

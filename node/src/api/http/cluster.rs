@@ -12,8 +12,8 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::hot_rooms::{HotRoomReporter, HotRooms};
-use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{Cluster, FormatView, Overview};
+use madang_rules::meta::Tunables;
 use serde::Serialize;
 
 use super::problem;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_cluster::rules::meta::{TUNABLES, Tunable, Tunables, TuneError};
+use madang_rules::meta::{TUNABLES, Tunable, Tunables, TuneError};
 use serde::Serialize;
 use utoipa::ToSchema;
 

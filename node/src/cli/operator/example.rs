@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{GroupView, NodeView, Overview};
+use madang_rules::meta::Tunables;
 
 use crate::api::http::{RoomReport, RoomsReport};
 use crate::api::rooms::role::RoomKind;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use madang_cluster::rules::meta::NodeState;
 use madang_cluster::{NodeView, Overview};
+use madang_rules::meta::NodeState;
 
 use super::contact::{ContactError, ContactFlags, OperatorContact};
 use super::wait;

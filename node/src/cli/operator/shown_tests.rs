@@ -1,7 +1,7 @@
 //! Tests that compare the operators' output with the expected text.
 
 use madang_cluster::FormatView;
-use madang_cluster::rules::meta::Tunables;
+use madang_rules::meta::Tunables;
 
 use super::rooms::{RoomFilter, select_rooms, text};
 use super::{example, status_text, tables};

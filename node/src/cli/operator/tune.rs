@@ -1,6 +1,6 @@
 //! `madang tune`: shows and changes the settings of the running cluster.
 
-use madang_cluster::rules::meta::TuneError;
+use madang_rules::meta::TuneError;
 
 use super::contact::ContactFlags;
 use super::{tables, wait};

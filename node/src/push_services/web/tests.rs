@@ -1,7 +1,7 @@
 //! Messages as browsers get them, and the answers of push services.
 
-use madang_cluster::rules::meta::ClusterKey;
 use madang_model::row::PushAddress;
+use madang_rules::meta::ClusterKey;
 use madang_test_support::push_service::{Browser, PushService, vapid_contact};
 use serde_json::Value;
 

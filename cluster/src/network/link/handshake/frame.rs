@@ -3,13 +3,13 @@
 //! [`PROTOCOL_VERSION`]. A variant is never renamed, renumbered or reused.
 
 use bytes::Bytes;
+use madang_model::folder_stamp::FolderStamp;
 use serde::{Deserialize, Serialize};
 
 use crate::network::link::identity::Lane;
-use crate::rules::folder_stamp::FolderStamp;
 
 /// The newest version of the node-to-node protocol that this release speaks. It grows with the data format: a
-/// node that speaks version N reads and writes format N ([`crate::rules::meta::MetaRow::format_version`]).
+/// node that speaks version N reads and writes format N ([`madang_rules::meta::MetaRow::format_version`]).
 pub const PROTOCOL_VERSION: u32 = 5;
 /// The oldest version that this release still speaks.
 pub(in crate::network::link) const VERSION_OLDEST: u32 = 1;

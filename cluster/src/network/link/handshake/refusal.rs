@@ -1,7 +1,8 @@
 //! The reasons for refusing a connection, as sentences that tell the operator what to do.
 
+use madang_model::folder_stamp::old_copy;
+
 use super::frame::{PROTOCOL_VERSION, RetryHint};
-use crate::rules::command::old_copy;
 
 /// The reason of a refusal. The other side receives the sentence, so "you" is the caller.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use madang_model::folder_stamp::FolderStamp;
 use proptest::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex};
 
@@ -14,7 +15,6 @@ use super::wire::{FRAME_BYTES_MAX, HandshakeError, MAGIC, decode, encode, read_b
 use super::{HandshakeRefusal, admit, prove_as_caller, prove_as_listener};
 use crate::network::link::identity::{Lane, LinkIdentity, PeerAddress};
 use crate::network::link::secret::ClusterSecret;
-use crate::rules::folder_stamp::FolderStamp;
 
 fn terms() -> LinkTerms {
     LinkTerms { gateway: 5, token: [1; 16], credit_bytes: 2, payload_bytes_max: 3, stamp: None }

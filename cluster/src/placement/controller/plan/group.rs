@@ -5,8 +5,9 @@
 
 use std::collections::BTreeSet;
 
+use madang_rules::meta::NodeState;
+
 use super::{LeaderReport, META, PlacementStep, PlanInput};
-use crate::rules::meta::NodeState;
 
 /// Whether the group may start to copy itself to another node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,11 +4,11 @@ mod world;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use madang_rules::command::MetaOp;
+use madang_rules::meta::{MetaRow, NodeState, Tunables};
 use proptest::prelude::*;
 
 use super::{LeaderReport, PlacementStep, plan, targets};
-use crate::rules::command::MetaOp;
-use crate::rules::meta::{MetaRow, NodeState, Tunables};
 use world::{Demoted, ROUND_MS, SecondHalf, World};
 
 /// A cluster of nodes 1 to `nodes` with nothing left to do.

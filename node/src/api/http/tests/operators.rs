@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use madang_actors::hot_rooms::{HotRoom, HotRooms};
 use madang_actors::shed::ShedClass;
-use madang_cluster::rules::meta::Tunables;
 use madang_cluster::{FormatView, NodeView, Overview};
 use madang_model::id::RoomId;
 use madang_model::row;
+use madang_rules::meta::Tunables;
 
 use super::*;
 use crate::telemetry::Finding;

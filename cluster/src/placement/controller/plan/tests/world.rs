@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use madang_model::row::table;
+use madang_rules::command::{Command, MetaOp, NewNode, Op, Outcome, Reply};
+use madang_rules::meta::{META_KEY, MetaRow, NodeState, apply};
+use madang_rules::rows::{MemoryBase, RowSet};
 
 use super::super::{LeaderReport, META, PlacementStep, plan, targets};
 use crate::placement::controller::absent_nodes::Absences;
-use crate::rules::command::{Command, MetaOp, NewNode, Op, Outcome, Reply};
-use crate::rules::meta::{META_KEY, MetaRow, NodeState, apply};
-use crate::rules::rows::{MemoryBase, RowSet};
 
 /// How many entries a new copy is behind, and how many it receives in a round.
 const FRESH_LACKS: u64 = 1_000;

@@ -1,0 +1,254 @@
+//! Commands on accounts: unique user names, sessions, profile, and the user's own settings.
+
+pub(crate) mod account_row;
+pub(super) mod bots;
+#[cfg(test)]
+mod bots_tests;
+mod by_staff;
+pub mod contacts;
+#[cfg(test)]
+mod contacts_tests;
+pub(super) mod deletion;
+#[cfg(test)]
+mod deletion_tests;
+pub(super) mod files;
+pub(super) mod identity;
+#[cfg(test)]
+mod identity_tests;
+mod left_rooms;
+pub(super) mod mentions;
+#[cfg(test)]
+mod mentions_tests;
+pub mod notifications;
+#[cfg(test)]
+mod notifications_tests;
+mod picture;
+mod presence;
+#[cfg(test)]
+mod presence_tests;
+pub(super) mod room_list;
+mod search_names;
+pub(super) mod suspension;
+#[cfg(test)]
+mod suspension_tests;
+#[cfg(test)]
+mod tests;
+
+use madang_model::StorageError;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{AccountState, SessionRow, Until, UserRow, table};
+
+use super::command_scope::{CommandScope, CommandStop, end as end_of};
+use super::rows::{session_key, user_key};
+use crate::account::account_row::{end, mark_seen, save};
+use crate::command::{AccountOp, BotOp, NotificationOp, Refusal, Reply};
+use crate::event::SessionEnd;
+
+/// Applies one command. `None` stands for [`Reply::Done`].
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    op: &AccountOp,
+) -> Result<Option<Reply>, CommandStop> {
+    let known: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    if let Some(new) = new_account(op) {
+        return create(turn, (user, known), new, op).map(|()| None);
+    }
+    if known.as_ref().is_some_and(UserRow::is_deleted) {
+        return after_deletion(turn, user, op).map(|()| None);
+    }
+    let mut row =
+        known.filter(|row| row.bot_owner().is_none() || !needs_password(op)).ok_or(Refusal::NoUser)?;
+    match op {
+        AccountOp::SignUp { .. } | AccountOp::SignUpInvited { .. } | AccountOp::SignUpIdentity { .. } => {}
+        AccountOp::OpenSession { .. } | AccountOp::OpenIdentitySession { .. } => {
+            if log_in(turn, (user, &mut row), op)? == SessionOpening::Repeated {
+                return Ok(None);
+            }
+        }
+        AccountOp::CloseSession(session) => {
+            let before = row.sessions.len();
+            row.sessions.retain(|open| open != session);
+            if row.sessions.len() == before {
+                return Ok(None);
+            }
+            end(turn, user, &[*session], SessionEnd::Revoked)?;
+        }
+        AccountOp::EndSession { session, by } => by_staff::end_session(turn, (user, &mut row), session, by)?,
+        AccountOp::GivePassword { new_hash, by } => {
+            by_staff::give_password(turn, (user, &mut row), new_hash, by)?;
+        }
+        AccountOp::SetPassword { old_hash, new_hash, keep } => {
+            if row.password_hash != *old_hash {
+                return Err(Refusal::PasswordChanged.into());
+            }
+            row.password_hash.clone_from(new_hash);
+            let (kept, ended) = row.sessions.iter().partition(|session| *session == keep);
+            row.sessions = kept;
+            end(turn, user, &ended, SessionEnd::Revoked)?;
+        }
+        AccountOp::RenewPassword { old_hash, new_hash } => {
+            if row.password_hash != *old_hash && row.password_hash != *new_hash {
+                return Err(Refusal::PasswordChanged.into());
+            }
+            row.password_hash.clone_from(new_hash);
+        }
+        AccountOp::SetProfile { display_name, names } => {
+            row.display_name.clone_from(display_name);
+            search_names::rename(turn, user, names)?;
+        }
+        AccountOp::SetPicture(picture) => picture::set(turn, (user, &mut row), picture.as_ref())?,
+        AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms } => {
+            let for_ms = *quiet_for_ms;
+            let quiet = for_ms.map_or(*quiet, |_| Some(end_of(turn.at_ms, Until::FOREVER, for_ms)));
+            return room_list::set(turn, user, room, (quiet, *pinned)).map(|()| None);
+        }
+        AccountOp::Contact(op) => return contacts::decide(turn, user, op).map(|()| None),
+        AccountOp::SessionSeen(session) => return Ok(mark_seen(turn, user, session).map(|()| None)?),
+        AccountOp::Notification(op) => return notifications::decide(turn, (user, &row), op),
+        AccountOp::Bot(op) => return bots::decide(turn, (user, row), op).map(|()| None),
+        AccountOp::Presence(op) => return presence::decide(turn, user, op).map(|()| None),
+        AccountOp::Delete { checked, by } => {
+            return deletion::delete(turn, (user, row), checked.as_deref(), by.as_ref()).map(|()| None);
+        }
+    }
+    save(turn, user, &row)?;
+    Ok(None)
+}
+
+/// What may still happen to a deleted account: the same deletion again, and the end of what waited for its devices.
+fn after_deletion(turn: &mut CommandScope<'_, '_>, user: &UserId, op: &AccountOp) -> Result<(), CommandStop> {
+    match op {
+        AccountOp::Delete { .. } => Ok(()),
+        AccountOp::Notification(NotificationOp::Tried { subject, .. }) => {
+            Ok(notifications::forget(turn, user, subject)?)
+        }
+        _ => Err(Refusal::NoUser.into()),
+    }
+}
+
+/// What stands for the hash of an account without a password. No password fits.
+pub const NO_PASSWORD: &str = "";
+
+/// Whether it is only for accounts with a password, which bots have not.
+fn needs_password(op: &AccountOp) -> bool {
+    matches!(
+        op,
+        AccountOp::OpenSession { .. }
+            | AccountOp::SetPassword { .. }
+            | AccountOp::GivePassword { .. }
+            | AccountOp::RenewPassword { .. }
+    )
+}
+
+/// Display name, password hash, search names and state of a new account.
+type NewAccount<'a> = (&'a str, &'a str, &'a [String], AccountState);
+
+/// What a sign-up creates. `None` for all other operations.
+fn new_account(op: &AccountOp) -> Option<NewAccount<'_>> {
+    match op {
+        AccountOp::SignUp { display_name, password_hash, names } => {
+            Some((display_name.as_str(), password_hash.as_str(), names.as_slice(), AccountState::Open))
+        }
+        AccountOp::SignUpInvited { display_name, password_hash, names, invitation } => {
+            let state = AccountState::Invited(*invitation);
+            Some((display_name.as_str(), password_hash.as_str(), names.as_slice(), state))
+        }
+        AccountOp::Bot(BotOp::Create { owner, display_name, names }) => {
+            let state = AccountState::Bot { owner: owner.clone() };
+            Some((display_name.as_str(), NO_PASSWORD, names.as_slice(), state))
+        }
+        AccountOp::SignUpIdentity { display_name, names, .. } => {
+            Some((display_name.as_str(), NO_PASSWORD, names.as_slice(), AccountState::Open))
+        }
+        _ => None,
+    }
+}
+
+/// Creates the account. If it is that of an identity, repeating this changes nothing.
+fn create(
+    turn: &mut CommandScope<'_, '_>,
+    (user, known): (&UserId, Option<UserRow>),
+    new: NewAccount<'_>,
+    op: &AccountOp,
+) -> Result<(), CommandStop> {
+    let AccountOp::SignUpIdentity { identity, .. } = op else {
+        return sign_up(turn, (user, known), new);
+    };
+    if identity::belongs(turn, user, identity)? {
+        return Ok(());
+    }
+    sign_up(turn, (user, known), new)?;
+    Ok(identity::link(turn, user, identity)?)
+}
+
+/// Creates the account, unless somebody has or had the user name. Creating a bot again changes nothing.
+fn sign_up(
+    turn: &mut CommandScope<'_, '_>,
+    (user, known): (&UserId, Option<UserRow>),
+    (display_name, password_hash, names, state): NewAccount<'_>,
+) -> Result<(), CommandStop> {
+    if let Some(known) = known {
+        let is_same_bot = known.bot_owner().is_some() && known.state == state;
+        return if is_same_bot { Ok(()) } else { Err(Refusal::UserExists.into()) };
+    }
+    let (display_name, password_hash) = (display_name.to_owned(), password_hash.to_owned());
+    let (created_ms, sessions, picture) = (turn.at_ms, Vec::new(), None);
+    let row = UserRow { display_name, password_hash, created_ms, sessions, state, picture };
+    save(turn, user, &row)?;
+    Ok(search_names::rename(turn, user, names)?)
+}
+
+/// Whether a login opened a session.
+#[derive(PartialEq, Eq)]
+enum SessionOpening {
+    Done,
+    /// It was open.
+    Repeated,
+}
+
+/// Logs a device in, if its user may. The caller saves the user's row.
+fn log_in(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &mut UserRow),
+    op: &AccountOp,
+) -> Result<SessionOpening, CommandStop> {
+    let (session, token_hash, device, sessions_max, created_ms) = match op {
+        AccountOp::OpenSession { session, token_hash, device, sessions_max, checked } => {
+            if checked.as_ref().is_some_and(|checked| *checked != row.password_hash) {
+                return Err(Refusal::PasswordChanged.into());
+            }
+            (session, token_hash, device, sessions_max, turn.at_ms)
+        }
+        AccountOp::OpenIdentitySession { identity, session, token_hash, device, sessions_max, issued_ms } => {
+            identity::check(turn, user, (identity, session, *issued_ms))?;
+            if row.sessions.contains(session) {
+                identity::take_older_tokens(turn, user, (session, *issued_ms))?;
+            }
+            (session, token_hash, device, sessions_max, turn.at_ms.min(*issued_ms))
+        }
+        _ => return Err(Refusal::WrongGroup.into()),
+    };
+    if row.sessions.contains(session) {
+        return Ok(SessionOpening::Repeated);
+    }
+    suspension::check(turn, user)?;
+    let (token_hash, device) = (*token_hash, device.clone());
+    let opened = SessionRow { token_hash, device, created_ms, seen_ms: turn.at_ms, scopes: None };
+    open(turn, (user, row), (session, &opened), *sessions_max)?;
+    Ok(SessionOpening::Done)
+}
+
+/// Adds a session. If there are too many, the oldest ones end.
+fn open(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &mut UserRow),
+    (session, opened): (&SessionId, &SessionRow),
+    sessions_max: u16,
+) -> Result<(), StorageError> {
+    turn.rows.save(table::SESSION, session_key(user, session), opened)?;
+    row.sessions.push(*session);
+    let excess = row.sessions.len().saturating_sub(usize::from(sessions_max).max(1));
+    let ended: Vec<SessionId> = row.sessions.drain(..excess).collect();
+    end(turn, user, &ended, SessionEnd::DeviceLimit)
+}

@@ -1,0 +1,54 @@
+//! Changes of a user's row that several operations share.
+
+use madang_model::StorageError;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{SessionRow, UserRow, table};
+
+use super::{identity, notifications, search_names};
+use crate::command_scope::CommandScope;
+use crate::event::{SessionEnd, ShardEvent};
+use crate::rows::{session_key, user_key};
+
+/// Replaces the names under which searches find the user.
+pub(crate) fn set_search_names(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    names: &[String],
+) -> Result<(), StorageError> {
+    search_names::rename(turn, user, names)
+}
+
+/// Deletes sessions and publishes their end, which closes their sockets. Their devices are called no more.
+pub(crate) fn end(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    sessions: &[SessionId],
+    why: SessionEnd,
+) -> Result<(), StorageError> {
+    for session in sessions {
+        turn.rows.remove(table::SESSION, session_key(user, session));
+        turn.tell(ShardEvent::SessionEnded { user: user.clone(), session: *session, why });
+    }
+    identity::remember_ended(turn, user, sessions)?;
+    notifications::remove_devices(turn, user, sessions)
+}
+
+/// Stores when a device was last seen; the time never goes back.
+pub(crate) fn mark_seen(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    session: &SessionId,
+) -> Result<(), StorageError> {
+    let key = session_key(user, session);
+    let Some(mut row) = turn.rows.load::<SessionRow>(table::SESSION, &key)? else { return Ok(()) };
+    row.seen_ms = turn.later(turn.at_ms, row.seen_ms);
+    turn.rows.save(table::SESSION, key, &row)
+}
+
+pub(crate) fn save(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    row: &UserRow,
+) -> Result<(), StorageError> {
+    turn.rows.save(table::USER, user_key(user), row)
+}

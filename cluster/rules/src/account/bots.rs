@@ -1,0 +1,171 @@
+//! Bots. The list of a user's bots is in the user's shard, each bot's account in the bot's own. The list comes
+//! first, so that its limit holds; effects keep the two together afterwards.
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BotsRow, Effect, MemberState, SessionRow, SuspendedRow, UserRow, table};
+
+use super::account_row::save;
+use super::deletion;
+use crate::command::{BotOp, Refusal};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::{SessionEnd, ShardEvent};
+use crate::rows::{session_key, user_key};
+
+/// Applies an operation to an existing account.
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    (user, mut row): (&UserId, UserRow),
+    op: &BotOp,
+) -> Result<(), CommandStop> {
+    match op {
+        // A bot has no bots.
+        BotOp::List { .. } if row.bot_owner().is_some() => Err(Refusal::NoUser.into()),
+        BotOp::List { bot, bots_max } => list(turn, user, bot, *bots_max),
+        BotOp::Unlist(bot) => Ok(unlist(turn, user, bot)?),
+        // Such an account is new: see `sign_up`.
+        BotOp::Create { .. } => Ok(()),
+        BotOp::AddToken { .. } if row.bot_owner().is_none() => Err(Refusal::NoUser.into()),
+        BotOp::AddToken { session, token_hash, name, scopes, tokens_max } => {
+            if row.sessions.contains(session) {
+                return Ok(());
+            }
+            if row.sessions.len() >= usize::from(*tokens_max) {
+                let max = u64::from(*tokens_max);
+                return Err(Refusal::TooMany { what: "tokens of this bot".to_owned(), max }.into());
+            }
+            let (device, scopes) = (name.clone(), Some(*scopes));
+            let added =
+                SessionRow { token_hash: *token_hash, device, created_ms: turn.at_ms, seen_ms: 0, scopes };
+            turn.rows.save(table::SESSION, session_key(user, session), &added)?;
+            row.sessions.push(*session);
+            Ok(save(turn, user, &row)?)
+        }
+    }
+}
+
+fn list(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    bot: &UserId,
+    bots_max: u16,
+) -> Result<(), CommandStop> {
+    let mut row = load(turn, user)?;
+    if row.bots.contains(bot) {
+        return Ok(());
+    }
+    if row.bots.len() >= usize::from(bots_max) {
+        return Err(Refusal::TooMany { what: "bots".to_owned(), max: u64::from(bots_max) }.into());
+    }
+    row.bots.push(bot.clone());
+    Ok(turn.rows.save(table::BOTS, user_key(user), &row)?)
+}
+
+/// Takes a bot off its owner's list. Repeats change nothing.
+pub(crate) fn unlist(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    bot: &UserId,
+) -> Result<(), StorageError> {
+    let mut row = load(turn, owner)?;
+    let before = row.bots.len();
+    row.bots.retain(|listed| listed != bot);
+    match row.bots.len() {
+        same if same == before => Ok(()),
+        0 => {
+            turn.rows.remove(table::BOTS, user_key(owner));
+            Ok(())
+        }
+        _ => turn.rows.save(table::BOTS, user_key(owner), &row),
+    }
+}
+
+/// The account is deleted: its bots go with it, and a bot leaves its owner's list.
+pub(super) fn deleted(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    row: &UserRow,
+) -> Result<(), StorageError> {
+    if let Some(owner) = row.bot_owner() {
+        turn.effect(Effect::BotDeleted { bot: user.clone(), owner: owner.clone() })?;
+        turn.rows.remove(table::OWNER_SUSPENDED, user_key(user));
+    }
+    for bot in load(turn, user)?.bots {
+        turn.effect(Effect::OwnerDeleted { bot, owner: user.clone() })?;
+    }
+    turn.rows.remove(table::BOTS, user_key(user));
+    Ok(())
+}
+
+/// The owner was deleted.
+pub(crate) fn owner_deleted(
+    turn: &mut CommandScope<'_, '_>,
+    bot: &UserId,
+    owner: &UserId,
+) -> Result<(), CommandStop> {
+    match turn.rows.load::<UserRow>(table::USER, &user_key(bot))? {
+        Some(row) if row.bot_owner() == Some(owner) => deletion::delete(turn, (bot, row), None, None),
+        _ => Ok(()),
+    }
+}
+
+/// The owner's suspension changed: the bots hear of it.
+pub(super) fn tell_suspension(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    now: &SuspendedRow,
+) -> Result<(), StorageError> {
+    for bot in load(turn, owner)?.bots {
+        turn.effect(Effect::OwnerSuspended { bot, now: now.clone() })?;
+    }
+    Ok(())
+}
+
+/// Applies the suspension of the owner to a bot. Updates with a version that is not newer are dropped.
+pub(crate) fn owner_suspended(
+    turn: &mut CommandScope<'_, '_>,
+    bot: &UserId,
+    now: &SuspendedRow,
+) -> Result<(), StorageError> {
+    let key = user_key(bot);
+    let known: SuspendedRow = turn.rows.load(table::OWNER_SUSPENDED, &key)?.unwrap_or_default();
+    let row = turn.rows.load::<UserRow>(table::USER, &key)?.filter(|row| row.bot_owner().is_some());
+    let Some(row) = row.filter(|_| known.version < now.version) else { return Ok(()) };
+    turn.rows.save(table::OWNER_SUSPENDED, key, now)?;
+    if now.until.holds(turn.at_ms) {
+        pause(turn, bot, &row);
+    }
+    Ok(())
+}
+
+/// Closes the connections of a bot. Its tokens stay, and work again after the suspension.
+pub(super) fn pause(turn: &mut CommandScope<'_, '_>, bot: &UserId, row: &UserRow) {
+    for session in &row.sessions {
+        turn.tell(ShardEvent::SessionEnded {
+            user: bot.clone(),
+            session: *session,
+            why: SessionEnd::Suspended,
+        });
+    }
+}
+
+/// A bot accepts all invitations: nobody looks at them.
+pub(super) fn answer_invitation(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    room: &RoomId,
+    (state, room_seq): (Option<MemberState>, u64),
+) -> Result<(), StorageError> {
+    if state != Some(MemberState::Invited) {
+        return Ok(());
+    }
+    let row: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    if row.is_some_and(|row| row.bot_owner().is_some()) {
+        turn.effect(Effect::Accepted { room: *room, bot: user.clone(), room_seq })?;
+    }
+    Ok(())
+}
+
+fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<BotsRow, StorageError> {
+    Ok(turn.rows.load(table::BOTS, &user_key(user))?.unwrap_or_default())
+}

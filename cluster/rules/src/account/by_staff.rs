@@ -1,0 +1,41 @@
+//! What the staff and operators do to the sessions and the password of somebody else. The act is audited in the same
+//! command.
+
+use madang_model::StorageError;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{AuditAction, UserRow};
+
+use super::account_row::end;
+use crate::command_scope::CommandScope;
+use crate::event::SessionEnd;
+
+/// Ends a session, if it is open. The caller saves the user's row.
+pub(super) fn end_session(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &mut UserRow),
+    session: &SessionId,
+    by: &UserId,
+) -> Result<(), StorageError> {
+    if !row.sessions.contains(session) {
+        return Ok(());
+    }
+    row.sessions.retain(|open| open != session);
+    end(turn, user, &[*session], SessionEnd::Revoked)?;
+    turn.audit(by, AuditAction::SessionEnded { user: user.clone() })
+}
+
+/// Replaces the password and ends all sessions. The caller saves the user's row.
+pub(super) fn give_password(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &mut UserRow),
+    new_hash: &str,
+    by: &UserId,
+) -> Result<(), StorageError> {
+    // The same hash again is a repeat: each hash has a salt of its own.
+    if row.password_hash == new_hash {
+        return Ok(());
+    }
+    new_hash.clone_into(&mut row.password_hash);
+    end(turn, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
+    turn.audit(by, AuditAction::PasswordRenewed { user: user.clone() })
+}

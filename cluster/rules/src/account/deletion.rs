@@ -1,0 +1,114 @@
+//! Deletion of an account.
+//!
+//! The first command ends all sessions and removes name, picture, password and presence; from then on nobody can log in,
+//! and searches do not find the user. The row of the account stays, so that nobody else gets the user name.
+//! Rooms and contacts are left in bounded steps. The leader finds what is left and proposes the steps; a row of
+//! [`table::DELETED_ACCOUNT`] stays until all are done, so a new leader continues.
+
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{
+    AccountState, AuditAction, Blocked, Effect, NotificationSubject, PresenceRow, SweepRow, UserRoomRow,
+    UserRow, table,
+};
+
+use super::account_row::{end, save};
+use super::{bots, contacts, notifications, search_names};
+use crate::command::{AccountSweep, Refusal};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::direct_room::direct_room;
+use crate::event::{SessionEnd, ShardEvent};
+use crate::rows::{user_key, user_prefix, user_room_key};
+
+/// Rows that exist once per user and go with the first command. [`table::CONTACT_SETTINGS`] is needed until the last
+/// step. What stays besides the account's own row are counters.
+const ROWS: [u8; 4] = [table::PRESENCE, table::NOTIFICATION_SETTINGS, table::INBOX, table::PICTURE];
+
+/// Deletes the account, if the password that was checked is still the one.
+pub(super) fn delete(
+    turn: &mut CommandScope<'_, '_>,
+    (user, mut row): (&UserId, UserRow),
+    checked: Option<&str>,
+    by: Option<&UserId>,
+) -> Result<(), CommandStop> {
+    if checked.is_some_and(|checked| checked != row.password_hash) {
+        return Err(Refusal::PasswordChanged.into());
+    }
+    end(turn, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
+    search_names::forget(turn, user)?;
+    for table in ROWS {
+        turn.rows.remove(table, user_key(user));
+    }
+    turn.tell(ShardEvent::Presence { user: user.clone(), row: PresenceRow::default() });
+    bots::deleted(turn, user, &row)?;
+    let state = AccountState::Deleted { at_ms: turn.at_ms };
+    let (display_name, password_hash) = (String::new(), String::new());
+    let gone = UserRow { display_name, password_hash, state, picture: None, ..row };
+    save(turn, user, &gone)?;
+    if let Some(by) = by {
+        turn.audit(by, AuditAction::AccountDeleted { user: user.clone() })?;
+    }
+    Ok(resume(turn, user)?)
+}
+
+/// Whether the account was deleted.
+pub(super) fn is_deleted(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<bool, StorageError> {
+    let row: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    Ok(row.is_some_and(|row| row.is_deleted()))
+}
+
+/// Makes the leader look for what is left of a deleted account. Rooms and other users may have added something
+/// before they learned of the deletion.
+pub(super) fn resume(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    turn.rows.save(table::DELETED_ACCOUNT, user_key(user), &SweepRow { since_ms: turn.at_ms })
+}
+
+/// Applies one step.
+pub(crate) fn sweep(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    step: &AccountSweep,
+) -> Result<(), StorageError> {
+    if !is_deleted(turn, user)? {
+        return Ok(());
+    }
+    match step {
+        AccountSweep::FormerRooms(rooms) => {
+            for room in rooms {
+                let key = user_room_key(user, room);
+                let row: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+                if row.is_some_and(|row| row.state.is_none()) {
+                    turn.rows.remove(table::USER_ROOM, key);
+                }
+            }
+        }
+        AccountSweep::DirectRoom(other) => {
+            let room = direct_room(user, other);
+            turn.rows.remove(table::USER_ROOM, user_room_key(user, &room));
+            notifications::forget(turn, user, &NotificationSubject::Room(room))?;
+            // No later change of the block can have a newer version.
+            let (by, other, version) = (user.clone(), other.clone(), u64::MAX);
+            turn.effect(Effect::PairBlock { room, by, other, blocked: Blocked::Yes, version })?;
+        }
+        AccountSweep::Contacts(others) => {
+            for other in others {
+                contacts::forget(turn, user, other)?;
+            }
+        }
+        AccountSweep::Done => done(turn, user)?,
+    }
+    Ok(())
+}
+
+/// Ends the steps, unless a contact is left, and has the remaining rows swept.
+fn done(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    let people = contacts::load(turn, user)?;
+    if people.contacts > 0 || people.blocks > 0 {
+        return Ok(());
+    }
+    turn.rows.remove(table::CONTACT_SETTINGS, user_key(user));
+    turn.rows.remove(table::DELETED_ACCOUNT, user_key(user));
+    turn.rows.save(table::SWEEP, user_prefix(user), &SweepRow { since_ms: turn.at_ms })?;
+    turn.tell(ShardEvent::Sweep);
+    Ok(())
+}

@@ -1,0 +1,57 @@
+//! A user's newest mentions in all rooms, by number. The rooms' shards report them at least once, in any
+//! order.
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MentionNumberRow, MentionRow, Switch, table};
+
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{mention_at_key, mention_key, user_key};
+
+/// How many mentions are kept; each further one deletes the oldest.
+pub(super) const MENTIONS_MAX: u64 = 1_000;
+
+/// Sets or clears the mention of the user in the message at `seq` of `room`, as of the event at `room_seq`.
+/// Updates that are not newer than the stored state are dropped.
+///
+/// Clearing an unknown mention stores nothing, since that could push real mentions out of the list. If the
+/// mention itself arrives later, readers find that the message does not name the user.
+pub(crate) fn apply_mention(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    (room, seq): (&RoomId, u64),
+    state: Switch,
+    room_seq: u64,
+) -> Result<(), CommandStop> {
+    let at = mention_at_key(user, room, seq);
+    let known: Option<MentionNumberRow> = turn.rows.load(table::MENTION_AT, &at)?;
+    if let Some(MentionNumberRow { number }) = known
+        && let Some(row) = turn.rows.load::<MentionRow>(table::MENTION, &mention_key(user, number))?
+    {
+        if row.room_seq < room_seq {
+            let row = MentionRow { state, room_seq, ..row };
+            turn.rows.save(table::MENTION, mention_key(user, number), &row)?;
+        }
+        return Ok(());
+    }
+    if state == Switch::Off {
+        return Ok(());
+    }
+    let newest: MentionNumberRow = turn.rows.load(table::MENTIONS, &user_key(user))?.unwrap_or_default();
+    let number = newest.number + 1;
+    turn.rows.save(table::MENTIONS, user_key(user), &MentionNumberRow { number })?;
+    turn.rows.save(table::MENTION_AT, at, &MentionNumberRow { number })?;
+    let row = MentionRow { room: *room, seq, state, room_seq };
+    turn.rows.save(table::MENTION, mention_key(user, number), &row)?;
+    drop_oldest(turn, user, number)
+}
+
+/// Deletes the mention that no longer fits into the list.
+fn drop_oldest(turn: &mut CommandScope<'_, '_>, user: &UserId, newest: u64) -> Result<(), CommandStop> {
+    let Some(oldest) = newest.checked_sub(MENTIONS_MAX) else { return Ok(()) };
+    let key = mention_key(user, oldest);
+    if let Some(row) = turn.rows.load::<MentionRow>(table::MENTION, &key)? {
+        turn.rows.remove(table::MENTION_AT, mention_at_key(user, &row.room, row.seq));
+        turn.rows.remove(table::MENTION, key);
+    }
+    Ok(())
+}

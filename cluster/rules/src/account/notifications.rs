@@ -1,0 +1,310 @@
+//! How a user is called: devices, settings, the inbox, and the queue of notifications that wait for the user's
+//! home to send them. Who is called, and when, is decided before.
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{
+    InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress,
+    PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, UserRoomRow, UserRow, table,
+};
+
+use crate::command::{
+    NotificationCall, NotificationOp, QuietHoursChange, ReadNotifications, Refusal, Reply, Ring,
+};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::ShardEvent;
+use crate::rows::{push_due_key, push_queue_key, user_key, user_room_key};
+
+/// How many entries an inbox keeps; each further one deletes the oldest.
+pub const INBOX_MAX: usize = 100;
+
+/// Applies one command.
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &UserRow),
+    op: &NotificationOp,
+) -> Result<Option<Reply>, CommandStop> {
+    match op {
+        NotificationOp::AddDevice(device) => add_device(turn, (user, row), device)?,
+        NotificationOp::RemoveDevices(sessions) => remove_devices(turn, user, sessions)?,
+        NotificationOp::Set { show, quiet_hours } => {
+            let mut settings = load(turn, user)?;
+            settings.show = show.unwrap_or(settings.show);
+            match quiet_hours {
+                None => {}
+                Some(QuietHoursChange::Set(hours)) => settings.quiet_hours = Some(hours.clone()),
+                Some(QuietHoursChange::Clear) => settings.quiet_hours = None,
+            }
+            turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)?;
+        }
+        NotificationOp::SetRoom(room, notify) => set_room(turn, user, room, *notify)?,
+        NotificationOp::Call(call) => apply_call(turn, user, call)?,
+        NotificationOp::Read(read) => apply_read(turn, user, read)?,
+        NotificationOp::Tried { subject, seq, reached, again_after_ms } => {
+            tried(turn, user, (subject, *seq), reached, *again_after_ms)?;
+        }
+    }
+    Ok(None)
+}
+
+/// Removes devices whose sessions have ended, or that do not exist any more.
+pub(super) fn remove_devices(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    sessions: &[SessionId],
+) -> Result<(), StorageError> {
+    let mut settings = load(turn, user)?;
+    let before = settings.devices.len();
+    settings.devices.retain(|device| !sessions.contains(&device.session));
+    if settings.devices.len() == before {
+        return Ok(());
+    }
+    turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)
+}
+
+fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<NotificationSettingsRow, StorageError> {
+    Ok(turn.rows.load(table::NOTIFICATION_SETTINGS, &user_key(user))?.unwrap_or_default())
+}
+
+fn add_device(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &UserRow),
+    device: &PushDevice,
+) -> Result<(), CommandStop> {
+    // The session may have ended while the command was on its way.
+    if !row.sessions.contains(&device.session) {
+        return Ok(());
+    }
+    let mut settings = load(turn, user)?;
+    if settings.devices.contains(device) {
+        return Ok(());
+    }
+    // A browser that logs in again keeps its subscription: only its newest session is called.
+    let is_same = |known: &PushDevice| {
+        known.session == device.session
+            || (known.address == device.address && device.address != PushAddress::Page)
+    };
+    settings.devices.retain(|known| !is_same(known));
+    settings.devices.push(device.clone());
+    Ok(turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)?)
+}
+
+fn set_room(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    room: &RoomId,
+    notify: RoomNotifications,
+) -> Result<(), CommandStop> {
+    let key = user_room_key(user, room);
+    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    let mut row = known.filter(|row| row.state.is_some()).ok_or(Refusal::NoRoom)?;
+    if row.notify == notify {
+        return Ok(());
+    }
+    row.notify = notify;
+    turn.rows.save(table::USER_ROOM, key, &row)?;
+    let (user, room, quiet, pinned_ms) = (user.clone(), *room, row.quiet, row.pinned_ms);
+    turn.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify });
+    Ok(())
+}
+
+fn apply_call(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    call: &NotificationCall,
+) -> Result<(), StorageError> {
+    // The leader of the room's shard repeats what it did last when it changes.
+    if call.inbox == Switch::On {
+        let mut inbox = load_inbox(turn, user)?;
+        if !add_entry(&mut inbox, call) {
+            return Ok(());
+        }
+        save_inbox(turn, user, &inbox, Vec::new())?;
+    } else if push_due(turn, user, &call.subject)?.seq >= call.seq {
+        return Ok(());
+    }
+    match call.ring {
+        Ring::No => Ok(()),
+        Ring::Now => queue(turn, user, call, turn.at_ms, Switch::Off),
+        Ring::Later(after_ms) => queue(turn, user, call, turn.at_ms.saturating_add(after_ms), Switch::On),
+    }
+}
+
+/// Returns whether the inbox has changed: a repeat changes nothing.
+fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
+    let known = inbox.entries.iter().position(|entry| entry.subject == call.subject);
+    let before = known.map(|index| inbox.entries.remove(index));
+    if let Some(before) = &before {
+        let is_repeat = before.at_ms >= call.at_ms && before.seq >= call.seq;
+        if is_repeat && (before.unread == Switch::Off || before.reason >= call.reason) {
+            inbox.entries.insert(known.unwrap_or_default(), before.clone());
+            return false;
+        }
+    }
+    let unread_reason = before.filter(|entry| entry.unread == Switch::On).map(|entry| entry.reason);
+    let reason: NotificationReason = unread_reason.map_or(call.reason, |before| before.max(call.reason));
+    let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
+    inbox.entries.push(InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On });
+    let excess = inbox.entries.len().saturating_sub(INBOX_MAX);
+    inbox.entries.drain(..excess);
+    true
+}
+
+fn load_inbox(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<InboxRow, StorageError> {
+    Ok(turn.rows.load(table::INBOX, &user_key(user))?.unwrap_or_default())
+}
+
+fn save_inbox(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    inbox: &InboxRow,
+    read: Vec<NotificationSubject>,
+) -> Result<(), StorageError> {
+    turn.rows.save(table::INBOX, user_key(user), inbox)?;
+    turn.tell(ShardEvent::Inbox { user: user.clone(), unread: inbox.unread(), read });
+    Ok(())
+}
+
+/// Puts a notification into the queue, in the place of an older one about the same subject.
+fn queue(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    call: &NotificationCall,
+    due_ms: u64,
+    unless_read: Switch,
+) -> Result<(), StorageError> {
+    let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
+    let (user, tries, reached) = (user.clone(), 0, Vec::new());
+    let new =
+        QueuedPushRow { user, subject, reason: call.reason, by, seq, at_ms, unless_read, tries, reached };
+    let Some((known_ms, known)) = queued(turn, &new.user, &new.subject)? else {
+        return save_queued(turn, due_ms.max(1), &new);
+    };
+    turn.rows.remove(table::PUSH_QUEUE, push_queue_key(known_ms, &new.user, &new.subject));
+    // What rings at once does not wait for what rings later. What has failed keeps its pause, and its tries.
+    let due_ms = if known.tries > 0 { known_ms } else { due_ms.min(known_ms) };
+    let reason = new.reason.max(known.reason);
+    let unless_read = if known.unless_read == Switch::Off { Switch::Off } else { new.unless_read };
+    let tries = known.tries;
+    let newer = if new.seq >= known.seq { new } else { known };
+    save_queued(
+        turn,
+        due_ms.max(1),
+        &QueuedPushRow { reason, unless_read, tries, reached: Vec::new(), ..newer },
+    )
+}
+
+fn push_due(
+    turn: &CommandScope<'_, '_>,
+    user: &UserId,
+    subject: &NotificationSubject,
+) -> Result<PushDueRow, StorageError> {
+    Ok(turn.rows.load(table::PUSH_DUE, &push_due_key(user, subject))?.unwrap_or_default())
+}
+
+fn queued(
+    turn: &CommandScope<'_, '_>,
+    user: &UserId,
+    subject: &NotificationSubject,
+) -> Result<Option<(u64, QueuedPushRow)>, StorageError> {
+    let PushDueRow { due_ms, .. } = push_due(turn, user, subject)?;
+    if due_ms == 0 {
+        return Ok(None);
+    }
+    let row = turn.rows.load(table::PUSH_QUEUE, &push_queue_key(due_ms, user, subject))?;
+    Ok(row.map(|row| (due_ms, row)))
+}
+
+fn save_queued(
+    turn: &mut CommandScope<'_, '_>,
+    due_ms: u64,
+    row: &QueuedPushRow,
+) -> Result<(), StorageError> {
+    let due = PushDueRow { due_ms, seq: row.seq };
+    turn.rows.save(table::PUSH_DUE, push_due_key(&row.user, &row.subject), &due)?;
+    turn.rows.save(table::PUSH_QUEUE, push_queue_key(due_ms, &row.user, &row.subject), row)
+}
+
+fn unqueue(
+    turn: &mut CommandScope<'_, '_>,
+    (due_ms, row): (u64, &QueuedPushRow),
+) -> Result<(), StorageError> {
+    turn.rows.remove(table::PUSH_QUEUE, push_queue_key(due_ms, &row.user, &row.subject));
+    let key = push_due_key(&row.user, &row.subject);
+    if matches!(row.subject, NotificationSubject::Room(_)) {
+        return turn.rows.save(table::PUSH_DUE, key, &PushDueRow { due_ms: 0, seq: row.seq });
+    }
+    turn.rows.remove(table::PUSH_DUE, key);
+    Ok(())
+}
+
+/// Marks entries of the inbox as read, and takes what waits about them out of the queue.
+fn apply_read(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    read: &ReadNotifications,
+) -> Result<(), StorageError> {
+    let covers = |subject: &NotificationSubject, seq: u64| match read {
+        ReadNotifications::All => true,
+        ReadNotifications::Subjects(subjects) => subjects.contains(subject),
+        ReadNotifications::Room(room, through) => subject.room() == Some(room) && seq <= *through,
+    };
+    let mut inbox = load_inbox(turn, user)?;
+    let mut done = Vec::new();
+    for entry in &mut inbox.entries {
+        if entry.unread == Switch::On && covers(&entry.subject, entry.seq) {
+            entry.unread = Switch::Off;
+            done.push(entry.subject.clone());
+        }
+    }
+    let mut waiting = done.clone();
+    if let ReadNotifications::Room(room, _) = read {
+        // Messages that are in no inbox may wait too.
+        waiting.push(NotificationSubject::Room(*room));
+    }
+    for subject in &waiting {
+        if let Some((due_ms, row)) = queued(turn, user, subject)?
+            && covers(subject, row.seq)
+        {
+            unqueue(turn, (due_ms, &row))?;
+        }
+    }
+    if done.is_empty() { Ok(()) } else { save_inbox(turn, user, &inbox, done) }
+}
+
+/// The user has left the room, or is gone: nothing about the subject waits, and it can begin anew.
+pub(super) fn forget(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    subject: &NotificationSubject,
+) -> Result<(), StorageError> {
+    if let Some((due_ms, _)) = queued(turn, user, subject)? {
+        turn.rows.remove(table::PUSH_QUEUE, push_queue_key(due_ms, user, subject));
+    }
+    let key = push_due_key(user, subject);
+    if turn.rows.has(table::PUSH_DUE, &key)? {
+        turn.rows.remove(table::PUSH_DUE, key);
+    }
+    Ok(())
+}
+
+/// Takes a notification out of the queue, or keeps it for the devices that did not get it.
+fn tried(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    (subject, seq): (&NotificationSubject, u64),
+    reached: &[SessionId],
+    again_after_ms: Option<u64>,
+) -> Result<(), StorageError> {
+    let Some((due_ms, mut row)) = queued(turn, user, subject)? else { return Ok(()) };
+    if row.seq != seq {
+        return Ok(());
+    }
+    unqueue(turn, (due_ms, &row))?;
+    let Some(after_ms) = again_after_ms else { return Ok(()) };
+    row.tries += 1;
+    row.unless_read = Switch::On;
+    let new: Vec<_> = reached.iter().filter(|session| !row.reached.contains(session)).copied().collect();
+    row.reached.extend(new);
+    save_queued(turn, turn.at_ms.saturating_add(after_ms), &row)
+}

@@ -1,0 +1,201 @@
+//! Devices, the inbox and the queue of notifications by script: repeats, replacements, reading, and limits.
+
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{
+    InboxRow, NotificationReason as Reason, NotificationSettingsRow, NotificationSubject as Subject,
+    PushAddress, PushDevice, PushLanguage, QueuedPushRow, Row, Switch, table,
+};
+
+use super::notifications::INBOX_MAX;
+use crate::command::{AccountOp, Command, NotificationCall, NotificationOp, Op, ReadNotifications, Ring};
+use crate::command_scope::ShardCounters;
+use crate::event::ShardEvent;
+use crate::rows::{MemoryBase, RowSet, user_key};
+use crate::shard::apply;
+
+const ROOM: RoomId = RoomId([7; 16]);
+
+struct Callee {
+    base: MemoryBase,
+    events: Vec<ShardEvent>,
+    now_ms: u64,
+}
+
+fn minji() -> UserId {
+    UserId::parse("minji").unwrap()
+}
+
+fn session(n: u8) -> SessionId {
+    SessionId([n; 16])
+}
+
+fn device(n: u8, address: PushAddress) -> PushDevice {
+    PushDevice { session: session(n), address, language: PushLanguage::English }
+}
+
+fn call(seq: u64, reason: Reason, ring: Ring) -> NotificationCall {
+    let by = UserId::parse("haru").unwrap();
+    NotificationCall { subject: Subject::Room(ROOM), reason, by, seq, at_ms: seq, inbox: Switch::On, ring }
+}
+
+impl Callee {
+    fn with_sessions(count: u8) -> Self {
+        let mut callee = Self { base: MemoryBase::default(), events: Vec::new(), now_ms: 1_000 };
+        callee.run(AccountOp::SignUp {
+            display_name: "Minji".into(),
+            password_hash: "h".into(),
+            names: Vec::new(),
+        });
+        for n in 1..=count {
+            callee.run(AccountOp::OpenSession {
+                session: session(n),
+                token_hash: [n; 32],
+                device: String::new(),
+                sessions_max: 9,
+                checked: None,
+            });
+        }
+        callee
+    }
+
+    fn run(&mut self, op: AccountOp) {
+        let command = Command::by_node(self.now_ms, Op::User { user: minji(), op });
+        let mut rows = RowSet::new(&self.base);
+        apply(&mut rows, &mut ShardCounters::default(), &mut self.events, &command).unwrap().unwrap();
+        let writes = rows.into_writes();
+        self.base.write(writes);
+    }
+
+    fn tell(&mut self, op: NotificationOp) {
+        self.run(AccountOp::Notification(op));
+    }
+
+    fn devices(&self) -> Vec<SessionId> {
+        let key = user_key(&minji());
+        let row: Option<NotificationSettingsRow> =
+            RowSet::new(&self.base).load(table::NOTIFICATION_SETTINGS, &key).unwrap();
+        row.unwrap_or_default().devices.into_iter().map(|device| device.session).collect()
+    }
+
+    fn inbox(&self) -> InboxRow {
+        RowSet::new(&self.base).load(table::INBOX, &user_key(&minji())).unwrap().unwrap_or_default()
+    }
+
+    fn queue(&self) -> Vec<(u64, QueuedPushRow)> {
+        let rows = self.base.0.iter().filter(|((table, _), _)| *table == table::PUSH_QUEUE);
+        let queue: Vec<_> = rows
+            .map(|((_, key), row)| {
+                (u64::from_be_bytes(*key.first_chunk().unwrap()), QueuedPushRow::decode(row).unwrap())
+            })
+            .collect();
+        queue
+    }
+}
+
+#[test]
+fn a_device_is_called_as_long_as_its_session_lives() {
+    let mut callee = Callee::with_sessions(2);
+    callee.tell(NotificationOp::AddDevice(device(1, PushAddress::Fcm("a".into()))));
+    callee.tell(NotificationOp::AddDevice(device(2, PushAddress::Page)));
+    callee.tell(NotificationOp::AddDevice(device(3, PushAddress::Page)));
+    assert_eq!(callee.devices(), [session(1), session(2)], "session 3 does not exist");
+    callee.tell(NotificationOp::AddDevice(device(2, PushAddress::Fcm("a".into()))));
+    assert_eq!(callee.devices(), [session(2)], "the same phone after another login");
+    callee.run(AccountOp::CloseSession(session(2)));
+    assert!(callee.devices().is_empty());
+}
+
+#[test]
+fn a_repeat_changes_nothing_and_a_newer_one_replaces() {
+    let mut callee = Callee::with_sessions(1);
+    callee.tell(NotificationOp::Call(call(5, Reason::Reply, Ring::Now)));
+    let before = callee.base.clone();
+    callee.tell(NotificationOp::Call(call(5, Reason::Reply, Ring::Now)));
+    assert_eq!(callee.base, before);
+    callee.tell(NotificationOp::Call(call(6, Reason::Message, Ring::Now)));
+    let (inbox, queue) = (callee.inbox(), callee.queue());
+    assert_eq!(inbox.entries.len(), 1);
+    assert_eq!((inbox.entries[0].seq, inbox.entries[0].reason), (6, Reason::Reply), "the strongest reason");
+    assert_eq!((queue.len(), queue[0].1.seq), (1, 6));
+}
+
+#[test]
+fn reading_the_room_clears_what_it_covers_and_tells_the_devices() {
+    let mut callee = Callee::with_sessions(1);
+    callee.tell(NotificationOp::Call(call(5, Reason::Mention, Ring::Later(60_000))));
+    assert_eq!(callee.queue()[0].0, 61_000);
+    callee.tell(NotificationOp::Read(ReadNotifications::Room(ROOM, 4)));
+    assert_eq!((callee.inbox().unread(), callee.queue().len()), (1, 1), "seq 5 is not read");
+    callee.tell(NotificationOp::Read(ReadNotifications::Room(ROOM, 5)));
+    assert_eq!((callee.inbox().unread(), callee.queue().len()), (0, 0));
+    let told = ShardEvent::Inbox { user: minji(), unread: 0, read: vec![Subject::Room(ROOM)] };
+    assert_eq!(callee.events.last(), Some(&told));
+    let before = callee.base.clone();
+    callee.tell(NotificationOp::Call(call(5, Reason::Mention, Ring::No)));
+    assert_eq!(callee.base, before, "a straggler does not make it unread again");
+}
+
+#[test]
+fn what_a_device_did_not_get_is_tried_again_unless_something_newer_came() {
+    let mut callee = Callee::with_sessions(2);
+    callee.tell(NotificationOp::Call(call(5, Reason::Direct, Ring::Now)));
+    let tried = |seq, reached, again_after_ms| NotificationOp::Tried {
+        subject: Subject::Room(ROOM),
+        seq,
+        reached,
+        again_after_ms,
+    };
+    callee.tell(tried(5, vec![session(1)], Some(500)));
+    let (due_ms, row) = callee.queue().remove(0);
+    assert_eq!((due_ms, row.tries, row.reached), (1_500, 1, vec![session(1)]));
+    callee.tell(NotificationOp::Call(call(6, Reason::Direct, Ring::Now)));
+    let (due_ms, row) = callee.queue().remove(0);
+    assert_eq!((due_ms, row.reached), (1_500, Vec::new()), "both get the newer one, after the pause");
+    callee.tell(NotificationOp::Call(call(7, Reason::Direct, Ring::Now)));
+    let (due_ms, row) = callee.queue().remove(0);
+    assert_eq!((due_ms, row.tries), (1_500, 1), "however many come meanwhile");
+    callee.tell(tried(5, vec![session(1), session(2)], None));
+    assert_eq!(callee.queue().len(), 1, "the newer one still waits");
+    callee.tell(tried(7, vec![session(1), session(2)], None));
+    assert!(callee.queue().is_empty());
+}
+
+#[test]
+fn an_inbox_keeps_the_newest() {
+    let mut callee = Callee::with_sessions(1);
+    let about = |root: u64| NotificationCall {
+        subject: Subject::Thread(ROOM, root),
+        ..call(root, Reason::Thread, Ring::No)
+    };
+    for root in 1..=INBOX_MAX as u64 + 2 {
+        callee.tell(NotificationOp::Call(about(root)));
+    }
+    let inbox = callee.inbox();
+    assert_eq!((inbox.entries.len(), inbox.entries[0].seq), (INBOX_MAX, 3));
+}
+
+#[test]
+fn what_rang_once_does_not_ring_again_after_a_change_of_leaders() {
+    let mut callee = Callee::with_sessions(1);
+    let plain = |seq| NotificationCall { inbox: Switch::Off, ..call(seq, Reason::Message, Ring::Now) };
+    callee.tell(NotificationOp::Call(plain(5)));
+    let (subject, reached) = (Subject::Room(ROOM), vec![session(1)]);
+    callee.tell(NotificationOp::Tried { subject, seq: 5, reached, again_after_ms: None });
+    callee.tell(NotificationOp::Call(plain(4)));
+    callee.tell(NotificationOp::Call(plain(5)));
+    assert!(callee.queue().is_empty());
+    callee.tell(NotificationOp::Call(plain(6)));
+    assert_eq!(callee.queue().len(), 1);
+}
+
+#[test]
+fn nothing_waits_for_a_deleted_account() {
+    let mut callee = Callee::with_sessions(1);
+    let subject = Subject::Thread(ROOM, 3);
+    let about = NotificationCall { subject: subject.clone(), ..call(5, Reason::Thread, Ring::Now) };
+    callee.tell(NotificationOp::Call(about));
+    callee.run(AccountOp::Delete { checked: None, by: None });
+    assert_eq!(callee.queue().len(), 1);
+    callee.tell(NotificationOp::Tried { subject, seq: 5, reached: Vec::new(), again_after_ms: None });
+    assert!(callee.queue().is_empty());
+}

@@ -1,0 +1,25 @@
+//! The picture of a user. The bytes are on the nodes that hold the user's shard, and every node removes those that no row
+//! names.
+
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{PictureRow, UserRow, table};
+
+use crate::command_scope::CommandScope;
+use crate::rows::user_key;
+
+/// Sets or removes the picture. The caller saves the user's row.
+pub(super) fn set(
+    turn: &mut CommandScope<'_, '_>,
+    (user, row): (&UserId, &mut UserRow),
+    picture: Option<&PictureRow>,
+) -> Result<(), StorageError> {
+    row.picture = picture.map(|picture| picture.picture);
+    match picture {
+        Some(picture) => turn.rows.save(table::PICTURE, user_key(user), picture),
+        None => {
+            turn.rows.remove(table::PICTURE, user_key(user));
+            Ok(())
+        }
+    }
+}

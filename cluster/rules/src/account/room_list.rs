@@ -1,0 +1,101 @@
+//! A user's room list, kept up to date by effects from the rooms' shards.
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{Effect, MemberState, NotificationSubject, Switch, Until, UserRoomRow, table};
+
+use super::{bots, contacts, deletion, left_rooms, notifications};
+use crate::command::Refusal;
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::ShardEvent;
+use crate::rows::user_room_key;
+
+/// A user's new state in a room, as the room decided it.
+pub(crate) struct NewListEntry<'a> {
+    /// The room.
+    pub(crate) room: &'a RoomId,
+    /// Joined or invited; `None`: no longer in the room.
+    pub(crate) state: Option<MemberState>,
+    /// Seq of the event that caused it.
+    pub(crate) room_seq: u64,
+    /// Who invited the user.
+    pub(crate) by: Option<&'a UserId>,
+    /// When the room decided it, milliseconds since the epoch.
+    pub(crate) at_ms: u64,
+}
+
+/// Applies the new state, unless the stored one is newer. An invitation from a user whom this user blocks is
+/// declined here, where the block is stored: it may have been sent before the block.
+pub(crate) fn apply_state(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    place: &NewListEntry<'_>,
+) -> Result<(), StorageError> {
+    let NewListEntry { room, room_seq, by, at_ms, .. } = *place;
+    let key = user_room_key(user, room);
+    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    if known.as_ref().is_some_and(|known| known.room_seq >= room_seq) {
+        return Ok(());
+    }
+    let mut state = place.state;
+    if deletion::is_deleted(turn, user)? {
+        match state {
+            Some(_) => deletion::resume(turn, user)?,
+            None => {
+                turn.rows.remove(table::USER_ROOM, key);
+                return notifications::forget(turn, user, &NotificationSubject::Room(*room));
+            }
+        }
+    }
+    if let (Some(MemberState::Invited), Some(by)) = (state, by)
+        && contacts::blocks(turn, user, by)?
+    {
+        state = None;
+        turn.effect(Effect::Declined { room: *room, user: user.clone(), room_seq })?;
+    }
+    bots::answer_invitation(turn, user, room, (state, room_seq))?;
+    let pos = turn.next_pos();
+    let by = by.filter(|_| state == Some(MemberState::Invited)).cloned();
+    // The user's settings are kept as long as the room is in the list.
+    let set = known.filter(|_| state.is_some()).map(|known| (known.quiet, known.pinned_ms, known.notify));
+    let (quiet, pinned_ms, notify) = set.unwrap_or_default();
+    turn.rows.save(
+        table::USER_ROOM,
+        key,
+        &UserRoomRow { state, room_seq, pos, by, at_ms, quiet, pinned_ms, notify },
+    )?;
+    if state.is_none() {
+        left_rooms::remember(turn, user, room, pos)?;
+        notifications::forget(turn, user, &NotificationSubject::Room(*room))?;
+    }
+    turn.tell(ShardEvent::UserRoom { user: user.clone(), room: *room, state, pos });
+    Ok(())
+}
+
+/// Changes the user's own settings for a room in the list. Repeats change nothing.
+pub(super) fn set(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    room: &RoomId,
+    (quiet, pinned): (Option<Until>, Option<Switch>),
+) -> Result<(), CommandStop> {
+    let key = user_room_key(user, room);
+    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    let mut row = known.filter(|row| row.state == Some(MemberState::Joined)).ok_or(Refusal::NoRoom)?;
+    let before = (row.quiet, row.pinned_ms);
+    row.quiet = quiet.unwrap_or(row.quiet);
+    row.pinned_ms = match pinned {
+        None => row.pinned_ms,
+        Some(Switch::Off) => 0,
+        // A room that is already pinned keeps its position.
+        Some(Switch::On) if row.pinned_ms > 0 => row.pinned_ms,
+        Some(Switch::On) => turn.at_ms.max(1),
+    };
+    if before == (row.quiet, row.pinned_ms) {
+        return Ok(());
+    }
+    turn.rows.save(table::USER_ROOM, key, &row)?;
+    let (user, room, quiet, pinned_ms) = (user.clone(), *room, row.quiet, row.pinned_ms);
+    turn.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify: row.notify });
+    Ok(())
+}

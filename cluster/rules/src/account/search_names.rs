@@ -1,0 +1,66 @@
+//! The search index of users: by user id, and by the normalized names that the node derived from the display
+//! name. Users who are not publicly findable are in a separate index, which only searches within a room read.
+
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{ContactSettingsRow, Findable, table};
+
+use super::contacts;
+use crate::command_scope::CommandScope;
+use crate::rows::name_key;
+
+/// Replaces the user's names in the index.
+pub(super) fn rename(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    names: &[String],
+) -> Result<(), StorageError> {
+    let mut row = contacts::load(turn, user)?;
+    take_out(turn, user, &row);
+    row.names = names.to_vec();
+    put_in(turn, user, &row);
+    contacts::save(turn, user, &row)
+}
+
+/// Removes the user from the index, the user name included.
+pub(super) fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    let mut row = contacts::load(turn, user)?;
+    take_out(turn, user, &row);
+    row.names = Vec::new();
+    contacts::save(turn, user, &row)
+}
+
+/// Moves the user to the public index or to the one for searches within rooms.
+pub(super) fn show(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    row: &mut ContactSettingsRow,
+    findable: Findable,
+) {
+    take_out(turn, user, row);
+    row.findable = findable;
+    put_in(turn, user, row);
+}
+
+fn take_out(turn: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsRow) {
+    for key in keys(user, row) {
+        turn.rows.remove(index(row.findable), key);
+    }
+}
+
+fn put_in(turn: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsRow) {
+    for key in keys(user, row) {
+        turn.rows.mark(index(row.findable), key);
+    }
+}
+
+fn keys<'a>(user: &'a UserId, row: &'a ContactSettingsRow) -> impl Iterator<Item = Vec<u8>> + 'a {
+    row.names.iter().map(String::as_str).chain([user.as_str()]).map(|name| name_key(name, user))
+}
+
+fn index(findable: Findable) -> u8 {
+    match findable {
+        Findable::Yes => table::NAME,
+        Findable::No => table::HIDDEN_NAME,
+    }
+}

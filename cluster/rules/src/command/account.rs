@@ -1,0 +1,183 @@
+//! Operations on accounts.
+
+use madang_model::id::{IdentityId, LinkId, RoomId, SessionId, UserId};
+use madang_model::row::{PictureRow, Switch, Until};
+use serde::{Deserialize, Serialize};
+
+use super::contacts::ContactOp;
+use super::{BotOp, NotificationOp, PresenceOp};
+
+/// An operation on an account.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AccountOp {
+    /// Create the account.
+    #[serde(rename = "1")]
+    SignUp {
+        /// The name shown to others.
+        display_name: String,
+        /// The password hash, a PHC string.
+        password_hash: String,
+        /// The normalized names under which searches find the user.
+        #[serde(default)]
+        names: Vec<String>,
+    },
+    /// Log a device in.
+    #[serde(rename = "2")]
+    OpenSession {
+        /// The session's id, created by the node.
+        session: SessionId,
+        /// SHA-256 of the token's secret.
+        #[serde(with = "serde_hash")]
+        token_hash: [u8; 32],
+        /// The device's name for people to read.
+        device: String,
+        /// The most sessions that the user may have; the oldest ones are ended.
+        sessions_max: u16,
+        /// The hash that the password was checked against. If the password changed in the meantime, the login
+        /// is refused. `None` right after sign-up.
+        #[serde(default)]
+        checked: Option<String>,
+    },
+    /// Log a device out.
+    #[serde(rename = "3")]
+    CloseSession(SessionId),
+    /// Change the password, if the old hash is still the one that was checked.
+    #[serde(rename = "4")]
+    SetPassword {
+        /// The hash that the old password was checked against, a PHC string.
+        old_hash: String,
+        /// The hash of the new password, a PHC string.
+        new_hash: String,
+        /// The session that stays logged in; all others end.
+        keep: SessionId,
+    },
+    /// Change the profile.
+    #[serde(rename = "5")]
+    SetProfile {
+        /// The new display name.
+        display_name: String,
+        /// The new normalized names under which searches find the user.
+        #[serde(default)]
+        names: Vec<String>,
+    },
+    /// Replace the hash of an unchanged password, if the old hash is still the one that was checked. All
+    /// sessions stay. From format 2 on.
+    #[serde(rename = "6")]
+    RenewPassword {
+        /// The hash that the password was checked against, a PHC string.
+        old_hash: String,
+        /// The new hash of the same password, a PHC string.
+        new_hash: String,
+    },
+    /// Change the user's own settings for a room; `None` leaves a setting as it is.
+    #[serde(rename = "40")]
+    SetRoom {
+        /// The room.
+        room: RoomId,
+        /// Until when notifications are muted.
+        quiet: Option<Until>,
+        /// Whether the room is pinned to the top of the list.
+        pinned: Option<Switch>,
+        /// For how long notifications are muted, counted from the command's time; overrides `quiet`. Only
+        /// from format 2 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        quiet_for_ms: Option<u64>,
+    },
+    /// An operation on contacts, blocks or privacy settings.
+    #[serde(rename = "60")]
+    Contact(ContactOp),
+    /// Set the user's picture, which a majority of the nodes of the user's shard has stored; `None` removes it. From
+    /// format 4 on.
+    #[serde(rename = "70")]
+    SetPicture(Option<PictureRow>),
+    /// The device of this session was seen.
+    #[serde(rename = "61")]
+    SessionSeen(SessionId),
+    /// An operation on the stored presence.
+    #[serde(rename = "90")]
+    Presence(PresenceOp),
+    /// An operation on the user's notifications. From format 4 on.
+    #[serde(rename = "80")]
+    Notification(NotificationOp),
+    /// Delete the account. Its rooms and contacts are left in steps: see [`AccountSweep`](super::AccountSweep).
+    /// From format 4 on.
+    #[serde(rename = "92")]
+    Delete {
+        /// The hash that the password was checked against; `None` if somebody else deletes the account.
+        checked: Option<String>,
+        /// Who deletes it, if it is not the user.
+        by: Option<UserId>,
+    },
+    /// End a session of somebody else. From format 4 on.
+    #[serde(rename = "93")]
+    EndSession {
+        /// The session.
+        session: SessionId,
+        /// Who ends it.
+        by: UserId,
+    },
+    /// Give somebody else a new password, and end all sessions. From format 4 on.
+    #[serde(rename = "94")]
+    GivePassword {
+        /// The hash of the new password, a PHC string.
+        new_hash: String,
+        /// Who gives it.
+        by: UserId,
+    },
+    /// Create the account with an invitation, which the staff shard has counted. From format 4 on.
+    #[serde(rename = "91")]
+    SignUpInvited {
+        /// The name shown to others.
+        display_name: String,
+        /// The password hash, a PHC string.
+        password_hash: String,
+        /// The normalized names under which searches find the user.
+        names: Vec<String>,
+        /// The invitation.
+        invitation: LinkId,
+    },
+    /// An operation on the user's bots, or on a bot. From format 4 on.
+    #[serde(rename = "110")]
+    Bot(BotOp),
+    /// Create the account of an identity, without a password. Nothing happens if it has this account already. From
+    /// format 4 on.
+    #[serde(rename = "100")]
+    SignUpIdentity {
+        /// The name shown to others.
+        display_name: String,
+        /// The normalized names under which searches find the user.
+        names: Vec<String>,
+        /// The identity.
+        identity: IdentityId,
+    },
+    /// Log a device of an identity in, if this is its account. From format 4 on.
+    #[serde(rename = "101")]
+    OpenIdentitySession {
+        /// The identity.
+        identity: IdentityId,
+        /// The session. Each token of a device names the same one.
+        session: SessionId,
+        /// What stands for the SHA-256 of a token's secret.
+        #[serde(with = "serde_hash")]
+        token_hash: [u8; 32],
+        /// The device's name for people to read.
+        device: String,
+        /// The most sessions that the user may have; the oldest ones are ended.
+        sessions_max: u16,
+        /// When the token was issued, milliseconds since the epoch.
+        issued_ms: u64,
+    },
+}
+
+/// Serializes 32 bytes as one binary value.
+pub(super) mod serde_hash {
+    use serde::{Deserializer, Serializer};
+
+    pub(in crate::command) fn serialize<S: Serializer>(bytes: &[u8; 32], to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_bytes(bytes)
+    }
+
+    pub(in crate::command) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<[u8; 32], D::Error> {
+        super::super::fixed(from)
+    }
+}

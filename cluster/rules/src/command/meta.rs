@@ -1,0 +1,148 @@
+//! Operations on META: forming the cluster, node membership, placement of shards, tuning, the data format.
+
+use madang_model::folder_stamp::FolderStamp;
+use madang_model::id::UserId;
+use serde::{Deserialize, Serialize};
+
+use crate::meta::{ClusterKey, NodeState, SharedCertificate, Tunables};
+
+/// An operation on META. All of them are idempotent: a repeat changes nothing and gets the same answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MetaOp {
+    /// Form the cluster; happens once. The first node gets id 1 and holds every group.
+    #[serde(rename = "1")]
+    Form {
+        /// A random id of the cluster.
+        #[serde(with = "serde_id")]
+        cluster_id: [u8; 16],
+        /// The number of shards; never changes.
+        shards: u16,
+        /// The wanted number of replicas of each shard.
+        replication: u8,
+        /// The first node.
+        node: NewNode,
+    },
+    /// A node with an empty data directory requests an id; answered by `Reply::Joined`. A node known at the
+    /// same peer address is marked as gone, since its data is no longer there.
+    #[serde(rename = "2")]
+    Join {
+        /// The new node.
+        node: NewNode,
+    },
+    /// A known node has started and serves. Its addresses may have changed.
+    #[serde(rename = "3")]
+    NodeStarted {
+        /// The node's id.
+        node: u64,
+        /// Its current description; the incarnation must be the one it joined with.
+        now: NewNode,
+    },
+    /// Change a node's state. An operator or the node itself asks to drain it, to serve again, or to leave;
+    /// the controller marks a node as away, or as back.
+    #[serde(rename = "4")]
+    SetState {
+        /// The node's id.
+        node: u64,
+        /// The new state. `Gone` is set only by [`MetaOp::Remove`].
+        state: NodeState,
+    },
+    /// Remove a node for good: it is dead, or has handed over everything it held.
+    #[serde(rename = "5")]
+    Remove {
+        /// The node's id.
+        node: u64,
+    },
+    /// Change the replicas of a group, if they are still those that the controller saw.
+    #[serde(rename = "6")]
+    Place {
+        /// Raft group number; shard s is s + 1. META itself cannot be placed: every node holds it.
+        group: u16,
+        /// The nodes that must have the group open; the first one is the preferred leader.
+        replicas: Vec<u64>,
+        /// The replicas that the controller saw.
+        was: Vec<u64>,
+    },
+    /// Change the settings that can be tuned at runtime.
+    #[serde(rename = "7")]
+    Tune {
+        /// All values, changed or not.
+        tunables: Tunables,
+    },
+    /// Like [`MetaOp::SwitchFormat`], but without checking the nodes. No code sends it.
+    #[serde(rename = "8")]
+    RaiseMachineVersion {
+        /// The new version.
+        to: u32,
+    },
+    /// Allow rows, log entries and messages in this format, which older releases cannot read. Refused while a
+    /// node runs such a release. A node of an older release cannot read this command either: it stops
+    /// following META instead of applying different rules.
+    #[serde(rename = "9")]
+    SwitchFormat {
+        /// The new format.
+        to: u32,
+    },
+    /// Set the secret that all nodes share. The first one stays: a later one changes nothing.
+    #[serde(rename = "10")]
+    SetKey {
+        /// Random bytes.
+        key: ClusterKey,
+    },
+    /// Like [`MetaOp::Tune`], and keep who changed what. From format 4 on.
+    #[serde(rename = "11")]
+    TuneBy {
+        /// The admin; `None`: an operator.
+        by: Option<UserId>,
+        /// All values, changed or not.
+        tunables: Tunables,
+    },
+    /// Set the certificate for clients that all nodes use. Only in a cluster with a secret.
+    #[serde(rename = "12")]
+    SetCertificate {
+        /// The newest one.
+        certificate: SharedCertificate,
+    },
+    /// Have a node leave because its rows are damaged. Once it is gone it joins again with an empty folder, as a new
+    /// node. From format 5 on.
+    #[serde(rename = "13")]
+    Renew {
+        /// The node's id.
+        node: u64,
+    },
+}
+
+/// What a node reports about itself.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewNode {
+    /// A random number stored with the node's data. It distinguishes this data from any other at the same
+    /// address.
+    pub incarnation: u64,
+    /// `host:port` for the other nodes; empty: not reachable.
+    pub peer: String,
+    /// `host:port` for clients; empty: not reachable.
+    pub http: String,
+    /// Failure zone, any text.
+    pub zone: String,
+    /// The node's share of the cluster relative to others; 100 is normal.
+    pub weight: u16,
+    /// The version of the node-to-node protocol that it speaks.
+    pub protocol: u32,
+    /// The stamp of its folder. From format 4 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stamp: Option<FolderStamp>,
+}
+
+/// Serializes a fixed number of bytes as one binary value.
+pub mod serde_id {
+    use serde::{Deserializer, Serializer};
+
+    /// Writes the bytes.
+    pub fn serialize<S: Serializer, const N: usize>(bytes: &[u8; N], to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_bytes(bytes)
+    }
+
+    /// Reads exactly `N` bytes.
+    pub fn deserialize<'de, D: Deserializer<'de>, const N: usize>(from: D) -> Result<[u8; N], D::Error> {
+        super::super::fixed(from)
+    }
+}

@@ -1,0 +1,382 @@
+//! The reasons for which a state machine refuses a command.
+
+use madang_model::folder_stamp::old_copy;
+use serde::{Deserialize, Serialize};
+
+use crate::meta::NodeState;
+
+/// A refusal: nothing was changed, and every replica refused in the same way.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum Refusal {
+    /// The room does not exist, or the user may not see it.
+    #[serde(rename = "1")]
+    #[error("there is no such room")]
+    NoRoom,
+    /// The user does not exist.
+    #[serde(rename = "2")]
+    #[error("there is no such user")]
+    NoUser,
+    /// The user is not a member of the room, or not in the required state.
+    #[serde(rename = "3")]
+    #[error("that user is not in this room")]
+    NotMember,
+    /// The user's role does not allow it.
+    #[serde(rename = "4")]
+    #[error("your role in this room does not allow that")]
+    Forbidden,
+    /// The room can only be joined by invitation.
+    #[serde(rename = "5")]
+    #[error("this room is entered by invitation")]
+    InviteOnly,
+    /// The user name is taken.
+    #[serde(rename = "6")]
+    #[error("that user name is taken")]
+    UserExists,
+    /// The cid was used for another message.
+    #[serde(rename = "7")]
+    #[error("this cid was used for another text")]
+    CidConflict,
+    /// The send named in `after` is not in the log.
+    #[serde(rename = "8")]
+    #[error("the send named in `after` is not in the log: retry from the first unanswered send on")]
+    OutOfOrder,
+    /// A direct room cannot be changed.
+    #[serde(rename = "9")]
+    #[error("a direct room has exactly its two people and cannot be changed")]
+    DirectRoom,
+    /// The owner may leave only as the last member, or after handing the room over.
+    #[serde(rename = "10")]
+    #[error("hand the room over to another member before you leave")]
+    OwnerLeaves,
+    /// The room is full.
+    #[serde(rename = "11")]
+    #[error("the room is full: it has places for {max} people")]
+    RoomFull {
+        /// The most members.
+        max: u64,
+    },
+    /// A room with this id exists already.
+    #[serde(rename = "12")]
+    #[error("there is already a room with this id")]
+    RoomExists,
+    /// The password was changed in the meantime.
+    #[serde(rename = "13")]
+    #[error("the password was changed meanwhile")]
+    PasswordChanged,
+    /// The cluster has already been formed.
+    #[serde(rename = "14")]
+    #[error("the cluster is formed already")]
+    AlreadyFormed,
+    /// The command does not belong to this group: a bug in the sender.
+    #[serde(rename = "15")]
+    #[error("this group does not decide that")]
+    WrongGroup,
+    /// The feature is switched off for this room or the whole cluster, or the room is too large for it.
+    #[serde(rename = "90")]
+    #[error("this is switched off here, or the room is too large for it")]
+    SwitchedOff,
+    /// META refused.
+    #[serde(rename = "16")]
+    #[error(transparent)]
+    Meta(#[from] MetaRefusal),
+    /// There is no message at that seq.
+    #[serde(rename = "20")]
+    #[error("there is no message at that seq of this room")]
+    NoMessage,
+    /// The message was deleted.
+    #[serde(rename = "21")]
+    #[error("the message was deleted")]
+    MessageGone,
+    /// A limit is reached.
+    #[serde(rename = "22")]
+    #[error("there are as many {what} as there may be: {max}")]
+    TooMany {
+        /// What is limited.
+        what: String,
+        /// The limit.
+        max: u64,
+    },
+    /// A message in a thread cannot be the root of another thread.
+    #[serde(rename = "23")]
+    #[error("a thread hangs on a message that is in no thread itself")]
+    NoThread,
+    /// An edit cannot change the type of a message's content.
+    #[serde(rename = "24")]
+    #[error("an edit gives text to a text and data to an opaque message")]
+    OtherContent,
+    /// The room has no such file, or the user may not send it.
+    #[serde(rename = "25")]
+    #[error("this room has no such file that you uploaded and did not send yet")]
+    NoFile,
+    /// The member is muted.
+    #[serde(rename = "40")]
+    #[error("you are muted in this room")]
+    Muted {
+        /// How long the mute still lasts, in milliseconds; `None`: for good.
+        retry_after_ms: Option<u64>,
+    },
+    /// The user is banned.
+    #[serde(rename = "41")]
+    #[error("banned from this room")]
+    Banned {
+        /// How long the ban still lasts, in milliseconds; `None`: for good.
+        retry_after_ms: Option<u64>,
+    },
+    /// Slow mode: the member's last message is too recent.
+    #[serde(rename = "42")]
+    #[error("this room is in slow mode: wait {retry_after_ms} ms before your next message")]
+    SlowMode {
+        /// When the member may send again, in milliseconds from now.
+        retry_after_ms: u64,
+    },
+    /// The room is archived, and so read-only.
+    #[serde(rename = "43")]
+    #[error("the room is archived: it can be read, and nothing else")]
+    Archived,
+    /// The invitation link is unknown, expired or used up.
+    #[serde(rename = "44")]
+    #[error("this link is not valid (any more)")]
+    LinkExpired,
+    /// The room has switched this feature off.
+    #[serde(rename = "45")]
+    #[error("this is switched off in this room")]
+    FeatureOff,
+    /// The other user does not accept this from the sender. The reason is not disclosed.
+    #[serde(rename = "60")]
+    #[error("that user does not take this from you")]
+    Private,
+    /// One of the user's lists is full.
+    #[serde(rename = "61")]
+    #[error("the list is full: it has places for {max}")]
+    ListFull {
+        /// Its limit.
+        max: u64,
+    },
+    /// There is no contact request to answer.
+    #[serde(rename = "62")]
+    #[error("that user has not asked you")]
+    NotAsked,
+    /// The user has to lift the own block first.
+    #[serde(rename = "63")]
+    #[error("you block that user: take the block back first")]
+    BlockedByYou,
+    /// The operation needs another user than oneself.
+    #[serde(rename = "64")]
+    #[error("that is yourself")]
+    Yourself,
+    /// Only the staff may do this.
+    #[serde(rename = "65")]
+    #[error("that is for the staff of this cluster")]
+    NotStaff,
+    /// The report does not exist.
+    #[serde(rename = "66")]
+    #[error("there is no such report")]
+    NoReport,
+    /// Another staff member handles the report.
+    #[serde(rename = "67")]
+    #[error("somebody else has taken this report")]
+    ReportTaken,
+    /// The report has to be taken first.
+    #[serde(rename = "68")]
+    #[error("take the report first")]
+    ReportNotTaken,
+    /// The report is closed.
+    #[serde(rename = "69")]
+    #[error("this report is closed")]
+    ReportClosed,
+    /// A staff member has to be dismissed before being suspended.
+    #[serde(rename = "70")]
+    #[error("that user is of the staff: an admin dismisses them first")]
+    OfStaff,
+    /// The user is suspended.
+    #[serde(rename = "71")]
+    #[error("this account is suspended{}", because(reason))]
+    Suspended {
+        /// The reason; may be empty.
+        reason: String,
+        /// How long the suspension still lasts, in milliseconds; `None`: for good.
+        retry_after_ms: Option<u64>,
+    },
+    /// The account does not belong to the identity: another name has to be found. Clients never see it.
+    #[serde(rename = "100")]
+    #[error("this account belongs to somebody else")]
+    OtherIdentity,
+    /// The session was ended after the token had been issued.
+    #[serde(rename = "101")]
+    #[error("this session was ended: log in again, since only a newer token opens it")]
+    TokenOutdated,
+    /// There is no such invitation to sign up, or it was revoked.
+    #[serde(rename = "91")]
+    #[error("this invitation is not valid: copy the whole link, or ask for a new one")]
+    InvitationUnknown,
+    /// The invitation to sign up has expired.
+    #[serde(rename = "92")]
+    #[error("this invitation has expired: ask for a new one")]
+    InvitationExpired,
+    /// The invitation to sign up has admitted as many people as it may.
+    #[serde(rename = "93")]
+    #[error("this invitation is used up: ask for a new one")]
+    InvitationUsedUp,
+    /// The room has no such webhook, or it was deleted.
+    #[serde(rename = "110")]
+    #[error("there is no such webhook (any more): whoever keeps the room can make a new one")]
+    NoWebhook,
+}
+
+fn because(reason: &str) -> String {
+    if reason.is_empty() { String::new() } else { format!(": {reason}") }
+}
+
+/// The reasons for which META refuses.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum MetaRefusal {
+    /// The cluster has not been formed yet.
+    #[serde(rename = "1")]
+    #[error("there is no cluster here yet: it is formed first")]
+    NotFormed,
+    /// No node has this id.
+    #[serde(rename = "2")]
+    #[error("this cluster has no node {node}: check the cluster's id and the seed list")]
+    NoNode {
+        /// The node's id.
+        node: u64,
+    },
+    /// The node was removed for good.
+    #[serde(rename = "3")]
+    #[error("node {node} was removed for good: give it an empty data directory and it joins as a new node")]
+    NodeGone {
+        /// The node's id.
+        node: u64,
+    },
+    /// Two data directories claim the same node id.
+    #[serde(rename = "4")]
+    #[error(
+        "this cluster knows node {node} with other data: two data directories claim the same id, \
+         start this one empty and it joins as a new node"
+    )]
+    OtherData {
+        /// The node's id.
+        node: u64,
+    },
+    /// The address belongs to a node that cannot be replaced.
+    #[serde(rename = "5")]
+    #[error(
+        "node {node} is known at {peer} and cannot be replaced by this one: advertise another address, \
+         or remove the node first if it is dead"
+    )]
+    AddressTaken {
+        /// The node at that address.
+        node: u64,
+        /// The address.
+        peer: String,
+    },
+    /// The cluster has reached its limit of nodes.
+    #[serde(rename = "6")]
+    #[error("the cluster is full: it has {max} nodes, remove one first")]
+    ClusterFull {
+        /// The limit.
+        max: u64,
+    },
+    /// The node cannot change from its state to the requested one.
+    #[serde(rename = "7")]
+    #[error("node {node} is {from} and cannot become {to}")]
+    Transition {
+        /// The node's id.
+        node: u64,
+        /// Its current state.
+        from: NodeState,
+        /// The requested state.
+        to: NodeState,
+    },
+    /// The node is the last one that serves, so no other could take over its data.
+    #[serde(rename = "8")]
+    #[error("node {node} is the last one that serves: nobody is left to take over what it holds")]
+    LastNode {
+        /// The node's id.
+        node: u64,
+    },
+    /// The group does not exist, or META does not place it.
+    #[serde(rename = "9")]
+    #[error("there is no group {group} to place: the cluster has groups 1 to {last}")]
+    NoGroup {
+        /// The group's number.
+        group: u16,
+        /// The highest number.
+        last: u16,
+    },
+    /// The replicas of the group were changed in the meantime.
+    #[serde(rename = "10")]
+    #[error("who holds group {group} was changed meanwhile: look again")]
+    Moved {
+        /// The group's number.
+        group: u16,
+    },
+    /// A placement is empty or names a node twice.
+    #[serde(rename = "11")]
+    #[error("group {group} must be held by at least one node, and by each only once")]
+    NoPlacement {
+        /// The group's number.
+        group: u16,
+    },
+    /// A number, or the length of a text, is out of bounds.
+    #[serde(rename = "12")]
+    #[error("{what} must be between {min} and {max}")]
+    OutOfBounds {
+        /// The value, with its unit.
+        what: String,
+        /// The lower bound.
+        min: u64,
+        /// The upper bound.
+        max: u64,
+    },
+    /// The version in force can only grow.
+    #[serde(rename = "13")]
+    #[error("machine version {now} is in force and only grows")]
+    VersionBackwards {
+        /// The version in force.
+        now: u32,
+    },
+    /// Some nodes could not read the new format.
+    #[serde(rename = "14")]
+    #[error(
+        "format {to} waits for {}: start them with the newer release, or remove those that will not come back",
+        nodes_in_words(nodes)
+    )]
+    HeldBack {
+        /// The requested format.
+        to: u32,
+        /// The nodes that run an older release.
+        nodes: Vec<u64>,
+    },
+    /// The node could not read the format that this cluster writes.
+    #[serde(rename = "15")]
+    #[error(
+        "this cluster has switched to format {needed}, and the node's release reads up to {reads}: start it with the \
+         newer release"
+    )]
+    OldRelease {
+        /// The newest format that the node reads.
+        reads: u32,
+        /// The format in use.
+        needed: u32,
+    },
+    /// The node started with an old copy of its folder.
+    #[serde(rename = "16")]
+    #[error("{}", old_copy(*node))]
+    OldCopy {
+        /// The node's id.
+        node: u64,
+    },
+}
+
+/// Names the nodes in a sentence: "node 2", "nodes 2, 3 and 5".
+pub(crate) fn nodes_in_words(nodes: &[u64]) -> String {
+    match nodes {
+        [] => "no node".to_owned(),
+        [one] => format!("node {one}"),
+        [first @ .., last] => {
+            let first: Vec<String> = first.iter().map(u64::to_string).collect();
+            format!("nodes {} and {last}", first.join(", "))
+        }
+    }
+}

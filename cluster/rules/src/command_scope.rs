@@ -1,0 +1,203 @@
+//! What a command of a shard can read and change while it is applied.
+
+use std::sync::Arc;
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
+    AuditAction, AuditRow, Effect, EventBody, EventRow, OutboxRow, RoomRow, Row, Until, table,
+};
+use serde::{Deserialize, Serialize};
+
+use super::audit;
+use super::rows::{RowSet, audit_key, event_key, room_key};
+use super::time::{BACK_MAX_MS, ShardClock};
+use crate::command::{Refusal, StampedBy};
+use crate::event::{LogChange, RoomEvent, ShardEvent};
+
+/// Counters over all rooms and users of a shard.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShardCounters {
+    /// Position of the newest event in the feed.
+    pub pos: u64,
+    /// Id of the newest outbox row.
+    pub outbox: u64,
+    /// Number of the newest entry of the audit log.
+    #[serde(default)]
+    pub audit: u64,
+    /// The time of the newest command. `None` before the first command stamped with the cluster's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<ShardClock>,
+}
+
+impl Row for ShardCounters {
+    const NAME: &'static str = "shard counters";
+}
+
+/// Key of [`ShardCounters`] in [`table::SHARD`].
+pub const COUNTERS_KEY: &[u8] = b"counters";
+
+/// Why a command stops before its end.
+pub(crate) enum CommandStop {
+    /// The command is refused.
+    Refused(Refusal),
+    /// The state cannot be read: the shard must stop.
+    Failed(StorageError),
+}
+
+impl From<Refusal> for CommandStop {
+    fn from(refusal: Refusal) -> Self {
+        Self::Refused(refusal)
+    }
+}
+
+impl From<StorageError> for CommandStop {
+    fn from(error: StorageError) -> Self {
+        Self::Failed(error)
+    }
+}
+
+/// Everything that a command can read and change. Commands check everything before they write anything.
+pub(crate) struct CommandScope<'t, 'b> {
+    pub(super) rows: &'t mut RowSet<'b>,
+    pub(super) at_ms: u64,
+    pub(super) by: StampedBy,
+    pub(super) counters: &'t mut ShardCounters,
+    pub(super) events: &'t mut Vec<ShardEvent>,
+    pub(super) outbox: Vec<u64>,
+}
+
+impl CommandScope<'_, '_> {
+    /// The time of the next event in a room. It goes back only if the newest event's time is wrong.
+    pub(super) fn time(&self, head: &RoomRow) -> u64 {
+        self.later(self.at_ms, head.last_event_ms)
+    }
+
+    /// The later of a new and a stored time. If the stored time is in the future, the clock was ahead when it
+    /// was stored, and the new time is used.
+    pub(super) fn later(&self, new_ms: u64, known_ms: u64) -> u64 {
+        let was_ahead = self.by == StampedBy::Cluster && known_ms > self.at_ms.saturating_add(BACK_MAX_MS);
+        if was_ahead { new_ms } else { new_ms.max(known_ms) }
+    }
+
+    /// The start time to store with a limited duration, so that it can be corrected later; 0 if there is no
+    /// end, or if the command's clock is not trusted.
+    pub(super) fn since(&self, now_ms: u64, until: Until) -> u64 {
+        let ends = until.end_ms().is_some_and(|end_ms| end_ms > now_ms);
+        if self.by == StampedBy::Cluster && ends { now_ms } else { 0 }
+    }
+
+    /// Appends an event to a room's log and saves the room's row. Answers its seq.
+    pub(super) fn log(
+        &mut self,
+        room: &RoomId,
+        head: &mut RoomRow,
+        user: &UserId,
+        body: EventBody,
+    ) -> Result<u64, StorageError> {
+        self.log_changing(room, head, user, body, Vec::new())
+    }
+
+    /// Like [`Self::log`], for an event that changed older events. Their rows are already written; `changes`
+    /// updates the copies that listeners hold.
+    pub(super) fn log_changing(
+        &mut self,
+        room: &RoomId,
+        head: &mut RoomRow,
+        user: &UserId,
+        body: EventBody,
+        changes: Vec<LogChange>,
+    ) -> Result<u64, StorageError> {
+        let at_ms = self.time(head);
+        head.last_event_ms = at_ms;
+        if body.is_message() {
+            head.messages += 1;
+        }
+        self.append(room, head, (user, at_ms), body, changes)
+    }
+
+    /// Like [`Self::log_changing`], for what happened elsewhere before now. It never counts as unread.
+    pub(super) fn log_imported(
+        &mut self,
+        room: &RoomId,
+        head: &mut RoomRow,
+        (user, at_ms): (&UserId, u64),
+        body: EventBody,
+        changes: Vec<LogChange>,
+    ) -> Result<u64, StorageError> {
+        head.last_event_ms = head.last_event_ms.max(at_ms);
+        self.append(room, head, (user, at_ms), body, changes)
+    }
+
+    fn append(
+        &mut self,
+        room: &RoomId,
+        head: &mut RoomRow,
+        (user, at_ms): (&UserId, u64),
+        body: EventBody,
+        changes: Vec<LogChange>,
+    ) -> Result<u64, StorageError> {
+        head.last_seq += 1;
+        if body.is_message() {
+            head.last_message_seq = head.last_seq;
+        }
+        if let Some(act) = audit::audited_action(room, head.last_seq, user, &body) {
+            self.audit(user, act)?;
+        }
+        self.counters.pos += 1;
+        let (user, pos, messages) = (user.clone(), self.counters.pos, head.messages);
+        let row =
+            EventRow { at_ms, user, pos, messages, body, messages_in_threads: head.messages_in_threads };
+        let seq = head.last_seq;
+        self.rows.save(table::ROOM_LOG, event_key(room, seq), &row)?;
+        self.rows.save(table::ROOM, room_key(room), head)?;
+        let event = RoomEvent { changes, ..RoomEvent::new(*room, seq, row) };
+        self.events.push(ShardEvent::Room(Arc::new(event)));
+        Ok(seq)
+    }
+
+    /// Puts an effect on another shard into the outbox.
+    pub(super) fn effect(&mut self, effect: Effect) -> Result<(), StorageError> {
+        self.counters.outbox += 1;
+        let id = self.counters.outbox;
+        self.rows.save(table::OUTBOX, id.to_be_bytes().to_vec(), &OutboxRow { effect })?;
+        if self.outbox.is_empty() {
+            self.events.push(ShardEvent::Outbox);
+        }
+        self.outbox.push(id);
+        Ok(())
+    }
+
+    /// Writes an entry to the audit log.
+    pub(super) fn audit(&mut self, by: &UserId, act: AuditAction) -> Result<(), StorageError> {
+        self.counters.audit += 1;
+        let key = audit_key(self.at_ms, self.counters.audit);
+        self.rows.save(table::AUDIT, key, &AuditRow { by: by.clone(), act })
+    }
+
+    /// The number of entries this shard has written to the audit log.
+    pub(super) fn acts(&self) -> u64 {
+        self.counters.audit
+    }
+
+    /// Publishes an event that is in no room's log.
+    pub(super) fn tell(&mut self, event: ShardEvent) {
+        self.events.push(event);
+    }
+
+    /// The state of the shard's clock.
+    pub(super) fn shard_time(&mut self) -> Option<&mut ShardClock> {
+        self.counters.time.as_mut()
+    }
+
+    /// The next position in the feed.
+    pub(super) fn next_pos(&mut self) -> u64 {
+        self.counters.pos += 1;
+        self.counters.pos
+    }
+}
+
+/// The end of something that lasts until a given time or for a given duration, whichever ends first.
+pub(super) fn end(now_ms: u64, until: Until, for_ms: Option<u64>) -> Until {
+    for_ms.map_or(until, |for_ms| until.min(Until(now_ms.saturating_add(for_ms))))
+}

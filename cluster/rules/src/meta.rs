@@ -1,0 +1,188 @@
+//! The state machine of META: the identity of the cluster, its nodes, and which nodes hold which shard.
+//!
+//! `row.rs` holds the state and the queries on it; `cluster_key.rs` is a secret for all nodes, and
+//! `shared_certificate.rs` their certificate for clients; `heat.rs`, `shed.rs` and `joins.rs` hold the limits for busy
+//! rooms, `retention.rs` those for old messages; `tunable.rs` has names and bounds of all tunable settings, `tuning.rs`
+//! who changed them; `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups. Like
+//! every state machine it is pure: the controller computes where a shard *should* be, META only accepts changes that
+//! still fit.
+//!
+//! Invariants: a node id is never given twice; a node that is gone never comes back; the version grows with
+//! every change and only then.
+
+mod cluster_key;
+mod heat;
+mod joins;
+mod node;
+mod placement;
+mod retention;
+mod row;
+mod shared_certificate;
+mod shed;
+#[cfg(test)]
+mod tests;
+mod tunable;
+mod tuning;
+
+use madang_model::StorageError;
+use madang_model::row::table;
+
+pub use cluster_key::ClusterKey;
+pub use heat::HeatLimits;
+pub use joins::JoinLimits;
+pub use retention::RetentionLimits;
+pub use row::{META_KEY, MetaRow, NodeRow, NodeState, Tunables};
+pub use shared_certificate::SharedCertificate;
+pub use shed::ShedLimits;
+pub use tunable::{TUNABLES, Tunable, TuneError};
+pub use tuning::TuningChange;
+
+use super::rows::RowSet;
+use crate::command::{Command, MetaOp, MetaRefusal, NewNode, Op, Outcome, Refusal, Reply};
+
+/// The format of every new cluster. The node that forms the cluster switches to the newest one right after.
+const FIRST_FORMAT: u32 = 1;
+/// The most shards of a cluster.
+const SHARDS_MAX: u64 = 1_024;
+/// The most replicas of a shard.
+const REPLICATION_MAX: u64 = 7;
+
+/// Applies one command to META.
+pub fn apply(rows: &mut RowSet<'_>, command: &Command) -> Result<Outcome, StorageError> {
+    let Op::Meta(op) = &command.op else {
+        return Ok(Err(Refusal::WrongGroup));
+    };
+    let known: Option<MetaRow> = rows.load(table::SHARD, META_KEY)?;
+    let before = known.as_ref().map_or(0, |row| row.version);
+    let (row, reply) = match decide(known, op, command.at_ms) {
+        Ok(decided) => decided,
+        Err(refusal) => return Ok(Err(refusal)),
+    };
+    if row.version != before {
+        rows.save(table::SHARD, META_KEY.to_vec(), &row)?;
+    }
+    Ok(Ok(reply))
+}
+
+/// Computes the new row and the reply of one command.
+fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, Reply), Refusal> {
+    if let MetaOp::Form { .. } = op {
+        let row = form(known.as_ref(), op, at_ms)?;
+        return Ok((row, done()));
+    }
+    let before = known.ok_or(MetaRefusal::NotFormed)?;
+    let mut row = before.clone();
+    let mut reply = done();
+    match op {
+        MetaOp::Form { .. } => {}
+        MetaOp::Join { node } => reply = Reply::Joined { node: node::join(&mut row, node, at_ms)? },
+        MetaOp::NodeStarted { node, now } => node::meet(&mut row, *node, now, at_ms)?,
+        MetaOp::SetState { node, state } => node::set_state(&mut row, *node, *state, at_ms)?,
+        MetaOp::Renew { node } => node::renew(&mut row, *node, at_ms)?,
+        MetaOp::Remove { node } => node::remove(&mut row, *node, at_ms)?,
+        MetaOp::Place { group, replicas, was } => placement::place(&mut row, *group, replicas, was)?,
+        MetaOp::Tune { tunables } => tune(&mut row, tunables)?,
+        MetaOp::TuneBy { by, tunables } => {
+            tune(&mut row, tunables)?;
+            tuning::note(&mut row.tuned, (&before.tunables, tunables), by.as_ref(), at_ms);
+        }
+        MetaOp::RaiseMachineVersion { to } => raise(&mut row, *to)?,
+        MetaOp::SwitchFormat { to } => switch_format(&mut row, *to)?,
+        MetaOp::SetKey { key } => drop(row.key.get_or_insert_with(|| key.clone())),
+        MetaOp::SetCertificate { certificate } => set_certificate(&mut row, certificate)?,
+    }
+    if row != before {
+        row.version += 1;
+    }
+    Ok((row, reply))
+}
+
+fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Refusal> {
+    let MetaOp::Form { cluster_id, shards, replication, node } = op else {
+        return Err(Refusal::WrongGroup);
+    };
+    if let Some(known) = known {
+        // A retry of the command that formed this cluster.
+        return if known.cluster_id == *cluster_id { Ok(known.clone()) } else { Err(Refusal::AlreadyFormed) };
+    }
+    check("the number of shards", u64::from(*shards), 1, SHARDS_MAX)?;
+    check("the number of replicas", u64::from(*replication), 1, REPLICATION_MAX)?;
+    let mut row = MetaRow {
+        cluster_id: *cluster_id,
+        version: 1,
+        shards: *shards,
+        replication: *replication,
+        machine_version: FIRST_FORMAT,
+        next_node: 1,
+        nodes: Default::default(),
+        replicas: Default::default(),
+        placed_by: Default::default(),
+        tunables: Tunables::default(),
+        key: None,
+        certificate: None,
+        tuned: Vec::new(),
+    };
+    let first = node::form(&mut row, node, at_ms)?;
+    for group in row.groups() {
+        row.set_placed(group, vec![first]);
+    }
+    Ok(row)
+}
+
+/// The state of a new cluster with one node, which goes on with the data, the limits and the secret of another.
+pub fn restored(
+    before: &MetaRow,
+    (cluster_id, format): ([u8; 16], u32),
+    node: NewNode,
+    at_ms: u64,
+) -> Result<MetaRow, Refusal> {
+    let (shards, replication) = (before.shards, before.replication);
+    let row = form(None, &MetaOp::Form { cluster_id, shards, replication, node }, at_ms)?;
+    let (tunables, key, tuned) = (before.tunables.clone(), before.key.clone(), before.tuned.clone());
+    let certificate = before.certificate.clone();
+    Ok(MetaRow { machine_version: format, tunables, key, certificate, tuned, ..row })
+}
+
+fn tune(row: &mut MetaRow, tunables: &Tunables) -> Result<(), MetaRefusal> {
+    tunable::check_all(tunables)?;
+    row.tunables = tunables.clone();
+    Ok(())
+}
+
+fn set_certificate(row: &mut MetaRow, certificate: &SharedCertificate) -> Result<(), MetaRefusal> {
+    let bytes = u64::try_from(certificate.chain.len()).unwrap_or(u64::MAX);
+    check("the length of a certificate with its chain", bytes, 1, SharedCertificate::CHAIN_BYTES_MAX)?;
+    // Its private key derives from the secret.
+    if row.key.is_some() {
+        row.certificate = Some(certificate.clone());
+    }
+    Ok(())
+}
+
+fn raise(row: &mut MetaRow, to: u32) -> Result<(), MetaRefusal> {
+    if to < row.machine_version {
+        return Err(MetaRefusal::VersionBackwards { now: row.machine_version });
+    }
+    row.machine_version = to;
+    Ok(())
+}
+
+/// Every node must be able to read the new format, including nodes that are away: they return with their old
+/// release.
+fn switch_format(row: &mut MetaRow, to: u32) -> Result<(), MetaRefusal> {
+    let nodes: Vec<u64> = row.reading_less_than(to).collect();
+    if !nodes.is_empty() {
+        return Err(MetaRefusal::HeldBack { to, nodes });
+    }
+    raise(row, to)
+}
+
+/// Refuses a value that is out of bounds.
+fn check(what: &str, value: u64, min: u64, max: u64) -> Result<(), MetaRefusal> {
+    let fits = (min..=max).contains(&value);
+    if fits { Ok(()) } else { Err(MetaRefusal::OutOfBounds { what: what.to_owned(), min, max }) }
+}
+
+fn done() -> Reply {
+    Reply::Done { outbox: Vec::new() }
+}

@@ -1,0 +1,49 @@
+//! Rebuilds the search names of users and rooms. The leader's node derives the names, since Unicode tables
+//! change from build to build. Here it is only checked that the shown name has not changed in the meantime.
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{RoomKind, RoomLife, RoomRow, UserRow, table};
+
+use super::account;
+use super::command_scope::{CommandScope, CommandStop};
+use super::rows::{directory_key, room_key, user_key};
+use crate::command::ReindexOp;
+
+/// Applies one step.
+pub(super) fn decide(turn: &mut CommandScope<'_, '_>, op: &ReindexOp) -> Result<(), CommandStop> {
+    match op {
+        ReindexOp::User { user, display_name, names } => file_user(turn, user, display_name, names),
+        ReindexOp::Room { room, title, sort_title } => file_room(turn, room, title, sort_title),
+    }
+}
+
+fn file_user(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    display_name: &str,
+    names: &[String],
+) -> Result<(), CommandStop> {
+    let row: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    if row.is_some_and(|row| row.display_name == display_name) {
+        account::account_row::set_search_names(turn, user, names)?;
+    }
+    Ok(())
+}
+
+fn file_room(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    title: &str,
+    sort_title: &str,
+) -> Result<(), CommandStop> {
+    let key = room_key(room);
+    let Some(mut head) = turn.rows.load::<RoomRow>(table::ROOM, &key)? else { return Ok(()) };
+    // Only live rooms are in the directory.
+    if head.kind != RoomKind::Open || head.life != RoomLife::Live || head.title != title {
+        return Ok(());
+    }
+    turn.rows.remove(table::DIRECTORY, directory_key(&head.sort_title, room));
+    turn.rows.mark(table::DIRECTORY, directory_key(sort_title, room));
+    sort_title.clone_into(&mut head.sort_title);
+    Ok(turn.rows.save(table::ROOM, key, &head)?)
+}

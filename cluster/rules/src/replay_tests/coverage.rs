@@ -1,0 +1,150 @@
+//! Every operation of a shard is covered by the property tests. A new operation does not compile without a
+//! row here, and its row fails the test until the operation is generated.
+
+use std::collections::BTreeSet;
+
+use madang_model::row::Effect;
+use proptest::strategy::{Strategy, ValueTree};
+use proptest::test_runner::TestRunner;
+
+use crate::command::{
+    AccountOp, BotOp, ContactOp, FileOp, ImportOp, MessageOp, ModerationOp, NotificationOp, Op, PresenceOp,
+    ReindexOp, RoomOp, StaffOp, StandsIn, SweepOp, WebhookOp,
+};
+use crate::strategies::commands;
+
+/// How many sequences are examined: the rarest command is about one in two thousand.
+const SEQUENCES: usize = 400;
+
+macro_rules! kinds {
+    ($($name:literal: $pattern:pat,)*) => {
+        /// All kinds of operations.
+        const KINDS: &[&str] = &[$($name),*];
+
+        fn kind(op: &Op) -> &'static str {
+            match op { $($pattern => $name,)* }
+        }
+    };
+}
+
+kinds! {
+    "create": Op::Room { op: RoomOp::Create { .. }, .. },
+    "send": Op::Room { op: RoomOp::Send { stands_in: StandsIn::Room, .. }, .. },
+    "send into a thread": Op::Room { op: RoomOp::Send { stands_in: StandsIn::Thread, .. }, .. },
+    "edit": Op::Room { op: RoomOp::Message(MessageOp::Edit { .. }), .. },
+    "delete a message": Op::Room { op: RoomOp::Message(MessageOp::Delete { .. }), .. },
+    "react": Op::Room { op: RoomOp::Message(MessageOp::React { .. }), .. },
+    "pin": Op::Room { op: RoomOp::Message(MessageOp::Pin { .. }), .. },
+    "add a file": Op::Room { op: RoomOp::File(FileOp::Add { .. }), .. },
+    "keep a reported file": Op::Room { op: RoomOp::File(FileOp::Report { .. }), .. },
+    "join": Op::Room { op: RoomOp::Join, .. },
+    "join by link": Op::Room { op: RoomOp::JoinByLink(_), .. },
+    "leave": Op::Room { op: RoomOp::Leave, .. },
+    "decline": Op::Room { op: RoomOp::Decline, .. },
+    "invite": Op::Room { op: RoomOp::Invite(_), .. },
+    "kick": Op::Room { op: RoomOp::Kick(_), .. },
+    "set role": Op::Room { op: RoomOp::SetRole(..), .. },
+    "mark read": Op::Room { op: RoomOp::MarkRead(_), .. },
+    "mark read privately": Op::Room { op: RoomOp::MarkReadPrivately(_), .. },
+    "mark received": Op::Room { op: RoomOp::MarkReceived(_), .. },
+    "change": Op::Room { op: RoomOp::Moderation(ModerationOp::Change { .. }), .. },
+    "ban": Op::Room { op: RoomOp::Moderation(ModerationOp::Ban { .. }), .. },
+    "unban": Op::Room { op: RoomOp::Moderation(ModerationOp::Unban(_)), .. },
+    "mute": Op::Room { op: RoomOp::Moderation(ModerationOp::Mute { .. }), .. },
+    "make a link": Op::Room { op: RoomOp::Moderation(ModerationOp::MakeLink { .. }), .. },
+    "revoke a link": Op::Room { op: RoomOp::Moderation(ModerationOp::RevokeLink(_)), .. },
+    "archive": Op::Room { op: RoomOp::Moderation(ModerationOp::Archive), .. },
+    "unarchive": Op::Room { op: RoomOp::Moderation(ModerationOp::Unarchive), .. },
+    "delete a room": Op::Room { op: RoomOp::Moderation(ModerationOp::Delete), .. },
+    "sign up": Op::User { op: AccountOp::SignUp { .. }, .. },
+    "sign up with an invitation": Op::User { op: AccountOp::SignUpInvited { .. }, .. },
+    "list a bot": Op::User { op: AccountOp::Bot(BotOp::List { .. }), .. },
+    "unlist a bot": Op::User { op: AccountOp::Bot(BotOp::Unlist(_)), .. },
+    "create a bot": Op::User { op: AccountOp::Bot(BotOp::Create { .. }), .. },
+    "add a token": Op::User { op: AccountOp::Bot(BotOp::AddToken { .. }), .. },
+    "add a webhook": Op::Room { op: RoomOp::Webhook(WebhookOp::Add { .. }), .. },
+    "remove a webhook": Op::Room { op: RoomOp::Webhook(WebhookOp::Remove(_)), .. },
+    "resume a webhook": Op::Room { op: RoomOp::Webhook(WebhookOp::Resume(_)), .. },
+    "post by a webhook": Op::Room { op: RoomOp::Webhook(WebhookOp::Post { .. }), .. },
+    "deliver to a webhook": Op::Room { op: RoomOp::Webhook(WebhookOp::Deliver { .. }), .. },
+    "fail at a webhook": Op::Room { op: RoomOp::Webhook(WebhookOp::Fail { .. }), .. },
+    "begin an import": Op::Room { op: RoomOp::Import(ImportOp::Begin { .. }), .. },
+    "add imported messages": Op::Room { op: RoomOp::Import(ImportOp::Add(_)), .. },
+    "admit to an imported room": Op::Room { op: RoomOp::Import(ImportOp::Admit { .. }), .. },
+    "hear of a deleted bot": Op::Effect(Effect::BotDeleted { .. }),
+    "hear of a deleted owner": Op::Effect(Effect::OwnerDeleted { .. }),
+    "hear of a suspended owner": Op::Effect(Effect::OwnerSuspended { .. }),
+    "hear of an accepted invitation": Op::Effect(Effect::Accepted { .. }),
+    "name an identity": Op::NameIdentity { .. },
+    "sign up an identity": Op::User { op: AccountOp::SignUpIdentity { .. }, .. },
+    "open a session of an identity": Op::User { op: AccountOp::OpenIdentitySession { .. }, .. },
+    "delete an account": Op::User { op: AccountOp::Delete { .. }, .. },
+    "leave for good": Op::Room { op: RoomOp::LeaveForGood { .. }, .. },
+    "sweep an account": Op::Sweep(SweepOp::Account { .. }),
+    "open a session": Op::User { op: AccountOp::OpenSession { .. }, .. },
+    "close a session": Op::User { op: AccountOp::CloseSession(_), .. },
+    "end a session of another": Op::User { op: AccountOp::EndSession { .. }, .. },
+    "give a password": Op::User { op: AccountOp::GivePassword { .. }, .. },
+    "see a session": Op::User { op: AccountOp::SessionSeen(_), .. },
+    "set the password": Op::User { op: AccountOp::SetPassword { .. }, .. },
+    "renew the password": Op::User { op: AccountOp::RenewPassword { .. }, .. },
+    "set the profile": Op::User { op: AccountOp::SetProfile { .. }, .. },
+    "set the picture": Op::User { op: AccountOp::SetPicture(_), .. },
+    "set a room": Op::User { op: AccountOp::SetRoom { .. }, .. },
+    "request a contact": Op::User { op: AccountOp::Contact(ContactOp::Request(_)), .. },
+    "accept a contact": Op::User { op: AccountOp::Contact(ContactOp::Accept(_)), .. },
+    "decline a contact": Op::User { op: AccountOp::Contact(ContactOp::Decline(_)), .. },
+    "remove a contact": Op::User { op: AccountOp::Contact(ContactOp::Remove(_)), .. },
+    "block": Op::User { op: AccountOp::Contact(ContactOp::Block(_)), .. },
+    "unblock": Op::User { op: AccountOp::Contact(ContactOp::Unblock(_)), .. },
+    "set the privacy": Op::User { op: AccountOp::Contact(ContactOp::Show { .. }), .. },
+    "show presence": Op::User { op: AccountOp::Presence(PresenceOp::Show { .. }), .. },
+    "go": Op::User { op: AccountOp::Presence(PresenceOp::WentOffline { .. }), .. },
+    "add a push device": Op::User { op: AccountOp::Notification(NotificationOp::AddDevice(_)), .. },
+    "remove push devices": Op::User { op: AccountOp::Notification(NotificationOp::RemoveDevices(_)), .. },
+    "set notifications": Op::User { op: AccountOp::Notification(NotificationOp::Set { .. }), .. },
+    "set notifications of a room": Op::User { op: AccountOp::Notification(NotificationOp::SetRoom(..)), .. },
+    "call a user": Op::User { op: AccountOp::Notification(NotificationOp::Call(_)), .. },
+    "read notifications": Op::User { op: AccountOp::Notification(NotificationOp::Read(_)), .. },
+    "try a notification": Op::User { op: AccountOp::Notification(NotificationOp::Tried { .. }), .. },
+    "look at events": Op::Noticed(_),
+    "report": Op::Staff { op: StaffOp::Report { .. }, .. },
+    "move a report": Op::Staff { op: StaffOp::Move { .. }, .. },
+    "appoint": Op::Staff { op: StaffOp::Appoint { .. }, .. },
+    "suspend": Op::Staff { op: StaffOp::Suspend { .. }, .. },
+    "restore": Op::Staff { op: StaffOp::Restore(_), .. },
+    "invite to sign up": Op::Staff { op: StaffOp::Invite { .. }, .. },
+    "revoke an invitation to sign up": Op::Staff { op: StaffOp::RevokeInvitation(_), .. },
+    "use an invitation to sign up": Op::Staff { op: StaffOp::UseInvitation(_), .. },
+    "return an invitation to sign up": Op::Staff { op: StaffOp::ReturnInvitation(_), .. },
+    "hear of a suspension": Op::Effect(Effect::Suspended { .. }),
+    "hear of a place": Op::Effect(Effect::UserRoom { .. }),
+    "hear of a contact": Op::Effect(Effect::Contact { .. }),
+    "hear of a block": Op::Effect(Effect::PairBlock { .. }),
+    "hear of a declined invitation": Op::Effect(Effect::Declined { .. }),
+    "hear of a mention": Op::Effect(Effect::Mention { .. }),
+    "hear of the size of files": Op::Effect(Effect::Files { .. }),
+    "forget effects": Op::OutboxDone(_),
+    "sweep members": Op::Sweep(SweepOp::Members { .. }),
+    "sweep rows": Op::Sweep(SweepOp::Rows { .. }),
+    "set times right": Op::Sweep(SweepOp::CorrectTimes { .. }),
+    "end setting times right": Op::Sweep(SweepOp::TimesCorrected),
+    "sweep files": Op::Sweep(SweepOp::Files { .. }),
+    "end a sweep": Op::Sweep(SweepOp::Done { .. }),
+    "remove what has expired": Op::Sweep(SweepOp::Expire { .. }),
+    "file a user": Op::Reindex(ReindexOp::User { .. }),
+    "file a room": Op::Reindex(ReindexOp::Room { .. }),
+    "what is META's": Op::Meta(_),
+}
+
+#[test]
+fn every_command_there_is_takes_part_in_the_properties() {
+    let mut runner = TestRunner::deterministic();
+    let mut missing: BTreeSet<&str> = KINDS.iter().copied().collect();
+    for _ in 0..SEQUENCES {
+        for command in commands().new_tree(&mut runner).unwrap().current() {
+            missing.remove(kind(&command.op));
+        }
+    }
+    assert!(missing.is_empty(), "never generated: {missing:?}");
+}

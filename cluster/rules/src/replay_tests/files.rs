@@ -1,0 +1,60 @@
+//! The invariants of files.
+
+use std::collections::BTreeMap;
+
+use madang_model::id::{FileId, RoomId};
+use madang_model::row::{
+    Content, EventBody, EventRow, FileRow, FileState, FileTotalRow, MediaPlace, RoomLife, RoomRow, Row, table,
+};
+
+use super::invariants::rows;
+use crate::rows::{FILES_KEY, MemoryBase, waiting_file_key};
+
+/// Each file that waits is in the list of those. Each other one is named by its message, or is evidence. The
+/// sizes add up.
+pub(super) fn check(base: &MemoryBase) {
+    let (files, log) = (rows::<FileRow>(base, table::FILE), rows::<EventRow>(base, table::ROOM_LOG));
+    let heads = rows::<RoomRow>(base, table::ROOM);
+    let waiting = base.0.keys().filter(|(table, _)| *table == table::WAITING_FILE).count();
+    let states = files.values().filter(|row| row.state == FileState::Waiting).count();
+    assert_eq!(waiting, states);
+    let (mut all, mut of_users) = (0, BTreeMap::<Vec<u8>, u64>::new());
+    for (key, row) in &files {
+        let (room, file) = (RoomId(key[..16].try_into().unwrap()), FileId(key[16..].try_into().unwrap()));
+        all += row.details.bytes();
+        if heads.get(room.0.as_slice()).is_none_or(|head| head.life == RoomLife::Deleted) {
+            continue;
+        }
+        *of_users.entry([&room.0, row.user.as_str().as_bytes()].concat()).or_default() += row.details.bytes();
+        match row.state {
+            FileState::Waiting => {
+                let listed = (table::WAITING_FILE, waiting_file_key(row.at_ms, &room, &file));
+                assert!(base.0.contains_key(&listed), "{row:?}");
+            }
+            FileState::Sent { seq } | FileState::Reported { seq } => {
+                let event = &log[&[room.0.as_slice(), &seq.to_be_bytes()].concat()];
+                let EventBody::Message { extra: Some(extra), .. } = &event.body else { panic!("{event:?}") };
+                let (Content::Image(media) | Content::File(media)) = &extra.content else {
+                    panic!("{extra:?}")
+                };
+                assert_eq!(media.place, MediaPlace::File(file));
+                assert_eq!(media.bytes, Some(row.details.original.bytes), "the node tells what it is");
+            }
+            FileState::Evidence => {}
+        }
+    }
+    let total = base.0.get(&(table::SHARD, FILES_KEY.to_vec()));
+    let total = total.map(|bytes| FileTotalRow::decode(bytes).unwrap()).unwrap_or_default();
+    assert_eq!(total.bytes, all);
+    for (key, row) in rows::<FileTotalRow>(base, table::FILE_TOTAL) {
+        let lives = heads.get(&key[..16]).is_some_and(|head| head.life != RoomLife::Deleted);
+        assert!(!lives || of_users.get(&key).copied().unwrap_or_default() == row.bytes, "{row:?}");
+    }
+    let sums = rows::<FileTotalRow>(base, table::USER_FILES_SUM);
+    for (user, sum) in sums {
+        let prefix = [user.as_slice(), &[0]].concat();
+        let of_user = rows::<FileTotalRow>(base, table::USER_FILES).into_iter();
+        let added: u64 = of_user.filter(|(key, _)| key.starts_with(&prefix)).map(|(_, row)| row.bytes).sum();
+        assert_eq!(sum.bytes, added);
+    }
+}

@@ -1,0 +1,229 @@
+//! No command exceeds its sender's role: every logged event, and every change of links, staff and reports, is
+//! checked against the rows before the command.
+
+use std::collections::BTreeMap;
+
+use madang_model::id::{LinkSecret, RoomId, UserId};
+use madang_model::row::{
+    BanRow, Content, EventBody, EventRow, Everybody, LinksRow, MemberRow, MemberState, Right, Role,
+    RoomChange, RoomKind, RoomLife, RoomLink, RoomRow, StaffRole, StaffRow, Switch, WebhooksRow, table,
+};
+
+use crate::command::{Authority, Command, ModerationOp, Op, RoomOp, StampedBy, SweepOp, WebhookOp};
+use crate::event::RoomEvent;
+use crate::room::links::link_id;
+use crate::rows::{MemoryBase, RowSet, event_key, link_use_key, member_key, room_key, user_key};
+use crate::time::BACK_MAX_MS;
+
+/// A room as it was before a command.
+pub(super) struct Before<'a> {
+    base: &'a MemoryBase,
+    room: RoomId,
+    head: Option<RoomRow>,
+}
+
+impl<'a> Before<'a> {
+    pub(super) fn new(base: &'a MemoryBase, room: RoomId) -> Self {
+        let head = RowSet::new(base).load(table::ROOM, &room_key(&room)).unwrap();
+        Self { base, room, head }
+    }
+
+    fn member(&self, user: &UserId) -> Option<MemberRow> {
+        RowSet::new(self.base).load(table::MEMBER, &member_key(&self.room, user)).unwrap()
+    }
+
+    fn sender(&self, seq: u64) -> UserId {
+        let row: Option<EventRow> =
+            RowSet::new(self.base).load(table::ROOM_LOG, &event_key(&self.room, seq)).unwrap();
+        row.unwrap().user
+    }
+
+    fn links(&self, base: &MemoryBase) -> Vec<RoomLink> {
+        let row: Option<LinksRow> = RowSet::new(base).load(table::LINKS, &room_key(&self.room)).unwrap();
+        row.unwrap_or_default().links
+    }
+
+    /// Panics if the user was not allowed to cause the event. `op` is the operation behind it.
+    pub(super) fn check(&self, event: &RoomEvent, op: &Op) {
+        let user = &event.row.user;
+        let Some(head) = &self.head else {
+            return; // The room is being created.
+        };
+        if matches!(op, Op::Room { op: RoomOp::Import(_), .. }) {
+            return; // Only operators import, and it is said by people who need not be here.
+        }
+        if let Op::Room { op: RoomOp::Webhook(WebhookOp::Post { webhook, .. }), .. } = op {
+            // Whoever knows the URL of a webhook may post.
+            let row: Option<WebhooksRow> =
+                RowSet::new(self.base).load(table::WEBHOOKS, &room_key(&self.room)).unwrap();
+            let is_known = row.unwrap_or_default().webhooks.iter().any(|known| known.id == *webhook);
+            assert!(is_known && head.life == RoomLife::Live, "{event:?} in {head:?}");
+            return;
+        }
+        let me = self.member(user);
+        let inside = me.as_ref().filter(|row| row.state == MemberState::Joined);
+        let role = inside.map(|row| row.role);
+        let has = |right: Right| role.is_some_and(|role| role >= head.rights.least(right));
+        let keeps_order = role.is_some_and(|role| role >= Role::Moderator);
+        let speaks = has(Right::Send) && inside.is_some_and(|row| !row.muted.holds(event.row.at_ms));
+        let allowed = match &event.row.body {
+            EventBody::Joined => self.may_enter(user, op, event.row.at_ms),
+            EventBody::Left => me.is_some(),
+            // Only when a room is created.
+            EventBody::Created { .. } | EventBody::Tombstone { .. } => false,
+            EventBody::Message { extra, .. } => {
+                let extra = extra.clone().unwrap_or_default();
+                // A last message in the future has a wrong timestamp.
+                let last = inside.map(|row| row.last_send_ms).filter(|last_ms| *last_ms <= event.row.at_ms);
+                let next_ms = last.map_or(0, |last_ms| last_ms + u64::from(head.slow_mode_s) * 1000);
+                speaks
+                    && (keeps_order || next_ms <= event.row.at_ms)
+                    && (extra.content != Content::System || keeps_order)
+                    && (extra.mentions.everybody == Everybody::No || has(Right::MentionRoom))
+            }
+            EventBody::Edited { target, now, .. } => {
+                let calls = now.as_ref().is_some_and(|now| now.mentions.everybody == Everybody::Yes);
+                speaks && self.sender(*target) == *user && (!calls || has(Right::MentionRoom))
+            }
+            EventBody::Deleted { target } => {
+                role.is_some() && (self.sender(*target) == *user || has(Right::DeleteOthers))
+            }
+            EventBody::Pinned { .. } => has(Right::Pin),
+            EventBody::Reacted { to, .. } => {
+                if *to == Switch::On {
+                    speaks
+                } else {
+                    role.is_some()
+                }
+            }
+            EventBody::Invited { target } => has(Right::Invite) && !self.is_banned(target, event.row.at_ms),
+            EventBody::Kicked { target }
+            | EventBody::Banned { target, .. }
+            | EventBody::Muted { target, .. } => {
+                keeps_order && self.member(target).is_none_or(|other| role > Some(other.role))
+            }
+            EventBody::Unbanned { .. } => keeps_order,
+            EventBody::Role { role: given, .. } => {
+                role.is_some_and(|role| role >= Role::Admin && (role == Role::Owner || *given < role))
+            }
+            EventBody::Changed(change) => {
+                let described = change.title.is_some() || change.topic.is_some() || change.picture.is_some();
+                let configured = **change
+                    != RoomChange {
+                        title: change.title.clone(),
+                        topic: change.topic.clone(),
+                        picture: change.picture.clone(),
+                        ..RoomChange::default()
+                    };
+                let within =
+                    |(right, least): &(Right, Role)| role >= Some(head.rights.least(*right).max(*least));
+                (!described || has(Right::Describe))
+                    && (!configured || role >= Some(Role::Admin))
+                    && change.rights.iter().all(within)
+            }
+            EventBody::Archived | EventBody::Unarchived => role >= Some(Role::Admin),
+            EventBody::RoomDeleted => role == Some(Role::Owner),
+            EventBody::Expired { .. } => matches!(op, Op::Sweep(SweepOp::Expire { .. })),
+        };
+        assert!(allowed, "{user} with {role:?} did {event:?} in {head:?}");
+        assert!(
+            head.life == RoomLife::Live || self.goes_on_in(head.life, &event.row.body),
+            "{event:?} in {head:?}"
+        );
+    }
+
+    /// An archived room still allows leaving and moderation; a deleted room allows nothing.
+    fn goes_on_in(&self, life: RoomLife, body: &EventBody) -> bool {
+        life == RoomLife::Archived
+            && matches!(
+                body,
+                EventBody::Left
+                    | EventBody::Deleted { .. }
+                    | EventBody::Kicked { .. }
+                    | EventBody::Banned { .. }
+                    | EventBody::Unbanned { .. }
+                    | EventBody::Muted { .. }
+                    | EventBody::Role { .. }
+                    | EventBody::Unarchived
+                    | EventBody::RoomDeleted
+                    | EventBody::Expired { .. }
+            )
+    }
+
+    fn is_banned(&self, user: &UserId, now_ms: u64) -> bool {
+        let key = member_key(&self.room, user);
+        let ban: Option<BanRow> = RowSet::new(self.base).load(table::BAN, &key).unwrap();
+        ban.is_some_and(|ban| ban.until.holds(now_ms))
+    }
+
+    fn may_enter(&self, user: &UserId, op: &Op, now_ms: u64) -> bool {
+        let is_invited = self.member(user).is_some();
+        let is_open = self.head.as_ref().is_some_and(|head| head.kind == RoomKind::Open);
+        let by_link = |secret: &LinkSecret| {
+            let link = self.links(self.base).into_iter().find(|link| link.id == link_id(secret));
+            link.is_some_and(|link| {
+                let used = link_use_key(&self.room, &link.id, user);
+                let counted = self.base.0.contains_key(&(table::LINK_USE, used));
+                let maker = self.member(&link.by).filter(|maker| maker.state == MemberState::Joined);
+                let invites = self.head.as_ref().map(|head| head.rights.least(Right::Invite));
+                link.until.holds(now_ms)
+                    && (counted || link.uses_max.is_none_or(|max| link.uses < max))
+                    && maker.map(|maker| maker.role) >= invites
+            })
+        };
+        let way = match op {
+            Op::Room { op: RoomOp::JoinByLink(secret), .. } => by_link(secret),
+            _ => is_invited || is_open,
+        };
+        way && !self.is_banned(user, now_ms)
+    }
+
+    /// Panics if links were created or deleted without the right to do so.
+    pub(super) fn check_links(&self, after: &MemoryBase, command: &Command) {
+        let (before, after) = (self.links(self.base), self.links(after));
+        let Op::Room { user, op, .. } = &command.op else { return };
+        let Some(head) = &self.head else { return };
+        let inside = self.member(user).filter(|row| row.state == MemberState::Joined);
+        let role = inside.map(|row| row.role);
+        let has = |link: &RoomLink, links: &[RoomLink]| links.iter().any(|other| other.id == link.id);
+        for link in after.iter().filter(|link| !has(link, &before)) {
+            assert!(
+                role >= Some(head.rights.least(Right::Invite)) && link.by == *user,
+                "{user} made {link:?}"
+            );
+            assert_eq!(head.life, RoomLife::Live);
+        }
+        for link in before.iter().filter(|link| !has(link, &after)) {
+            let takes = matches!(op, RoomOp::Moderation(ModerationOp::RevokeLink(_)))
+                && (role >= Some(Role::Admin) || role.is_some() && link.by == *user);
+            let (at_ms, last_ms) = (command.at_ms, head.last_event_ms);
+            let was_ahead = command.by == StampedBy::Cluster && last_ms > at_ms + BACK_MAX_MS;
+            let spent = !link.is_open(if was_ahead { at_ms } else { at_ms.max(last_ms) });
+            assert!(takes || spent, "{user} with {role:?} took {link:?} away");
+        }
+    }
+}
+
+/// Panics if the sender appointed staff or changed a report without the role for it.
+pub(super) fn check_desk(before: &MemoryBase, after: &MemoryBase, op: &Op) {
+    let of = |base: &MemoryBase, wanted: u8| -> BTreeMap<Vec<u8>, Vec<u8>> {
+        let rows = base.0.iter().filter(|((table, _), _)| *table == wanted);
+        rows.map(|((_, key), row)| (key.clone(), row.clone())).collect()
+    };
+    let Op::Staff { by, standing, .. } = op else { return };
+    let listed: Option<StaffRow> = RowSet::new(before).load(table::STAFF, &user_key(by)).unwrap();
+    let rank = match standing {
+        Authority::Named => Some(StaffRole::Admin),
+        Authority::Listed => listed.map(|row| row.role),
+    };
+    if of(before, table::STAFF) != of(after, table::STAFF) {
+        assert_eq!(rank, Some(StaffRole::Admin), "{op:?}");
+    }
+    if of(before, table::SUSPENSION) != of(after, table::SUSPENSION) {
+        assert!(rank.is_some(), "{op:?}");
+    }
+    let known = of(before, table::REPORT);
+    if of(after, table::REPORT).iter().any(|(key, row)| known.get(key).is_some_and(|old| old != row)) {
+        assert!(rank.is_some(), "{op:?}");
+    }
+}

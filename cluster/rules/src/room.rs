@@ -1,0 +1,206 @@
+//! The state machine of a room: permissions, the next event in its log, and detection of repeated sends.
+
+mod archive;
+mod edits;
+pub mod expiry;
+#[cfg(test)]
+mod expiry_tests;
+mod files;
+#[cfg(test)]
+mod files_tests;
+mod import;
+#[cfg(test)]
+mod import_tests;
+#[cfg(test)]
+mod large_tests;
+pub mod links;
+mod member_context;
+mod member_rows;
+mod membership;
+mod mentions;
+mod message;
+#[cfg(test)]
+mod message_tests;
+mod moderation;
+#[cfg(test)]
+mod moderation_tests;
+#[cfg(test)]
+mod mute_tests;
+mod pins;
+mod reactions;
+mod receipts;
+#[cfg(test)]
+mod receipts_tests;
+pub(crate) mod restrictions;
+pub mod rights;
+#[cfg(test)]
+mod rights_tests;
+mod roles;
+mod send;
+mod settings;
+mod sweep;
+#[cfg(test)]
+mod test_room;
+#[cfg(test)]
+mod tests;
+mod threads;
+#[cfg(test)]
+mod time_tests;
+mod webhooks;
+#[cfg(test)]
+mod webhooks_tests;
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberState, ReadPrivacy, RoomKind};
+
+use super::command_scope::{CommandScope, CommandStop};
+use crate::command::{FileOp, MessageOp, ModerationOp, Reply, RoomOp};
+
+pub(super) use archive::bury;
+pub use edits::EDITS_MAX;
+pub(super) use expiry::expire;
+pub use files::WAITING_FILE_MS;
+pub(super) use files::sweep_files;
+use member_context::MemberContext;
+pub use member_rows::PLACES_CEILING;
+pub use mentions::{EVERYBODY_MENTIONS_MAX, UNREAD_MENTIONS_MAX};
+pub use moderation::BANS_MAX;
+pub use pins::PINS_MAX;
+pub use reactions::REACTION_KINDS_MAX;
+pub use receipts::{RECEIPTS_MEMBERS_MAX, shares_positions as tells_receipts};
+pub(super) use sweep::sweep_members;
+pub use webhooks::WEBHOOKS_MAX;
+
+/// Applies one command. `None` stands for [`Reply::Done`].
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    op: &RoomOp,
+) -> Result<Option<Reply>, CommandStop> {
+    if let RoomOp::Create { kind, title, topic, members, sort_title } = op {
+        return settings::create(turn, room, user, *kind, (title, topic, sort_title), members).map(|()| None);
+    }
+    if let RoomOp::Webhook(op) = op {
+        return webhooks::decide(turn, room, user, op);
+    }
+    if let RoomOp::Import(op) = op {
+        return import::decide(turn, room, user, op);
+    }
+    let mut place = MemberContext::load(turn, room, user)?;
+    let comes_in = matches!(op, RoomOp::Join | RoomOp::JoinByLink(_));
+    // A direct room cannot be joined. Its id follows from its two users, so others must not learn whether it
+    // exists.
+    if !comes_in || place.room_row.kind == RoomKind::Direct {
+        place.visible()?;
+    }
+    if op.is_blockable() && !is_remembered(op) {
+        place.not_blocked(turn)?;
+    }
+    match op {
+        RoomOp::Create { .. } | RoomOp::Webhook(_) | RoomOp::Import(_) => Ok(()),
+        RoomOp::Send { cid, text, after, extra, stands_in } => {
+            let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
+            let said = send::SendCommand { cid, text, after, extra, stands_in };
+            return send::send(turn, place, &said).map(Some);
+        }
+        RoomOp::Message(op) => return apply_message_op(turn, place, op).map(Some),
+        RoomOp::MarkRead(seq) => return receipts::read(turn, &place, *seq, ReadPrivacy::Shown).map(Some),
+        RoomOp::MarkReadPrivately(seq) => {
+            return receipts::read(turn, &place, *seq, ReadPrivacy::Private).map(Some);
+        }
+        RoomOp::MarkReceived(seq) => return receipts::receive(turn, &place, *seq).map(Some),
+        RoomOp::Join => membership::join(turn, &mut place),
+        RoomOp::Leave => membership::leave(turn, &mut place),
+        RoomOp::Decline => membership::decline(turn, &mut place),
+        RoomOp::LeaveForGood { successor } => {
+            membership::leave_for_good(turn, &mut place, successor.as_ref())
+        }
+        RoomOp::Invite(target) => membership::invite(turn, &mut place, target),
+        RoomOp::Kick(target) => moderation::kick(turn, &mut place, target),
+        RoomOp::SetRole(target, role) => roles::set_role(turn, &mut place, target, *role),
+        RoomOp::JoinByLink(secret) => links::join(turn, &mut place, secret),
+        RoomOp::Moderation(op) => moderate(turn, &mut place, op),
+        RoomOp::File(FileOp::Add { file, details }) => files::add(turn, &place, file, details),
+        RoomOp::File(FileOp::Report { seq }) => files::report(turn, &place, *seq),
+    }?;
+    Ok(None)
+}
+
+/// Whether the command's cid is recorded. Such a command checks the record before it checks for blocks, so
+/// that a retry of an acknowledged command gets the same answer whatever happened in between.
+fn is_remembered(op: &RoomOp) -> bool {
+    matches!(op, RoomOp::Send { .. } | RoomOp::Message(MessageOp::Edit { .. }))
+}
+
+/// Applies an operation of a moderator or admin.
+fn moderate(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    op: &ModerationOp,
+) -> Result<(), CommandStop> {
+    match op {
+        ModerationOp::Change { change, sort_title } => settings::change(turn, place, change, sort_title),
+        ModerationOp::Ban { target, until, reason, for_ms } => {
+            moderation::ban(turn, place, target, (*until, *for_ms, reason))
+        }
+        ModerationOp::Unban(target) => moderation::unban(turn, place, target),
+        ModerationOp::Mute { target, until, for_ms } => {
+            moderation::mute(turn, place, target, (*until, *for_ms))
+        }
+        ModerationOp::MakeLink { secret, until, uses_max, for_ms } => {
+            links::make(turn, place, *secret, (*until, *for_ms, *uses_max))
+        }
+        ModerationOp::RevokeLink(id) => links::revoke(turn, place, *id),
+        ModerationOp::Archive => archive::archive(turn, place),
+        ModerationOp::Unarchive => archive::unarchive(turn, place),
+        ModerationOp::Delete => archive::delete(turn, place),
+    }
+}
+
+/// Applies an operation on an existing message.
+fn apply_message_op(
+    turn: &mut CommandScope<'_, '_>,
+    place: MemberContext<'_>,
+    op: &MessageOp,
+) -> Result<Reply, CommandStop> {
+    match op {
+        MessageOp::Edit { target, cid, to } => edits::edit(turn, place, *target, cid.as_ref(), to),
+        MessageOp::Delete { target } => edits::delete(turn, place, *target),
+        MessageOp::React { target, emoji, to } => reactions::react(turn, place, *target, emoji, *to),
+        MessageOp::Pin { target, to } => pins::pin(turn, place, *target, *to),
+    }
+}
+
+/// Accepts an invitation for a bot. Later invitations are not affected. If the room refuses, the invitation stays.
+pub(super) fn accepted(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    bot: &UserId,
+    room_seq: u64,
+) -> Result<(), CommandStop> {
+    let Ok(mut place) = MemberContext::load(turn, room, bot) else { return Ok(()) };
+    match &place.me {
+        Some(me) if me.state == MemberState::Invited && me.read_seq == room_seq => {
+            membership::join(turn, &mut place)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Removes an invitation because the user blocks its sender. Later invitations and accepted ones are not
+/// affected.
+pub(super) fn declined(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    room_seq: u64,
+) -> Result<(), CommandStop> {
+    let Ok(mut place) = MemberContext::load(turn, room, user) else { return Ok(()) };
+    match &place.me {
+        Some(me) if me.state == MemberState::Invited && me.read_seq == room_seq => {
+            membership::decline(turn, &mut place)
+        }
+        _ => Ok(()),
+    }
+}

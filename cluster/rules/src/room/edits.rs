@@ -1,0 +1,218 @@
+//! Editing and deleting messages. The log holds a message in its current version. Older versions are kept in
+//! a separate table, for moderators, and are deleted with the message.
+
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{
+    AnnotationsRow, Content, EditMark, EditedTo, EventBody, EventRow, Everybody, Extra, Mentions, Right,
+    RoomAuditAction, SentRow, VersionRow, table,
+};
+use sha2::{Digest, Sha256};
+
+use super::message::{FoundMessage, LoggedMessage};
+use super::rights::RoomAction;
+use super::send::hash_of;
+use super::{MemberContext, files, mentions, pins};
+use crate::audit;
+use crate::command::{Refusal, Repeat, Reply};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::LogChange;
+use crate::room::message;
+use crate::rows::{event_key, sent_key, version_key};
+
+/// The most edits of one message, and so the most older versions kept.
+pub const EDITS_MAX: u64 = 100;
+
+/// Edits a message. An edit that changes nothing succeeds.
+pub(super) fn edit(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    target: u64,
+    cid: Option<&Cid>,
+    to: &EditedTo,
+) -> Result<Reply, CommandStop> {
+    place.joined()?;
+    let hash = edit_hash(target, to);
+    if let Some(cid) = cid
+        && let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &sent_key(place.room, place.user, cid))?
+    {
+        return if sent.hash.is_none_or(|known| known == hash) {
+            Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })
+        } else {
+            Err(Refusal::CidConflict.into())
+        };
+    }
+    place.not_blocked(turn)?;
+    let message = message::find_alive(turn, place.room, target)?;
+    let extra = edited(&place, &message, to)?;
+    if message.text == to.text && message.extra == extra {
+        return Ok(message::unchanged(&place));
+    }
+    let mut overlay = message::annotations(turn, place.room, target)?;
+    if overlay.edited.is_some_and(|edited| edited.count >= EDITS_MAX) {
+        return Err(Refusal::TooMany { what: "edits of this message".to_owned(), max: EDITS_MAX }.into());
+    }
+    let mut changes = Vec::new();
+    keep_version(turn, place.room, &message, overlay.edited, cid)?;
+    changes.extend(forget_edit(turn, place.room, overlay.edited)?);
+    mentions::change(turn, &mut place, target, (&message.extra.mentions, &to.mentions))?;
+    let count = overlay.edited.map_or(1, |edited| edited.count + 1);
+    overlay.edited =
+        Some(EditMark { seq: place.room_row.last_seq + 1, at_ms: turn.time(&place.room_row), count });
+    let body = EventBody::Message { cid: message.cid.clone(), text: to.text.clone(), extra: extra.boxed() };
+    message.rewrite(turn, place.room, body.clone())?;
+    changes.push(message::save_annotations(turn, place.room, target, overlay, Some(body))?);
+    let body = EventBody::Edited { target, cid: cid.cloned(), now: Some(Box::new(to.clone())) };
+    let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    if let Some(cid) = cid {
+        let sent = SentRow { seq, at_ms: place.room_row.last_event_ms, hash: Some(hash) };
+        turn.rows.save(table::SENT, sent_key(place.room, place.user, cid), &sent)?;
+    }
+    Ok(message::logged(&place))
+}
+
+/// The content after the edit. Refuses if the sender may not edit it that way.
+fn edited(place: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -> Result<Extra, CommandStop> {
+    place.may_take_part()?;
+    // A forwarded message holds another user's words, and that of a webhook was written by nobody here.
+    let is_foreign = message.extra.forward.is_some() || message.is_of_webhook();
+    if message.user != *place.user || is_foreign {
+        return Err(Refusal::Forbidden.into());
+    }
+    if message.extra.content == Content::System {
+        place.may(RoomAction::Moderate)?;
+    }
+    mentions::check(place, &to.mentions)?;
+    let content = match (&message.extra.content, &to.data) {
+        (Content::Opaque { scheme, .. }, Some(data)) => {
+            Content::Opaque { scheme: scheme.clone(), data: data.clone() }
+        }
+        (_, Some(_)) => return Err(Refusal::OtherContent.into()),
+        (Content::Text | Content::System, None) if to.text.is_empty() => {
+            return Err(Refusal::OtherContent.into());
+        }
+        (content, None) => content.clone(),
+    };
+    Ok(Extra { content, mentions: to.mentions.clone(), ..message.extra.clone() })
+}
+
+/// Stores the current version before an edit with the id `cid`.
+fn keep_version(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    message: &LoggedMessage,
+    edited: Option<EditMark>,
+    cid: Option<&Cid>,
+) -> Result<(), StorageError> {
+    let (at_ms, number) = edited.map_or((message.at_ms, 1), |edited| (edited.at_ms, edited.count + 1));
+    let (text, content) = (message.text.clone(), message.extra.content.clone());
+    let version = VersionRow { at_ms, text, content, edited_by: cid.cloned() };
+    turn.rows.save(table::VERSION, version_key(room, message.seq, number), &version)
+}
+
+/// Removes the text from the newest edit event in the log.
+pub(super) fn forget_edit(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    edited: Option<EditMark>,
+) -> Result<Option<LogChange>, StorageError> {
+    let Some(EditMark { seq, .. }) = edited else { return Ok(None) };
+    let key = event_key(room, seq);
+    let Some(row) = turn.rows.load::<EventRow>(table::ROOM_LOG, &key)? else { return Ok(None) };
+    let EventBody::Edited { target, cid, .. } = row.body else { return Ok(None) };
+    let body = EventBody::Edited { target, cid, now: None };
+    turn.rows.save(table::ROOM_LOG, key, &EventRow { body: body.clone(), ..row })?;
+    Ok(Some(LogChange { seq, body: Some(body), overlay: None }))
+}
+
+/// Deletes a message with all its versions. Deleting a deleted message succeeds.
+pub(super) fn delete(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    target: u64,
+) -> Result<Reply, CommandStop> {
+    place.joined()?;
+    let message = match message::find(turn, place.room, target)? {
+        FoundMessage::Message(message) => message,
+        FoundMessage::Tombstone { .. } => return Ok(message::unchanged(&place)),
+    };
+    if message.user != *place.user || message.is_of_webhook() {
+        place.may(RoomAction::Use(Right::DeleteOthers))?;
+        let act = RoomAuditAction::MessageDeleted { seq: target };
+        turn.audit(place.user, audit::in_room(place.room, Some(&message.user), act))?;
+    }
+    let overlay = message::annotations(turn, place.room, target)?;
+    let mut changes = Vec::new();
+    changes.extend(forget_edit(turn, place.room, overlay.edited)?);
+    forget_versions(turn, place.room, (target, &message.user, &message.cid), overlay.edited)?;
+    if overlay.pinned_ms.is_some() {
+        pins::take_off(turn, place.room, target)?;
+    }
+    files::release(turn, place.room, &message.extra.content)?;
+    // The mentions end with the message.
+    let called = message.extra.mentions.clone();
+    mentions::change(turn, &mut place, target, (&called, &Mentions::default()))?;
+    let body = EventBody::Tombstone {
+        cid: message.cid.clone(),
+        thread: message.extra.thread.map(|thread| thread.root),
+        by: place.user.clone(),
+        deleted_ms: turn.time(&place.room_row),
+    };
+    message.rewrite(turn, place.room, body.clone())?;
+    let overlay = AnnotationsRow { thread: overlay.thread, ..AnnotationsRow::default() };
+    changes.push(message::save_annotations(turn, place.room, target, overlay, Some(body))?);
+    turn.log_changing(place.room, &mut place.room_row, place.user, EventBody::Deleted { target }, changes)?;
+    Ok(message::logged(&place))
+}
+
+/// Deletes the older versions of the message at `seq`, and the hashes by which somebody could test a guess at a
+/// version's text.
+pub(super) fn forget_versions(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    (seq, user, cid): (u64, &UserId, &Cid),
+    edited: Option<EditMark>,
+) -> Result<(), StorageError> {
+    forget_hash(turn, room, user, cid)?;
+    for number in 1..=edited.map_or(0, |edited| edited.count) {
+        let key = version_key(room, seq, number);
+        if let Some(version) = turn.rows.load::<VersionRow>(table::VERSION, &key)? {
+            if let Some(cid) = &version.edited_by {
+                forget_hash(turn, room, user, cid)?;
+            }
+            turn.rows.remove(table::VERSION, key);
+        }
+    }
+    Ok(())
+}
+
+/// Removes the hash from the record of a send. The record itself stays, to recognize retries.
+fn forget_hash(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    cid: &Cid,
+) -> Result<(), StorageError> {
+    let key = sent_key(room, user, cid);
+    match turn.rows.load::<SentRow>(table::SENT, &key)? {
+        Some(sent) => turn.rows.save(table::SENT, key, &SentRow { hash: None, ..sent }),
+        None => Ok(()),
+    }
+}
+
+fn edit_hash(target: u64, to: &EditedTo) -> u64 {
+    let mut hash = Sha256::new();
+    hash.update(b"edit");
+    hash.update(target.to_be_bytes());
+    hash.update(to.text.as_bytes());
+    if let Some(data) = &to.data {
+        hash.update([0]);
+        hash.update(data.as_bytes());
+    }
+    for user in &to.mentions.users {
+        hash.update([1]);
+        hash.update(user.as_str().as_bytes());
+    }
+    hash.update([2, u8::from(to.mentions.everybody == Everybody::Yes)]);
+    hash_of(hash)
+}

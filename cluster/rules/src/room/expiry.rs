@@ -1,0 +1,160 @@
+//! Retention: removes the beginning of a room's log, in bounded steps, with all that hangs on its messages.
+//!
+//! What is left has no gaps, and is never empty: the last event says how far the log goes.
+
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId};
+use madang_model::row::{DefaultRetention, EventBody, EventRow, ExpiredLog, Extra, RoomLife, RoomRow, table};
+
+use super::{edits, files, message, pins, reactions};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{annotations_key, event_key, room_key, sent_key, thread_key};
+
+/// The most events that one step removes. A replica reads two rows for each.
+const EVENTS_PER_STEP: usize = 250;
+const DAY_MS: u64 = 24 * 3_600_000;
+/// What is younger stays, whatever the limits: clients may repeat it, or read on there.
+const ALWAYS_KEPT_MS: u64 = 3_600_000;
+
+/// Whether there is something to do for [`expire`] in a room with this oldest event.
+pub fn has_expired(head: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+    let ExpiredLog { told, through, .. } = head.retention.expired;
+    head.life != RoomLife::Deleted && (told < through || is_due(head, oldest, default, now_ms))
+}
+
+/// Whether the oldest event of a room is to be removed.
+fn is_due(head: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+    let keep = default.in_room(head.retention.own);
+    let age_ms = now_ms.saturating_sub(oldest.at_ms);
+    let newer = head.messages.saturating_sub(oldest.messages);
+    let is_old = keep.days > 0 && age_ms >= keep.days.saturating_mul(DAY_MS);
+    let is_beyond = keep.messages > 0 && newer >= keep.messages;
+    // A notice that is all there is would be replaced by another one.
+    let is_alone = head.retention.expired.through + 1 == head.last_seq && is_notice(oldest);
+    age_ms >= ALWAYS_KEPT_MS && (is_old || is_beyond) && !is_alone
+}
+
+fn is_notice(event: &EventRow) -> bool {
+    matches!(event.body, EventBody::Expired { .. })
+}
+
+/// Removes the oldest events of a room that are due. The last step logs a notice.
+pub(crate) fn expire(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    default: DefaultRetention,
+) -> Result<(), CommandStop> {
+    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    let Some(mut head) = head.filter(|head| head.life != RoomLife::Deleted) else { return Ok(()) };
+    let Some(newest) = load(turn, room, head.last_seq)? else { return Ok(()) };
+    let before = head.retention.expired;
+    for _ in 0..EVENTS_PER_STEP {
+        let Some(event) = next(turn, room, &head, default)? else { break };
+        remove(turn, room, &mut head, &event)?;
+    }
+    let expired = head.retention.expired;
+    head.calls.retain(|call| *call > expired.through);
+    if expired.told < expired.through && next(turn, room, &head, default)?.is_none() {
+        head.retention.expired.told = expired.through;
+        let notice = EventBody::Expired { after: expired.told, before: expired.through + 1 };
+        // With the time of the newest event, so that the room does not rise in lists.
+        let by = (&newest.user, head.last_event_ms);
+        turn.log_imported(room, &mut head, by, notice, Vec::new())?;
+    } else if expired != before {
+        turn.rows.save(table::ROOM, room_key(room), &head)?;
+    }
+    Ok(())
+}
+
+/// The oldest event, if it is due.
+fn next(
+    turn: &CommandScope<'_, '_>,
+    room: &RoomId,
+    head: &RoomRow,
+    default: DefaultRetention,
+) -> Result<Option<EventRow>, StorageError> {
+    let oldest = load(turn, room, head.retention.expired.through + 1)?;
+    Ok(oldest.filter(|oldest| is_due(head, oldest, default, turn.at_ms)))
+}
+
+fn load(turn: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<EventRow>, StorageError> {
+    turn.rows.load(table::ROOM_LOG, &event_key(room, seq))
+}
+
+/// Removes the oldest event.
+fn remove(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    head: &mut RoomRow,
+    event: &EventRow,
+) -> Result<(), CommandStop> {
+    let before = head.retention.expired;
+    let seq = before.through + 1;
+    match &event.body {
+        EventBody::Message { cid, extra, .. } => {
+            forget_content(turn, room, (seq, event, cid), extra.as_deref())?;
+            let thread = extra.as_ref().and_then(|extra| extra.thread);
+            forget_marks(turn, room, seq, thread.map(|thread| thread.root))?;
+        }
+        EventBody::Tombstone { thread, .. } => forget_marks(turn, room, seq, *thread)?,
+        EventBody::Reacted { target, emoji, .. } => {
+            reactions::forget(turn, room, &event.user, *target, emoji)?;
+        }
+        _ => {}
+    }
+    if let Some(cid) = sent_as(event, before) {
+        turn.rows.remove(table::SENT, sent_key(room, &event.user, cid));
+    }
+    turn.rows.remove(table::ROOM_LOG, event_key(room, seq));
+    // Nobody needs to be told that a notice is gone.
+    let told = if is_notice(event) && before.told == before.through { seq } else { before.told };
+    let (messages, messages_in_threads) = (event.messages, event.messages_in_threads);
+    head.retention.expired = ExpiredLog { through: seq, told, messages, messages_in_threads };
+    Ok(())
+}
+
+/// The cid whose record goes with the event. The records of imported messages stay, or the same import would bring
+/// them back. These messages are not counted.
+fn sent_as(event: &EventRow, before: ExpiredLog) -> Option<&Cid> {
+    let is_imported = event.messages == before.messages;
+    match &event.body {
+        EventBody::Message { cid, .. } | EventBody::Tombstone { cid, .. } if !is_imported => Some(cid),
+        EventBody::Edited { cid, .. } => cid.as_ref(),
+        _ => None,
+    }
+}
+
+/// Removes what belongs to a message that nobody has deleted. Later events keep none of its text.
+fn forget_content(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    (seq, event, cid): (u64, &EventRow, &Cid),
+    extra: Option<&Extra>,
+) -> Result<(), CommandStop> {
+    let marks = message::annotations(turn, room, seq)?;
+    if marks.edited.is_some() {
+        edits::forget_edit(turn, room, marks.edited)?;
+        edits::forget_versions(turn, room, (seq, &event.user, cid), marks.edited)?;
+    }
+    if marks.pinned_ms.is_some() {
+        pins::take_off(turn, room, seq)?;
+    }
+    extra.map_or(Ok(()), |extra| files::release(turn, room, &extra.content))
+}
+
+/// Removes what deleted messages have, too.
+fn forget_marks(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+    thread: Option<u64>,
+) -> Result<(), StorageError> {
+    let marks = annotations_key(room, seq);
+    if turn.rows.has(table::ANNOTATIONS, &marks)? {
+        turn.rows.remove(table::ANNOTATIONS, marks);
+    }
+    if let Some(root) = thread {
+        turn.rows.remove(table::THREAD, thread_key(room, root, seq));
+    }
+    Ok(())
+}

@@ -1,0 +1,183 @@
+//! The files of a room: a row for each. The bytes are on the nodes that hold the room, and every node removes
+//! those that no row names.
+
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{
+    Content, Effect, FileDetails, FileKind, FileRow, FileState, FileTotalRow, Media, MediaPlace, RoomLife,
+    RoomRow, table,
+};
+
+use super::{MemberContext, message};
+use crate::command::Refusal;
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{FILES_KEY, file_key, member_key, room_key, waiting_file_key};
+
+/// How long a file may wait for a message that names it, in milliseconds.
+pub const WAITING_FILE_MS: u64 = 24 * 3_600_000;
+
+/// A file that a message is about to name.
+pub(super) struct WaitingFile {
+    file: FileId,
+    row: FileRow,
+}
+
+/// Adds a file that was uploaded. A repeat changes nothing.
+pub(super) fn add(
+    turn: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    file: &FileId,
+    details: &FileDetails,
+) -> Result<(), CommandStop> {
+    place.may_take_part()?;
+    let key = file_key(place.room, file);
+    if let Some(known) = turn.rows.load::<FileRow>(table::FILE, &key)? {
+        return if known.user == *place.user { Ok(()) } else { Err(Refusal::NoFile.into()) };
+    }
+    let (user, at_ms, details) = (place.user.clone(), turn.at_ms, details.clone());
+    let bytes = details.bytes();
+    turn.rows.save(table::FILE, key, &FileRow { user, at_ms, state: FileState::Waiting, details })?;
+    turn.rows.mark(table::WAITING_FILE, waiting_file_key(at_ms, place.room, file));
+    count(turn, place.room, place.user, |total| total.saturating_add(bytes))
+}
+
+/// The file that a new message names. Refuses if it is not the sender's, or if another message names it.
+pub(super) fn named(
+    turn: &CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    content: &Content,
+) -> Result<Option<WaitingFile>, CommandStop> {
+    let Some(file) = file_of(content) else { return Ok(None) };
+    let row: Option<FileRow> = turn.rows.load(table::FILE, &file_key(place.room, &file))?;
+    let is_ready = |row: &FileRow| row.user == *place.user && row.state == FileState::Waiting;
+    Ok(Some(WaitingFile { file, row: row.filter(is_ready).ok_or(Refusal::NoFile)? }))
+}
+
+impl WaitingFile {
+    /// Records that the message at `seq` names the file. Answers the message's content: what the client said
+    /// about the file is replaced by what is known.
+    pub(super) fn send(
+        self,
+        turn: &mut CommandScope<'_, '_>,
+        room: &RoomId,
+        seq: u64,
+        content: Content,
+    ) -> Result<Content, CommandStop> {
+        let Self { file, row } = self;
+        turn.rows.remove(table::WAITING_FILE, waiting_file_key(row.at_ms, room, &file));
+        let row = FileRow { state: FileState::Sent { seq }, ..row };
+        turn.rows.save(table::FILE, file_key(room, &file), &row)?;
+        let FileDetails { name, mime, kind, original, width, height, duration_ms, .. } = row.details;
+        let known = |said: Media| Media {
+            place: MediaPlace::File(file),
+            name,
+            mime,
+            bytes: Some(original.bytes),
+            width,
+            height,
+            duration_ms: duration_ms.or(said.duration_ms),
+            waveform: said.waveform,
+        };
+        Ok(match (content, kind) {
+            (Content::Image(said), FileKind::Image) => Content::Image(known(said)),
+            (Content::Voice(said), FileKind::Voice) => Content::Voice(known(said)),
+            (Content::Image(said) | Content::Voice(said) | Content::File(said), _) => {
+                Content::File(known(said))
+            }
+            (other, _) => other,
+        })
+    }
+}
+
+/// Keeps the file of a message for the staff. A message without a file is no error.
+pub(super) fn report(
+    turn: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    seq: u64,
+) -> Result<(), CommandStop> {
+    place.joined()?;
+    let message = message::find_alive(turn, place.room, seq)?;
+    let Some(file) = file_of(&message.extra.content) else { return Ok(()) };
+    let key = file_key(place.room, &file);
+    if let Some(row) = turn.rows.load::<FileRow>(table::FILE, &key)? {
+        turn.rows.save(table::FILE, key, &FileRow { state: FileState::Reported { seq }, ..row })?;
+    }
+    Ok(())
+}
+
+/// Removes the file of a deleted message, unless the staff needs it.
+pub(super) fn release(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    content: &Content,
+) -> Result<(), CommandStop> {
+    let Some(file) = file_of(content) else { return Ok(()) };
+    let key = file_key(room, &file);
+    match turn.rows.load::<FileRow>(table::FILE, &key)? {
+        Some(row) if matches!(row.state, FileState::Reported { .. }) => {
+            Ok(turn.rows.save(table::FILE, key, &FileRow { state: FileState::Evidence, ..row })?)
+        }
+        Some(row) => remove(turn, room, &file, &row),
+        None => Ok(()),
+    }
+}
+
+/// Removes files that no message has named for a day, and any files of a deleted room. Others stay.
+pub(crate) fn sweep_files(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    files: &[FileId],
+) -> Result<(), CommandStop> {
+    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    let is_deleted = head.is_none_or(|head| head.life == RoomLife::Deleted);
+    for file in files {
+        let Some(row) = turn.rows.load::<FileRow>(table::FILE, &file_key(room, file))? else { continue };
+        let waited_ms = turn.at_ms.saturating_sub(row.at_ms);
+        if is_deleted || row.state == FileState::Waiting && waited_ms >= WAITING_FILE_MS {
+            remove(turn, room, file, &row)?;
+        }
+    }
+    Ok(())
+}
+
+fn remove(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    file: &FileId,
+    row: &FileRow,
+) -> Result<(), CommandStop> {
+    turn.rows.remove(table::FILE, file_key(room, file));
+    if row.state == FileState::Waiting {
+        turn.rows.remove(table::WAITING_FILE, waiting_file_key(row.at_ms, room, file));
+    }
+    let bytes = row.details.bytes();
+    count(turn, room, &row.user, |total| total.saturating_sub(bytes))
+}
+
+/// Changes how many bytes the shard stores for a user in a room, and for everybody. The user's shard hears of
+/// it, since it knows the sum over all rooms.
+fn count(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    change: impl Fn(u64) -> u64,
+) -> Result<(), CommandStop> {
+    let mut of = |table: u8, key: Vec<u8>| {
+        let known: FileTotalRow = turn.rows.load(table, &key)?.unwrap_or_default();
+        let total = FileTotalRow { bytes: change(known.bytes), version: known.version + 1 };
+        turn.rows.save(table, key, &total).map(|()| total)
+    };
+    of(table::SHARD, FILES_KEY.to_vec())?;
+    let total = of(table::FILE_TOTAL, member_key(room, user))?;
+    Ok(turn.effect(Effect::Files { user: user.clone(), room: *room, total })?)
+}
+
+/// The uploaded file that a message names.
+fn file_of(content: &Content) -> Option<FileId> {
+    match content {
+        Content::Image(media) | Content::Voice(media) | Content::File(media) => match media.place {
+            MediaPlace::File(file) => Some(file),
+            MediaPlace::Url(_) | MediaPlace::Id(_) => None,
+        },
+        Content::Text | Content::System | Content::Opaque { .. } => None,
+    }
+}

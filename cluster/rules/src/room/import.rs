@@ -1,0 +1,139 @@
+//! Rooms that come from another program: with their dates and authors, without calling anybody.
+//!
+//! The room stays empty until all messages are in it. So nobody has to read them, and no list shows half a room.
+
+use std::collections::BTreeSet;
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
+    AutomaticAuthor, EventBody, Extra, MemberRow, MemberState, Rights, Role, RoomKind, RoomLife, RoomRow,
+    SentRow, table,
+};
+
+use super::member_rows::{notify_user_shard, save_member};
+use super::{MemberContext, archive, moderation, threads};
+use crate::command::{ImportOp, ImportedMessage, Refusal, Reply, StandsIn};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::LogChange;
+use crate::room::restrictions::ban_of;
+use crate::rows::{room_key, sent_key};
+
+/// Applies one operation. `None` stands for [`Reply::Done`].
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    op: &ImportOp,
+) -> Result<Option<Reply>, CommandStop> {
+    match op {
+        ImportOp::Begin { title, topic, created_ms } => {
+            begin(turn, room, user, (title, topic, *created_ms)).map(|()| None)
+        }
+        ImportOp::Add(messages) => {
+            let mut place = MemberContext::load(turn, room, user)?;
+            let mut added = 0;
+            for message in messages {
+                added += u64::from(add(turn, &mut place, message)?);
+            }
+            Ok(Some(Reply::Imported { added }))
+        }
+        ImportOp::Admit { members, kind, life, sort_title } => {
+            let mut place = MemberContext::load(turn, room, user)?;
+            if *kind == RoomKind::Direct || *life == RoomLife::Deleted {
+                return Err(Refusal::DirectRoom.into());
+            }
+            if place.room_row.joined + place.room_row.invited == 0 {
+                admit(turn, &mut place, members, (*kind, *life, sort_title))?;
+            }
+            Ok(None)
+        }
+    }
+}
+
+fn begin(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    (title, topic, created_ms): (&str, &str, u64),
+) -> Result<(), CommandStop> {
+    if let Some(known) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+        let is_deleted = known.life == RoomLife::Deleted;
+        return if is_deleted { Err(Refusal::NoRoom.into()) } else { Ok(()) };
+    }
+    let (kind, title) = (RoomKind::Group, title.to_owned());
+    let mut head = RoomRow::new(kind, title.clone(), topic.to_owned(), created_ms.min(turn.at_ms));
+    let created_ms = head.created_ms;
+    turn.log_imported(room, &mut head, (user, created_ms), EventBody::Created { kind, title }, Vec::new())?;
+    Ok(())
+}
+
+/// Adds a message, unless it is there. Never refuses, since those before it are written.
+fn add(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    message: &ImportedMessage,
+) -> Result<bool, StorageError> {
+    let ImportedMessage { user, cid, text, root, stands_in, .. } = message;
+    let at_ms = message.at_ms.min(turn.at_ms);
+    let key = sent_key(place.room, user, cid);
+    if turn.rows.load::<SentRow>(table::SENT, &key)?.is_some() {
+        return Ok(false);
+    }
+    let mut extra = Extra { automatic: Some(AutomaticAuthor::Import), ..Extra::default() };
+    let mut changes: Vec<LogChange> = Vec::new();
+    if let Some((author, root)) = root
+        && let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &sent_key(place.room, author, root))?
+    {
+        match threads::root(turn, place, sent.seq) {
+            Ok(root) => {
+                let seq = place.room_row.last_seq + 1;
+                let (in_thread, change) = root.grow(turn, place.room, seq)?;
+                extra.reply = (*stands_in == StandsIn::Room).then_some(in_thread.root);
+                extra.thread = Some(in_thread);
+                changes.push(change);
+            }
+            Err(CommandStop::Refused(_)) => {}
+            Err(CommandStop::Failed(error)) => return Err(error),
+        }
+    }
+    let body = EventBody::Message { cid: cid.clone(), text: text.clone(), extra: extra.boxed() };
+    let seq = turn.log_imported(place.room, &mut place.room_row, (user, at_ms), body, changes)?;
+    // Without a hash every repeat counts as the same message, also if it was edited elsewhere since.
+    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: None })?;
+    Ok(true)
+}
+
+/// Opens the room. Members come without events: a line for each would hide the last messages.
+fn admit(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    members: &[UserId],
+    (kind, life, sort_title): (RoomKind, RoomLife, &str),
+) -> Result<(), CommandStop> {
+    let seq = place.room_row.last_seq;
+    let mut known = BTreeSet::new();
+    for user in members {
+        if !known.insert(user) || ban_of(turn, place.room, user)?.is_some() {
+            continue;
+        }
+        let role = if place.room_row.joined == 0 { Role::Owner } else { Role::Member };
+        let mut row = MemberRow::new(MemberState::Joined, role, seq, place.room_row.messages);
+        row.read_messages_in_threads = place.room_row.messages_in_threads;
+        moderation::restore_former_member(turn, place.room, user, &mut row)?;
+        save_member(turn, place.room, user, &row)?;
+        notify_user_shard(turn, place.room, user, Some(MemberState::Joined), seq)?;
+        place.room_row.joined += 1;
+    }
+    if place.room_row.life == RoomLife::Live {
+        archive::remove_from_directory(turn, place);
+    }
+    let row = &mut place.room_row;
+    (row.kind, row.life, row.rights) = (kind, life, Rights::of(kind));
+    row.places_max = row.places_max.max(kind.places()).max(row.joined);
+    row.sort_title = if kind == RoomKind::Open { sort_title.to_owned() } else { String::new() };
+    if life == RoomLife::Live {
+        archive::add_to_directory(turn, place);
+    }
+    Ok(turn.rows.save(table::ROOM, room_key(place.room), &place.room_row)?)
+}

@@ -1,0 +1,103 @@
+//! A command in a room of 100,000 members looks up and writes as many rows as in a room of three.
+//!
+//! The state machine cannot iterate over members, since [`Base`] only looks up single rows; but it could look
+//! up too many of them.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use madang_model::StorageError;
+use madang_model::row::{
+    Everybody, Extra, MemberRow, MemberState, Mentions, Role, RoomKind, RoomRow, Row, Switch, table,
+};
+
+use super::test_room::{ROOM, TestRoom, cid, send, user};
+use crate::command::{Command, MessageOp, Op, RoomOp, StandsIn};
+use crate::command_scope::ShardCounters;
+use crate::rows::{Base, MemoryBase, RowSet, member_key, room_key};
+use crate::shard::apply;
+
+const MANY: u64 = 100_000;
+
+/// Counts the rows that are looked up.
+struct Counting<'a> {
+    base: &'a MemoryBase,
+    lookups: AtomicUsize,
+}
+
+impl Base for Counting<'_> {
+    fn get(&self, table: u8, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
+        self.lookups.fetch_add(1, Ordering::Relaxed);
+        self.base.get(table, key)
+    }
+}
+
+/// The cost of a command.
+#[derive(Debug, PartialEq, Eq)]
+struct Cost {
+    lookups: usize,
+    writes: usize,
+    events: usize,
+}
+
+/// An open room with owner, jun, sora and `others` further members.
+fn room_of(others: u64) -> TestRoom {
+    let mut yard = TestRoom::of(RoomKind::Open, &[]);
+    for name in ["jun", "sora"] {
+        yard.ok(name, RoomOp::Join);
+    }
+    yard.ok("owner", send("a", "hi"));
+    let row = MemberRow::new(MemberState::Joined, Role::Member, 1, 0).encode().unwrap();
+    let members = (0..others).map(|number| {
+        let key = member_key(&ROOM, &user(&format!("m{number}")));
+        ((table::MEMBER, key.to_vec()), Some(row.clone()))
+    });
+    let members: BTreeMap<_, _> = members.collect();
+    yard.base.write(members);
+    let head = RoomRow { joined: 3 + others, places_max: 3 * MANY, ..yard.head() };
+    let key = (table::ROOM, room_key(&ROOM).to_vec());
+    yard.base.write(BTreeMap::from([(key, Some(head.encode().unwrap()))]));
+    yard
+}
+
+fn cost(yard: &TestRoom, who: &str, op: RoomOp) -> Cost {
+    let base = Counting { base: &yard.base, lookups: AtomicUsize::new(0) };
+    let mut rows = RowSet::new(&base);
+    let (mut counters, mut events) = (ShardCounters::default(), Vec::new());
+    let command = Command::by_node(1_000, Op::Room { room: ROOM, user: user(who), op });
+    apply(&mut rows, &mut counters, &mut events, &command).unwrap().unwrap();
+    let writes = rows.into_writes().len();
+    Cost { lookups: base.lookups.into_inner(), writes, events: events.len() }
+}
+
+#[test]
+fn what_is_done_in_a_room_of_100_000_costs_what_it_costs_in_a_room_of_three() {
+    let (small, large) = (room_of(0), room_of(MANY));
+    let calling = |users: &[&str], everybody| {
+        let mentions = Mentions { users: users.iter().map(|name| user(name)).collect(), everybody };
+        let extra = Some(Box::new(Extra { mentions, ..Extra::default() }));
+        RoomOp::Send { cid: cid("b"), text: "hey".into(), after: None, extra, stands_in: StandsIn::Room }
+    };
+    let react =
+        MessageOp::React {
+            target: 4, emoji: madang_model::id::Emoji::parse("👍").unwrap(), to: Switch::On
+        };
+    for (who, op) in [
+        ("newcomer", RoomOp::Join),
+        ("jun", RoomOp::Leave),
+        ("jun", send("b", "hello")),
+        ("owner", calling(&[], Everybody::Yes)),
+        ("owner", calling(&["jun", "sora"], Everybody::No)),
+        ("jun", RoomOp::MarkRead(4)),
+        ("jun", RoomOp::MarkReceived(4)),
+        ("jun", RoomOp::Message(react)),
+        ("owner", RoomOp::Kick(user("jun"))),
+        ("owner", RoomOp::Invite(user("newcomer"))),
+    ] {
+        let (few, many) = (cost(&small, who, op.clone()), cost(&large, who, op.clone()));
+        assert_eq!((few.lookups, few.writes), (many.lookups, many.writes), "{op:?}");
+        // In a large room members do not receive each other's read positions.
+        assert!(many.events <= few.events, "{op:?}: {few:?} {many:?}");
+        assert!(many.lookups <= 16 && many.writes <= 12 && many.events <= 8, "{op:?}: {many:?}");
+    }
+}

@@ -1,0 +1,120 @@
+//! Reads and rewrites messages in the log, with their annotations.
+
+use madang_model::StorageError;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{AnnotationsRow, AutomaticAuthor, EventBody, EventRow, Extra, table};
+
+use super::MemberContext;
+use crate::command::{Refusal, Repeat, Reply};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::LogChange;
+use crate::rows::{annotations_key, event_key};
+
+/// A message that is not deleted, with its fields.
+pub(super) struct LoggedMessage {
+    pub(super) seq: u64,
+    pub(super) at_ms: u64,
+    pub(super) user: UserId,
+    pub(super) cid: Cid,
+    pub(super) text: String,
+    pub(super) extra: Extra,
+    /// Its row in the log.
+    row: EventRow,
+}
+
+/// What the log holds at the seq of a message.
+pub(super) enum FoundMessage {
+    Message(Box<LoggedMessage>),
+    /// The message was deleted.
+    Tombstone {
+        thread: Option<u64>,
+    },
+}
+
+/// The message at `seq`. Refuses if there is none.
+pub(super) fn find(
+    turn: &CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+) -> Result<FoundMessage, CommandStop> {
+    let row: EventRow = turn.rows.load(table::ROOM_LOG, &event_key(room, seq))?.ok_or(Refusal::NoMessage)?;
+    match row.body.clone() {
+        EventBody::Message { cid, text, extra } => {
+            let (at_ms, user, extra) =
+                (row.at_ms, row.user.clone(), extra.map_or_else(Extra::default, |e| *e));
+            Ok(FoundMessage::Message(Box::new(LoggedMessage { seq, at_ms, user, cid, text, extra, row })))
+        }
+        EventBody::Tombstone { thread, .. } => Ok(FoundMessage::Tombstone { thread }),
+        _ => Err(Refusal::NoMessage.into()),
+    }
+}
+
+/// The message at `seq`. Refuses if there is none or it was deleted.
+pub(super) fn find_alive(
+    turn: &CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+) -> Result<Box<LoggedMessage>, CommandStop> {
+    match find(turn, room, seq)? {
+        FoundMessage::Message(message) => Ok(message),
+        FoundMessage::Tombstone { .. } => Err(Refusal::MessageGone.into()),
+    }
+}
+
+impl LoggedMessage {
+    /// Whether a webhook wrote it. An account of an older release may have the name that stands for webhooks.
+    pub(super) fn is_of_webhook(&self) -> bool {
+        matches!(self.extra.automatic, Some(AutomaticAuthor::Webhook { .. }))
+    }
+
+    /// Replaces the body of the message's row. Position, time, sender and counts stay.
+    pub(super) fn rewrite(
+        self,
+        turn: &mut CommandScope<'_, '_>,
+        room: &RoomId,
+        body: EventBody,
+    ) -> Result<(), StorageError> {
+        turn.rows.save(table::ROOM_LOG, event_key(room, self.seq), &EventRow { body, ..self.row })
+    }
+}
+
+/// The annotations of a message.
+pub(super) fn annotations(
+    turn: &CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+) -> Result<AnnotationsRow, StorageError> {
+    Ok(turn.rows.load(table::ANNOTATIONS, &annotations_key(room, seq))?.unwrap_or_default())
+}
+
+/// Saves the annotations of a message. Answers the change for the feed; `body` is the message's new content,
+/// if it was rewritten.
+pub(super) fn save_annotations(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+    overlay: AnnotationsRow,
+    body: Option<EventBody>,
+) -> Result<LogChange, StorageError> {
+    let key = annotations_key(room, seq);
+    if overlay.is_empty() {
+        turn.rows.remove(table::ANNOTATIONS, key);
+        return Ok(LogChange { seq, body, overlay: None });
+    }
+    turn.rows.save(table::ANNOTATIONS, key, &overlay)?;
+    Ok(LogChange { seq, body, overlay: Some(Box::new(overlay)) })
+}
+
+/// The reply to a command that logged the newest event.
+pub(super) fn logged(place: &MemberContext<'_>) -> Reply {
+    reply(place, Repeat::First)
+}
+
+/// The reply to a command that changed nothing, since its result already existed at the newest event.
+pub(super) fn unchanged(place: &MemberContext<'_>) -> Reply {
+    reply(place, Repeat::Again)
+}
+
+fn reply(place: &MemberContext<'_>, dup: Repeat) -> Reply {
+    Reply::Sent { seq: place.room_row.last_seq, at_ms: place.room_row.last_event_ms, dup }
+}

@@ -1,0 +1,106 @@
+//! Reactions to messages.
+
+use madang_model::StorageError;
+use madang_model::id::{Emoji, RoomId, UserId};
+use madang_model::row::{
+    AnnotationsRow, EventBody, Feature, MyReactionsRow, ReactionCount, ReactionRow, Switch, table,
+};
+
+use super::{MemberContext, message};
+use crate::command::{Refusal, Reply};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{my_reactions_key, reaction_key};
+
+/// The most different emojis on one message.
+pub const REACTION_KINDS_MAX: usize = 20;
+
+/// Adds or removes a reaction. Repeats change nothing.
+pub(super) fn react(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    target: u64,
+    emoji: &Emoji,
+    to: Switch,
+) -> Result<Reply, CommandStop> {
+    place.joined()?;
+    // Removing a reaction is always allowed, like deleting a message.
+    if to == Switch::On {
+        place.may_take_part()?;
+        place.has(Feature::Reactions)?;
+    }
+    message::find_alive(turn, place.room, target)?;
+    let my_key = my_reactions_key(place.room, place.user, target);
+    let mut mine: MyReactionsRow = turn.rows.load(table::MY_REACTIONS, &my_key)?.unwrap_or_default();
+    let mut overlay = message::annotations(turn, place.room, target)?;
+    let count = match (to, mine.emojis.contains(emoji)) {
+        (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(&place)),
+        (Switch::On, false) => one_more(&mut overlay, emoji)?,
+        (Switch::Off, true) => one_less(&mut overlay, emoji),
+    };
+    let key = reaction_key(place.room, target, emoji, place.user);
+    match to {
+        Switch::On => {
+            let at_ms = turn.time(&place.room_row);
+            turn.rows.save(table::REACTION, key, &ReactionRow { at_ms })?;
+            mine.emojis.push(emoji.clone());
+        }
+        Switch::Off => {
+            turn.rows.remove(table::REACTION, key);
+            mine.emojis.retain(|known| known != emoji);
+        }
+    }
+    if mine.emojis.is_empty() {
+        turn.rows.remove(table::MY_REACTIONS, my_key);
+    } else {
+        turn.rows.save(table::MY_REACTIONS, my_key, &mine)?;
+    }
+    let room: &RoomId = place.room;
+    let changes = vec![message::save_annotations(turn, room, target, overlay, None)?];
+    let body = EventBody::Reacted { target, emoji: emoji.clone(), to, count };
+    turn.log_changing(room, &mut place.room_row, place.user, body, changes)?;
+    Ok(message::logged(&place))
+}
+
+/// Removes a user's reaction to a message that is gone.
+pub(super) fn forget(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    target: u64,
+    emoji: &Emoji,
+) -> Result<(), StorageError> {
+    let my_key = my_reactions_key(room, user, target);
+    let Some(mut mine) = turn.rows.load::<MyReactionsRow>(table::MY_REACTIONS, &my_key)? else {
+        return Ok(());
+    };
+    turn.rows.remove(table::REACTION, reaction_key(room, target, emoji, user));
+    mine.emojis.retain(|known| known != emoji);
+    if mine.emojis.is_empty() {
+        turn.rows.remove(table::MY_REACTIONS, my_key);
+        return Ok(());
+    }
+    turn.rows.save(table::MY_REACTIONS, my_key, &mine)
+}
+
+fn one_more(overlay: &mut AnnotationsRow, emoji: &Emoji) -> Result<u64, Refusal> {
+    if let Some(known) = overlay.reactions.iter_mut().find(|known| known.emoji == *emoji) {
+        known.count += 1;
+        return Ok(known.count);
+    }
+    if overlay.reactions.len() >= REACTION_KINDS_MAX {
+        let what = "different reactions to this message".to_owned();
+        return Err(Refusal::TooMany { what, max: REACTION_KINDS_MAX as u64 });
+    }
+    overlay.reactions.push(ReactionCount { emoji: emoji.clone(), count: 1 });
+    Ok(1)
+}
+
+fn one_less(overlay: &mut AnnotationsRow, emoji: &Emoji) -> u64 {
+    let known = overlay.reactions.iter_mut().find(|known| known.emoji == *emoji);
+    let left = known.map_or(0, |known| {
+        known.count = known.count.saturating_sub(1);
+        known.count
+    });
+    overlay.reactions.retain(|known| known.count > 0);
+    left
+}

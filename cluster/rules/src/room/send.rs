@@ -1,0 +1,139 @@
+//! Sending messages.
+
+use madang_model::id::Cid;
+use madang_model::row::{Content, EventBody, Extra, MemberRow, Mentions, SentRow, table};
+use sha2::{Digest, Sha256};
+
+use super::member_rows::save_member;
+use super::rights::RoomAction;
+use super::{MemberContext, files, mentions, message, threads};
+use crate::command::{Refusal, Repeat, Reply, StandsIn};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::LogChange;
+use crate::fault_switch::FaultSwitch;
+use crate::rows::sent_key;
+
+/// The content of a send.
+pub(super) struct SendCommand<'a> {
+    /// The client-chosen id of this send.
+    pub(super) cid: &'a Cid,
+    /// The text; empty if there is only other content.
+    pub(super) text: &'a str,
+    /// Content beside the text.
+    pub(super) extra: Option<&'a Extra>,
+    /// The cid of a send that must be in the log before this one.
+    pub(super) after: Option<&'a Cid>,
+    /// Where it is counted.
+    pub(super) stands_in: StandsIn,
+}
+
+/// Sends a message at most once: the record of the send is written together with the message and lives as
+/// long.
+pub(super) fn send(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    said: &SendCommand<'_>,
+) -> Result<Reply, CommandStop> {
+    place.joined()?;
+    let key = sent_key(place.room, place.user, said.cid);
+    let hash = said.hash()?;
+    if let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &key)?
+        && turn.rows.fault_switch() != FaultSwitch::WithoutDedup
+    {
+        if sent.hash.is_some_and(|known| known != hash) {
+            return Err(Refusal::CidConflict.into());
+        }
+        return Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again });
+    }
+    place.not_blocked(turn)?;
+    if let Some(after) = said.after {
+        let before = sent_key(place.room, place.user, after);
+        if turn.rows.load::<SentRow>(table::SENT, &before)?.is_none() {
+            return Err(Refusal::OutOfOrder.into());
+        }
+    }
+    place.may_speak()?;
+    let (extra, changes) = match said.extra {
+        Some(extra) => apply_extra(turn, &mut place, extra)?,
+        None => (None, Vec::new()),
+    };
+    if said.stands_in == StandsIn::Thread {
+        place.room_row.messages_in_threads += 1;
+    }
+    let body = EventBody::Message { cid: said.cid.clone(), text: said.text.to_owned(), extra };
+    let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    let at_ms = place.room_row.last_event_ms;
+    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
+    // The sender has read everything up to the own message, so own messages never count as unread.
+    let mut me: MemberRow = place.joined()?.clone();
+    me.last_send_ms = at_ms;
+    me.read_seq = seq;
+    me.read_messages = place.room_row.messages;
+    me.read_messages_in_threads = place.room_row.messages_in_threads;
+    me.mentions.clear();
+    save_member(turn, place.room, place.user, &me)?;
+    Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
+}
+
+/// Checks the content beside the text, and updates its thread and the mentioned members. Answers what is
+/// stored with the message.
+fn apply_extra(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    extra: &Extra,
+) -> Result<(Option<Box<Extra>>, Vec<LogChange>), CommandStop> {
+    if extra.content == Content::System {
+        place.may(RoomAction::Moderate)?;
+    }
+    mentions::check(place, &extra.mentions)?;
+    if let Some(reply) = extra.reply {
+        message::find(turn, place.room, reply)?;
+    }
+    let thread = match extra.thread {
+        Some(thread) => Some(threads::root(turn, place, thread.root)?),
+        None => None,
+    };
+    let file = files::named(turn, place, &extra.content)?;
+    // No refusal is possible after this line: it starts to write.
+    let seq = place.room_row.last_seq + 1;
+    mentions::change(turn, place, seq, (&Mentions::default(), &extra.mentions))?;
+    let mut stored = extra.clone();
+    if let Some(file) = file {
+        stored.content = file.send(turn, place.room, seq, stored.content)?;
+    }
+    let mut changes = Vec::new();
+    if let Some(thread) = thread {
+        let (in_thread, change) = thread.grow(turn, place.room, seq)?;
+        stored.thread = Some(in_thread);
+        changes.push(change);
+    }
+    Ok((stored.boxed(), changes))
+}
+
+impl SendCommand<'_> {
+    /// A hash that distinguishes a retry from another message. A forwarded message is identified by its
+    /// origin, since the original may be edited in the meantime.
+    pub(super) fn hash(&self) -> Result<u64, Refusal> {
+        let mut hash = Sha256::new();
+        match self.extra {
+            None => hash.update(self.text.as_bytes()),
+            Some(Extra { forward: Some(forward), .. }) => {
+                hash.update(b"forward");
+                hash.update(forward.room.0);
+                hash.update(forward.seq.to_be_bytes());
+            }
+            Some(extra) => {
+                hash.update(self.text.as_bytes());
+                // Byte 255 never occurs in a text.
+                hash.update([u8::MAX]);
+                hash.update(rmp_serde::to_vec(extra).map_err(|_| Refusal::OtherContent)?);
+            }
+        }
+        Ok(hash_of(hash))
+    }
+}
+
+/// First 8 bytes of the digest: enough to distinguish a retry from a mistake.
+pub(super) fn hash_of(hash: Sha256) -> u64 {
+    hash.finalize().iter().take(8).fold(0, |hash, byte| (hash << 8) | u64::from(*byte))
+}

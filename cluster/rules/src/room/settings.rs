@@ -1,0 +1,178 @@
+//! Creating a room, and changing its description and settings.
+
+use std::collections::BTreeSet;
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
+    EventBody, MemberRow, MemberState, Right, Role, RoomChange, RoomKind, RoomLife, RoomRow, table,
+};
+
+use super::member_rows::{PLACES_CEILING, check_places, notify_invited, notify_user_shard, save_member};
+use super::rights::RoomAction;
+use super::{MemberContext, archive};
+use crate::command::Refusal;
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::direct_room;
+use crate::rows::{directory_key, room_key};
+
+/// Creates a room. If a direct room exists already, the command succeeds for its two users.
+pub(super) fn create(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    kind: RoomKind,
+    (title, topic, sort_title): (&String, &String, &String),
+    members: &[UserId],
+) -> Result<(), CommandStop> {
+    let pair = direct_pair(kind, user, members)?;
+    if let Some(existing) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+        return if pair.is_some() && existing.pair == pair {
+            Ok(())
+        } else {
+            Err(Refusal::RoomExists.into())
+        };
+    }
+    if pair.is_some() {
+        direct_room::check(turn, room)??;
+    }
+    let mut head = RoomRow::new(kind, title.clone(), topic.clone(), turn.at_ms);
+    head.pair = pair;
+    if kind == RoomKind::Open {
+        head.sort_title.clone_from(sort_title);
+    }
+    head.joined = 1;
+    let guests: BTreeSet<&UserId> = members.iter().filter(|member| *member != user).collect();
+    check_places(&head, u64::try_from(guests.len()).unwrap_or(u64::MAX))?;
+    if kind == RoomKind::Direct {
+        head.joined = 2;
+    }
+    let seq = turn.log(room, &mut head, user, EventBody::Created { kind, title: title.clone() })?;
+    let role = if kind == RoomKind::Direct { Role::Member } else { Role::Owner };
+    let inside = |role| MemberRow::new(MemberState::Joined, role, seq, 0);
+    save_member(turn, room, user, &inside(role))?;
+    notify_user_shard(turn, room, user, Some(MemberState::Joined), seq)?;
+    for guest in guests {
+        if kind == RoomKind::Direct {
+            save_member(turn, room, guest, &inside(Role::Member))?;
+            notify_user_shard(turn, room, guest, Some(MemberState::Joined), seq)?;
+            continue;
+        }
+        head.invited += 1;
+        let seq = turn.log(room, &mut head, user, EventBody::Invited { target: guest.clone() })?;
+        let row = MemberRow::new(MemberState::Invited, Role::Member, seq, 0);
+        save_member(turn, room, guest, &row)?;
+        notify_invited(turn, room, guest, user, seq)?;
+    }
+    if kind == RoomKind::Open {
+        turn.rows.mark(table::DIRECTORY, directory_key(sort_title, room));
+    }
+    Ok(())
+}
+
+/// Changes the room's description or settings. Values that stay the same are dropped.
+pub(super) fn change(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    asked: &RoomChange,
+    sort_title: &str,
+) -> Result<(), CommandStop> {
+    place.not_direct()?;
+    may_change(place, asked)?;
+    let change = what_is_new(&place.room_row, asked);
+    if change == RoomChange::default() {
+        return Ok(());
+    }
+    if let Some(title) = &change.title {
+        archive::remove_from_directory(turn, place);
+        place.room_row.title.clone_from(title);
+        sort_title.clone_into(&mut place.room_row.sort_title);
+        if place.room_row.life == RoomLife::Live {
+            archive::add_to_directory(turn, place);
+        }
+    }
+    take_over(&mut place.room_row, &change);
+    turn.log(place.room, &mut place.room_row, place.user, EventBody::Changed(Box::new(change)))?;
+    Ok(())
+}
+
+/// Refuses rights that need, or would need, a role above the user's own.
+fn may_change(place: &MemberContext<'_>, asked: &RoomChange) -> Result<(), Refusal> {
+    let RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention } = asked;
+    if title.is_some() || topic.is_some() || picture.is_some() {
+        place.may(RoomAction::Use(Right::Describe))?;
+    }
+    let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
+    if !features.is_empty() || !rights.is_empty() || is_limited {
+        place.may(RoomAction::Configure)?;
+    }
+    let mine = place.joined()?.role;
+    let above = |(right, least): &(Right, Role)| place.room_row.rights.least(*right).max(*least) > mine;
+    if rights.iter().any(above) { Err(Refusal::Forbidden) } else { Ok(()) }
+}
+
+fn what_is_new(head: &RoomRow, asked: &RoomChange) -> RoomChange {
+    let text = |new: &Option<String>, old: &String| new.clone().filter(|new| new != old);
+    let places_max = asked.places_max.map(|places| places.clamp(1, PLACES_CEILING));
+    let (mut features, mut rights) = (head.features, head.rights);
+    RoomChange {
+        title: text(&asked.title, &head.title),
+        topic: text(&asked.topic, &head.topic),
+        picture: text(&asked.picture, &head.picture),
+        // Applied one after the other, so that the last of repeated items wins.
+        features: asked
+            .features
+            .iter()
+            .copied()
+            .filter(|(feature, to)| {
+                let before = features;
+                features.set(*feature, *to);
+                features != before
+            })
+            .collect(),
+        rights: asked
+            .rights
+            .iter()
+            .copied()
+            .filter(|(right, least)| {
+                let before = rights;
+                rights.set(*right, *least);
+                rights != before
+            })
+            .collect(),
+        slow_mode_s: asked.slow_mode_s.filter(|seconds| *seconds != head.slow_mode_s),
+        places_max: places_max.filter(|places| *places != head.places_max),
+        retention: asked.retention.filter(|retention| *retention != head.retention.own),
+    }
+}
+
+fn take_over(head: &mut RoomRow, change: &RoomChange) {
+    let RoomChange { title: _, topic, picture, features, rights, slow_mode_s, places_max, retention } =
+        change;
+    if let Some(topic) = topic {
+        head.topic.clone_from(topic);
+    }
+    if let Some(picture) = picture {
+        head.picture.clone_from(picture);
+    }
+    features.iter().for_each(|(feature, to)| head.features.set(*feature, *to));
+    rights.iter().for_each(|(right, least)| head.rights.set(*right, *least));
+    head.slow_mode_s = slow_mode_s.unwrap_or(head.slow_mode_s);
+    head.places_max = places_max.unwrap_or(head.places_max);
+    head.retention.own = retention.unwrap_or(head.retention.own);
+}
+
+/// The two users of a direct room, in order; `None` for other kinds.
+fn direct_pair(
+    kind: RoomKind,
+    user: &UserId,
+    members: &[UserId],
+) -> Result<Option<(UserId, UserId)>, Refusal> {
+    match (kind, members) {
+        (RoomKind::Direct, [other]) if other != user => {
+            let (a, b) = if user < other { (user, other) } else { (other, user) };
+            Ok(Some((a.clone(), b.clone())))
+        }
+        (RoomKind::Direct, _) => Err(Refusal::DirectRoom),
+        _ => Ok(None),
+    }
+}

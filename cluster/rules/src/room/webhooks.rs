@@ -1,0 +1,201 @@
+//! Webhooks: programs post into the room, and its events are posted to programs.
+//!
+//! A row for each receiver says how far it is in the room's log. Before a request its end is stored, so that
+//! another leader repeats exactly this request, with the same id.
+
+use madang_model::StorageError;
+use madang_model::id::{Cid, LinkId, RoomId, UserId};
+use madang_model::row::{
+    AutomaticAuthor, EventBody, Extra, Mentions, ReceiverState, RoomAuditAction, RoomWebhook, SentRow,
+    WebhookTargetRow, WebhooksRow, table,
+};
+
+use super::rights::RoomAction;
+use super::send::SendCommand;
+use super::{MemberContext, mentions};
+use crate::audit;
+use crate::command::{DeliveredUpTo, Refusal, Repeat, Reply, StandsIn, WebhookOp, WebhookTarget};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{room_key, sent_key, webhook_key};
+
+/// The most webhooks of a room.
+pub const WEBHOOKS_MAX: u64 = 20;
+
+/// Applies one operation. `None` stands for [`Reply::Done`].
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    op: &WebhookOp,
+) -> Result<Option<Reply>, CommandStop> {
+    let mut place = MemberContext::load(turn, room, user)?;
+    match op {
+        WebhookOp::Add { webhook, name, target } => add(turn, &place, *webhook, (name, target.as_ref())),
+        WebhookOp::Remove(webhook) => remove(turn, &place, *webhook),
+        WebhookOp::Resume(webhook) => resume(turn, &place, *webhook),
+        WebhookOp::Post { webhook, cid, text, name, mentions } => {
+            let said = PostedMessage { cid, text, name: name.as_deref(), mentions };
+            return post(turn, &mut place, *webhook, &said).map(Some);
+        }
+        WebhookOp::Deliver { webhook, from, to } => Ok(deliver(turn, room, *webhook, (*from, *to))?),
+        WebhookOp::Fail { webhook, why, off_after_ms } => Ok(fail(turn, room, *webhook, why, *off_after_ms)?),
+    }?;
+    Ok(None)
+}
+
+/// Creates a webhook. A repeat changes nothing.
+fn add(
+    turn: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    id: LinkId,
+    (name, target): (&str, Option<&WebhookTarget>),
+) -> Result<(), CommandStop> {
+    keeps(place)?;
+    place.live()?;
+    let mut row = load(turn, place.room)?;
+    if row.webhooks.iter().any(|webhook| webhook.id == id) {
+        return Ok(());
+    }
+    if row.webhooks.len() as u64 >= WEBHOOKS_MAX {
+        return Err(Refusal::TooMany { what: "webhooks of this room".to_owned(), max: WEBHOOKS_MAX }.into());
+    }
+    let (name, by, created_ms) = (name.to_owned(), place.user.clone(), turn.at_ms);
+    row.webhooks.push(RoomWebhook { id, name, by, created_ms });
+    turn.rows.save(table::WEBHOOKS, room_key(place.room), &row)?;
+    if let Some(WebhookTarget { address, secret, bot }) = target.cloned() {
+        // Only what happens from now on is posted.
+        let (done_seq, until_seq) = (place.room_row.last_seq, place.room_row.last_seq);
+        let state = ReceiverState::Working;
+        let target = WebhookTargetRow { address, secret, bot, done_seq, until_seq, state };
+        turn.rows.save(table::WEBHOOK_TARGET, webhook_key(place.room, &id), &target)?;
+    }
+    Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookAdded))?)
+}
+
+/// Deletes a webhook. Deleting an unknown one succeeds.
+fn remove(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>, id: LinkId) -> Result<(), CommandStop> {
+    keeps(place)?;
+    let mut row = load(turn, place.room)?;
+    let Some(at) = row.webhooks.iter().position(|webhook| webhook.id == id) else { return Ok(()) };
+    row.webhooks.remove(at);
+    turn.rows.save(table::WEBHOOKS, room_key(place.room), &row)?;
+    turn.rows.remove(table::WEBHOOK_TARGET, webhook_key(place.room, &id));
+    Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookRemoved))?)
+}
+
+/// Has events posted again, from where it stopped.
+fn resume(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>, id: LinkId) -> Result<(), CommandStop> {
+    keeps(place)?;
+    let row = load_target(turn, place.room, id)?.ok_or(Refusal::NoWebhook)?;
+    Ok(save_target(turn, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..row })?)
+}
+
+/// Refuses who does not keep the room. A direct room has no webhooks: nobody keeps it.
+fn keeps(place: &MemberContext<'_>) -> Result<(), CommandStop> {
+    place.visible()?;
+    place.not_direct()?;
+    Ok(place.may(RoomAction::ManageWebhooks)?)
+}
+
+/// A message that a program posts.
+struct PostedMessage<'a> {
+    cid: &'a Cid,
+    text: &'a str,
+    name: Option<&'a str>,
+    mentions: &'a Mentions,
+}
+
+/// Logs the message at most once, like a send. Whoever made the webhook could mention everybody, so it may too.
+fn post(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    id: LinkId,
+    said: &PostedMessage<'_>,
+) -> Result<Reply, CommandStop> {
+    let PostedMessage { cid, text, name, mentions } = *said;
+    let webhook = load(turn, place.room)?.webhooks.into_iter().find(|webhook| webhook.id == id);
+    let webhook = webhook.ok_or(Refusal::NoWebhook)?;
+    let name = name.map_or(webhook.name, str::to_owned);
+    let automatic = Some(AutomaticAuthor::Webhook { id, name });
+    let extra = Extra { mentions: mentions.clone(), automatic, ..Extra::default() };
+    let (after, stands_in) = (None, StandsIn::Room);
+    let hash = SendCommand { cid, text, extra: Some(&extra), after, stands_in }.hash()?;
+    let key = sent_key(place.room, place.user, cid);
+    if let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &key)? {
+        if sent.hash.is_some_and(|known| known != hash) {
+            return Err(Refusal::CidConflict.into());
+        }
+        return Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again });
+    }
+    place.live()?;
+    let seq = place.room_row.last_seq + 1;
+    mentions::change(turn, place, seq, (&Mentions::default(), mentions))?;
+    let body = EventBody::Message { cid: cid.clone(), text: text.to_owned(), extra: extra.boxed() };
+    let seq = turn.log(place.room, &mut place.room_row, place.user, body)?;
+    let at_ms = place.room_row.last_event_ms;
+    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
+    Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
+}
+
+/// Stores how far a receiver is, unless it is elsewhere by now.
+fn deliver(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    id: LinkId,
+    (from, to): (DeliveredUpTo, DeliveredUpTo),
+) -> Result<(), StorageError> {
+    let Some(row) = load_target(turn, room, id)? else { return Ok(()) };
+    let known = DeliveredUpTo { done_seq: row.done_seq, until_seq: row.until_seq };
+    if known != from || to.done_seq < from.done_seq || to.until_seq < to.done_seq {
+        return Ok(());
+    }
+    // Only an answer ends a failure, not the next try.
+    let state = if to.done_seq > from.done_seq { ReceiverState::Working } else { row.state };
+    let DeliveredUpTo { done_seq, until_seq } = to;
+    save_target(turn, room, id, &WebhookTargetRow { done_seq, until_seq, state, ..row })
+}
+
+/// Stores since when a receiver fails. After a long time it is switched off.
+fn fail(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    id: LinkId,
+    why: &str,
+    off_after_ms: u64,
+) -> Result<(), StorageError> {
+    let Some(row) = load_target(turn, room, id)? else { return Ok(()) };
+    let since_ms = match row.state {
+        // A time in the future was stored while the clock was ahead.
+        ReceiverState::Failing { since_ms, .. } => since_ms.min(turn.at_ms),
+        ReceiverState::Working => turn.at_ms,
+        ReceiverState::Off { .. } => return Ok(()),
+    };
+    let why = why.to_owned();
+    let state = if turn.at_ms.saturating_sub(since_ms) >= off_after_ms {
+        ReceiverState::Off { since_ms: turn.at_ms, why }
+    } else {
+        ReceiverState::Failing { since_ms, why }
+    };
+    save_target(turn, room, id, &WebhookTargetRow { state, ..row })
+}
+
+fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<WebhooksRow, StorageError> {
+    Ok(turn.rows.load(table::WEBHOOKS, &room_key(room))?.unwrap_or_default())
+}
+
+fn load_target(
+    turn: &CommandScope<'_, '_>,
+    room: &RoomId,
+    id: LinkId,
+) -> Result<Option<WebhookTargetRow>, StorageError> {
+    turn.rows.load(table::WEBHOOK_TARGET, &webhook_key(room, &id))
+}
+
+fn save_target(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    id: LinkId,
+    row: &WebhookTargetRow,
+) -> Result<(), StorageError> {
+    turn.rows.save(table::WEBHOOK_TARGET, webhook_key(room, &id), row)
+}

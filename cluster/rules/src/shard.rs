@@ -1,0 +1,52 @@
+//! The state machine of a shard. It applies one command at a time; the results are an outcome, rows and
+//! events. A refused command changes nothing.
+
+use madang_model::StorageError;
+use madang_model::row::table;
+
+use super::command_scope::{CommandScope, CommandStop, ShardCounters};
+use super::rows::RowSet;
+use super::time::ClockStep;
+use super::{account, effect, notice, reindex, room, staff, sweep};
+use crate::command::{Command, Op, Outcome, Refusal, Reply, StampedBy};
+use crate::event::ShardEvent;
+
+/// Applies one command. Errors: only if the state cannot be read or written; then the shard must stop, and
+/// the rows of the batch must not be written.
+pub fn apply(
+    rows: &mut RowSet<'_>,
+    counters: &mut ShardCounters,
+    events: &mut Vec<ShardEvent>,
+    command: &Command,
+) -> Result<Outcome, StorageError> {
+    let Command { at_ms, by, .. } = *command;
+    if by == StampedBy::Cluster && counters.time.get_or_insert_default().advance(at_ms) == ClockStep::Back {
+        // Wakes the leader's sweeper, which corrects the timestamps written while the clock was ahead.
+        events.push(ShardEvent::Sweep);
+    }
+    let mut turn = CommandScope { rows, at_ms, by, counters, events, outbox: Vec::new() };
+    let done = match &command.op {
+        Op::Room { room, user, op } => room::decide(&mut turn, room, user, op),
+        Op::User { user, op } => account::decide(&mut turn, user, op),
+        Op::NameIdentity { identity, user, instead_of } => {
+            Ok(account::identity::name(&mut turn, identity, user, instead_of.as_ref())?).map(|()| None)
+        }
+        Op::Staff { by, standing, op } => staff::decide(&mut turn, by, *standing, op).map(|()| None),
+        Op::Effect(effect) => effect::apply_effect(&mut turn, effect).map(|()| None),
+        Op::Sweep(op) => sweep::decide(&mut turn, op).map(|()| None),
+        Op::Reindex(op) => reindex::decide(&mut turn, op).map(|()| None),
+        Op::Noticed(pos) => Ok(notice::save_position(&mut turn, *pos)?).map(|()| None),
+        Op::OutboxDone(ids) => {
+            for id in ids {
+                turn.rows.remove(table::OUTBOX, id.to_be_bytes().to_vec());
+            }
+            Ok(None)
+        }
+        Op::Meta(_) => Err(Refusal::WrongGroup.into()),
+    };
+    match done {
+        Ok(reply) => Ok(Ok(reply.unwrap_or(Reply::Done { outbox: turn.outbox }))),
+        Err(CommandStop::Refused(refusal)) => Ok(Err(refusal)),
+        Err(CommandStop::Failed(error)) => Err(error),
+    }
+}

@@ -1,0 +1,122 @@
+//! Invitations to sign up. The staff shard counts their uses, so that each counts once, whichever node is asked.
+//!
+//! A use is taken before the account is created in the user's shard. Whoever finds the user name taken by then
+//! gives it back; whoever tries again with the same user name takes no further use.
+
+use madang_model::StorageError;
+use madang_model::id::{LinkId, LinkSecret, UserId};
+use madang_model::row::{AuditAction, LinksRow, RoomLink, SweepRow, Until, table};
+
+use crate::command::Refusal;
+use crate::command_scope::{CommandScope, CommandStop, end};
+use crate::event::ShardEvent;
+use crate::room::links::link_id;
+use crate::rows::{SIGN_UP_LINKS_KEY, sign_up_prefix, sign_up_use_key};
+
+/// The most valid invitations at a time.
+pub const INVITATIONS_MAX: u64 = 200;
+
+/// The invitation with this secret, if it admits one more person.
+pub fn admitting<'a>(links: &'a LinksRow, secret: &LinkSecret, now_ms: u64) -> Result<&'a RoomLink, Refusal> {
+    let id = link_id(secret);
+    let link = links.links.iter().find(|link| link.id == id).ok_or(Refusal::InvitationUnknown)?;
+    if !link.until.holds(now_ms) {
+        return Err(Refusal::InvitationExpired);
+    }
+    if link.is_open(now_ms) { Ok(link) } else { Err(Refusal::InvitationUsedUp) }
+}
+
+/// Makes an invitation. If there are too many, those that admit nobody any more make room.
+pub(super) fn make(
+    turn: &mut CommandScope<'_, '_>,
+    by: &UserId,
+    secret: LinkSecret,
+    (for_ms, uses_max): (Option<u64>, Option<u32>),
+) -> Result<(), CommandStop> {
+    let id = link_id(&secret);
+    let mut row = load(turn)?;
+    if row.links.iter().any(|link| link.id == id) {
+        return Ok(());
+    }
+    if row.links.len() as u64 >= INVITATIONS_MAX {
+        let now_ms = turn.at_ms;
+        let (open, over): (Vec<_>, Vec<_>) = row.links.into_iter().partition(|link| link.is_open(now_ms));
+        if over.is_empty() {
+            return Err(Refusal::TooMany { what: "invitations".to_owned(), max: INVITATIONS_MAX }.into());
+        }
+        row.links = open;
+        for link in over {
+            sweep_uses(turn, link.id)?;
+        }
+    }
+    let until = end(turn.at_ms, Until::FOREVER, for_ms);
+    row.links.push(RoomLink { id, secret, by: by.clone(), made_ms: turn.at_ms, until, uses_max, uses: 0 });
+    save(turn, &row)?;
+    Ok(turn.audit(by, AuditAction::Invited { link: id })?)
+}
+
+/// Revokes an invitation. Revoking an unknown one succeeds.
+pub(super) fn revoke(turn: &mut CommandScope<'_, '_>, by: &UserId, link: LinkId) -> Result<(), StorageError> {
+    let mut row = load(turn)?;
+    let before = row.links.len();
+    row.links.retain(|known| known.id != link);
+    if row.links.len() == before {
+        return Ok(());
+    }
+    save(turn, &row)?;
+    sweep_uses(turn, link)?;
+    turn.audit(by, AuditAction::InvitationRevoked { link })
+}
+
+/// Takes a use for this user name, which counts once.
+pub(super) fn take(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    secret: &LinkSecret,
+) -> Result<(), CommandStop> {
+    let id = link_id(secret);
+    let mut row = load(turn)?;
+    let key = sign_up_use_key(&id, user);
+    if turn.rows.has(table::SIGN_UP_USE, &key)? && row.links.iter().any(|link| link.id == id) {
+        return Ok(());
+    }
+    admitting(&row, secret, turn.at_ms)?;
+    for link in row.links.iter_mut().filter(|link| link.id == id) {
+        link.uses += 1;
+    }
+    turn.rows.mark(table::SIGN_UP_USE, key);
+    Ok(save(turn, &row)?)
+}
+
+/// Gives the use of this user name back, if there is one.
+pub(super) fn give_back(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    link: LinkId,
+) -> Result<(), StorageError> {
+    let key = sign_up_use_key(&link, user);
+    if !turn.rows.has(table::SIGN_UP_USE, &key)? {
+        return Ok(());
+    }
+    turn.rows.remove(table::SIGN_UP_USE, key);
+    let mut row = load(turn)?;
+    for link in row.links.iter_mut().filter(|known| known.id == link) {
+        link.uses = link.uses.saturating_sub(1);
+    }
+    save(turn, &row)
+}
+
+fn load(turn: &CommandScope<'_, '_>) -> Result<LinksRow, StorageError> {
+    Ok(turn.rows.load(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY)?.unwrap_or_default())
+}
+
+fn save(turn: &mut CommandScope<'_, '_>, row: &LinksRow) -> Result<(), StorageError> {
+    turn.rows.save(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY.to_vec(), row)
+}
+
+/// Deletes the record of who signed up with a deleted invitation.
+fn sweep_uses(turn: &mut CommandScope<'_, '_>, link: LinkId) -> Result<(), StorageError> {
+    turn.rows.save(table::SWEEP, sign_up_prefix(&link), &SweepRow { since_ms: turn.at_ms })?;
+    turn.tell(ShardEvent::Sweep);
+    Ok(())
+}

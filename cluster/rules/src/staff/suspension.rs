@@ -1,0 +1,69 @@
+//! Suspending users from the whole cluster, for a limited time or for good.
+
+use madang_model::StorageError;
+use madang_model::id::UserId;
+use madang_model::row::{AuditAction, Effect, StaffRow, SuspendedRow, SuspensionRow, Until, table};
+
+use crate::command::Refusal;
+use crate::command_scope::{CommandScope, CommandStop, end};
+use crate::rows::user_key;
+
+/// A suspension with the same duration and reason within this time is a retry.
+const REPEATED_WITHIN_MS: u64 = 10_000;
+
+/// Suspends a user who is not a staff member. Repeating it with another end or reason replaces the
+/// suspension.
+pub(super) fn suspend(
+    turn: &mut CommandScope<'_, '_>,
+    by: &UserId,
+    user: &UserId,
+    (until, for_ms, reason): (Until, Option<u64>, &str),
+) -> Result<(), CommandStop> {
+    let until = end(turn.at_ms, until, for_ms);
+    if user == by {
+        return Err(Refusal::Yourself.into());
+    }
+    let key = user_key(user);
+    if turn.rows.load::<StaffRow>(table::STAFF, &key)?.is_some() {
+        return Err(Refusal::OfStaff.into());
+    }
+    let known: Option<SuspensionRow> = turn.rows.load(table::SUSPENSION, &key)?;
+    // The end of a retry is slightly later, since it is counted from the command's time.
+    let repeated_within_ms = for_ms.map_or(0, |_| REPEATED_WITHIN_MS);
+    let is_same = |known: &SuspensionRow| known.until.0.abs_diff(until.0) <= repeated_within_ms;
+    if known.is_some_and(|known| is_same(&known) && known.reason == reason) {
+        return Ok(());
+    }
+    let row = SuspensionRow { by: by.clone(), at_ms: turn.at_ms, until, reason: reason.to_owned() };
+    turn.rows.save(table::SUSPENSION, key, &row)?;
+    turn.audit(by, AuditAction::Suspended { user: user.clone(), until, reason: reason.to_owned() })?;
+    Ok(tell(turn, user, until, reason)?)
+}
+
+/// Lifts a suspension. Succeeds if there is none.
+pub(super) fn restore(
+    turn: &mut CommandScope<'_, '_>,
+    by: &UserId,
+    user: &UserId,
+) -> Result<(), StorageError> {
+    let key = user_key(user);
+    if !turn.rows.has(table::SUSPENSION, &key)? {
+        return Ok(());
+    }
+    turn.rows.remove(table::SUSPENSION, key);
+    turn.audit(by, AuditAction::Restored { user: user.clone() })?;
+    tell(turn, user, Until::OVER, "")
+}
+
+/// Sends the suspension to the user's own shard. Every call follows an audited action, whose number serves as
+/// the version.
+fn tell(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    until: Until,
+    reason: &str,
+) -> Result<(), StorageError> {
+    let (reason, version, at_ms) = (reason.to_owned(), turn.acts(), turn.since(turn.at_ms, until));
+    let now = SuspendedRow { until, reason, version, at_ms };
+    turn.effect(Effect::Suspended { user: user.clone(), now })
+}

@@ -1,0 +1,14 @@
+//! Random commands of every kind, for property tests here and in the crates above (feature `test-support`).
+
+#![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "only tests use it")]
+
+mod accounts;
+mod bots;
+mod commands;
+mod files;
+mod imports;
+mod moderation;
+mod notifications;
+mod people;
+
+pub use commands::commands;

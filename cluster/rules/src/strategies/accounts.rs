@@ -1,0 +1,106 @@
+//! Arbitrary commands on accounts.
+
+use madang_model::id::{FileId, IdentityId, LinkId, SessionId};
+use madang_model::row::{FileHash, PictureRow, Status, StoredFile, Visibility};
+use proptest::prelude::*;
+
+use super::commands::{room, switch, user};
+use super::moderation::for_ms;
+use super::{bots, notifications, people};
+use crate::command::{AccountOp, Op, PresenceOp, StatusChange};
+
+pub(super) fn session() -> impl Strategy<Value = SessionId> {
+    (0..6_u8).prop_map(|n| SessionId([n; 16]))
+}
+
+/// The hash of a current or former password.
+fn hash() -> impl Strategy<Value = String> {
+    prop_oneof!["h1", "h2"]
+}
+
+fn presence() -> impl Strategy<Value = PresenceOp> {
+    let visibility = prop::option::of(prop_oneof![Just(Visibility::Visible), Just(Visibility::Invisible)]);
+    let set = (0..2_000_u64).prop_map(|expires_ms| {
+        StatusChange::Set(Status { text: "s".into(), emoji: String::new(), expires_ms: Some(expires_ms) })
+    });
+    let status = prop::option::of(prop_oneof![set, Just(StatusChange::Clear)]);
+    prop_oneof![
+        2 => (visibility, status, for_ms()).prop_map(|(visibility, status, status_for_ms)| PresenceOp::Show {
+            visibility,
+            status,
+            status_for_ms,
+        }),
+        1 => (0..1_000_u64).prop_map(|last_active_ms| PresenceOp::WentOffline { last_active_ms }),
+    ]
+}
+
+fn picture() -> impl Strategy<Value = PictureRow> {
+    (0..5_u8).prop_map(|n| PictureRow {
+        picture: FileId([n; 16]),
+        mime: "m".into(),
+        stored: StoredFile { hash: FileHash([n; 32]), bytes: 1 },
+    })
+}
+
+fn identity() -> impl Strategy<Value = IdentityId> {
+    (0..3_u8).prop_map(|n| IdentityId([n; 32]))
+}
+
+/// A name for an identity.
+pub(super) fn name_identity() -> impl Strategy<Value = Op> {
+    (identity(), user(), prop::option::of(user())).prop_map(|(identity, user, instead_of)| Op::NameIdentity {
+        identity,
+        user,
+        instead_of,
+    })
+}
+
+fn open_for_identity() -> impl Strategy<Value = AccountOp> {
+    (identity(), session(), 1..4_u16, 0..1_000_u64).prop_map(
+        |(identity, session, sessions_max, issued_ms)| {
+            let (token_hash, device) = ([session.0[0]; 32], String::new());
+            AccountOp::OpenIdentitySession { identity, session, token_hash, device, sessions_max, issued_ms }
+        },
+    )
+}
+
+/// An operation on an account.
+pub(super) fn op() -> impl Strategy<Value = AccountOp> {
+    let names = || prop::collection::vec("[xy]{1,2}", 0..2);
+    let open =
+        (session(), 1..4_u16, prop::option::of(hash())).prop_map(|(session, sessions_max, checked)| {
+            let (token_hash, device) = ([session.0[0]; 32], String::new());
+            AccountOp::OpenSession { session, token_hash, device, sessions_max, checked }
+        });
+    let password = (hash(), hash(), session());
+    let quiet = prop::option::of((0..2_000_u64).prop_map(madang_model::row::Until));
+    prop_oneof![
+        3 => (names(), hash()).prop_map(|(names, password_hash)| AccountOp::SignUp {
+            display_name: "n".into(), password_hash, names
+        }),
+        1 => (names(), hash()).prop_map(|(names, password_hash)| AccountOp::SignUpInvited {
+            display_name: "i".into(), password_hash, names, invitation: LinkId([1; 16])
+        }),
+        1 => (prop::option::of(hash()), prop::option::of(user()))
+            .prop_map(|(checked, by)| AccountOp::Delete { checked, by }),
+        1 => names().prop_map(|names| AccountOp::SetProfile { display_name: "m".into(), names }),
+        2 => prop::option::of(picture()).prop_map(AccountOp::SetPicture),
+        1 => (names(), identity()).prop_map(|(names, identity)| AccountOp::SignUpIdentity {
+            display_name: "e".into(), names, identity
+        }),
+        3 => open_for_identity().boxed(),
+        3 => open,
+        1 => session().prop_map(AccountOp::CloseSession),
+        1 => (session(), user()).prop_map(|(session, by)| AccountOp::EndSession { session, by }),
+        1 => (hash(), user()).prop_map(|(new_hash, by)| AccountOp::GivePassword { new_hash, by }),
+        1 => session().prop_map(AccountOp::SessionSeen),
+        1 => password.prop_map(|(old_hash, new_hash, keep)| AccountOp::SetPassword { old_hash, new_hash, keep }),
+        1 => (hash(), hash()).prop_map(|(old_hash, new_hash)| AccountOp::RenewPassword { old_hash, new_hash }),
+        1 => (room(), quiet, prop::option::of(switch()), for_ms())
+            .prop_map(|(room, quiet, pinned, quiet_for_ms)| AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms }),
+        2 => presence().prop_map(AccountOp::Presence),
+        4 => notifications::op().prop_map(AccountOp::Notification),
+        4 => bots::op().prop_map(AccountOp::Bot),
+        8 => people::of_people().prop_map(AccountOp::Contact),
+    ]
+}

@@ -1,0 +1,42 @@
+//! Arbitrary operations of imports.
+
+use madang_model::row::{RoomKind, RoomLife};
+use proptest::prelude::*;
+
+use super::commands::{cid, text, user};
+use crate::command::{ImportOp, ImportedMessage, StandsIn};
+
+fn message() -> impl Strategy<Value = ImportedMessage> {
+    let root = prop::option::weighted(0.4, (user(), cid()));
+    let stands_in = prop_oneof![Just(StandsIn::Room), Just(StandsIn::Thread)];
+    let parts = (user(), cid(), 0..2_000_u64, text(), root, stands_in);
+    parts.prop_map(|(user, cid, at_ms, text, root, stands_in)| ImportedMessage {
+        user,
+        cid,
+        at_ms,
+        text,
+        root,
+        stands_in,
+    })
+}
+
+/// An operation of an import.
+pub(super) fn op() -> impl Strategy<Value = ImportOp> {
+    let kind = prop_oneof![Just(RoomKind::Direct), Just(RoomKind::Group), Just(RoomKind::Open)];
+    let life = prop_oneof![4 => Just(RoomLife::Live), 1 => Just(RoomLife::Archived)];
+    let members = prop::collection::vec(user(), 0..4);
+    prop_oneof![
+        2 => (0..2_000_u64).prop_map(|created_ms| ImportOp::Begin {
+            title: "i".into(),
+            topic: String::new(),
+            created_ms,
+        }),
+        3 => prop::collection::vec(message(), 0..5).prop_map(ImportOp::Add),
+        2 => (members, kind, life).prop_map(|(members, kind, life)| ImportOp::Admit {
+            members,
+            kind,
+            life,
+            sort_title: "i".into(),
+        }),
+    ]
+}

@@ -1,0 +1,71 @@
+//! Arbitrary commands on notifications.
+
+use madang_model::row::{
+    NotificationReason, NotificationSubject, PushAddress, PushDevice, PushLanguage, QuietHours,
+    RoomNotifications, ShownInNotification,
+};
+use proptest::prelude::*;
+
+use super::accounts::session;
+use super::commands::{room, switch, user};
+use crate::command::{NotificationCall, NotificationOp, QuietHoursChange, ReadNotifications, Ring};
+
+fn subject() -> impl Strategy<Value = NotificationSubject> {
+    prop_oneof![
+        3 => room().prop_map(NotificationSubject::Room),
+        1 => (room(), 1..3_u64).prop_map(|(room, root)| NotificationSubject::Thread(room, root)),
+        1 => user().prop_map(NotificationSubject::ContactRequest),
+    ]
+}
+
+fn reason() -> impl Strategy<Value = NotificationReason> {
+    prop_oneof![
+        Just(NotificationReason::Message),
+        Just(NotificationReason::Mention),
+        Just(NotificationReason::Direct)
+    ]
+}
+
+fn call() -> impl Strategy<Value = NotificationOp> {
+    let ring = prop_oneof![Just(Ring::No), Just(Ring::Now), (0..500_u64).prop_map(Ring::Later)];
+    (subject(), reason(), user(), 0..9_u64, 0..9_u64, switch(), ring).prop_map(
+        |(subject, reason, by, seq, at_ms, inbox, ring)| {
+            NotificationOp::Call(NotificationCall { subject, reason, by, seq, at_ms, inbox, ring })
+        },
+    )
+}
+
+/// An operation on a user's notifications.
+pub(super) fn op() -> impl Strategy<Value = NotificationOp> {
+    let address = prop_oneof![Just(PushAddress::Page), "[ab]".prop_map(PushAddress::Fcm)];
+    let device = (session(), address).prop_map(|(session, address)| PushDevice {
+        session,
+        address,
+        language: PushLanguage::English,
+    });
+    let show = prop::option::of(Just(ShownInNotification::Sender));
+    let hours = QuietHours { from_minute: 1, to_minute: 2, time_zone: "z".into() };
+    let quiet =
+        prop::option::of(prop_oneof![Just(QuietHoursChange::Set(hours)), Just(QuietHoursChange::Clear)]);
+    let notify = prop_oneof![Just(RoomNotifications::All), Just(RoomNotifications::Nothing)];
+    let read = prop_oneof![
+        Just(ReadNotifications::All),
+        prop::collection::vec(subject(), 0..3).prop_map(ReadNotifications::Subjects),
+        (room(), 0..9_u64).prop_map(|(room, seq)| ReadNotifications::Room(room, seq)),
+    ];
+    let tried = (subject(), 0..9_u64, prop::collection::vec(session(), 0..3), prop::option::of(0..500_u64));
+    prop_oneof![
+        2 => device.prop_map(NotificationOp::AddDevice),
+        1 => prop::collection::vec(session(), 0..3).prop_map(NotificationOp::RemoveDevices),
+        1 => (show, quiet).prop_map(|(show, quiet_hours)| NotificationOp::Set { show, quiet_hours }),
+        1 => (room(), notify).prop_map(|(room, notify)| NotificationOp::SetRoom(room, notify)),
+        6 => call(),
+        2 => read.prop_map(NotificationOp::Read),
+        2 => tried.prop_map(|(subject, seq, reached, again_after_ms)| NotificationOp::Tried {
+            subject,
+            seq,
+            reached,
+            again_after_ms,
+        }),
+    ]
+}

@@ -1,0 +1,111 @@
+//! Deletes obsolete rows in bounded steps. The leader finds the rows and proposes them; this code checks that
+//! they may be deleted. Repeats change nothing.
+
+use bytes::Bytes;
+use madang_model::id::{LinkId, RoomId, UserId};
+use madang_model::row::{SweepRow, table};
+
+use super::account::deletion;
+use super::command_scope::{CommandScope, CommandStop};
+use super::{room, time};
+use crate::command::{Refusal, SweepOp};
+
+/// Applies one step.
+pub(super) fn decide(turn: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<(), CommandStop> {
+    match op {
+        SweepOp::Members { room, users } => room::sweep_members(turn, room, users),
+        SweepOp::Rows { under, table, keys } => rows(turn, under, *table, keys),
+        SweepOp::Done { under } => done(turn, under),
+        SweepOp::CorrectTimes { table, keys } => time::correct_rows(turn, *table, keys),
+        SweepOp::Account { user, step } => Ok(deletion::sweep(turn, user, step)?),
+        SweepOp::Files { room, files } => room::sweep_files(turn, room, files),
+        SweepOp::Expire { room, default } => room::expire(turn, room, *default),
+        SweepOp::TimesCorrected => {
+            time::end_correction(turn);
+            Ok(())
+        }
+    }
+}
+
+/// Completes a sweep, unless a deleted room still has members.
+fn done(turn: &mut CommandScope<'_, '_>, under: &[u8]) -> Result<(), CommandStop> {
+    if turn.rows.load::<SweepRow>(table::SWEEP, under)?.is_none() {
+        return Ok(());
+    }
+    if let Swept::Room(room) = Swept::under(under)
+        && !room::bury(turn, &room)?
+    {
+        return Ok(());
+    }
+    turn.rows.remove(table::SWEEP, under.to_vec());
+    Ok(())
+}
+
+/// Deletes rows only under a registered prefix, and only from the tables that belong to it.
+fn rows(turn: &mut CommandScope<'_, '_>, under: &[u8], table: u8, keys: &[Bytes]) -> Result<(), CommandStop> {
+    if turn.rows.load::<SweepRow>(table::SWEEP, under)?.is_none() {
+        return Ok(());
+    }
+    if !Swept::under(under).tables().contains(&table) {
+        return Err(Refusal::WrongGroup.into());
+    }
+    for key in keys {
+        turn.rows.remove(table, [under, key].concat());
+    }
+    Ok(())
+}
+
+/// What is swept under a prefix.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Swept {
+    /// Everything of a deleted room.
+    Room(RoomId),
+    /// What is left of a deleted account.
+    Account,
+    /// Who has used a deleted invitation to sign up.
+    Invitation,
+    /// Who has used a deleted link of a room.
+    RoomLink,
+}
+
+impl Swept {
+    /// What is swept under `prefix`. A room's id never looks like a user name and a zero byte: half of its bits
+    /// are random or from a hash.
+    pub fn under(prefix: &[u8]) -> Self {
+        const INVITATION: usize = size_of::<LinkId>() + 1;
+        let name = prefix.strip_suffix(&[0]).and_then(|name| std::str::from_utf8(name).ok());
+        if name.is_some_and(|name| UserId::parse(name).is_ok()) {
+            return Self::Account;
+        }
+        match <[u8; 16]>::try_from(prefix) {
+            Ok(room) => Self::Room(RoomId(room)),
+            Err(_) if prefix.len() == INVITATION => Self::Invitation,
+            Err(_) => Self::RoomLink,
+        }
+    }
+
+    /// The tables with rows under the prefix.
+    pub fn tables(&self) -> &'static [u8] {
+        match self {
+            Self::Room(_) => &table::ROOM_TABLES,
+            Self::Account => &table::ACCOUNT_TABLES,
+            Self::Invitation => &[table::SIGN_UP_USE],
+            Self::RoomLink => &[table::LINK_USE],
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_prefix_says_what_is_swept() {
+        assert_eq!(Swept::under(&[1; 16]), Swept::Room(RoomId([1; 16])));
+        assert_eq!(Swept::under(&[1; 32]), Swept::RoomLink);
+        assert_eq!(Swept::under(&[[9; 16].as_slice(), &[0]].concat()), Swept::Invitation);
+        for name in ["jun", "fifteen-letters", "sixteen--letters", &"x".repeat(31), &"x".repeat(32)] {
+            assert_eq!(Swept::under(format!("{name}\0").as_bytes()), Swept::Account, "{name}");
+        }
+    }
+}
