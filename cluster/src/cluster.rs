@@ -12,6 +12,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_link::{Lane, LinkMeters};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{MetaOp, Op, Outcome};
 use madang_rules::event::FeedBatch;
@@ -23,7 +24,6 @@ use tracing::Instrument;
 
 use crate::error::ClusterError;
 use crate::membership::format_version;
-use crate::network::link::{Lane, LinkMeters};
 use crate::node_parts::NodeParts;
 use crate::operators::overview::overview;
 use crate::options::ClusterOptions;

@@ -1,8 +1,7 @@
 //! The errors of the cluster layer, split by what the caller can do.
 
+use madang_link::LinkError;
 use madang_model::StorageError;
-
-use crate::network::link::LinkError;
 
 /// Why a command or a request got no answer. A refusal by the state machine is an answer, not an error.
 #[derive(Debug, Clone, thiserror::Error)]

@@ -1,19 +1,18 @@
 //! The replicated core of madang: raft groups, the rules that they replicate, the placement of rooms and
 //! users on them, and a feed of every change.
 //!
-//! The crate owns consensus (openraft, in `replication/raft` alone), the links between nodes (ractor_cluster,
-//! in `network/link/carrier` alone) and the pure rules for rooms, accounts and the cluster. It knows no
-//! clients: the layers above call [`Cluster`] and listen to its feeds.
+//! The crate owns consensus (openraft, in `replication/raft` alone). It stands on `madang_link`, the links between
+//! nodes, and `madang_rules`, the pure rules for rooms, accounts and the cluster. It knows no clients: the layers above
+//! call [`Cluster`] and listen to its feeds.
 //!
 //! Promises: an answer means durable on a majority; one order per room; a repeated command gets the first
 //! answer again; equal commands give equal rows on every replica.
 //!
 //! Never here: passwords in clear, client JSON, rate limits, presence.
 //!
-//! Each module uses only those before it: [`network`], [`replication`], `reads` (the rows of a
-//! shard), `peers` (requests between nodes), `clock`, `router` (commands to the leader of a group),
-//! `remote_reads`, `leader_tasks`, `backup`, `integrity`, [`placement`], `membership`, `node_parts`, `operators`,
-//! `peer_requests`, `start`, [`Cluster`].
+//! Each module uses only those before it: [`replication`], `reads` (the rows of a shard), `peers` (requests between
+//! nodes), `clock`, `router` (commands to the leader of a group), `remote_reads`, `leader_tasks`, `backup`, `integrity`,
+//! [`placement`], `membership`, `node_parts`, `operators`, `peer_requests`, `start`, [`Cluster`].
 
 #[cfg(test)]
 mod ailing_tests;
@@ -25,7 +24,6 @@ mod integrity;
 mod leader_tasks;
 mod membership;
 
-pub mod network;
 mod node_parts;
 mod operators;
 mod options;

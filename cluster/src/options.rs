@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
+use madang_link::LinkOptions;
 use madang_rules::fault_switch::FaultSwitch;
-
-use crate::network::link::LinkOptions;
 
 /// Room for a raft entry and its envelope besides the largest message, in bytes.
 pub const ENTRY_BYTES: usize = 1 << 20;

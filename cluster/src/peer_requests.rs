@@ -6,13 +6,13 @@ use std::sync::{Arc, OnceLock, Weak};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
+use madang_link::{Lane, RequestHandler};
 use madang_rules::command::Command;
 
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::integrity::replica_check;
 use crate::membership::leader_news;
-use crate::network::link::{Lane, RequestHandler};
 use crate::node_parts::NodeParts;
 use crate::operators::requests;
 use crate::peers::group_statuses;

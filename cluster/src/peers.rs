@@ -19,10 +19,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_link::{Lane, PeerLinks};
 use tokio::sync::watch;
 
 use crate::error::ClusterError;
-use crate::network::link::{Lane, PeerLinks};
 use message::{OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, encode, number};
 use settings::PeerLimits;
 

@@ -15,19 +15,16 @@ const HOMES: [(&str, &[&str]); 10] = [
     ("tantivy::", &["storage/search"]),
     ("object_store::", &["storage/bucket"]),
     ("openraft::", &["cluster/src/replication/raft"]),
-    ("ractor::", &["actors/src", "cluster/src/network/link/carrier"]),
+    ("ractor::", &["actors/src", "cluster/link/src/carrier"]),
     // The log keeps out what the library would write into it, and names it for that.
-    ("ractor_cluster::", &["cluster/src/network/link/carrier", "node/src/telemetry/log.rs"]),
+    ("ractor_cluster::", &["cluster/link/src/carrier", "node/src/telemetry/log.rs"]),
     ("actix_web::", &["node/src", "node/tests", "node/benches"]),
     ("actix_web_actors::", &["node/src/edge"]),
     ("goose::", &["loadtest/src"]),
 ];
 
 /// The modules of the cluster crate from the bottom up: one may use only those before it.
-const CLUSTER_MODULES: [&str; 22] = [
-    "fault_switch",
-    "rules",
-    "network",
+const CLUSTER_MODULES: [&str; 19] = [
     "error",
     "options",
     "replication",

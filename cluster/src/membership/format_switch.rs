@@ -6,9 +6,8 @@
 
 use std::time::{Duration, Instant};
 
+use madang_link::PROTOCOL_VERSION;
 use madang_rules::meta::MetaRow;
-
-use crate::network::link::PROTOCOL_VERSION;
 
 /// Since when every node can read the newest format, as this node has observed it. This is not stored: a
 /// restarted node starts to count again.

@@ -7,6 +7,7 @@
 use std::sync::Weak;
 use std::time::{Duration, Instant};
 
+use madang_link::PROTOCOL_VERSION;
 use madang_model::StorageError;
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{ClusterKey, MetaRow};
@@ -14,7 +15,6 @@ use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
 use crate::error::ClusterError;
-use crate::network::link::PROTOCOL_VERSION;
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest};
 use crate::replication::known_leader::Leader;
 use crate::router::ClusterRouter;

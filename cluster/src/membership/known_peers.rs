@@ -7,7 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::network::link::PeerAddress;
+use madang_link::PeerAddress;
+
 use crate::peers::message::ClusterView;
 
 /// The addresses of nodes, by id.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use madang_link::{PROTOCOL_VERSION, PeerAddress, PeerLinks};
 use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::NewNode;
 use madang_rules::meta::{MetaRow, NodeState};
@@ -11,7 +12,6 @@ use tokio::sync::watch;
 
 use super::format_switch::FormatSwitch;
 use super::known_peers::KnownPeerAddresses;
-use crate::network::link::{PROTOCOL_VERSION, PeerAddress, PeerLinks};
 use crate::options::ClusterOptions;
 use crate::peers::message::ClusterView;
 use crate::peers::raft_transport::LinkTransport;

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::join_all;
+use madang_link::PeerLinks;
 use madang_model::StorageError;
 use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::{MetaRefusal, Refusal};
@@ -20,7 +21,6 @@ use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
 use crate::error::ClusterError;
-use crate::network::link::PeerLinks;
 use crate::peers::message::{OperatorAnswer, OperatorRequest, decode, encode};
 
 /// The name under which the stamp is saved beside the log.

@@ -7,11 +7,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_link::{LinkClientOptions, ask};
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{NodeState, Tunables};
 
 use crate::error::ClusterError;
-use crate::network::link::{LinkClientOptions, ask};
 use crate::peers::backup::{BackupAnswer, BackupCut, BackupPart, BackupRequest};
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::overview::Overview;

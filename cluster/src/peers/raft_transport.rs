@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
+use madang_link::{Lane, PeerLinks};
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
 use parking_lot::RwLock;
 
 use super::message::number;
 use super::settings::PeerLimits;
-use crate::network::link::{Lane, PeerLinks};
 use crate::replication::raft::{PeerTransport, RaftCall, TransportAnswer, TransportError};
 
 /// The number of bytes before the request.

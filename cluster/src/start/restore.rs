@@ -7,6 +7,7 @@
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
+use madang_link::PROTOCOL_VERSION;
 use madang_model::row::{RoomRow, Row, WebhookTargetRow, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::command::NewNode;
@@ -19,7 +20,6 @@ use crate::backup::parts::BackupRow;
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::membership::meta_follower::remember;
-use crate::network::link::PROTOCOL_VERSION;
 use crate::replication::identity::Identity;
 use crate::replication::raft::{GroupState, RestoredGroup};
 

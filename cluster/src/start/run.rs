@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_link::{LinkError, LinkIdentity, LinkRuntimes, PROTOCOL_VERSION, PeerLinks};
 use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::{MetaOp, NewNode};
 use madang_rules::meta::{ClusterKey, MetaRow, Tunables};
@@ -26,7 +27,6 @@ use crate::membership::meta_follower::recall;
 use crate::membership::{
     clock_comparison, discovery, format_version, introduction, leader_news, meta_follower, old_copy,
 };
-use crate::network::link::{LinkError, LinkIdentity, LinkRuntimes, PROTOCOL_VERSION, PeerLinks};
 use crate::node_parts::NodeParts;
 use crate::options::ClusterOptions;
 use crate::peer_requests::PeerRequests;

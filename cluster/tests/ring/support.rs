@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::Duration;
 
-use madang_cluster::network::link::LinkClientOptions;
 use madang_cluster::{Cluster, ClusterOptions, Freshness, Leader, LogPage, Operator};
+use madang_link::LinkClientOptions;
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, RoomKind};

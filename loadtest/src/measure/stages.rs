@@ -64,7 +64,7 @@ const STAGES: [(&str, &[&str]); 18] = [
         &["madang_model::row::", "madang_model::record::", "madang_rules::command::"],
     ),
     ("deciding", &["madang_rules::"]),
-    ("links between nodes", &["madang_cluster::network::", "madang_cluster::peers::", "^ractor_cluster::"]),
+    ("links between nodes", &["madang_link::", "madang_cluster::peers::", "^ractor_cluster::"]),
     ("raft beside openraft", &["madang_cluster::replication::raft::"]),
     ("openraft", &["openraft::"]),
     ("audience", &["madang_actors::audience::", "madang_actors::frame_encoder::"]),

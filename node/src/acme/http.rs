@@ -26,7 +26,7 @@ impl AcmeHttp {
         if trusted.as_os_str().is_empty() {
             return Ok(Self(builder.build()?));
         }
-        let chain = madang_cluster::network::pem::certificates(trusted)?;
+        let chain = madang_link::pem::certificates(trusted)?;
         let roots: Result<Vec<Certificate>, _> = chain.iter().map(|der| Certificate::from_der(der)).collect();
         Ok(Self(builder.tls_certs_only(roots?).build()?))
     }

@@ -5,7 +5,7 @@ use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
 
 use madang_actors::auth::Passwords;
-use madang_cluster::network::link::LinkTls;
+use madang_link::LinkTls;
 
 use super::secret::SecretForms;
 use super::{bucket, options};

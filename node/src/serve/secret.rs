@@ -8,8 +8,8 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_cluster::network::link::{LinkClientOptions, LinkError};
 use madang_cluster::{ClusterError, Operator};
+use madang_link::{LinkClientOptions, LinkError};
 use tokio::time::timeout;
 
 use super::node::NodeError;
@@ -90,9 +90,7 @@ mod tests {
 
     use bytes::Bytes;
     use futures_util::future::{BoxFuture, ready};
-    use madang_cluster::network::link::{
-        ClusterSecret, Lane, LinkOptions, LinkRuntimes, PeerLinks, RequestHandler,
-    };
+    use madang_link::{ClusterSecret, Lane, LinkOptions, LinkRuntimes, PeerLinks, RequestHandler};
 
     use super::*;
     use crate::config::Peer;

@@ -9,8 +9,8 @@ use madang_actors::search::SearchMetrics;
 use madang_actors::service::{RoomOrderMetrics, SeenMetrics, Service};
 use madang_actors::webhooks::WebhookMetrics;
 use madang_actors::{ActorMeter, ActorMetrics};
-use madang_cluster::network::link::LinkMeters;
 use madang_cluster::{Cluster, ClusterMetrics};
+use madang_link::LinkMeters;
 use madang_storage::{LogMetrics, LogStore, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 

@@ -10,8 +10,9 @@ mod target;
 pub use target::FuzzTarget;
 
 use madang_actors::service::fuzz as service;
-use madang_cluster::network::link::fuzz as link;
+use madang_link::fuzz as link;
 use madang_node::{client, config, edge, identity, import, stomp, web_previews};
+
 use target::{binary, bytes, text};
 
 /// A picture in each format, a sound and a film, as small as they can be.

@@ -4,7 +4,7 @@ use std::fmt::{Debug, Display};
 
 use madang_actors::auth::{SessionToken, SignedTicket};
 use madang_actors::feed_position::Cursors;
-use madang_cluster::network::pem;
+use madang_link::pem;
 use madang_loadtest::irc::ChannelLog;
 use madang_media::{MediaLimits, UploadedFile, file_name, prepare};
 use madang_model::id::{LinkCode, RoomId, UserId};

@@ -6,6 +6,7 @@ use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use madang_link::{Lane, LinkError};
 use madang_model::GroupId;
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{MetaRow, NodeState};
@@ -16,7 +17,6 @@ use super::absent_nodes::Absences;
 use super::damaged_nodes::{leading_nothing, renewal};
 use super::plan::{LeaderReport, PlacementStep, plan};
 use crate::error::ClusterError;
-use crate::network::link::{Lane, LinkError};
 use crate::peers::group_statuses;
 use crate::peers::message::{GroupStatus, PeerAnswer, PeerRequest};
 use crate::peers::service::ServiceId;

@@ -7,8 +7,8 @@ use madang_actors::hot_rooms;
 use madang_actors::hot_rooms::HotRooms;
 use madang_actors::service::operators::AccountRefusal;
 use madang_actors::service::operators::client::Answered;
-use madang_cluster::network::link::{LinkClientOptions, LinkError};
 use madang_cluster::{ClusterError, FormatView, Operator, Overview};
+use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
 
 use crate::cli::settings::SettingFlags;

@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-use madang_cluster::network::pem;
-use madang_cluster::network::pem::PemError;
+use madang_link::pem;
+use madang_link::pem::PemError;
 use rustls::crypto::aws_lc_rs::{Ticketer, default_provider};
 use rustls::server::NoServerSessionStorage;
 use rustls::sign::CertifiedKey;

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use madang_cluster::network::pem::PemError;
+use madang_link::pem::PemError;
 
 /// Why TLS for clients cannot be set up.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

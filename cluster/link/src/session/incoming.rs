@@ -6,10 +6,10 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::{LinkSession, RequestOutcome, SessionLife};
-use crate::network::link::budget::BudgetShare;
-use crate::network::link::envelope::{Envelope, EnvelopeBatch};
-use crate::network::link::error::LinkError;
-use crate::network::link::request_handler::RequestHandler;
+use crate::budget::BudgetShare;
+use crate::envelope::{Envelope, EnvelopeBatch};
+use crate::error::LinkError;
+use crate::request_handler::RequestHandler;
 
 /// What a request adds to the budget beside its payload: the future that computes the answer.
 const HANDLER_BYTES: usize = 1_024;
@@ -17,11 +17,7 @@ const HANDLER_BYTES: usize = 1_024;
 impl LinkSession {
     /// Handles a batch of the peer, in order: resolves pending requests, and passes requests and messages to
     /// the request handler `door`. Must run on the lane's runtime.
-    pub(in crate::network::link) fn receive(
-        self: &Arc<Self>,
-        batch: EnvelopeBatch,
-        door: &Arc<dyn RequestHandler>,
-    ) {
+    pub(crate) fn receive(self: &Arc<Self>, batch: EnvelopeBatch, door: &Arc<dyn RequestHandler>) {
         self.counters.received_envelopes.add(batch.envelopes.len());
         let cost = batch.cost_bytes() as u64;
         self.state.lock().window.credit(batch.credit_bytes);

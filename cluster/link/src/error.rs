@@ -1,6 +1,6 @@
 //! The errors of links between nodes, split by what the caller can do.
 
-use crate::network::pem::PemError;
+use crate::pem::PemError;
 
 /// Why a request got no answer, or the links did not start.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! Client requests: requests from programs that are not peers.
 
 use bytes::Bytes;
-use madang_cluster::network::link::{ClusterSecret, LinkClientOptions, LinkError, LinkOptions, ask};
+use madang_link::{ClusterSecret, LinkClientOptions, LinkError, LinkOptions, ask};
 use madang_test_support::wait_until;
 
 use crate::support::{NEVER, Node, SOON, calm, myself};

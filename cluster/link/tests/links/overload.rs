@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use futures_util::future::join_all;
-use madang_cluster::network::link::{Lane, LinkError, LinkOptions, LinkRuntimes};
+use madang_link::{Lane, LinkError, LinkOptions, LinkRuntimes};
 use madang_test_support::wait_until;
 use tokio::runtime::{Builder, Runtime};
 

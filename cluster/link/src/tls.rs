@@ -16,8 +16,8 @@ use super::error::LinkError;
 use super::handshake::HandshakeError;
 use super::options::LinkTls;
 use super::stream::AnyConnection;
-use crate::network::pem;
-use crate::network::pem::PemError;
+use crate::pem;
+use crate::pem::PemError;
 
 /// The label of the key material that binds a handshake to its TLS session (RFC 5705, section 4).
 const BINDING_LABEL: &[u8] = b"EXPERIMENTAL madang link";

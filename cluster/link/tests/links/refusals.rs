@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use futures_util::FutureExt;
-use madang_cluster::network::link::{ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions};
+use madang_link::{ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions};
 use madang_test_support::wait_until;
 
 use crate::support::{ECHO, Node, SOON, calm, myself};

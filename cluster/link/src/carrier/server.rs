@@ -17,28 +17,28 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::gateway::{Gateway, GatewayMessage, Inbox, RemoteGateway};
 use super::locked::locked;
-use crate::network::link::stream::LinkStream;
+use crate::stream::LinkStream;
 
 /// Which side of a connection this node is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::network::link) enum CarrierSide {
+pub(crate) enum CarrierSide {
     Caller,
     Listener,
 }
 
 /// The options of a lane's node server.
 #[derive(Debug, Clone)]
-pub(in crate::network::link) struct CarrierOptions {
+pub(crate) struct CarrierOptions {
     /// The name; must be unique among all node servers of all processes.
-    pub(in crate::network::link) name: String,
+    pub(crate) name: String,
     /// The cookie; the same on all nodes.
-    pub(in crate::network::link) cookie: String,
+    pub(crate) cookie: String,
     /// The largest frame that a peer may send, in bytes.
-    pub(in crate::network::link) frame_bytes_max: u64,
+    pub(crate) frame_bytes_max: u64,
 }
 
 /// The node server and the gateway of a lane.
-pub(in crate::network::link) struct Carrier {
+pub(crate) struct Carrier {
     server: ActorRef<NodeServerMessage>,
     gateway: ActorRef<GatewayMessage>,
     sessions: SessionWaiters,
@@ -51,19 +51,16 @@ struct Tasks {
 }
 
 /// A stream that was passed to the node server.
-pub(in crate::network::link) struct Carried {
+pub(crate) struct Carried {
     /// Resolves when batches can be sent; closed if that never happens.
-    pub(in crate::network::link) ready: oneshot::Receiver<RemoteGateway>,
+    pub(crate) ready: oneshot::Receiver<RemoteGateway>,
     /// Cancelled when the session has ended.
-    pub(in crate::network::link) gone: CancellationToken,
+    pub(crate) gone: CancellationToken,
 }
 
 impl Carrier {
     /// Starts both actors on the current runtime. Errors: the reason as text.
-    pub(in crate::network::link) async fn start(
-        options: &CarrierOptions,
-        inbox: Arc<dyn Inbox>,
-    ) -> Result<Self, String> {
+    pub(crate) async fn start(options: &CarrierOptions, inbox: Arc<dyn Inbox>) -> Result<Self, String> {
         let server = NodeServer::new(
             0,
             options.cookie.clone(),
@@ -93,19 +90,13 @@ impl Carrier {
     }
 
     /// The number by which a peer finds this lane's gateway.
-    pub(in crate::network::link) fn gateway(&self) -> u64 {
+    pub(crate) fn gateway(&self) -> u64 {
         self.gateway.get_id().pid()
     }
 
     /// Turns a stream into a session. The peer got `self.gateway()` in the handshake, and sent `gateway`.
     /// `number` must be unique among all streams.
-    pub(in crate::network::link) fn carry(
-        &self,
-        stream: LinkStream,
-        side: CarrierSide,
-        number: u64,
-        gateway: u64,
-    ) -> Carried {
+    pub(crate) fn carry(&self, stream: LinkStream, side: CarrierSide, number: u64, gateway: u64) -> Carried {
         let label = number.to_string();
         let (ready_sender, ready) = oneshot::channel();
         let gone = CancellationToken::new();
@@ -121,12 +112,12 @@ impl Carrier {
     }
 
     /// Forgets a stream that was cut before it became a session.
-    pub(in crate::network::link) fn forget(&self, number: u64) {
+    pub(crate) fn forget(&self, number: u64) {
         self.sessions.0.lock().remove(&number.to_string());
     }
 
     /// Returns when one of the two actors has ended, which is never expected. May be awaited once.
-    pub(in crate::network::link) async fn ended(&self) {
+    pub(crate) async fn ended(&self) {
         let Some(mut tasks) = self.tasks.lock().take() else { return };
         tokio::select! {
             _ = &mut tasks.server => {}
@@ -135,7 +126,7 @@ impl Carrier {
     }
 
     /// Stops both actors; all streams must have been cut before.
-    pub(in crate::network::link) async fn stop(&self) {
+    pub(crate) async fn stop(&self) {
         let limit = Some(std::time::Duration::from_secs(2));
         // The actors hold nothing that could be lost, so one that does not stop in time is abandoned.
         let _ = self.server.stop_and_wait(None, limit).await;

@@ -14,7 +14,7 @@ use super::identity::Lane;
 use super::metrics::LaneCounters;
 use super::request_handler::RequestHandler;
 use super::session::LinkSession;
-use crate::network::link::envelope;
+use crate::envelope;
 
 /// The delay before the next attempt, if restarting the carrier fails.
 const RESTART_AFTER: Duration = Duration::from_secs(1);

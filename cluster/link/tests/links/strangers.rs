@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 
-use madang_cluster::network::link::LinkOptions;
+use madang_link::LinkOptions;
 use madang_test_support::wait_until;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -2,7 +2,7 @@
 
 use hmac::Mac;
 
-use crate::network::link::secret::ClusterSecret;
+use crate::secret::ClusterSecret;
 
 /// The side that proves: a proof is valid for one role only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Silent peers and connections that lose all data: both are detected, reported and repaired.
 
 use bytes::Bytes;
-use madang_cluster::network::link::{Lane, LinkError, LinkOptions};
+use madang_link::{Lane, LinkError, LinkOptions};
 use madang_test_support::wait_until;
 
 use crate::proxy::{Flow, Proxy};

@@ -6,7 +6,7 @@ use ractor::{Actor, ActorCell, ActorId, ActorProcessingErr, ActorRef, BytesConve
 use ractor_cluster::RactorClusterMessage;
 
 /// Receives the batches that arrive. Called in order of arrival, on the lane's runtime.
-pub(in crate::network::link) trait Inbox: Send + Sync + 'static {
+pub(crate) trait Inbox: Send + Sync + 'static {
     /// Handles an encoded batch. Its token identifies the link.
     fn deliver(&self, batch: &[u8]);
 }
@@ -64,7 +64,7 @@ impl Actor for Gateway {
 
 /// The gateway of a peer, reached through one session.
 #[derive(Debug, Clone)]
-pub(in crate::network::link) struct RemoteGateway(ActorRef<GatewayMessage>);
+pub(crate) struct RemoteGateway(ActorRef<GatewayMessage>);
 
 impl RemoteGateway {
     /// Finds the gateway with the peer's `number` among the actors announced on `session`.
@@ -76,11 +76,11 @@ impl RemoteGateway {
     }
 
     /// Passes a batch to the library. Errors: the session has ended.
-    pub(in crate::network::link) fn send(&self, batch: Vec<u8>) -> Result<(), SessionEnded> {
+    pub(crate) fn send(&self, batch: Vec<u8>) -> Result<(), SessionEnded> {
         self.0.cast(GatewayMessage::Batch(Cargo(batch))).map_err(|_| SessionEnded)
     }
 }
 
 /// The session has ended, so nothing can be sent on it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::network::link) struct SessionEnded;
+pub(crate) struct SessionEnded;

@@ -6,7 +6,7 @@ use super::frame::{PROTOCOL_VERSION, RetryHint};
 
 /// The reason of a refusal. The other side receives the sentence, so "you" is the caller.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(in crate::network::link) enum HandshakeRefusal {
+pub(crate) enum HandshakeRefusal {
     #[error("the cluster secrets differ: set the same secret on every node")]
     WrongSecret,
     #[error(
@@ -74,7 +74,7 @@ pub(in crate::network::link) enum HandshakeRefusal {
 impl HandshakeRefusal {
     /// When the caller should try again. An unknown node should try soon: the update about a node that has
     /// just joined may still be on its way here.
-    pub(in crate::network::link) fn retry_hint(&self) -> RetryHint {
+    pub(crate) fn retry_hint(&self) -> RetryHint {
         match self {
             Self::NotJoined
             | Self::Unknown { .. }

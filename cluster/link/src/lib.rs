@@ -32,6 +32,7 @@ mod liveness;
 mod log_limiter;
 mod metrics;
 mod options;
+pub mod pem;
 mod request_handler;
 mod run;
 mod secret;

@@ -9,7 +9,7 @@ use super::wire::{
     FRAME_BYTES_MAX, HandshakeError, MAGIC, decode, decode_unrefused, encode, read_bytes, refuse, write,
     write_bytes,
 };
-use crate::network::link::secret::ClusterSecret;
+use crate::secret::ClusterSecret;
 
 /// The first byte of a TLS alert, with which a TLS listener answers plain bytes.
 const TLS_ALERT: u8 = 21;
@@ -18,7 +18,7 @@ const TLS_HANDSHAKE: u8 = 22;
 
 /// The caller's side. After it both sides have proven the secret. Answers the newest common version, which is
 /// at least `version_oldest`.
-pub(in crate::network::link) async fn prove_as_caller<S>(
+pub(crate) async fn prove_as_caller<S>(
     stream: &mut S,
     secret: &ClusterSecret,
     binding: &[u8],
@@ -49,7 +49,7 @@ where
 
 /// The listener's side. After it both sides have proven the secret. A refused caller is told the reason
 /// before this returns. Answers the newest common version.
-pub(in crate::network::link) async fn prove_as_listener<S>(
+pub(crate) async fn prove_as_listener<S>(
     stream: &mut S,
     secret: &ClusterSecret,
     binding: &[u8],

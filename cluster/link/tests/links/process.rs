@@ -6,7 +6,7 @@ use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
 
 use bytes::Bytes;
-use madang_cluster::network::link::{Lane, LinkError, LinkOptions};
+use madang_link::{Lane, LinkError, LinkOptions};
 use madang_test_support::wait_until;
 
 use crate::support::{ECHO, GATED, Heard, Node, SOON, calm, myself};

@@ -13,8 +13,8 @@ use super::frame::{
 use super::proof::{ProofRole, Transcript};
 use super::wire::{FRAME_BYTES_MAX, HandshakeError, MAGIC, decode, encode, read_bytes};
 use super::{HandshakeRefusal, admit, prove_as_caller, prove_as_listener};
-use crate::network::link::identity::{Lane, LinkIdentity, PeerAddress};
-use crate::network::link::secret::ClusterSecret;
+use crate::identity::{Lane, LinkIdentity, PeerAddress};
+use crate::secret::ClusterSecret;
 
 fn terms() -> LinkTerms {
     LinkTerms { gateway: 5, token: [1; 16], credit_bytes: 2, payload_bytes_max: 3, stamp: None }

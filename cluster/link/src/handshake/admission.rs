@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use super::frame::LinkRequest;
 use super::refusal::HandshakeRefusal;
-use crate::network::link::identity::{LinkIdentity, PeerAddress};
+use crate::identity::{LinkIdentity, PeerAddress};
 
 /// Checks a link request. The most misleading mistake is reported first: a wrong cluster before a wrong node.
-pub(in crate::network::link) fn admit(
+pub(crate) fn admit(
     request: &LinkRequest,
     myself: Option<&LinkIdentity>,
     peers: &BTreeMap<u64, PeerAddress>,

@@ -3,9 +3,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use madang_cluster::network::link::{
-    ClusterSecret, Lane, LinkClientOptions, LinkError, LinkOptions, LinkTls, ask,
-};
+use madang_link::{ClusterSecret, Lane, LinkClientOptions, LinkError, LinkOptions, LinkTls, ask};
 use madang_test_support::wait_until;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use tempfile::TempDir;

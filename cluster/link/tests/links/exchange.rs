@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use madang_cluster::network::link::{Lane, LinkError};
+use madang_link::{Lane, LinkError};
 use madang_test_support::wait_until;
 
 use crate::support::{ECHO, FAIL, GATED, Heard, Node, PANIC, SIZED, SOON, calm, introduce, myself, pair};

@@ -6,14 +6,14 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 use super::frame::{HandshakeFrame, RetryHint};
 use super::refusal::HandshakeRefusal;
-use crate::network::link::error::LinkError;
+use crate::error::LinkError;
 
 /// The first bytes from both sides, by which other programs are recognized.
 pub(super) const MAGIC: [u8; 8] = *b"madang\r\n";
 /// The largest frame before both proofs are complete, in bytes.
 pub(super) const FRAME_BYTES_MAX: usize = 4 * 1024;
 /// The largest client request or answer, in bytes; allowed only after the proofs.
-pub(in crate::network::link) const QUESTION_BYTES_MAX: usize = 1 << 20;
+pub(crate) const QUESTION_BYTES_MAX: usize = 1 << 20;
 /// The largest frame with a client request: its MessagePack encoding adds a few bytes.
 pub(super) const QUESTION_FRAME_BYTES_MAX: usize = QUESTION_BYTES_MAX + 64;
 /// The longest sentence of a refusal, in characters; longer ones are cut.
@@ -21,7 +21,7 @@ const WHY_CHARS_MAX: usize = 512;
 
 /// Why a handshake failed.
 #[derive(Debug, thiserror::Error)]
-pub(in crate::network::link) enum HandshakeError {
+pub(crate) enum HandshakeError {
     /// The connection was closed or broke.
     #[error("the connection ended during the handshake: {0}")]
     Io(#[from] io::Error),
@@ -44,7 +44,7 @@ pub(in crate::network::link) enum HandshakeError {
 
 impl HandshakeError {
     /// The error for the caller of the links, if nothing was sent yet.
-    pub(in crate::network::link) fn before(self, address: &str) -> LinkError {
+    pub(crate) fn before(self, address: &str) -> LinkError {
         match self {
             Self::Refuse(refusal) => LinkError::Refused { why: refusal.to_string() },
             Self::Refused(_, why) => LinkError::Refused { why },
@@ -55,7 +55,7 @@ impl HandshakeError {
     }
 
     /// The error for the caller of the links, after a request was sent.
-    pub(in crate::network::link) fn after(self, address: &str) -> LinkError {
+    pub(crate) fn after(self, address: &str) -> LinkError {
         match self {
             Self::Refused(_, why) => LinkError::Remote { why },
             _ => LinkError::Lost { address: address.to_owned(), why: self.to_string() },
@@ -73,10 +73,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<HandshakeFrame, HandshakeError> {
 }
 
 /// Writes one frame.
-pub(in crate::network::link) async fn write<S>(
-    stream: &mut S,
-    frame: &HandshakeFrame,
-) -> Result<(), HandshakeError>
+pub(crate) async fn write<S>(stream: &mut S, frame: &HandshakeFrame) -> Result<(), HandshakeError>
 where
     S: AsyncWrite + Unpin,
 {
@@ -98,7 +95,7 @@ where
 }
 
 /// Reads one frame up to the size of a client request; a refusal becomes an error. Only after the proofs.
-pub(in crate::network::link) async fn read<S>(stream: &mut S) -> Result<HandshakeFrame, HandshakeError>
+pub(crate) async fn read<S>(stream: &mut S) -> Result<HandshakeFrame, HandshakeError>
 where
     S: AsyncRead + Unpin,
 {
@@ -132,7 +129,7 @@ where
 }
 
 /// Sends the reason of a refusal; delivery is not guaranteed.
-pub(in crate::network::link) async fn refuse<S>(stream: &mut S, refusal: &HandshakeRefusal)
+pub(crate) async fn refuse<S>(stream: &mut S, refusal: &HandshakeRefusal)
 where
     S: AsyncWrite + Unpin,
 {

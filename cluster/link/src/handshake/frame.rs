@@ -6,17 +6,17 @@ use bytes::Bytes;
 use madang_model::folder_stamp::FolderStamp;
 use serde::{Deserialize, Serialize};
 
-use crate::network::link::identity::Lane;
+use crate::identity::Lane;
 
 /// The newest version of the node-to-node protocol that this release speaks. It grows with the data format: a
 /// node that speaks version N reads and writes format N ([`madang_rules::meta::MetaRow::format_version`]).
 pub const PROTOCOL_VERSION: u32 = 5;
 /// The oldest version that this release still speaks.
-pub(in crate::network::link) const VERSION_OLDEST: u32 = 1;
+pub(crate) const VERSION_OLDEST: u32 = 1;
 
 /// The frames; each side sends each at most once.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::network::link) enum HandshakeFrame {
+pub(crate) enum HandshakeFrame {
     /// First, in both directions.
     #[serde(rename = "1")]
     Hello(Hello),
@@ -42,7 +42,7 @@ pub(in crate::network::link) enum HandshakeFrame {
 
 impl HandshakeFrame {
     /// The name of the frame in errors such as "expected X, got Y".
-    pub(in crate::network::link) fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Hello(_) => "a hello",
             Self::Proof(_) => "a proof",
@@ -57,7 +57,7 @@ impl HandshakeFrame {
 
 /// The supported versions, and a nonce that makes the handshake unique.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::network::link) struct Hello {
+pub(crate) struct Hello {
     pub(super) version: u32,
     pub(super) version_oldest: u32,
     pub(super) nonce: [u8; 32],
@@ -78,41 +78,41 @@ impl Hello {
 
 /// The ids of the caller, and of the node that it expects to have reached.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::network::link) struct LinkRequest {
-    pub(in crate::network::link) lane: Lane,
-    pub(in crate::network::link) cluster_id: [u8; 16],
-    pub(in crate::network::link) shards: u16,
+pub(crate) struct LinkRequest {
+    pub(crate) lane: Lane,
+    pub(crate) cluster_id: [u8; 16],
+    pub(crate) shards: u16,
     /// The caller's node id.
-    pub(in crate::network::link) node: u64,
-    pub(in crate::network::link) incarnation: u64,
+    pub(crate) node: u64,
+    pub(crate) incarnation: u64,
     /// The node id that the caller wants to reach.
-    pub(in crate::network::link) dialled_node: u64,
-    pub(in crate::network::link) dialled_incarnation: u64,
-    pub(in crate::network::link) terms: LinkTerms,
+    pub(crate) dialled_node: u64,
+    pub(crate) dialled_incarnation: u64,
+    pub(crate) terms: LinkTerms,
 }
 
 /// Identifies a peer's batches on one link. It is random, so no other program can forge them.
-pub(in crate::network::link) type LinkToken = [u8; 16];
+pub(crate) type LinkToken = [u8; 16];
 
 /// What one side grants to the other for the lifetime of a link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::network::link) struct LinkTerms {
+pub(crate) struct LinkTerms {
     /// The process-local number of the lane's gateway actor, which receives the batches.
-    pub(in crate::network::link) gateway: u64,
+    pub(crate) gateway: u64,
     /// The token that the other side's batches must begin with.
-    pub(in crate::network::link) token: LinkToken,
+    pub(crate) token: LinkToken,
     /// How many unacknowledged bytes the other side may send.
-    pub(in crate::network::link) credit_bytes: u64,
+    pub(crate) credit_bytes: u64,
     /// The largest payload that the other side may send, in bytes.
-    pub(in crate::network::link) payload_bytes_max: u64,
+    pub(crate) payload_bytes_max: u64,
     /// The stamp of the folder of the side that grants this. From version 4 on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(in crate::network::link) stamp: Option<FolderStamp>,
+    pub(crate) stamp: Option<FolderStamp>,
 }
 
 /// When the caller should try again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::network::link) enum RetryHint {
+pub(crate) enum RetryHint {
     /// Soon: the reason goes away by itself.
     #[serde(rename = "1")]
     Soon,

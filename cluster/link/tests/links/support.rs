@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use madang_cluster::network::link::{
+use madang_link::{
     ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions, LinkRuntimes, PeerAddress, PeerLinks,
     RequestHandler,
 };
