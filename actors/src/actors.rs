@@ -28,6 +28,7 @@ use crate::shard_router::RoomsForPeers;
 use crate::shed;
 use crate::supervisor::{Supervisor, SupervisorArguments, SupervisorMessage};
 use crate::typing::TypingRelay;
+use crate::views::RoomViewer;
 
 /// All actors of one node.
 ///
@@ -57,6 +58,8 @@ pub struct ActorParts {
     pub audiences: Audiences,
     /// Encodes frames for clients.
     pub encoder: Arc<dyn FrameEncoder>,
+    /// Shows rooms to those who enter them.
+    pub viewer: Arc<dyn RoomViewer>,
 }
 
 /// Why the actors did not start.
@@ -79,7 +82,7 @@ impl Actors {
     }
 
     async fn begin(parts: ActorParts, options: ActorOptions) -> Result<Self, ActorsError> {
-        let ActorParts { cluster, hubs, audiences, encoder } = parts;
+        let ActorParts { cluster, hubs, audiences, encoder, viewer } = parts;
         let options = Arc::new(options);
         hubs.write_with(encoder.clone());
         let connected_users = ConnectedUsers::new(options.presence.idle_after_ms);
@@ -119,6 +122,7 @@ impl Actors {
             audiences,
             hubs,
             encoder,
+            viewer,
             connected_users,
             presence: presence.clone(),
             typing,

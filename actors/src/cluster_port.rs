@@ -17,8 +17,6 @@ use madang_rules::slots::SlotMap;
 use tokio::sync::{broadcast, watch};
 
 use crate::presence::Observers;
-use crate::service::readers::ShardReaders;
-use crate::service::{RoomView, ServiceError};
 use crate::{presence, typing};
 
 /// The future of a read, which may go to another node.
@@ -99,11 +97,6 @@ pub trait PeerNodes: Send + Sync + 'static {
     fn request(&self, node: u64, service: ServiceId, payload: Bytes) -> ReadFuture<'static, Bytes>;
 }
 
-/// A room could not be read, so it cannot be shown now.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the room cannot be shown: {0}")]
-pub struct Unreadable(pub String);
-
 /// All that the actors need of the cluster.
 pub trait ClusterPort: Proposer + PeerNodes {
     /// Maps rooms and users to shards.
@@ -123,14 +116,6 @@ pub trait ClusterPort: Proposer + PeerNodes {
 
     /// Reads what has been applied so far: at least what the shard's feed has shown on this node.
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError>;
-
-    /// A room as a user sees it, including everything that was acknowledged in it before the call. `None`: the
-    /// user may not see it (any more).
-    fn room_view<'a>(
-        &'a self,
-        user: &'a UserId,
-        room: &'a RoomId,
-    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>>;
 
     /// The current values of the settings that can be changed while the cluster runs.
     fn tuned(&self) -> Tunables;
@@ -280,20 +265,6 @@ impl ClusterPort for Cluster {
 
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError> {
         Ok(Arc::new(Self::reader_now(self, shard)?))
-    }
-
-    fn room_view<'a>(
-        &'a self,
-        user: &'a UserId,
-        room: &'a RoomId,
-    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>> {
-        Box::pin(async move {
-            match ShardReaders::new(self).room(user, room).await {
-                Ok(view) => Ok(Some(view)),
-                Err(ServiceError::NoRoom(_)) => Ok(None),
-                Err(error) => Err(Unreadable(error.to_string())),
-            }
-        })
     }
 
     fn tuned(&self) -> Tunables {

@@ -26,10 +26,10 @@ use parking_lot::Mutex;
 use tokio::sync::{broadcast, watch};
 
 use crate::cluster_port::{
-    ClusterPort, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission, Unreadable,
+    ClusterPort, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission,
 };
 use crate::presence::Observers;
-use crate::service::RoomView;
+use crate::views::{RoomView, RoomViewer, Unreadable};
 
 /// The cluster's time.
 const NOW_MS: u64 = 1_000_000;
@@ -368,7 +368,19 @@ impl ClusterPort for FakeCluster {
         Ok(self.me.upgrade().expect("whoever reads has a cluster"))
     }
 
-    /// Every user sees every room, under the user's own name.
+    fn tuned(&self) -> Tunables {
+        self.tuned.lock().clone()
+    }
+
+    fn now_ms(&self) -> u64 {
+        NOW_MS
+    }
+}
+
+/// Every user sees every room, under the user's own name.
+pub(crate) struct FakeViewer;
+
+impl RoomViewer for FakeViewer {
     fn room_view<'a>(
         &'a self,
         user: &'a UserId,
@@ -378,14 +390,6 @@ impl ClusterPort for FakeCluster {
         let (last, my, peer, freshness) = (None, None, None, Freshness::Current);
         let kept = head.retention.own;
         Box::pin(ready(Ok(Some(RoomView { room: *room, head, kept, last, my, peer, freshness }))))
-    }
-
-    fn tuned(&self) -> Tunables {
-        self.tuned.lock().clone()
-    }
-
-    fn now_ms(&self) -> u64 {
-        NOW_MS
     }
 }
 

@@ -8,11 +8,10 @@ use madang_rules::event::RoomEvent;
 use crate::fake_cluster::text_of;
 use crate::feed_position::Positions;
 use crate::frame_encoder::FrameEncoder;
-use crate::notifications::PageNotification;
 use crate::presence::{Availability, VisiblePresence};
-use crate::service::{ReadPosition, RoomView};
 use crate::shed::{ShedClass, ShedLevel};
 use crate::typing::Typing;
+use crate::views::{PageNotification, ReadPosition, RoomView};
 
 /// Encodes frames as plain words, one line each.
 pub(crate) struct Words;

@@ -7,11 +7,10 @@ use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, Roo
 use madang_rules::event::RoomEvent;
 
 use crate::feed_position::Positions;
-use crate::notifications::PageNotification;
 use crate::presence::VisiblePresence;
-use crate::service::{ReadPosition, RoomView};
 use crate::shed::{ShedClass, ShedLevel};
 use crate::typing::Typing;
+use crate::views::{PageNotification, ReadPosition, RoomView};
 
 /// Encodes each push once. The same frame goes to every connection.
 pub trait FrameEncoder: Send + Sync + 'static {

@@ -48,6 +48,7 @@ pub mod shed;
 mod supervisor;
 pub mod typing;
 pub mod unicode;
+pub mod views;
 pub mod webhooks;
 mod wire;
 

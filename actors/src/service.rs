@@ -68,7 +68,6 @@ pub use messages::changes::{MessageAt, Quote};
 pub use messages::mentions::MentionPage;
 pub use messages::own::OwnMessagePage;
 pub use messages::reactions::ReactionPage;
-pub use messages::read_position::ReadPosition;
 pub use messages::receipts::{MemberReceipt, UnreadTotals};
 pub use messages::resume::{MissedEvents, ResumeLimits, Resumed};
 pub use messages::search::{MatchedMessage, SearchFor, SearchResults};
@@ -90,7 +89,7 @@ pub use staff::reports::{AuditView, NewReport, ReportView, StaffView};
 pub use staff::rooms::{SharedRoomMembers, SharedRoomView};
 pub use staff::suspension::SuspensionView;
 pub use staff::tunables::TunablesView;
-pub use views::{MemberView, MemberViews, OwnMembership, ProfileView, RoomView, RoomViews};
+pub use views::{ClusterRoomViewer, MemberView, MemberViews, RoomViews};
 
 /// The limits of the service.
 #[derive(Debug, Clone)]

@@ -13,7 +13,7 @@ use crate::actors::{ActorParts, Actors};
 use crate::audience::Audiences;
 use crate::cluster_port::ClusterPort;
 use crate::error::ActorError;
-use crate::fake_cluster::{FakeCluster, LIMIT};
+use crate::fake_cluster::{FakeCluster, FakeViewer, LIMIT};
 use crate::fake_encoder::Words;
 use crate::hub::{HubOptions, Hubs, LocalHub, SessionKey};
 use crate::options::{ActorOptions, PresenceOptions};
@@ -57,6 +57,7 @@ impl TestNode {
             hubs: hubs.clone(),
             audiences: audiences.clone(),
             encoder,
+            viewer: Arc::new(FakeViewer),
         };
         let actors = Actors::start(parts, options).await.unwrap();
         Self { cluster, actors, audiences, hubs }

@@ -8,10 +8,10 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::cluster_port::{
-    ClusterPort, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission, Unreadable,
+    ClusterPort, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission,
 };
 use madang_actors::presence::Observers;
-use madang_actors::service::RoomView;
+use madang_actors::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
     ClusterError, EventPage, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
 };
@@ -181,14 +181,6 @@ impl ClusterPort for BenchCluster {
 
     fn forgo_feed(&self, _: ShardId) {}
 
-    fn room_view<'a>(
-        &'a self,
-        _: &'a UserId,
-        _: &'a RoomId,
-    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>> {
-        std::future::ready(Ok(None)).boxed()
-    }
-
     fn tuned(&self) -> Tunables {
         Tunables::default()
     }
@@ -203,5 +195,15 @@ impl ClusterPort for BenchCluster {
 
     fn reader_now(&self, _: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError> {
         Ok(self.me.upgrade().expect("whoever reads has a cluster"))
+    }
+}
+
+impl RoomViewer for BenchCluster {
+    fn room_view<'a>(
+        &'a self,
+        _: &'a UserId,
+        _: &'a RoomId,
+    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>> {
+        std::future::ready(Ok(None)).boxed()
     }
 }

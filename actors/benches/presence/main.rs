@@ -16,13 +16,12 @@ use madang_actors::audience::Audiences;
 use madang_actors::cluster_port::ClusterPort;
 use madang_actors::feed_position::Positions;
 use madang_actors::hub::{HubOptions, Hubs};
-use madang_actors::notifications::PageNotification;
 use madang_actors::options::{ActorOptions, OnOff, PresenceOptions};
 use madang_actors::outbound::{Outbound, frame};
 use madang_actors::presence::{Availability, VisiblePresence};
-use madang_actors::service::{ReadPosition, RoomView};
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
+use madang_actors::views::{PageNotification, ReadPosition, RoomView};
 use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
@@ -164,8 +163,13 @@ async fn start(cluster: Arc<BenchCluster>, switch: OnOff, here: impl Iterator<It
     let audiences = Audiences::new(cluster.clone() as Arc<dyn ClusterPort>);
     let hubs = Hubs::new(HubOptions::default(), Some(Arc::new(audiences.clone())));
     let presence = PresenceOptions { switch, grace_ms: GRACE_MS, ..PresenceOptions::default() };
-    let parts =
-        ActorParts { cluster: cluster.clone(), hubs: hubs.clone(), audiences, encoder: Arc::new(Lines) };
+    let parts = ActorParts {
+        cluster: cluster.clone(),
+        hubs: hubs.clone(),
+        audiences,
+        encoder: Arc::new(Lines),
+        viewer: cluster.clone(),
+    };
     let actors =
         Actors::start(parts, ActorOptions { presence, ..ActorOptions::default() }).await.expect("actors");
     let hub = hubs.local();

@@ -25,8 +25,8 @@ use crate::counters::ActorCounters;
 use crate::feed_subscription::{FeedMessage, TaskGuard, forward_feed};
 use crate::frame_encoder::FrameEncoder;
 use crate::options::ActorOptions;
-use crate::service::ReadPosition;
 use crate::shed::ShedClass;
+use crate::views::ReadPosition;
 
 /// Events in one page that heals a gap.
 const PAGE_EVENTS: usize = 200;

@@ -14,14 +14,14 @@ use madang_rules::event::SessionEnd;
 use tokio::sync::{Notify, mpsc};
 
 use super::audiences::ShardAudience;
-use crate::cluster_port::{ClusterPort, Unreadable};
+use crate::cluster_port::ClusterPort;
 use crate::feed_position::FeedPos;
 use crate::feed_subscription::TaskGuard;
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Begun, Hubs, RoomSeat};
 use crate::outbound::Close;
 use crate::presence::{ConnectedUsers, PresenceHandle};
-use crate::service::ReadPosition;
+use crate::views::{ReadPosition, RoomViewer, Unreadable};
 
 /// What the task depends on.
 #[derive(Clone)]
@@ -30,6 +30,7 @@ pub(crate) struct UserEventParts {
     pub(crate) cluster: Arc<dyn ClusterPort>,
     pub(crate) hubs: Hubs,
     pub(crate) encoder: Arc<dyn FrameEncoder>,
+    pub(crate) viewer: Arc<dyn RoomViewer>,
     pub(crate) connected_users: ConnectedUsers,
     pub(crate) presence: PresenceHandle,
     pub(crate) sessions_per_user_max: usize,
@@ -241,7 +242,7 @@ impl UserEventParts {
     }
 
     async fn room_added(&self, user: &UserId, room: &RoomId) -> Result<Option<Bytes>, Unreadable> {
-        let view = self.cluster.room_view(user, room).await?;
+        let view = self.viewer.room_view(user, room).await?;
         Ok(view.map(|view| self.encoder.room_added(view)))
     }
 

@@ -17,8 +17,8 @@ use tokio::time::{Instant, timeout_at};
 
 use super::metrics::count;
 use super::text::{NotificationAbout, mentions_by_name};
-use super::wire::PageNotification;
 use super::{NotificationsShared, PushMessage, PushOutcome};
+use crate::views::PageNotification;
 
 /// How long until the second attempt. Each pause is four times as long as the one before.
 const FIRST_PAUSE: Duration = Duration::from_secs(5);

@@ -12,7 +12,8 @@ use tokio::time::timeout;
 
 use super::NotificationsShared;
 use super::metrics::count;
-use super::wire::{NotificationReply, NotificationRequest, PageNotification};
+use super::wire::{NotificationReply, NotificationRequest};
+use crate::views::PageNotification;
 use crate::wire;
 
 /// How long another node may take to answer.

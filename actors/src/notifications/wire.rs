@@ -2,8 +2,10 @@
 //! and the order of fields never change.
 
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_model::row::{NotificationReason, NotificationSubject, PushLanguage};
+use madang_model::row::{NotificationReason, NotificationSubject};
 use serde::{Deserialize, Serialize};
+
+use crate::views::PageNotification;
 
 /// Something that concerns a user, on its way to the user's home.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,33 +32,6 @@ pub(super) struct RoomRead {
     pub(super) user: UserId,
     pub(super) room: RoomId,
     pub(super) seq: u64,
-}
-
-/// A notification for the open pages of a user.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PageNotification {
-    /// Who is called.
-    pub to: UserId,
-    /// The same for each repeat.
-    pub id: String,
-    /// What it is about.
-    pub subject: NotificationSubject,
-    /// Why.
-    pub reason: NotificationReason,
-    /// Who caused it.
-    pub by: UserId,
-    /// Seq of the event in the room; 0: none.
-    pub seq: u64,
-    /// When it happened, milliseconds since the epoch.
-    pub at_ms: u64,
-    /// The first line.
-    pub title: String,
-    /// The rest; may be empty.
-    pub body: String,
-    /// The language of fixed words.
-    pub language: PushLanguage,
-    /// The absolute number for the badge.
-    pub badge: u32,
 }
 
 /// A request to another node.
@@ -91,6 +66,8 @@ pub(super) enum NotificationReply {
 
 #[cfg(test)]
 mod tests {
+    use madang_model::row::PushLanguage;
+
     use super::*;
     use crate::wire::{check, read};
 

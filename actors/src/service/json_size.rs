@@ -4,6 +4,16 @@
 use madang_model::row::{EventBody, ReportQuote, ReportRow};
 use madang_rules::event::RoomEvent;
 
+use crate::views::RoomView;
+
+/// The approximate size of a room in a page, in bytes.
+pub(super) fn room(view: &RoomView) -> usize {
+    const BASE: usize = 256;
+    let last = view.last.as_ref().map_or(0, |last| event(last));
+    let texts = [&view.head.title, &view.head.topic, &view.head.picture];
+    BASE + texts.into_iter().map(|part| text(part)).sum::<usize>() + last
+}
+
 /// The size of an event, a quote or a report besides its texts.
 const BASE: usize = 128;
 

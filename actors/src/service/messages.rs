@@ -5,7 +5,6 @@ pub(crate) mod changes;
 pub(crate) mod mentions;
 pub(crate) mod own;
 pub mod reactions;
-pub mod read_position;
 pub(crate) mod receipts;
 pub(crate) mod resume;
 pub(crate) mod search;

@@ -1,93 +1,28 @@
-//! What the service returns about users and rooms, built from rows. [`Views`] is separate from the service,
-//! because pushes show rooms too, and their encoder works below the service.
+//! What the service returns about users and rooms, built from rows.
 
 use std::sync::Arc;
 
-use madang_cluster::{Freshness, ShardReader};
+use futures_util::future::BoxFuture;
+use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::id::{FileId, RoomId, UserId};
-use madang_model::row::{
-    MemberRow, MemberState, Retention, Role, RoomKind, RoomLife, RoomNotifications, RoomRow, Until,
-    UserRoomRow,
-};
+use madang_model::row::{MemberRow, MemberState, Role, RoomKind, RoomLife, RoomRow, Until};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 
+use super::ServiceError;
 use super::readers::ShardReaders;
-use super::{ServiceError, json_size};
 use crate::presence::VisiblePresence;
 use crate::unicode;
+use crate::views::{OwnMembership, ProfileView, RoomView, RoomViewer, Unreadable};
 
-/// The public profile of a user.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ProfileView {
-    /// The user id, which is also the login name.
-    pub user: UserId,
-    /// The display name.
-    pub display_name: String,
-    /// When the account was created, in milliseconds since the epoch.
-    pub created_ms: u64,
-    /// Whether the account was deleted.
-    pub deleted: bool,
-    /// The id of the user's picture.
-    pub picture: Option<FileId>,
-    /// Who owns it, if it is a bot.
-    pub bot_owner: Option<UserId>,
-}
-
-impl ProfileView {
-    /// What clients show that know nothing of webhooks.
-    pub(super) fn of_webhooks() -> Self {
-        let (user, display_name) = (UserId::of_webhooks(), "Webhook".to_owned());
-        Self { user, display_name, created_ms: 0, deleted: false, picture: None, bot_owner: None }
-    }
+/// The profile for clients that know nothing of webhooks.
+pub(super) fn profile_of_webhooks() -> ProfileView {
+    let (user, display_name) = (UserId::of_webhooks(), "Webhook".to_owned());
+    ProfileView { user, display_name, created_ms: 0, deleted: false, picture: None, bot_owner: None }
 }
 
 /// What deleted users are called.
 const DELETED_NAME: &str = "Deleted user";
-
-/// A room as one user sees it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RoomView {
-    /// Its id.
-    pub room: RoomId,
-    /// Its row.
-    pub head: RoomRow,
-    /// Which messages stay: by the room's own limits and those of the operator.
-    pub kept: Retention,
-    /// The newest message.
-    pub last: Option<Arc<RoomEvent>>,
-    /// The caller's own state in the room.
-    pub my: Option<OwnMembership>,
-    /// The other user in a direct room.
-    pub peer: Option<ProfileView>,
-    /// Whether it may be outdated.
-    pub freshness: Freshness,
-}
-
-/// A user's own state in a room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct OwnMembership {
-    /// Joined or invited.
-    pub state: MemberState,
-    /// The user's role.
-    pub role: Role,
-    /// Everything up to this seq is read.
-    pub read_seq: u64,
-    /// How many messages are unread.
-    pub unread: u64,
-    /// How many of them mention the user.
-    pub mentions: u64,
-    /// How many of them stand only in threads.
-    pub unread_in_threads: u64,
-    /// Until when the user is muted.
-    pub muted: Until,
-    /// Until when the user wants no notifications of the room.
-    pub quiet: Until,
-    /// When the user pinned the room, milliseconds since the epoch; 0: it is not pinned.
-    pub pinned_ms: u64,
-    /// Which messages call the user.
-    pub notify: RoomNotifications,
-}
 
 /// A page of rooms.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -132,27 +67,22 @@ pub struct MemberViews {
     pub freshness: Freshness,
 }
 
-impl RoomView {
-    /// The approximate size in a page, in bytes.
-    pub(super) fn weight(&self) -> usize {
-        const BASE: usize = 256;
-        let last = self.last.as_ref().map_or(0, |event| json_size::event(event));
-        let texts = [&self.head.title, &self.head.topic, &self.head.picture];
-        BASE + texts.into_iter().map(|text| json_size::text(text)).sum::<usize>() + last
-    }
-}
+/// Shows rooms to the audiences as the service's answers show them.
+pub struct ClusterRoomViewer(pub Cluster);
 
-impl OwnMembership {
-    fn new(row: &MemberRow, head: &RoomRow, set: Option<UserRoomRow>) -> Self {
-        // An invited user has no unread messages.
-        let (unread, mentions, unread_in_threads) = match row.state {
-            MemberState::Joined => (row.unread(head), row.unread_mentions(head), row.unread_in_threads(head)),
-            MemberState::Invited => (0, 0, 0),
-        };
-        let set = set.map(|set| (set.quiet, set.pinned_ms, set.notify));
-        let (quiet, pinned_ms, notify) = set.unwrap_or_default();
-        let MemberRow { state, role, read_seq, muted, .. } = *row;
-        Self { state, role, read_seq, unread, mentions, unread_in_threads, muted, quiet, pinned_ms, notify }
+impl RoomViewer for ClusterRoomViewer {
+    fn room_view<'a>(
+        &'a self,
+        user: &'a UserId,
+        room: &'a RoomId,
+    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>> {
+        Box::pin(async move {
+            match ShardReaders::new(&self.0).room(user, room).await {
+                Ok(view) => Ok(Some(view)),
+                Err(ServiceError::NoRoom(_)) => Ok(None),
+                Err(error) => Err(Unreadable(error.to_string())),
+            }
+        })
     }
 }
 

@@ -21,6 +21,7 @@ use crate::restartable_ref::RestartableRef;
 use crate::room::{ShardContext, TailBudget};
 use crate::shard_router::{ShardArguments, ShardMessage, ShardRouter};
 use crate::typing::TypingRelay;
+use crate::views::RoomViewer;
 
 /// The root of a node's actors.
 pub(crate) struct Supervisor;
@@ -34,6 +35,7 @@ pub(crate) struct SupervisorArguments {
     pub(crate) audiences: Audiences,
     pub(crate) hubs: Hubs,
     pub(crate) encoder: Arc<dyn FrameEncoder>,
+    pub(crate) viewer: Arc<dyn RoomViewer>,
     pub(crate) connected_users: ConnectedUsers,
     pub(crate) presence: PresenceHandle,
     /// Sends typing notices to listeners.
@@ -190,6 +192,7 @@ impl SupervisorState {
             cluster: self.parts.cluster.clone(),
             hubs: self.parts.hubs.clone(),
             encoder: self.parts.encoder.clone(),
+            viewer: self.parts.viewer.clone(),
             connected_users: self.parts.connected_users.clone(),
             presence: self.parts.presence.clone(),
             sessions_per_user_max: self.parts.options.sessions_per_user_max,

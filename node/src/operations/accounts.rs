@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use madang_actors::auth::STREAM_TICKET_MS;
 use madang_actors::service::caller::Caller;
-use madang_actors::service::{ProfileView, ServiceError, SignUpPolicy, TicketStream, VouchedIdentity};
+use madang_actors::service::{ServiceError, SignUpPolicy, TicketStream, VouchedIdentity};
+use madang_actors::views::ProfileView;
 
 use super::dispatch::Operations;
 use super::{errors, responses};

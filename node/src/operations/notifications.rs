@@ -1,8 +1,8 @@
 //! The handlers of notifications, and what devices get of them.
 
-use madang_actors::notifications::PageNotification;
 use madang_actors::service::ServiceError;
 use madang_actors::service::caller::Caller;
+use madang_actors::views::PageNotification;
 use madang_model::id::UserId;
 use madang_model::row;
 use madang_model::row::{

@@ -3,10 +3,8 @@
 use madang_actors::connected_devices::DeviceConnection;
 use madang_actors::presence::Availability;
 use madang_actors::service::caller::Caller;
-use madang_actors::service::{
-    MemberViews, MyReactions, NewSession, ProfileView, ReadPosition, RoomView, RoomViews, SentMessage,
-    SessionView,
-};
+use madang_actors::service::{MemberViews, MyReactions, NewSession, RoomViews, SentMessage, SessionView};
+use madang_actors::views::{ProfileView, ReadPosition, RoomView};
 use madang_cluster::Freshness;
 use madang_model::id::{FileId, SessionId, UserId};
 use madang_model::row::{BotScope, EventBody, MemberState, Role, RoomKind, RoomLife, Switch, Until};

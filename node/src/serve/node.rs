@@ -15,7 +15,7 @@ use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hub::Hubs;
 use madang_actors::notifications::{NotificationParts, Notifications};
 use madang_actors::search::ClusterSearch;
-use madang_actors::service::Service;
+use madang_actors::service::{ClusterRoomViewer, Service};
 use madang_actors::webhooks::WebhookDelivery;
 use madang_bucket::{BucketError, BucketOptions};
 use madang_cluster::{Beginning, Cluster, ClusterError};
@@ -180,6 +180,7 @@ impl RunningNode {
             hubs: hubs.clone(),
             audiences,
             encoder: encoder.clone(),
+            viewer: Arc::new(ClusterRoomViewer(cluster.clone())),
         };
         let actors = Actors::start(parts, options::actors(&config)).await?;
 

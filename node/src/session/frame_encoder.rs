@@ -3,12 +3,11 @@
 use bytes::Bytes;
 use madang_actors::feed_position::{Cursors, Positions};
 use madang_actors::frame_encoder::FrameEncoder;
-use madang_actors::notifications::PageNotification;
 use madang_actors::outbound::frame;
 use madang_actors::presence::VisiblePresence;
-use madang_actors::service::{ReadPosition, RoomView};
 use madang_actors::shed::{ShedClass, ShedLevel};
 use madang_actors::typing::Typing;
+use madang_actors::views::{PageNotification, ReadPosition, RoomView};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
 use madang_rules::event::RoomEvent;

@@ -6,7 +6,8 @@ use madang_rules::command::{AccountOp, BotOp, Refusal};
 
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
-use crate::service::{ProfileView, Service, ServiceError, SessionView, fresh_id};
+use crate::service::{Service, ServiceError, SessionView, fresh_id};
+use crate::views::ProfileView;
 
 /// A token of a bot, without its secret.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,7 +8,8 @@ use madang_rules::command::AccountOp;
 
 use crate::files::{FileReader, UploadWriter};
 use crate::service::caller::Caller;
-use crate::service::{ProfileView, Service, ServiceError, fresh_id};
+use crate::service::{Service, ServiceError, fresh_id};
+use crate::views::ProfileView;
 
 /// The largest picture that is taken in, in bytes. Phones make up to about 15 MB; little of it is kept.
 const PICTURE_BYTES_MAX: u64 = 20_000_000;

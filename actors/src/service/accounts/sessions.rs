@@ -9,7 +9,9 @@ use super::last_seen::SeenReason;
 use crate::auth::{Checked, PasswordForm, SessionToken};
 use crate::connected_devices::DeviceConnection;
 use crate::service::caller::Caller;
-use crate::service::{ProfileView, Service, ServiceError, fresh_id};
+use crate::service::views::profile_of_webhooks;
+use crate::service::{Service, ServiceError, fresh_id};
+use crate::views::ProfileView;
 
 /// The error for a wrong user name or password. It never says which of the two is wrong.
 const WRONG_LOGIN: &str = "the user name or the password is wrong";
@@ -220,7 +222,7 @@ impl Service {
     /// A user's profile.
     pub async fn profile(&self, _caller: &Caller, user: &UserId) -> Result<ProfileView, ServiceError> {
         match self.readers().profile(user).await {
-            Err(ServiceError::NoUser(_)) if *user == UserId::of_webhooks() => Ok(ProfileView::of_webhooks()),
+            Err(ServiceError::NoUser(_)) if *user == UserId::of_webhooks() => Ok(profile_of_webhooks()),
             profile => profile,
         }
     }

@@ -10,8 +10,8 @@ use tokio::task::coop;
 
 use super::send::unexpected;
 use crate::service::caller::Caller;
-use crate::service::messages::read_position::ReadPosition;
 use crate::service::{Service, ServiceError};
+use crate::views::ReadPosition;
 
 /// Rooms that are read at the same time.
 const READS_AT_ONCE: usize = 32;

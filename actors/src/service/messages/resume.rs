@@ -16,7 +16,8 @@ use madang_rules::event::RoomEvent;
 use crate::feed_position::{Cursors, Positions};
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{RoomList, RoomView, Service, ServiceError};
+use crate::service::{RoomList, Service, ServiceError};
+use crate::views::RoomView;
 
 /// Rooms or shards that are read at the same time.
 const READS_AT_ONCE: usize = 32;

@@ -12,7 +12,8 @@ use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{ProfileView, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor};
+use crate::views::ProfileView;
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;

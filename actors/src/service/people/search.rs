@@ -6,7 +6,8 @@ use madang_model::id::{FileId, UserId};
 use tokio::task::coop;
 
 use crate::service::readers::ShardReaders;
-use crate::service::{PeopleList, ProfileView, Service, ServiceError, page_cursor};
+use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+use crate::views::ProfileView;
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;

@@ -7,7 +7,8 @@ use madang_rules::command::RoomOp;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::{RoomView, Service, ServiceError};
+use crate::service::{Service, ServiceError};
+use crate::views::RoomView;
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;

@@ -9,7 +9,8 @@ use madang_rules::room::rights::RoomAction;
 
 use super::moderation::Expiry;
 use crate::service::caller::Caller;
-use crate::service::{RoomView, Service, ServiceError};
+use crate::service::{Service, ServiceError};
+use crate::views::RoomView;
 
 /// A link, for users who may share it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -18,7 +18,8 @@ use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{MemberView, MemberViews, ProfileView, Service, ServiceError, page_cursor};
+use crate::service::{MemberView, MemberViews, Service, ServiceError, page_cursor};
+use crate::views::ProfileView;
 use search::{MatchPage, Portion, Walk, WalkBounds, WalkRequest};
 
 pub(in crate::service) use search::FoundBy;

@@ -7,7 +7,8 @@ use madang_rules::direct_room::direct_room;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{RoomView, Service, ServiceError, fresh_id};
+use crate::service::{Service, ServiceError, fresh_id};
+use crate::views::RoomView;
 
 /// The kind and properties of a new room.
 #[derive(Debug, Clone, PartialEq, Eq)]

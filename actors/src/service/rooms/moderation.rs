@@ -14,7 +14,8 @@ use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{PeopleList, RoomView, Service, ServiceError, page_cursor};
+use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+use crate::views::RoomView;
 
 /// Profiles that are read at the same time.
 const READS_AT_ONCE: usize = 32;

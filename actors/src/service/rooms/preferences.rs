@@ -9,7 +9,8 @@ use madang_rules::command::{AccountOp, NotificationOp};
 
 use super::moderation::{Expiry, check_end};
 use crate::service::caller::Caller;
-use crate::service::{RoomView, Service, ServiceError};
+use crate::service::{Service, ServiceError};
+use crate::views::RoomView;
 
 /// How long a user wants no notifications of a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

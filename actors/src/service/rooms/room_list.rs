@@ -12,7 +12,8 @@ use crate::service::caller::Caller;
 use crate::service::page_cursor::RoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::list_order::READS_AT_ONCE;
-use crate::service::{RoomView, RoomViews, Service, ServiceError};
+use crate::service::{RoomViews, Service, ServiceError, json_size};
+use crate::views::RoomView;
 
 /// The first format in which a cursor has the time of the list's order. Nodes that know only format 1 refuse
 /// such a cursor.
@@ -82,7 +83,7 @@ impl Service {
             taken += 1;
             if let Some(view) = gone_meanwhile(view) {
                 let view = view?;
-                bytes += view.weight();
+                bytes += json_size::room(&view);
                 rooms.push(view);
             }
         }

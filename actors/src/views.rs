@@ -1,0 +1,145 @@
+//! What pushes show of rooms and users. The service makes these values, and returns them in its answers too.
+
+use std::sync::Arc;
+
+use futures_util::future::BoxFuture;
+use madang_cluster::Freshness;
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{
+    MemberRow, MemberState, NotificationReason, NotificationSubject, PushLanguage, Retention, Role,
+    RoomNotifications, RoomRow, Until, UserRoomRow,
+};
+use madang_rules::event::RoomEvent;
+use serde::{Deserialize, Serialize};
+
+/// Shows a room to somebody who has entered it. The service implements it, since it knows who may see what.
+pub trait RoomViewer: Send + Sync + 'static {
+    /// A room as a user sees it, including everything that was acknowledged in it before the call. `None`: the
+    /// user may not see it (any more).
+    fn room_view<'a>(
+        &'a self,
+        user: &'a UserId,
+        room: &'a RoomId,
+    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>>;
+}
+
+/// A room could not be read, so it cannot be shown now.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("the room cannot be shown: {0}")]
+pub struct Unreadable(pub String);
+
+/// The public profile of a user.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProfileView {
+    /// The user id, which is also the login name.
+    pub user: UserId,
+    /// The display name.
+    pub display_name: String,
+    /// When the account was created, in milliseconds since the epoch.
+    pub created_ms: u64,
+    /// Whether the account was deleted.
+    pub deleted: bool,
+    /// The id of the user's picture.
+    pub picture: Option<FileId>,
+    /// Who owns it, if it is a bot.
+    pub bot_owner: Option<UserId>,
+}
+
+/// A room as one user sees it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RoomView {
+    /// Its id.
+    pub room: RoomId,
+    /// Its row.
+    pub head: RoomRow,
+    /// Which messages stay: by the room's own limits and those of the operator.
+    pub kept: Retention,
+    /// The newest message.
+    pub last: Option<Arc<RoomEvent>>,
+    /// The caller's own state in the room.
+    pub my: Option<OwnMembership>,
+    /// The other user in a direct room.
+    pub peer: Option<ProfileView>,
+    /// Whether it may be outdated.
+    pub freshness: Freshness,
+}
+
+/// A user's own state in a room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct OwnMembership {
+    /// Joined or invited.
+    pub state: MemberState,
+    /// The user's role.
+    pub role: Role,
+    /// Everything up to this seq is read.
+    pub read_seq: u64,
+    /// How many messages are unread.
+    pub unread: u64,
+    /// How many of them mention the user.
+    pub mentions: u64,
+    /// How many of them stand only in threads.
+    pub unread_in_threads: u64,
+    /// Until when the user is muted.
+    pub muted: Until,
+    /// Until when the user wants no notifications of the room.
+    pub quiet: Until,
+    /// When the user pinned the room, milliseconds since the epoch; 0: it is not pinned.
+    pub pinned_ms: u64,
+    /// Which messages call the user.
+    pub notify: RoomNotifications,
+}
+
+impl OwnMembership {
+    /// From the member's row, the room's row, and the row of the room in the user's list.
+    pub fn new(row: &MemberRow, head: &RoomRow, set: Option<UserRoomRow>) -> Self {
+        // An invited user has no unread messages.
+        let (unread, mentions, unread_in_threads) = match row.state {
+            MemberState::Joined => (row.unread(head), row.unread_mentions(head), row.unread_in_threads(head)),
+            MemberState::Invited => (0, 0, 0),
+        };
+        let set = set.map(|set| (set.quiet, set.pinned_ms, set.notify));
+        let (quiet, pinned_ms, notify) = set.unwrap_or_default();
+        let MemberRow { state, role, read_seq, muted, .. } = *row;
+        Self { state, role, read_seq, unread, mentions, unread_in_threads, muted, quiet, pinned_ms, notify }
+    }
+}
+
+/// How far a user has read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ReadPosition {
+    /// Everything up to this seq is read.
+    pub read_seq: u64,
+    /// How many messages are unread.
+    pub unread: u64,
+    /// How many of them mention the user.
+    pub mentions: u64,
+    /// How many of them stand only in threads.
+    pub unread_in_threads: u64,
+}
+
+/// A notification for the open pages of a user. It also travels between nodes: the order of its fields never changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PageNotification {
+    /// Who is called.
+    pub to: UserId,
+    /// The same for each repeat.
+    pub id: String,
+    /// What it is about.
+    pub subject: NotificationSubject,
+    /// Why.
+    pub reason: NotificationReason,
+    /// Who caused it.
+    pub by: UserId,
+    /// Seq of the event in the room; 0: none.
+    pub seq: u64,
+    /// When it happened, milliseconds since the epoch.
+    pub at_ms: u64,
+    /// The first line.
+    pub title: String,
+    /// The rest; may be empty.
+    pub body: String,
+    /// The language of fixed words.
+    pub language: PushLanguage,
+    /// The absolute number for the badge.
+    pub badge: u32,
+}
