@@ -16,7 +16,7 @@
 //! [`hub`], [`outbound`] and [`feed_position`]), [`presence`], [`hot_rooms`], [`shed`] (load shedding for
 //! rooms that cost too much), [`typing`], [`files`] (uploaded files), [`search`],
 //! [`notifications`], [`webhooks`] (posts events to programs), `supervisor` (restarts), [`actors`] (starts and stops all of them),
-//! and on top [`auth`] and [`service`]. [`unicode`] defines which texts count as equal.
+//! and on top [`auth`] and [`service`].
 
 pub mod actors;
 pub mod audience;
@@ -47,7 +47,6 @@ mod shard_router;
 pub mod shed;
 mod supervisor;
 pub mod typing;
-pub mod unicode;
 pub mod views;
 pub mod webhooks;
 mod wire;

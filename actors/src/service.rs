@@ -56,7 +56,6 @@ use search_names::Folding;
 
 pub use accounts::bots::{BotTokenView, IssuedBotToken};
 pub use accounts::identities::{DeviceToken, VouchedIdentity};
-pub use accounts::identity_names::check_new_name;
 pub use accounts::invitations::SignUpPolicy;
 pub use accounts::last_seen::{SeenMetrics, SeenOptions};
 pub use accounts::sessions::{NewSession, SessionView};

@@ -20,9 +20,9 @@ mod request_limits;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use madang_actors::unicode::is_visible;
 use madang_media::{MediaLimits, Thumbnail, thumbnail};
 use madang_model::id::UserId;
+use madang_text::unicode::is_visible;
 use moka::Expiry;
 use moka::future::Cache;
 use reqwest::Url;

@@ -11,9 +11,8 @@ use std::sync::Arc;
 use argon2::password_hash::phc::{Ident, ParamsString, PasswordHash};
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use argon2::{Algorithm, Argon2, Params, Version};
+use madang_text::unicode;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-
-use crate::unicode;
 
 /// The cost of one hash, and how many run at a time.
 #[derive(Debug, Clone, Copy)]

@@ -9,10 +9,10 @@ mod wire;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::id::{Cid, IdentityId, RoomId, UserId};
+use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
 use sha2::{Digest, Sha256};
 
-use super::operators::OPERATOR_NAME;
 use super::{Service, ServiceError, VouchedIdentity};
 
 pub(super) use handler::ImportRequests;

@@ -12,6 +12,3 @@ pub(super) use handler::OperatorRequests;
 pub use wire::{
     AccountDetails, AccountDevice, AccountPage, AccountRefusal, AccountSummary, AccountSuspension,
 };
-
-/// The name under which the lists of the staff show what operators did. Nobody can sign up with it.
-pub const OPERATOR_NAME: &str = "operator";

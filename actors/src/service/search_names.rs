@@ -4,7 +4,7 @@
 //! This happens here and not in the replicated state machine, because Unicode tables change from build to
 //! build, and every replica must get the same bytes. `reindex.rs` updates what an older build has stored.
 
-use crate::unicode;
+use madang_text::unicode;
 
 /// A name can be found from the beginning of each of its first words, up to this many.
 const WORDS_MAX: usize = 4;

@@ -8,11 +8,11 @@ use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{MemberRow, MemberState, Role, RoomKind, RoomLife, RoomRow, Until};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
+use madang_text::unicode;
 
 use super::ServiceError;
 use super::readers::ShardReaders;
 use crate::presence::VisiblePresence;
-use crate::unicode;
 use crate::views::{OwnMembership, ProfileView, RoomView, RoomViewer, Unreadable};
 
 /// The profile for clients that know nothing of webhooks.

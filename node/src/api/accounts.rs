@@ -2,8 +2,8 @@
 
 pub mod invitations;
 
-use madang_actors::service::check_new_name;
 use madang_model::id::{SessionId, UserId};
+use madang_model::reserved_names::check_new_name;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

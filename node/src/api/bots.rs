@@ -1,7 +1,7 @@
 //! Requests and responses of bots and their tokens.
 
-use madang_actors::service::check_new_name;
 use madang_model::id::{SessionId, UserId};
+use madang_model::reserved_names::check_new_name;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use madang_actors::unicode;
+use madang_text::unicode;
 use serde::{Deserialize, Deserializer, Serialize, de};
 
 /// Defines a text type with a minimum and a maximum length in characters. `$clean` may normalise the text

@@ -1,7 +1,7 @@
 //! Rules for words and links that no text may contain.
 
 use aho_corasick::{AhoCorasick, MatchKind};
-use madang_actors::unicode;
+use madang_text::unicode;
 
 use super::links::LinkFilter;
 use crate::config::Safety;

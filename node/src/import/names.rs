@@ -1,7 +1,7 @@
 //! Makes names fit that were made elsewhere, and ids that every import of the same thing gives it.
 
-use madang_actors::unicode;
 use madang_model::id::{Cid, RoomId};
+use madang_text::unicode;
 use sha2::{Digest, Sha256};
 
 /// Keeps these ids apart from other hashes.

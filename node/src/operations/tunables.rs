@@ -1,8 +1,8 @@
 //! The handlers of the settings that change on the running cluster.
 
 use madang_actors::service::caller::Caller;
-use madang_actors::service::operators::OPERATOR_NAME;
 use madang_actors::service::{ServiceError, TunablesView};
+use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::meta::TuningChange;
 
 use super::dispatch::Operations;

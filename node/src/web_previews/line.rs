@@ -1,6 +1,6 @@
 //! Makes one short line of a text from another site.
 
-use madang_actors::unicode::disturbs_layout;
+use madang_text::unicode::disturbs_layout;
 use unicode_segmentation::UnicodeSegmentation;
 
 const ELLIPSIS: char = '…';

@@ -2,8 +2,8 @@
 //! everything a form.
 
 use madang_actors::service::WebhookMessage;
-use madang_actors::unicode;
 use madang_model::row::Mentions;
+use madang_text::unicode;
 use serde_json::Value;
 
 use super::{markup, slack};

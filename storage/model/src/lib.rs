@@ -8,6 +8,7 @@ pub mod folder_stamp;
 mod group_id;
 pub mod id;
 pub mod record;
+pub mod reserved_names;
 pub mod row;
 
 pub use error::StorageError;

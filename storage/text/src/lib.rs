@@ -14,11 +14,14 @@
 //!
 //! Code pages are never guessed: the same bytes are valid text in several of them.
 //!
+//! [`unicode`] defines which texts count as equal.
+//!
 //! Never here: the meaning of a text. It is a crate of its own, so that the load tester uses it without RocksDB.
 
 mod decode;
 mod error;
 mod file;
+pub mod unicode;
 
 pub use decode::{decode, decode_lossy, trim};
 pub use error::{TextError, TextProblem};

@@ -1,12 +1,7 @@
 //! Which user names somebody may get who logs in elsewhere.
 
 use madang_model::id::{IdentityId, UserId};
-
-use crate::service::operators::OPERATOR_NAME;
-
-/// User names that nobody can get: clients use them to mention everybody in a room, or may do so later. Accounts that
-/// already have such a name keep it.
-const RESERVED_USER_NAMES: [&str; 5] = ["all", "channel", "everybody", "everyone", "here"];
+use madang_model::reserved_names::check_new_name;
 
 /// Bytes of an identity in the suffix of a name, one name after the other.
 const SUFFIX_BYTES: [usize; 3] = [2, 5, 10];
@@ -14,20 +9,6 @@ const SUFFIX_BYTES: [usize; 3] = [2, 5, 10];
 const STEM_BYTES_MAX: usize = 11;
 /// The stem of somebody of whose name nothing can be used.
 const NO_STEM: &str = "user";
-
-/// Refuses a user name that nobody can get.
-pub fn check_new_name(user: &UserId) -> Result<(), String> {
-    if user.as_str() == OPERATOR_NAME {
-        return Err(format!("`{user}` stands for those who run this server; choose another name"));
-    }
-    if *user == UserId::of_webhooks() {
-        return Err(format!("`{user}` stands for all webhooks; choose another name"));
-    }
-    if RESERVED_USER_NAMES.contains(&user.as_str()) {
-        return Err(format!("`@{user}` calls everybody in a room; choose another name"));
-    }
-    Ok(())
-}
 
 /// The names for an identity, the best one first: what the issuer calls the user if that is a user name, then names
 /// made from it with a suffix. The last suffix is random, since others can work out the rest and take these names.

@@ -8,12 +8,12 @@ use madang_model::id::{EMOJI_BYTES_MAX, EMOJI_BYTES_MAX_OF_FORMAT_1, Emoji, User
 use madang_model::row::{EventBody, Switch};
 use madang_rules::command::{MessageOp, Refusal};
 use madang_rules::event::RoomEvent;
+use madang_text::unicode;
 
 use super::changes::MessageAt;
 use super::send::SentMessage;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, page_cursor};
-use crate::unicode;
 
 /// A page of the reactions to a message.
 #[derive(Debug, Clone, PartialEq, Eq)]

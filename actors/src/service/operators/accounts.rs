@@ -6,11 +6,11 @@ use std::time::Duration;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Name;
 use madang_model::id::{SessionId, UserId};
+use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, UserRow};
 use madang_rules::command::{AccountOp, Authority, Refusal, StaffOp};
 use rand::seq::IndexedRandom;
 
-use super::OPERATOR_NAME;
 use super::wire::{
     AccountAnswer, AccountDetails, AccountDevice, AccountPage, AccountRefusal, AccountSummary,
     AccountSuspension,

@@ -193,7 +193,7 @@ fn lasting(text: &str) -> Result<Duration, String> {
 
 fn new_name(text: &str) -> Result<UserId, String> {
     let user = UserId::typed(text).map_err(|error| error.to_string())?;
-    madang_actors::service::check_new_name(&user).map(|()| user)
+    madang_model::reserved_names::check_new_name(&user).map(|()| user)
 }
 
 fn display_name(text: &str) -> Result<String, String> {
