@@ -37,7 +37,7 @@ impl Devices {
     }
 
     /// The sessions of a user that are connected to this node.
-    pub(crate) fn connected_here(&self, user: &UserId) -> Vec<SessionId> {
+    pub fn connected_here(&self, user: &UserId) -> Vec<SessionId> {
         self.connected_users.sessions_of(user)
     }
 

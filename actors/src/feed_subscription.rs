@@ -20,11 +20,11 @@ pub(crate) enum FeedMessage {
 
 /// A running task that is aborted when this is dropped.
 #[derive(Debug)]
-pub(crate) struct TaskGuard(JoinHandle<()>);
+pub struct TaskGuard(JoinHandle<()>);
 
 impl TaskGuard {
     /// Starts a task on the current runtime.
-    pub(crate) fn start(task: impl Future<Output = ()> + Send + 'static) -> Self {
+    pub fn start(task: impl Future<Output = ()> + Send + 'static) -> Self {
         Self(tokio::spawn(task))
     }
 }

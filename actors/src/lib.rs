@@ -1,6 +1,5 @@
-//! The actors of a node: room owners, audiences, fan-out hubs and presence, and above them the operations on
-//! accounts, rooms and messages. The crate sits between a node's sockets and the cluster's replicated state
-//! machines.
+//! The actors of a node: room owners, audiences, fan-out hubs and presence. The crate sits between a node's sockets and the
+//! cluster's replicated state machines. The operations of clients stand above it, in `madang_service`.
 //!
 //! It admits, throttles, caches and forwards. All its state is soft: a failed actor is restarted and recovers
 //! from the cluster's log, so no acknowledged message is lost.
@@ -14,26 +13,21 @@
 //!
 //! Reading order: [`rooms`] (commands: router `shard_router`, owner `room`), [`audience`] (events, with
 //! [`hub`], [`outbound`] and [`feed_position`]), [`presence`], [`hot_rooms`], [`shed`] (load shedding for
-//! rooms that cost too much), [`typing`], [`files`] (uploaded files), [`search`],
-//! [`notifications`], [`webhooks`] (posts events to programs), `supervisor` (restarts), [`actors`] (starts and stops all of them),
-//! and on top [`auth`] and [`service`].
+//! rooms that cost too much), [`typing`], [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
+//! stops all of them).
 
 pub mod actors;
 pub mod audience;
-pub mod auth;
 pub mod cluster_port;
 pub mod connected_devices;
 mod counters;
 pub mod error;
-mod feed_gathering;
 pub mod feed_position;
-mod feed_subscription;
-pub mod files;
+pub mod feed_subscription;
 pub mod frame_encoder;
 pub mod hot_rooms;
 pub mod hub;
 mod metrics;
-pub mod notifications;
 pub mod options;
 pub mod outbound;
 pub mod presence;
@@ -41,15 +35,12 @@ mod reply;
 mod restartable_ref;
 mod room;
 pub mod rooms;
-pub mod search;
-pub mod service;
 mod shard_router;
 pub mod shed;
 mod supervisor;
 pub mod typing;
 pub mod views;
-pub mod webhooks;
-mod wire;
+pub mod wire;
 
 pub use actors::{ActorParts, Actors, ActorsError};
 pub use frame_encoder::FrameEncoder;

@@ -1,6 +1,5 @@
 //! Encodes and decodes messages between nodes: MessagePack. The messages themselves are in the `wire` modules
-//! of [`shard_router`](crate::shard_router), [`presence`](crate::presence), [`typing`](crate::typing) and
-//! [`hot_rooms`](crate::hot_rooms), [`files`](crate::files) and [`search`](crate::search).
+//! of those that send them, such as [`presence`](crate::presence).
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -8,7 +7,7 @@ use serde::de::DeserializeOwned;
 
 /// A message could not be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum WireError {
+pub enum WireError {
     /// The bytes are not the expected message.
     #[error("a message of another node cannot be read: {0}")]
     Read(#[from] rmp_serde::decode::Error),
@@ -18,12 +17,12 @@ pub(crate) enum WireError {
 }
 
 /// Encodes a message for another node.
-pub(crate) fn write<T: Serialize + ?Sized>(message: &T) -> Result<Bytes, WireError> {
+pub fn write<T: Serialize + ?Sized>(message: &T) -> Result<Bytes, WireError> {
     Ok(rmp_serde::to_vec(message)?.into())
 }
 
 /// Decodes what [`write`] has encoded.
-pub(crate) fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
+pub fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
     Ok(rmp_serde::from_slice(bytes)?)
 }
 

@@ -26,9 +26,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
 use madang_model::row::PushAddress;
 use madang_rules::meta::ClusterKey;
+use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::config::Config;

@@ -9,8 +9,8 @@ use std::time::Duration;
 use governor::clock::{Clock, DefaultClock};
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
-use madang_actors::service::caller::Caller;
 use madang_model::id::UserId;
+use madang_service::service::caller::Caller;
 
 use crate::api::operation::Pace;
 use crate::api::{ApiError, ErrorKind, Operation, Request};

@@ -46,7 +46,7 @@ impl HotRoomReporter {
     }
 
     /// Whether a room whose owner is on this node is hot.
-    pub(crate) fn is_hot(&self, room: &RoomId) -> bool {
+    pub fn is_hot(&self, room: &RoomId) -> bool {
         self.0.board.is_hot(room)
     }
 

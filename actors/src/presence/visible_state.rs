@@ -73,7 +73,7 @@ impl VisiblePresence {
     }
 
     /// What others see of a user about whom no home has posted anything.
-    pub(crate) fn gone(row: &PresenceRow, now_ms: u64) -> Self {
+    pub fn gone(row: &PresenceRow, now_ms: u64) -> Self {
         Self::of(Availability::Offline, None, row, now_ms)
     }
 

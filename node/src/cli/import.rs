@@ -6,11 +6,11 @@
 mod args;
 mod people;
 
-use madang_actors::service::import::client::{ImportOutcome, change_room};
 use madang_cluster::Operator;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::RoomKind;
 use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
+use madang_service::service::import::client::{ImportOutcome, change_room};
 
 use super::operator::user::date;
 use super::operator::{patiently, stopped, wait};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::ready;
-use madang_actors::service::{DeviceToken, VouchedIdentity};
+use madang_service::service::{DeviceToken, VouchedIdentity};
 use madang_text::TextError;
 use serde_json::Value;
 

@@ -10,9 +10,9 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use jiff::tz::TimeZone;
-use madang_actors::service::VouchedIdentity;
 use madang_model::id::Cid;
 use madang_model::row::{RoomKind, RoomLife};
+use madang_service::service::VouchedIdentity;
 
 use super::names::{self, one_line};
 use super::{ExportedMessage, ExportedPerson, ExportedRoom, ImportError, ReadOptions};

@@ -10,9 +10,9 @@ use std::collections::HashMap;
 use std::io::{Read, Seek};
 use std::path::Path;
 
-use madang_actors::service::VouchedIdentity;
 use madang_model::id::Cid;
 use madang_model::row::{RoomKind, RoomLife};
+use madang_service::service::VouchedIdentity;
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;

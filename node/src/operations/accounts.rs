@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use madang_actors::auth::STREAM_TICKET_MS;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{ServiceError, SignUpPolicy, TicketStream, VouchedIdentity};
 use madang_actors::views::ProfileView;
+use madang_service::auth::STREAM_TICKET_MS;
+use madang_service::service::caller::Caller;
+use madang_service::service::{ServiceError, SignUpPolicy, TicketStream, VouchedIdentity};
 
 use super::dispatch::Operations;
 use super::{errors, responses};

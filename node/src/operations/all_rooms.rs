@@ -1,8 +1,8 @@
 //! The handlers of the rooms of the whole cluster, as the staff sees them.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{PeopleList, ServiceError, SharedRoomMembers, SharedRoomView};
 use madang_model::row::RoomLife;
+use madang_service::service::caller::Caller;
+use madang_service::service::{PeopleList, ServiceError, SharedRoomMembers, SharedRoomView};
 
 use super::dispatch::Operations;
 use super::{page_items, responses};

@@ -1,9 +1,9 @@
 //! The handlers of the operations on bots.
 
 use madang_actors::connected_devices::DeviceConnection;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{BotTokenView, ServiceError, SessionView};
 use madang_model::row::BotScope;
+use madang_service::service::caller::Caller;
+use madang_service::service::{BotTokenView, ServiceError, SessionView};
 
 use super::dispatch::Operations;
 use super::responses::profile;

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{Service, ServiceError};
 use madang_cluster::Freshness;
 use madang_model::id::RoomId;
 use madang_model::row::MemberState;
+use madang_service::service::caller::Caller;
+use madang_service::service::{Service, ServiceError};
 
 use super::{
     accounts, all_rooms, bots, errors, files, invitations, messages, moderation, notifications, people,

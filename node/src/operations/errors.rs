@@ -1,8 +1,8 @@
 //! Translates errors of the service to errors of the client protocol. Internal errors are logged here, and
 //! nowhere else.
 
-use madang_actors::service::ServiceError;
 use madang_rules::command::Refusal;
+use madang_service::service::ServiceError;
 
 use crate::api::accounts::ClientLimits;
 use crate::api::{ApiError, ErrorKind, Operation};

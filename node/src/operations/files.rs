@@ -1,11 +1,11 @@
 //! The handlers of files. Uploads and downloads come from `api/http/files.rs`, since their bytes are no JSON.
 
-use madang_actors::auth::FileAddress;
-use madang_actors::files::UploadWriter;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{NewUpload, ServiceError};
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{FileKind, FileRow};
+use madang_service::auth::FileAddress;
+use madang_service::files::UploadWriter;
+use madang_service::service::caller::Caller;
+use madang_service::service::{NewUpload, ServiceError};
 
 use super::dispatch::Operations;
 use super::errors;

@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use madang_actors::service::{HistoryPage, MyReactions};
 use madang_cluster::{Freshness, LogPage};
 use madang_rules::event::RoomEvent;
+use madang_service::service::{HistoryPage, MyReactions};
 
 use super::responses::{event, event_for};
 use crate::api::messages;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use madang_actors::service::ServiceError;
-use madang_actors::service::caller::Caller;
 use madang_model::row::RoomLink;
+use madang_service::service::ServiceError;
+use madang_service::service::caller::Caller;
 
 use super::dispatch::Operations;
 use super::room_settings::until_ms;

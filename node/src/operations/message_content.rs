@@ -1,7 +1,5 @@
 //! Translates messages between the client API's types and those of the log.
 
-use madang_actors::service::NewMessage;
-use madang_actors::service::messages::reactions;
 use madang_model::id::{Cid, Emoji, UserId};
 use madang_model::row;
 use madang_model::row::{
@@ -9,6 +7,8 @@ use madang_model::row::{
     Mentions,
 };
 use madang_rules::event::RoomEvent;
+use madang_service::service::NewMessage;
+use madang_service::service::messages::reactions;
 
 use crate::api::messages::{EventKind, Send, content as parts};
 

@@ -1,11 +1,11 @@
 //! The handlers of messages: history, edits, reactions, pins, threads, mentions and receipts.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{MentionPage, MessageAt, MyReactions, PinPage, ReactionPage, ServiceError};
 use madang_cluster::{Freshness, LogPage};
 use madang_model::row;
 use madang_model::row::{EditedTo, Mentions, Switch, VersionRow};
 use madang_rules::event::RoomEvent;
+use madang_service::service::caller::Caller;
+use madang_service::service::{MentionPage, MessageAt, MyReactions, PinPage, ReactionPage, ServiceError};
 
 use super::dispatch::Operations;
 use super::message_content::{content_shown, mentions_asked};

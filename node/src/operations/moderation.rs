@@ -1,7 +1,7 @@
 //! The handlers of room moderation: settings, roles, bans, mutes, the archive and deletion.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{BanView, ServiceError};
+use madang_service::service::caller::Caller;
+use madang_service::service::{BanView, ServiceError};
 
 use super::dispatch::Operations;
 use super::responses::role_asked;

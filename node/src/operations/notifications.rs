@@ -1,7 +1,5 @@
 //! The handlers of notifications, and what devices get of them.
 
-use madang_actors::service::ServiceError;
-use madang_actors::service::caller::Caller;
 use madang_actors::views::PageNotification;
 use madang_model::id::UserId;
 use madang_model::row;
@@ -10,6 +8,8 @@ use madang_model::row::{
     RoomNotifications, ShownInNotification, Switch,
 };
 use madang_rules::command::QuietHoursChange;
+use madang_service::service::ServiceError;
+use madang_service::service::caller::Caller;
 
 use super::dispatch::Operations;
 use super::page_items;

@@ -1,7 +1,7 @@
 //! The caller's own messages, for the export of `api/http/export.rs`.
 
-use madang_actors::service::OwnMessagePage;
-use madang_actors::service::caller::Caller;
+use madang_service::service::OwnMessagePage;
+use madang_service::service::caller::Caller;
 
 use super::dispatch::Operations;
 use super::{errors, responses};

@@ -1,8 +1,8 @@
 //! The handlers of contacts, blocks, the search for people, and privacy.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{ContactStep, ContactView, PeopleList, PersonView, PrivacyView, ServiceError};
 use madang_model::row::{Findable, ReadPrivacy, Relation};
+use madang_service::service::caller::Caller;
+use madang_service::service::{ContactStep, ContactView, PeopleList, PersonView, PrivacyView, ServiceError};
 
 use super::dispatch::Operations;
 use super::page_items;

@@ -1,13 +1,13 @@
 //! The handlers of presence and typing, and presence as clients see it.
 
 use madang_actors::presence::VisiblePresence;
-use madang_actors::service;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{Expiry, ServiceError};
 use madang_actors::typing::Typing;
 use madang_model::id::UserId;
 use madang_model::row::{PresenceRow, Status, Visibility};
 use madang_rules::command::StatusChange;
+use madang_service::service;
+use madang_service::service::caller::Caller;
+use madang_service::service::{Expiry, ServiceError};
 
 use super::dispatch::Operations;
 use super::room_settings::duration;

@@ -2,14 +2,14 @@
 
 use madang_actors::connected_devices::DeviceConnection;
 use madang_actors::presence::Availability;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{MemberViews, MyReactions, NewSession, RoomViews, SentMessage, SessionView};
 use madang_actors::views::{ProfileView, ReadPosition, RoomView};
 use madang_cluster::Freshness;
 use madang_model::id::{FileId, SessionId, UserId};
 use madang_model::row::{BotScope, EventBody, MemberState, Role, RoomKind, RoomLife, Switch, Until};
 use madang_rules::command::Repeat;
 use madang_rules::event::RoomEvent;
+use madang_service::service::caller::Caller;
+use madang_service::service::{MemberViews, MyReactions, NewSession, RoomViews, SentMessage, SessionView};
 
 use super::message_content::{deleted_event, edit_event, message_event, reaction_event};
 use crate::api::people::presence;
@@ -94,7 +94,7 @@ pub(super) fn rooms(page: RoomViews) -> json::Rooms {
 }
 
 pub(super) fn members(page: MemberViews) -> json::Members {
-    let member = |member: madang_actors::service::MemberView| json::Member {
+    let member = |member: madang_service::service::MemberView| json::Member {
         picture: picture_path(&member.user, member.picture),
         user: member.user,
         display_name: member.display_name,

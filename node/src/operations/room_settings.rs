@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use madang_actors::service::Expiry;
 use madang_model::row::{Feature, Features, Retention, Right, Rights, RoomChange, Switch, Until};
+use madang_service::service::Expiry;
 
 use crate::api::fields::DurationMs;
 use crate::api::rooms::moderation as json;

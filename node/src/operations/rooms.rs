@@ -3,11 +3,11 @@
 
 use std::time::Duration;
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{
+use madang_model::row::{MemberState, Until};
+use madang_service::service::caller::Caller;
+use madang_service::service::{
     InvitationView, LinkPreview, LinkView, NewRoom, QuietPeriod, RoomDetails, ServiceError,
 };
-use madang_model::row::{MemberState, Until};
 
 use super::dispatch::Operations;
 use super::notifications::notifications_of;

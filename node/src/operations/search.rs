@@ -1,8 +1,8 @@
 //! The handler of the search for messages.
 
-use madang_actors::search::SearchedContent;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{MyReactions, SearchFor, SearchResults, ServiceError};
+use madang_service::search::SearchedContent;
+use madang_service::service::caller::Caller;
+use madang_service::service::{MyReactions, SearchFor, SearchResults, ServiceError};
 
 use super::dispatch::Operations;
 use super::{page_items, responses};

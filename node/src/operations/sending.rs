@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::ready;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{MessageAt, ServiceError};
+use madang_service::service::caller::Caller;
+use madang_service::service::{MessageAt, ServiceError};
 
 use super::dispatch::{Operations, ResponseFuture};
 use super::message_content::new_message;

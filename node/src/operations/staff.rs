@@ -1,10 +1,10 @@
 //! The handlers of reports, the staff and the audit log.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{AuditView, NewReport, PeopleList, ReportView, ServiceError};
 use madang_model::row::{
     AuditAction, AuditRow, Reason, ReportRow, ReportState, ReportTarget, RoomAuditAction, StaffRole,
 };
+use madang_service::service::caller::Caller;
+use madang_service::service::{AuditView, NewReport, PeopleList, ReportView, ServiceError};
 
 use super::dispatch::Operations;
 use super::page_items;

@@ -1,8 +1,8 @@
 //! The handlers of accounts, as the staff sees and changes them.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::operators::{AccountPage, AccountSummary};
-use madang_actors::service::{AccountView, ServiceError};
+use madang_service::service::caller::Caller;
+use madang_service::service::operators::{AccountPage, AccountSummary};
+use madang_service::service::{AccountView, ServiceError};
 
 use super::dispatch::Operations;
 use super::room_settings::until_ms;

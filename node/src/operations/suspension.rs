@@ -1,7 +1,7 @@
 //! The handlers of suspensions.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{PeopleList, ServiceError};
+use madang_service::service::caller::Caller;
+use madang_service::service::{PeopleList, ServiceError};
 
 use super::dispatch::Operations;
 use super::page_items;

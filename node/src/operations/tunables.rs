@@ -1,9 +1,9 @@
 //! The handlers of the settings that change on the running cluster.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{ServiceError, TunablesView};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::meta::TuningChange;
+use madang_service::service::caller::Caller;
+use madang_service::service::{ServiceError, TunablesView};
 
 use super::dispatch::Operations;
 use crate::api::accounts::Empty;

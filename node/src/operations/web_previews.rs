@@ -1,8 +1,8 @@
 //! The handler of the previews of web pages. Their pictures come from `api/http/web_pictures.rs`.
 
-use madang_actors::auth::WebPictureAddress;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{MessageAt, ServiceError};
+use madang_service::auth::WebPictureAddress;
+use madang_service::service::caller::Caller;
+use madang_service::service::{MessageAt, ServiceError};
 
 use super::dispatch::Operations;
 use crate::api::web_previews::{GetWebPreview, WebPageCard, WebPreview};

@@ -1,9 +1,9 @@
 //! The handlers of the operations on webhooks, and the messages that programs post through them.
 
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{NewReceiver, SentMessage, ServiceError, WebhookMessage, WebhookView};
 use madang_model::id::{LinkCode, LinkId, UserId};
 use madang_model::row;
+use madang_service::service::caller::Caller;
+use madang_service::service::{NewReceiver, SentMessage, ServiceError, WebhookMessage, WebhookView};
 
 use super::dispatch::Operations;
 use super::errors;

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime};
 
-use madang_actors::notifications::PushOutcome;
+use madang_service::notifications::PushOutcome;
 use reqwest::header::{HeaderMap, RETRY_AFTER};
 use reqwest::{RequestBuilder, StatusCode};
 

@@ -4,7 +4,7 @@
 
 use std::time::{Duration, Instant};
 
-use madang_actors::notifications::{PushMessage, PushOutcome};
+use madang_service::notifications::{PushMessage, PushOutcome};
 use parking_lot::Mutex;
 use reqwest::{Client, StatusCode, Url};
 use serde::Deserialize;

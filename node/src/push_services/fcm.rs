@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use madang_actors::notifications::{PushMessage, PushOutcome};
+use madang_service::notifications::{PushMessage, PushOutcome};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, StatusCode, Url};
 use serde::Deserialize;

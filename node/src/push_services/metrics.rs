@@ -1,7 +1,7 @@
 //! Counts attempts by way and outcome.
 
-use madang_actors::notifications::PushOutcome;
 use madang_model::row::PushAddress;
+use madang_service::notifications::PushOutcome;
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;

@@ -3,8 +3,8 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use madang_actors::notifications::{PushMessage, PushText};
 use madang_model::row::{NotificationReason, PushLanguage};
+use madang_service::notifications::{PushMessage, PushText};
 use serde_json::{Value, json};
 use unicode_segmentation::UnicodeSegmentation;
 

@@ -1,8 +1,8 @@
 //! The gateway as its caller sees it. The tests of each way have its requests and answers. All services are on this
 //! machine.
 
-use madang_actors::notifications::PushText;
 use madang_model::row::{NotificationReason, PushLanguage};
+use madang_service::notifications::PushText;
 use madang_test_support::push_service::{Browser, PushService};
 use prometheus_client::encoding::text::encode;
 use prometheus_client::registry::Registry;

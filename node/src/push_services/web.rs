@@ -6,8 +6,8 @@
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use madang_actors::notifications::{PushMessage, PushOutcome};
 use madang_model::row::NotificationReason;
+use madang_service::notifications::{PushMessage, PushOutcome};
 use reqwest::{Method, Url};
 use serde_json::json;
 use tokio::sync::{Semaphore, SemaphorePermit};

@@ -3,7 +3,7 @@
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use madang_actors::notifications::{PushMessage, PushOutcome};
+use madang_service::notifications::{PushMessage, PushOutcome};
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
 

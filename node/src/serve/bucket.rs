@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use madang_actors::files::FileBucket;
 use madang_bucket::{Bucket, BucketOptions};
+use madang_service::files::FileBucket;
 use madang_text::TextProblem;
 
 use super::node::NodeError;

@@ -4,8 +4,8 @@
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
 
-use madang_actors::auth::Passwords;
 use madang_link::LinkTls;
+use madang_service::auth::Passwords;
 
 use super::secret::SecretForms;
 use super::{bucket, options};

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::auth::PasswordOptions;
 use madang_actors::hub::HubOptions;
-use madang_actors::notifications::NotificationOptions;
 use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, TypingOptions};
-use madang_actors::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions, SignUpPolicy};
-use madang_actors::webhooks::WebhookOptions;
 use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
 use madang_link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_model::id::UserId;
 use madang_rules::fault_switch::FaultSwitch;
+use madang_service::auth::PasswordOptions;
+use madang_service::notifications::NotificationOptions;
+use madang_service::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions, SignUpPolicy};
+use madang_service::webhooks::WebhookOptions;
 use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync};
 
 use super::advertise;

@@ -12,7 +12,7 @@ use std::time::Duration;
 use madang_actors::hub::{Hubs, LocalHub, SessionKey};
 use madang_actors::outbound::{Close, CoarseTime};
 use madang_actors::presence::PresenceHandle;
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::expected_bytes::ExpectedOutput;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 
 use super::actor::{SessionParts, SessionShared};
 use crate::edge::SessionLink;

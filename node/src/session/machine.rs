@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use madang_actors::outbound::Close;
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 
 use crate::api::fields::Secret;
 use crate::api::operation::Access;

@@ -1,8 +1,8 @@
 //! Tests of the session machine by scripts of inputs and effects.
 
 use madang_actors::outbound::Close;
-use madang_actors::service::caller::Caller;
 use madang_model::id::{SessionId, UserId};
+use madang_service::service::caller::Caller;
 
 use super::machine::{AfterAnswer, INVALID_IN_A_ROW_MAX, SessionEffect, SessionMachine};
 use crate::api::{ApiError, ErrorKind, IncomingObject};

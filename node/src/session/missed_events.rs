@@ -1,7 +1,7 @@
 //! Encodes the events that a resumed session missed as pushes.
 
 use bytes::Bytes;
-use madang_actors::service::MissedEvents;
+use madang_service::service::MissedEvents;
 
 use super::frame_encoder::encode;
 use crate::api::Push;

@@ -2,8 +2,8 @@
 //! connection is closed.
 
 use madang_actors::hub::{Begun, Hubs};
-use madang_actors::service::ServiceError;
 use madang_model::id::RoomId;
+use madang_service::service::ServiceError;
 
 use crate::api::rooms::Room;
 

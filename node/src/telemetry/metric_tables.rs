@@ -3,14 +3,14 @@
 
 use std::sync::{Arc, OnceLock, Weak};
 
-use madang_actors::files::FileMetrics;
-use madang_actors::notifications::NotificationMetrics;
-use madang_actors::search::SearchMetrics;
-use madang_actors::service::{RoomOrderMetrics, SeenMetrics, Service};
-use madang_actors::webhooks::WebhookMetrics;
 use madang_actors::{ActorMeter, ActorMetrics};
 use madang_cluster::{Cluster, ClusterMetrics};
 use madang_link::LinkMeters;
+use madang_service::files::FileMetrics;
+use madang_service::notifications::NotificationMetrics;
+use madang_service::search::SearchMetrics;
+use madang_service::service::{RoomOrderMetrics, SeenMetrics, Service};
+use madang_service::webhooks::WebhookMetrics;
 use madang_storage::{LogMetrics, LogStore, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 

@@ -1,8 +1,8 @@
 //! Makes a message of what a program posted: a form or JSON, whatever its `Content-Type` says, since `curl -d` calls
 //! everything a form.
 
-use madang_actors::service::WebhookMessage;
 use madang_model::row::Mentions;
+use madang_service::service::WebhookMessage;
 use madang_text::unicode;
 use serde_json::Value;
 

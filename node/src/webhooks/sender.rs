@@ -5,8 +5,8 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_actors::notifications::PushOutcome;
-use madang_actors::webhooks::{WebhookGateway, WebhookRequest};
+use madang_service::notifications::PushOutcome;
+use madang_service::webhooks::{WebhookGateway, WebhookRequest};
 use reqwest::Method;
 use serde::Serialize;
 

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use madang_actors::auth::{FileAddress, SessionToken, SignedTicket};
 use madang_model::id::{FileId, RoomId};
+use madang_service::auth::{FileAddress, SessionToken, SignedTicket};
 use madang_test_support::ask_until;
 use madang_test_support::push_service::PushService;
 use reqwest::{Method, StatusCode};

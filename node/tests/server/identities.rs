@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use futures_util::future::join_all;
 use jsonwebtoken::Algorithm;
-use madang_actors::service::VouchedIdentity;
 use madang_node::config::{Config, Jwt, Openid};
+use madang_service::service::VouchedIdentity;
 use madang_test_support::issuer::{AUDIENCE, ISSUER, Issuer, SECRET, claims_with, now_s};
 use madang_test_support::push_service::PushService as KeyServer;
 use reqwest::{Client as Http, StatusCode};

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use madang_actors::auth::{PasswordForm, PasswordOptions, Passwords};
 use madang_cluster::{Cluster, ClusterOptions};
 use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{RoomKind, Switch};
 use madang_rules::command::{AccountOp, MessageOp, Op, RoomOp, StandsIn};
+use madang_service::auth::{PasswordForm, PasswordOptions, Passwords};
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::ask_until;
 use serde_json::json;

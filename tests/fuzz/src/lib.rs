@@ -9,9 +9,9 @@ mod target;
 
 pub use target::FuzzTarget;
 
-use madang_actors::service::fuzz as service;
 use madang_link::fuzz as link;
 use madang_node::{client, config, edge, identity, import, stomp, web_previews};
+use madang_service::service::fuzz as service;
 
 use target::{binary, bytes, text};
 

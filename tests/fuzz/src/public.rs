@@ -2,7 +2,6 @@
 
 use std::fmt::{Debug, Display};
 
-use madang_actors::auth::{SessionToken, SignedTicket};
 use madang_actors::feed_position::Cursors;
 use madang_link::pem;
 use madang_loadtest::irc::ChannelLog;
@@ -20,6 +19,7 @@ use madang_node::api::{IncomingObject, Operation, Request};
 use madang_node::webhooks::payload;
 use madang_rules::command::{Command, CommandBatch};
 use madang_rules::meta::MetaRow;
+use madang_service::auth::{SessionToken, SignedTicket};
 use madang_storage::{KeyBuilder, KeyReader};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -11,7 +11,7 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::stream;
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 use serde_json::{Map, Value, json};
 
 use super::state::HttpState;

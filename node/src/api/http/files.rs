@@ -12,8 +12,8 @@ mod upload_body;
 
 use actix_web::http::Method;
 use actix_web::{HttpRequest, HttpResponse, guard, web};
-use madang_actors::service::caller::Caller;
 use madang_model::id::{FileId, RoomId};
+use madang_service::service::caller::Caller;
 
 use super::handle::caller;
 use super::problem;

@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_actors::service::WebhookMessage;
 use madang_model::id::LinkCode;
+use madang_service::service::WebhookMessage;
 
 use super::body::read_any_body;
 use super::handle::idempotency_key;

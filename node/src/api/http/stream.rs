@@ -19,7 +19,7 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::Stream;
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 use serde::Deserialize;
 use tokio::time::{Instant, Sleep, sleep};
 

@@ -2,7 +2,7 @@
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_actors::auth::WebPictureAddress;
+use madang_service::auth::WebPictureAddress;
 use serde::Deserialize;
 
 use super::problem;

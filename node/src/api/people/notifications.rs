@@ -1,7 +1,7 @@
 //! Requests and responses of notifications: what calls the user, on which devices, and the inbox.
 
-use madang_actors::notifications::is_time_zone;
 use madang_model::id::{RoomId, UserId};
+use madang_service::notifications::is_time_zone;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

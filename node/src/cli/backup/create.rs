@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use indicatif::HumanBytes;
-use madang_actors::files::read_stored;
 use madang_cluster::{BackupCut, BackupPart, Operator, stored_files, unpack_part};
 use madang_model::id::ShardId;
 use madang_model::row::{FileHash, StoredFile, table};
+use madang_service::files::read_stored;
 
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;

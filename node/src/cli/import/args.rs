@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use anyhow::bail;
 use clap::ValueEnum;
 use jiff::tz::TimeZone;
-use madang_actors::service::import::TakenNames;
 use madang_model::id::UserId;
+use madang_service::service::import::TakenNames;
 
 use crate::cli::operator::contact::ContactFlags;
 use crate::import::{ChatExport, EXPORTER_NAMES, ReadOptions};

@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 
 use anyhow::bail;
-use madang_actors::service::import::client::{self, ImportedAccounts};
-use madang_actors::service::import::{ImportedPerson, PEOPLE_AT_ONCE_MAX, TakenNames};
 use madang_cluster::Operator;
 use madang_model::id::UserId;
+use madang_service::service::import::client::{self, ImportedAccounts};
+use madang_service::service::import::{ImportedPerson, PEOPLE_AT_ONCE_MAX, TakenNames};
 
 use super::args::TakenNamesChoice;
 use crate::cli::operator::{patiently, stopped};

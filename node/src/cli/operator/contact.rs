@@ -5,11 +5,11 @@ use std::net::SocketAddr;
 
 use madang_actors::hot_rooms;
 use madang_actors::hot_rooms::HotRooms;
-use madang_actors::service::operators::AccountRefusal;
-use madang_actors::service::operators::client::Answered;
 use madang_cluster::{ClusterError, FormatView, Operator, Overview};
 use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
+use madang_service::service::operators::AccountRefusal;
+use madang_service::service::operators::client::Answered;
 
 use crate::cli::settings::SettingFlags;
 use crate::config::address::{host_and_port, reachable};

@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use anyhow::bail;
 use clap::{Subcommand, ValueEnum};
-use madang_actors::service::operators::client;
 use madang_model::id::{LinkId, UserId};
 use madang_model::row::StaffRole;
+use madang_service::service::operators::client;
 
 use super::contact::{ContactFlags, OperatorContact};
 use super::remove::is_yes;

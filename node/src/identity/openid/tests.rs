@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use jsonwebtoken::Algorithm;
-use madang_actors::service::VouchedIdentity;
 use madang_rules::meta::ClusterKey;
+use madang_service::service::VouchedIdentity;
 use madang_test_support::issuer::{Issuer, now_s};
 use madang_test_support::push_service::{PushService as Server, Received};
 use parking_lot::Mutex;

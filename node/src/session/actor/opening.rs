@@ -5,10 +5,10 @@ use std::rc::Rc;
 use madang_actors::feed_position::Positions;
 use madang_actors::hub::Begun;
 use madang_actors::outbound::Close;
-use madang_actors::service::caller::Caller;
-use madang_actors::service::{ResumeLimits, Resumed, RoomList, ServiceError};
 use madang_cluster::Freshness;
 use madang_model::id::RoomId;
+use madang_service::service::caller::Caller;
+use madang_service::service::{ResumeLimits, Resumed, RoomList, ServiceError};
 
 use super::{HubRegistration, SessionShared};
 use crate::api::accounts::{ClientLimits, Connected, Resume};

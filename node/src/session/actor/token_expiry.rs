@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::Either;
 use madang_actors::outbound::Close;
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 use tokio::sync::oneshot;
 
 use super::SessionShared;

@@ -8,11 +8,11 @@ use actix_web::http::header::{self, ByteRangeSpec, EntityTag, Header, IfNoneMatc
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::{Stream, stream};
-use madang_actors::auth::FileAddress;
-use madang_actors::files::FileReader;
-use madang_actors::service::caller::Caller;
 use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use madang_model::row::{FileRow, PreviewSize, StoredFile};
+use madang_service::auth::FileAddress;
+use madang_service::files::FileReader;
+use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
 use super::{FileResponse, answer, headers, operations, room_and_file, session};

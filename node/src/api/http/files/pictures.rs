@@ -8,8 +8,8 @@ use std::time::Duration;
 use actix_web::body::SizedStream;
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_actors::service::{Service, ServiceError};
 use madang_model::id::{FileId, UserId};
+use madang_service::service::{Service, ServiceError};
 use tokio::runtime::Handle;
 
 use super::download::{POLICY, parts};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_actors::service::{NewUpload, UploadState};
+use madang_service::service::{NewUpload, UploadState};
 
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, room, session};

@@ -5,7 +5,7 @@ use std::time::Duration;
 use actix_web::web;
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt;
-use madang_actors::files::UploadWriter;
+use madang_service::files::UploadWriter;
 use tokio::time::{Instant, timeout_at};
 
 use crate::api::http::problem::HttpRefusal;

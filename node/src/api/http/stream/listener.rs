@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use actix_web::HttpRequest;
 use madang_actors::outbound::CoarseTime;
-use madang_actors::service::caller::Caller;
+use madang_service::service::caller::Caller;
 
 use crate::api::http::state::HttpState;
 use crate::api::{ApiError, ErrorKind};

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use madang_actors::service::operators::client;
 use madang_cluster::Overview;
 use madang_model::id::LinkId;
 use madang_model::row::RoomLink;
+use madang_service::service::operators::client;
 use serde::Serialize;
 
 use super::{said, shown, text};

@@ -1,8 +1,8 @@
 //! Accounts as `madang user` prints them with `--json`. A field never changes its name or meaning.
 
-use madang_actors::service::operators::{AccountDetails, AccountSummary};
 use madang_model::id::UserId;
 use madang_model::row::StaffRole;
+use madang_service::service::operators::{AccountDetails, AccountSummary};
 use serde::Serialize;
 
 /// A page of accounts.

@@ -1,0 +1,143 @@
+//! Requests about files between nodes, as MessagePack. The number of a variant (its serde name) and the order
+//! of fields never change.
+
+use bytes::Bytes;
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{FileHash, StoredFile};
+use serde::{Deserialize, Serialize};
+
+/// What is known about an upload when it begins.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UploadAbout {
+    /// The room.
+    pub room: RoomId,
+    /// Who uploads.
+    pub user: UserId,
+    /// The size of the whole file.
+    pub bytes: u64,
+    /// Its name for people.
+    pub name: String,
+    /// Its type, as the client says.
+    pub declared_type: String,
+    /// When it began, milliseconds since the epoch.
+    pub at_ms: u64,
+}
+
+/// A request to a node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum FileRequest {
+    /// Expect an upload.
+    #[serde(rename = "1")]
+    Begin { file: FileId, about: UploadAbout },
+    /// What is there of an upload?
+    #[serde(rename = "2")]
+    Look(FileId),
+    /// The next part of an upload. A part of an older writer is refused.
+    #[serde(rename = "3")]
+    Append { file: FileId, writer: u64, at: u64, bytes: Bytes },
+    /// A part of an upload.
+    #[serde(rename = "4")]
+    ReadUpload { file: FileId, at: u64 },
+    /// The upload is not needed any more.
+    #[serde(rename = "5")]
+    RemoveUpload(FileId),
+    /// Store these bytes. `upload` may have them; else one of the nodes in `from` has.
+    #[serde(rename = "6")]
+    Keep { stored: StoredFile, upload: Option<FileId>, from: Vec<u64> },
+    /// A part of a stored file.
+    #[serde(rename = "7")]
+    Read { hash: FileHash, at: u64 },
+    /// Which files do you still need from others?
+    #[serde(rename = "8")]
+    Missing,
+    /// The same, and when did you look?
+    #[serde(rename = "9")]
+    Compared,
+}
+
+/// The answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum FileReply {
+    /// Done; stored on stable storage, for `Keep`.
+    #[serde(rename = "1")]
+    Done,
+    /// What is there of the upload, and how much.
+    #[serde(rename = "2")]
+    Upload(Option<(UploadAbout, u64)>),
+    /// The part; `None`: this node does not have the file.
+    #[serde(rename = "3")]
+    Part(Option<Bytes>),
+    /// `Keep` goes on: ask again.
+    #[serde(rename = "4")]
+    Working,
+    /// A newer writer continues the upload.
+    #[serde(rename = "5")]
+    Superseded,
+    /// The disk has no space for it.
+    #[serde(rename = "6")]
+    Full(String),
+    /// The files that the node lacks.
+    #[serde(rename = "7")]
+    Missing(Vec<FileHash>),
+    /// How much there is of the upload after `Append`; `None`: there is no such upload.
+    #[serde(rename = "8")]
+    Length(Option<u64>),
+    /// The files that the node lacks, as of this version of META.
+    #[serde(rename = "9")]
+    Compared { version: u64, missing: Vec<FileHash> },
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_actors::wire::read;
+
+    use super::*;
+    use crate::test_values::check;
+
+    #[test]
+    fn what_is_said_about_files_never_changes() {
+        let (file, room) = (FileId([7; 16]), RoomId([8; 16]));
+        let id = |byte: u8| format!("c410{}", format!("{byte:02x}").repeat(16));
+        let hash = format!("c420{}", "09".repeat(32));
+        let about = UploadAbout {
+            room,
+            user: UserId::parse("jun").unwrap(),
+            bytes: 5,
+            name: "n".into(),
+            declared_type: "m".into(),
+            at_ms: 6,
+        };
+        let told = format!("96{}a36a756e05a16ea16d06", id(8));
+        check(&FileRequest::Begin { file, about: about.clone() }, &format!("81a13192{}{told}", id(7)));
+        check(&FileRequest::Look(file), &format!("81a132{}", id(7)));
+        let bytes = Bytes::from_static(b"x");
+        let part = FileRequest::Append { file, writer: 1, at: 2, bytes: bytes.clone() };
+        check(&part, &format!("81a13394{}0102c40178", id(7)));
+        check(&FileRequest::ReadUpload { file, at: 3 }, &format!("81a13492{}03", id(7)));
+        check(&FileRequest::RemoveUpload(file), &format!("81a135{}", id(7)));
+        let stored = StoredFile { hash: FileHash([9; 32]), bytes: 4 };
+        let keep = FileRequest::Keep { stored, upload: Some(file), from: vec![1] };
+        check(&keep, &format!("81a1369392{hash}04{}9101", id(7)));
+        check(&FileRequest::Read { hash: stored.hash, at: 3 }, &format!("81a13792{hash}03"));
+        check(&FileRequest::Missing, "a138");
+        check(&FileRequest::Compared, "a139");
+        check(&FileReply::Done, "a131");
+        check(&FileReply::Upload(Some((about, 2))), &format!("81a13292{told}02"));
+        check(&FileReply::Part(Some(bytes)), "81a133c40178");
+        check(&FileReply::Working, "a134");
+        check(&FileReply::Superseded, "a135");
+        check(&FileReply::Full("f".into()), "81a136a166");
+        check(&FileReply::Missing(vec![stored.hash]), &format!("81a13791{hash}"));
+        check(&FileReply::Length(Some(3)), "81a13803");
+        let compared = FileReply::Compared { version: 5, missing: vec![stored.hash] };
+        check(&compared, &format!("81a139920591{hash}"));
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn arbitrary_bytes_are_refused_or_read(bytes: Vec<u8>) {
+            let _ = read::<FileRequest>(&bytes);
+            let _ = read::<FileReply>(&bytes);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+//! What clients can ask for, above the actors: the operations on accounts, rooms and messages, and what follows the feeds
+//! for them.
+//!
+//! Absent on purpose: sockets and JSON, which belong to the node, and decisions about rooms and accounts, which the
+//! rules make.
+//!
+//! Reading order: [`auth`] (passwords and tokens), [`files`] (uploaded files), [`search`], [`notifications`],
+//! [`webhooks`] (posts events to programs), and on top [`service`].
+
+pub mod auth;
+mod feed_gathering;
+pub mod files;
+pub mod notifications;
+pub mod search;
+pub mod service;
+#[cfg(test)]
+mod test_values;
+pub mod webhooks;

@@ -1,0 +1,168 @@
+//! Notifications: who is called, when, and how.
+//!
+//! The leader of a room's shard finds the people whom an event concerns (`concerned`, `follower`) and tells
+//! their homes, the leaders of their shards. There one function decides (`decision`), and the state machine
+//! stores what follows: an entry in the inbox, and a notification in a queue. The home works that queue off
+//! (`queue`, `delivery`): open pages are asked first, then push services.
+//!
+//! Both leaders store how far they are, so a new one goes on from there. It repeats what the one before did
+//! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
+//!
+//! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
+//! `gathered`, `follower`, `home`, `focus`, `queue`, `delivery`, `text`, `peers`.
+
+mod concerned;
+mod decision;
+mod delivery;
+mod focus;
+mod follower;
+mod gathered;
+mod home;
+mod metrics;
+mod peers;
+mod push;
+mod queue;
+mod quiet_hours;
+mod text;
+mod wire;
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use madang_actors::connected_devices::Devices;
+use madang_actors::feed_subscription::TaskGuard;
+use madang_actors::frame_encoder::FrameEncoder;
+use madang_actors::hot_rooms::HotRoomReporter;
+use madang_actors::hub::Hubs;
+use madang_cluster::{Cluster, ServiceId};
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{NotificationReason, NotificationSubject};
+use parking_lot::Mutex;
+use tokio::sync::{Notify, Semaphore, mpsc};
+
+use focus::FocusTable;
+use metrics::NotificationCounters;
+use wire::{NotificationRequest, UserNotice};
+
+pub use metrics::NotificationMetrics;
+pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays};
+pub use quiet_hours::is_time_zone;
+
+/// The first format version with notifications.
+pub const NOTIFICATIONS_SINCE_FORMAT: u32 = 4;
+
+/// How long things take.
+#[derive(Debug, Clone, Copy)]
+pub struct NotificationOptions {
+    /// After how long somebody is called who seemed to look at the room, unless they have read by then.
+    pub later: Duration,
+    /// How long a device that shows a room counts as looking after its last real input.
+    pub focus: Duration,
+    /// How long an open page may take to show a notification itself.
+    pub page_answer: Duration,
+    /// How often a notification is tried at a push service that fails.
+    pub tries_max: u32,
+}
+
+/// What notifications depend on.
+pub struct NotificationParts {
+    /// The cluster.
+    pub cluster: Cluster,
+    /// The connections of this node.
+    pub hubs: Hubs,
+    /// Which devices are connected.
+    pub devices: Devices,
+    /// Encodes what open pages get.
+    pub encoder: Arc<dyn FrameEncoder>,
+    /// Knows the hot rooms.
+    pub heats: HotRoomReporter,
+    /// The push services.
+    pub gateway: Arc<dyn PushGateway>,
+}
+
+/// The notifications of a node. Clones share everything.
+#[derive(Clone)]
+pub struct Notifications(Arc<NotificationsShared>, Arc<Mutex<Vec<TaskGuard>>>);
+
+struct NotificationsShared {
+    parts: NotificationParts,
+    options: NotificationOptions,
+    focus: FocusTable,
+    /// For each shard: wakes the task that works its queue off.
+    queued: Vec<Notify>,
+    /// Who waits for the open pages of a user to show a notification, by its id.
+    shown: Mutex<HashMap<(UserId, String), mpsc::UnboundedSender<SessionId>>>,
+    counters: NotificationCounters,
+    /// Commands on notifications take turns.
+    turns: Semaphore,
+}
+
+impl Notifications {
+    /// Starts to call people. Must be called on a tokio runtime.
+    pub fn start(parts: NotificationParts, options: NotificationOptions) -> Self {
+        let cluster = parts.cluster.clone();
+        let shared = Arc::new(NotificationsShared {
+            options,
+            focus: FocusTable::default(),
+            queued: cluster.slots().all().map(|_| Notify::new()).collect(),
+            shown: Mutex::default(),
+            counters: NotificationCounters::default(),
+            turns: Semaphore::new(1),
+            parts,
+        });
+        cluster
+            .serve(ServiceId::NOTIFICATIONS, Arc::new(peers::NotificationsForPeers(Arc::downgrade(&shared))));
+        let follow = |shard| TaskGuard::start(follower::run(Arc::downgrade(&shared), shard));
+        let work_off = |shard| TaskGuard::start(queue::run(Arc::downgrade(&shared), shard));
+        let tasks = cluster.slots().all().flat_map(|shard| [follow(shard), work_off(shard)]).collect();
+        Self(shared, Arc::new(Mutex::new(tasks)))
+    }
+
+    /// Calls nobody any more. What is under way stays in the queues, for the nodes that lead next.
+    pub fn stop(&self) {
+        self.1.lock().clear();
+    }
+
+    /// The push services.
+    pub fn gateway(&self) -> &dyn PushGateway {
+        &*self.0.parts.gateway
+    }
+
+    /// A device shows this room, and its user has just done something there; `None`: it shows none.
+    pub fn focus(&self, user: &UserId, session: SessionId, room: Option<RoomId>) {
+        let now_ms = self.0.parts.cluster.now_ms();
+        let lease_ms = u64::try_from(self.0.options.focus.as_millis()).unwrap_or(u64::MAX);
+        self.0.focus.set(user, session, room, (now_ms, now_ms.saturating_add(lease_ms)));
+    }
+
+    /// Something that is in no room's log concerns a user. If this is lost, nobody repeats it.
+    pub(crate) async fn concern(
+        &self,
+        to: &UserId,
+        subject: NotificationSubject,
+        reason: NotificationReason,
+        by: &UserId,
+    ) {
+        let cluster = &self.0.parts.cluster;
+        if cluster.format_version() < NOTIFICATIONS_SINCE_FORMAT {
+            return;
+        }
+        let (to, by, at_ms) = (to.clone(), by.clone(), cluster.now_ms());
+        let home = cluster.slots().of_user(&to);
+        let notice = UserNotice { to, subject, reason, by, seq: 0, at_ms, is_hot: false };
+        if let Err(error) = self.0.ask_home(home, NotificationRequest::Take(Vec::new(), vec![notice])).await {
+            tracing::debug!(%error, "a user is not told what concerns them");
+        }
+    }
+
+    /// An open page showed a notification itself.
+    pub async fn shown(&self, user: &UserId, session: SessionId, id: String) {
+        self.0.page_showed(user, session, id).await;
+    }
+
+    /// Takes a snapshot of the counters.
+    pub fn metrics(&self) -> NotificationMetrics {
+        self.0.counters.read()
+    }
+}

@@ -1,0 +1,152 @@
+//! Gathers what a shard's feed means for notifications. The busier the shard, the longer: of many messages of a room only
+//! the newest is looked at, so its members are read once for all of them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::EventBody;
+use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
+use tokio::sync::broadcast::Receiver;
+use tokio::sync::broadcast::error::RecvError;
+use tokio::time::{Instant, timeout};
+
+use super::concerned;
+use super::wire::RoomRead;
+use crate::feed_gathering::next_before;
+
+/// From so many events on, they are gathered for so long …
+const GATHERED_FOR: [(usize, Duration); 3] =
+    [(0, Duration::from_millis(50)), (10, Duration::from_millis(250)), (100, Duration::from_secs(1))];
+/// … or until so many events and read markers are kept.
+const GATHERED_MAX: usize = 1_000;
+
+/// What was gathered from a feed.
+#[derive(Default)]
+pub(super) struct GatheredEvents {
+    /// By room and seq. Plain messages of a room say the same to everybody: they have no seq here, and the newest stays.
+    events: BTreeMap<(RoomId, Option<u64>), Arc<RoomEvent>>,
+    /// Events that were added, also those that did not stay.
+    count: usize,
+    reads: BTreeMap<(UserId, RoomId), u64>,
+    /// The position of the newest event.
+    pub(super) pos: u64,
+}
+
+impl GatheredEvents {
+    /// Returns false if the feed has skipped something.
+    fn add(&mut self, batch: &FeedBatch) -> bool {
+        for event in batch.events.iter() {
+            match event {
+                ShardEvent::Room(event) if event.row.body.is_imported() => {
+                    self.pos = self.pos.max(event.row.pos);
+                }
+                ShardEvent::Room(event) => {
+                    self.pos = self.pos.max(event.row.pos);
+                    // Whoever sends something has read all before it, and who answers an invitation needs it no more.
+                    let has_read = matches!(
+                        event.row.body,
+                        EventBody::Message { .. } | EventBody::Joined | EventBody::Left
+                    );
+                    if has_read {
+                        self.reads.insert((event.row.user.clone(), event.room), event.seq);
+                    }
+                    if concerned::may_concern(&event.row.body) {
+                        self.keep(event);
+                    }
+                }
+                // All is read.
+                ShardEvent::Read { user, room, read_seq, unread: 0, .. } => {
+                    self.reads.insert((user.clone(), *room), *read_seq);
+                }
+                ShardEvent::Skipped => return false,
+                _ => {}
+            }
+        }
+        true
+    }
+
+    /// Adds an event. Those of a room must come in their order.
+    pub(super) fn keep(&mut self, event: &Arc<RoomEvent>) {
+        let is_plain = matches!(event.row.body, EventBody::Message { extra: None, .. });
+        self.events.insert((event.room, (!is_plain).then_some(event.seq)), Arc::clone(event));
+        self.count += 1;
+    }
+
+    /// What people have read, and the events to look at, in the order of the feed.
+    pub(super) fn into_parts(self) -> (Vec<RoomRead>, Vec<Arc<RoomEvent>>) {
+        let reads = self.reads.into_iter().map(|((user, room), seq)| RoomRead { user, room, seq });
+        let mut events: Vec<_> = self.events.into_values().collect();
+        events.sort_by_key(|event| event.row.pos);
+        (reads.collect(), events)
+    }
+
+    /// How long after the first event to go on. `None`: no longer, so much is here.
+    fn gathers_for(&self) -> Option<Duration> {
+        let step = GATHERED_FOR.iter().rfind(|(from, _)| self.count >= *from)?;
+        (self.events.len() + self.reads.len() < GATHERED_MAX).then_some(step.1)
+    }
+}
+
+/// The next events, gathered for a moment; none, if the first does not come `within`. `None`: the feed has skipped some.
+pub(super) async fn gather(feed: &mut Receiver<FeedBatch>, within: Duration) -> Option<GatheredEvents> {
+    let mut gathered = GatheredEvents::default();
+    let Ok(mut next) = timeout(within, feed.recv()).await else { return Some(gathered) };
+    let begun = Instant::now();
+    loop {
+        match next {
+            Ok(batch) if gathered.add(&batch) => {}
+            Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed) => return None,
+        }
+        let Some(gathered_for) = gathered.gathers_for() else { return Some(gathered) };
+        match next_before(begun + gathered_for, feed).await {
+            Some(more) => next = more,
+            None => return Some(gathered),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::id::ShardId;
+
+    use super::*;
+    use crate::test_values::{event, user};
+
+    fn message(room: u16, seq: u64, pos: u64) -> RoomEvent {
+        let room = RoomId(u128::from(room).to_be_bytes());
+        let mut message = (*event(room, seq, &user("jun"), "hi")).clone();
+        message.row.pos = pos;
+        message
+    }
+
+    fn gathered(events: impl IntoIterator<Item = RoomEvent>) -> GatheredEvents {
+        let events = events.into_iter().map(|event| ShardEvent::Room(Arc::new(event)));
+        let mut gathered = GatheredEvents::default();
+        assert!(gathered.add(&FeedBatch { shard: ShardId(0), events: Arc::new(events.collect()) }));
+        gathered
+    }
+
+    #[test]
+    fn of_plain_messages_the_newest_of_each_room_stays_and_all_others_in_order() {
+        let invitation = |seq, pos| {
+            let mut event = message(2, seq, pos);
+            event.row.body = EventBody::Invited { target: user("mia") };
+            event
+        };
+        let events =
+            [message(2, 1, 1), invitation(2, 2), invitation(3, 3), message(2, 4, 4), message(1, 1, 5)];
+        let (reads, events) = gathered(events).into_parts();
+        assert_eq!(events.iter().map(|event| event.row.pos).collect::<Vec<_>>(), [2, 3, 4, 5]);
+        assert_eq!(reads.iter().map(|read| read.seq).collect::<Vec<_>>(), [1, 4]);
+    }
+
+    #[test]
+    fn a_busy_shard_is_gathered_for_longer_unless_much_has_to_be_kept() {
+        let in_one_room = |count| gathered((1..=count).map(|seq| message(1, seq, seq))).gathers_for();
+        let waits = [1, 9, 10, 99, 100, 5_000].map(|count| in_one_room(count).unwrap().as_millis());
+        assert_eq!(waits, [50, 50, 250, 250, 1_000, 1_000]);
+        assert_eq!(gathered((0..500).map(|room| message(room, 1, room.into()))).gathers_for(), None);
+    }
+}

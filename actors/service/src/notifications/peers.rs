@@ -1,0 +1,171 @@
+//! Asks other nodes, and answers them.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::FutureExt;
+use futures_util::future::{BoxFuture, join_all};
+use madang_actors::views::PageNotification;
+use madang_actors::wire;
+use madang_cluster::{ClusterError, Leader, PeerService, ServiceId};
+use madang_model::id::{RoomId, SessionId, ShardId, UserId};
+use tokio::time::timeout;
+
+use super::NotificationsShared;
+use super::metrics::count;
+use super::wire::{NotificationReply, NotificationRequest};
+
+/// How long another node may take to answer.
+const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
+/// How long a node may take to say who looks at a room. Then it counts as nobody.
+const LOOKED_WITHIN: Duration = Duration::from_secs(1);
+
+/// Answers other nodes. The reference is weak, because the cluster holds this handler and the notifications hold
+/// the cluster.
+pub(super) struct NotificationsForPeers(pub(super) Weak<NotificationsShared>);
+
+impl PeerService for NotificationsForPeers {
+    fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
+        let shared = self.0.upgrade();
+        async move {
+            let shared = shared.ok_or("this node is stopping")?;
+            let asked = wire::read(&payload).map_err(|error| error.to_string())?;
+            let reply = shared.answer(asked).await.map_err(|error| error.to_string())?;
+            wire::write(&reply).map_err(|error| error.to_string())
+        }
+        .boxed()
+    }
+}
+
+impl NotificationsShared {
+    /// Carries out a request of another node, or of this one.
+    async fn answer(self: &Arc<Self>, asked: NotificationRequest) -> Result<NotificationReply, ClusterError> {
+        match asked {
+            NotificationRequest::Take(reads, notices) => {
+                self.take(reads, notices).await?;
+                Ok(NotificationReply::Done)
+            }
+            NotificationRequest::Looking(asked) => Ok(NotificationReply::Looking(self.looking_here(&asked))),
+            NotificationRequest::Show(notification) => {
+                Ok(NotificationReply::Connected(self.show_here(&notification)))
+            }
+            NotificationRequest::Shown { user, id, session } => {
+                self.confirm(user, id, session);
+                Ok(NotificationReply::Done)
+            }
+        }
+    }
+
+    /// Asks one node, which may be this one.
+    fn ask(
+        self: &Arc<Self>,
+        node: u64,
+        request: NotificationRequest,
+    ) -> BoxFuture<'_, Result<NotificationReply, ClusterError>> {
+        if node == self.parts.cluster.node_id() {
+            return self.answer(request).boxed();
+        }
+        self.ask_other(node, request).boxed()
+    }
+
+    async fn ask_other(
+        &self,
+        node: u64,
+        request: NotificationRequest,
+    ) -> Result<NotificationReply, ClusterError> {
+        let cluster = &self.parts.cluster;
+        let odd = |error: wire::WireError| ClusterError::Unavailable { why: error.to_string() };
+        let request = cluster.request(node, ServiceId::NOTIFICATIONS, wire::write(&request).map_err(odd)?);
+        let late = |_| ClusterError::Unavailable { why: format!("node {node} does not answer") };
+        let answer = timeout(ANSWERED_WITHIN, request).await.map_err(late)??;
+        wire::read(&answer).map_err(odd)
+    }
+
+    /// Asks the home of the users of a shard.
+    pub(super) async fn ask_home(
+        self: &Arc<Self>,
+        shard: ShardId,
+        request: NotificationRequest,
+    ) -> Result<(), ClusterError> {
+        let leader = *self.parts.cluster.leader(shard)?.borrow();
+        let node = match leader {
+            Leader::Here => self.parts.cluster.node_id(),
+            Leader::Node(node) => node,
+            Leader::Unknown => {
+                return Err(ClusterError::Unavailable { why: format!("shard {shard} has no leader") });
+            }
+        };
+        self.ask(node, request).await.map(|_done| ())
+    }
+
+    fn all_nodes(&self) -> Vec<u64> {
+        let others = self.parts.cluster.peers().borrow().clone();
+        others.into_iter().chain([self.parts.cluster.node_id()]).collect()
+    }
+
+    /// Which of these users have a device that shows the room, on whichever node. One request to each node,
+    /// however many devices there are.
+    pub(super) async fn looking(self: &Arc<Self>, asked: Vec<(UserId, RoomId)>) -> Vec<bool> {
+        let mut looking = vec![false; asked.len()];
+        if asked.is_empty() {
+            return looking;
+        }
+        let answers = self.all_nodes().into_iter().map(|node| {
+            let request = NotificationRequest::Looking(asked.clone());
+            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
+        });
+        for answer in join_all(answers).await {
+            if let Ok(Ok(NotificationReply::Looking(there))) = answer {
+                looking.iter_mut().zip(there).for_each(|(looks, there)| *looks |= there);
+            }
+        }
+        looking
+    }
+
+    fn looking_here(&self, asked: &[(UserId, RoomId)]) -> Vec<bool> {
+        let now_ms = self.parts.cluster.now_ms();
+        asked.iter().map(|(user, room)| self.focus.is_looking(user, room, now_ms)).collect()
+    }
+
+    /// Shows a notification on all open pages of the user. Returns the connected devices.
+    pub(super) async fn show(self: &Arc<Self>, notification: &PageNotification) -> Vec<SessionId> {
+        let answers = self.all_nodes().into_iter().map(|node| {
+            let request = NotificationRequest::Show(Box::new(notification.clone()));
+            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
+        });
+        let mut connected = Vec::new();
+        for answer in join_all(answers).await {
+            if let Ok(Ok(NotificationReply::Connected(there))) = answer {
+                connected.extend(there);
+            }
+        }
+        connected
+    }
+
+    fn show_here(&self, notification: &PageNotification) -> Vec<SessionId> {
+        let connected = self.parts.devices.connected_here(&notification.to);
+        if !connected.is_empty() {
+            let frame = self.parts.encoder.notification(notification);
+            self.parts.hubs.deliver_user(&notification.to, None, &frame);
+        }
+        connected
+    }
+
+    /// Tells the user's home that a page showed a notification.
+    pub(super) async fn page_showed(self: &Arc<Self>, user: &UserId, session: SessionId, id: String) {
+        let (shard, user) = (self.parts.cluster.slots().of_user(user), user.clone());
+        // If this is lost, the device gets the same notification once more, and knows it by its id.
+        if let Err(error) = self.ask_home(shard, NotificationRequest::Shown { user, id, session }).await {
+            tracing::debug!(%error, "the home does not hear that a page showed a notification");
+        }
+    }
+
+    fn confirm(&self, user: UserId, id: String, session: SessionId) {
+        if let Some(waiting) = self.shown.lock().get(&(user, id))
+            && waiting.send(session).is_ok()
+        {
+            count(&self.counters.shown);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! What nodes say to each other about notifications, as MessagePack. The number of a variant (its serde name)
+//! and the order of fields never change.
+
+use madang_actors::views::PageNotification;
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::{NotificationReason, NotificationSubject};
+use serde::{Deserialize, Serialize};
+
+/// Something that concerns a user, on its way to the user's home.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct UserNotice {
+    /// Whom it concerns.
+    pub(super) to: UserId,
+    /// What it is about.
+    pub(super) subject: NotificationSubject,
+    /// Why it concerns the user.
+    pub(super) reason: NotificationReason,
+    /// Who caused it.
+    pub(super) by: UserId,
+    /// Seq of the event in the room; 0: none.
+    pub(super) seq: u64,
+    /// When it happened, milliseconds since the epoch.
+    pub(super) at_ms: u64,
+    /// Whether the room is hot.
+    pub(super) is_hot: bool,
+}
+
+/// A user has read all of a room, up to this seq.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct RoomRead {
+    pub(super) user: UserId,
+    pub(super) room: RoomId,
+    pub(super) seq: u64,
+}
+
+/// A request to another node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum NotificationRequest {
+    /// To the home of these users: first what they have read, then what concerns them.
+    #[serde(rename = "1")]
+    Take(Vec<RoomRead>, Vec<UserNotice>),
+    /// Which of these users have a device there that shows the room?
+    #[serde(rename = "2")]
+    Looking(Vec<(UserId, RoomId)>),
+    /// Show this on the pages that the user has open there.
+    #[serde(rename = "3")]
+    Show(Box<PageNotification>),
+    /// To the user's home: a page showed the notification.
+    #[serde(rename = "4")]
+    Shown { user: UserId, id: String, session: SessionId },
+}
+
+/// The answer of a node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum NotificationReply {
+    #[serde(rename = "1")]
+    Done,
+    /// In the order of the request.
+    #[serde(rename = "2")]
+    Looking(Vec<bool>),
+    /// The user's devices that are connected there.
+    #[serde(rename = "3")]
+    Connected(Vec<SessionId>),
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::row::PushLanguage;
+
+    use madang_actors::wire::read;
+
+    use super::*;
+    use crate::test_values::check;
+
+    #[test]
+    fn what_nodes_say_about_notifications_never_changes() {
+        let (room, id) = (RoomId([7; 16]), format!("c410{}", "07".repeat(16)));
+        let (session, user) = (SessionId([7; 16]), UserId::parse("jun").unwrap());
+        let subject = NotificationSubject::Room(room);
+        let (reason, by) = (NotificationReason::Mention, user.clone());
+        let notice = UserNotice {
+            to: by.clone(),
+            subject: subject.clone(),
+            reason,
+            by: by.clone(),
+            seq: 1,
+            at_ms: 2,
+            is_hot: true,
+        };
+        let read = RoomRead { user: user.clone(), room, seq: 3 };
+        check(
+            &NotificationRequest::Take(vec![read], vec![notice]),
+            &format!("81a131929193a36a756e{id}039197a36a756e81a131{id}a136a36a756e0102c3"),
+        );
+        check(&NotificationRequest::Looking(vec![(user.clone(), room)]), &format!("81a1329192a36a756e{id}"));
+        let shown = PageNotification {
+            to: by.clone(),
+            id: "i".into(),
+            subject,
+            reason,
+            by,
+            seq: 1,
+            at_ms: 2,
+            title: "t".into(),
+            body: "b".into(),
+            language: PushLanguage::Korean,
+            badge: 3,
+        };
+        check(
+            &NotificationRequest::Show(Box::new(shown)),
+            &format!("81a1339ba36a756ea16981a131{id}a136a36a756e0102a174a162a13203"),
+        );
+        check(
+            &NotificationRequest::Shown { user, id: "i".into(), session },
+            &format!("81a13493a36a756ea169{id}"),
+        );
+        check(&NotificationReply::Done, "a131");
+        check(&NotificationReply::Looking(vec![true]), "81a13291c3");
+        check(&NotificationReply::Connected(vec![session]), &format!("81a13391{id}"));
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn arbitrary_bytes_are_refused_or_read(bytes: Vec<u8>) {
+            let _ = read::<NotificationRequest>(&bytes);
+            let _ = read::<NotificationReply>(&bytes);
+        }
+    }
+}

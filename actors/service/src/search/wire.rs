@@ -1,0 +1,105 @@
+//! Searches between nodes, as MessagePack. The number of a variant (its serde name) and the order of fields
+//! never change.
+
+use madang_model::id::{RoomId, UserId};
+use serde::{Deserialize, Serialize};
+
+/// A search for messages. All that is given must be true of a hit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MessageSearch {
+    /// What somebody typed.
+    pub words: String,
+    /// The rooms in which to search.
+    pub rooms: Vec<RoomId>,
+    /// Only messages of this sender.
+    pub user: Option<UserId>,
+    /// Only messages that carry this.
+    pub has: Option<SearchedContent>,
+    /// Only messages from this time on, milliseconds since the epoch.
+    pub from_ms: Option<u64>,
+    /// Only messages before this time.
+    pub to_ms: Option<u64>,
+    /// The most hits.
+    pub limit: u32,
+    /// Only hits older than this one.
+    pub before: Option<MessageHit>,
+}
+
+/// What a message carries besides its words.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SearchedContent {
+    /// A picture.
+    #[serde(rename = "1")]
+    Image,
+    /// Any other file.
+    #[serde(rename = "2")]
+    File,
+    /// A link.
+    #[serde(rename = "3")]
+    Link,
+}
+
+/// The key of a message that was found. Newer ones are greater.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct MessageHit {
+    /// When it was sent, milliseconds since the epoch.
+    pub at_ms: u64,
+    /// The room.
+    pub room: RoomId,
+    /// Its seq.
+    pub seq: u64,
+}
+
+/// The answer of a node: the newest hits first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum SearchReply {
+    #[serde(rename = "1")]
+    Hits {
+        hits: Vec<MessageHit>,
+        more: bool,
+        /// Whether the index lacks older messages of some rooms. A node that does not know this field takes the answer
+        /// for none, and says itself that something is missing.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        partial: bool,
+    },
+    /// The search itself is refused, with a sentence for whoever typed it.
+    #[serde(rename = "2")]
+    Refused(String),
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_actors::wire::read;
+
+    use super::*;
+    use crate::test_values::check;
+
+    #[test]
+    fn searches_between_nodes_never_change() {
+        let (room, id) = (RoomId([7; 16]), format!("c410{}", "07".repeat(16)));
+        let hit = MessageHit { at_ms: 1, room, seq: 2 };
+        let search = MessageSearch {
+            words: "w".into(),
+            rooms: vec![room],
+            user: Some(UserId::parse("jun").unwrap()),
+            has: Some(SearchedContent::Link),
+            from_ms: Some(3),
+            to_ms: None,
+            limit: 4,
+            before: Some(hit),
+        };
+        check(&search, &format!("98a17791{id}a36a756ea13303c0049301{id}02"));
+        let hits = |partial| SearchReply::Hits { hits: vec![hit], more: true, partial };
+        check(&hits(false), &format!("81a13192919301{id}02c3"));
+        check(&hits(true), &format!("81a13193919301{id}02c3c3"));
+        check(&SearchReply::Refused("r".into()), "81a132a172");
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn arbitrary_bytes_are_refused_or_read(bytes: Vec<u8>) {
+            let _ = read::<MessageSearch>(&bytes);
+            let _ = read::<SearchReply>(&bytes);
+        }
+    }
+}

@@ -1,0 +1,258 @@
+//! All operations of a client, as one typed async method for each operation in docs/operations.md.
+//!
+//! Every transport calls these methods. A method takes the caller, checks what the state machines cannot
+//! (whether users exist, this node's limits, read permissions), submits commands to the room owners or to the
+//! user's shard, and returns values of this crate or a [`ServiceError`]. A clone is cheap.
+//!
+//! Absent on purpose: JSON, sockets, and the rules of rooms and accounts, which the cluster's state machines
+//! decide. Reading order: `views` (what is returned), then the operations in `accounts`, `rooms`, `messages`,
+//! `files`, `people` and `staff`, and what operators do from a command line: `operators`, `import`.
+
+pub(crate) mod accounts;
+pub mod caller;
+mod command_line;
+mod error;
+pub(crate) mod files;
+#[doc(hidden)]
+pub mod fuzz;
+pub mod import;
+mod json_size;
+pub mod messages;
+pub mod operators;
+pub(crate) mod people;
+pub(crate) mod readers;
+pub(crate) mod rooms;
+pub(crate) mod staff;
+mod views;
+
+mod reindex;
+mod search_names;
+
+mod page_cursor;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use madang_actors::connected_devices::Devices;
+use madang_actors::presence::PresenceHandle;
+use madang_actors::rooms::RoomActors;
+use madang_cluster::{Cluster, ServiceId};
+use madang_model::id::{RoomId, UserId};
+use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
+
+use crate::auth::Passwords;
+use crate::files::{ClusterFiles, FileMetrics};
+use crate::notifications::Notifications;
+use crate::search::{ClusterSearch, SearchMetrics};
+use crate::webhooks::WebhookDelivery;
+use accounts::deletion::AccountRemoval;
+use accounts::identities::KnownIdentities;
+use accounts::last_seen::LastSeenWriter;
+use files::uploads::FileTurns;
+use readers::ShardReaders;
+use reindex::Reindexing;
+use rooms::list_order::RoomOrders;
+use search_names::Folding;
+
+pub use accounts::bots::{BotTokenView, IssuedBotToken};
+pub use accounts::identities::{DeviceToken, VouchedIdentity};
+pub use accounts::invitations::SignUpPolicy;
+pub use accounts::last_seen::{SeenMetrics, SeenOptions};
+pub use accounts::sessions::{NewSession, SessionView};
+pub use accounts::stream_tickets::TicketStream;
+pub use error::ServiceError;
+pub use files::uploads::{FileLimits, NewUpload, UploadState};
+pub use messages::annotations::PinPage;
+pub use messages::changes::{MessageAt, Quote};
+pub use messages::mentions::MentionPage;
+pub use messages::own::OwnMessagePage;
+pub use messages::reactions::ReactionPage;
+pub use messages::receipts::{MemberReceipt, UnreadTotals};
+pub use messages::resume::{MissedEvents, ResumeLimits, Resumed};
+pub use messages::search::{MatchedMessage, SearchFor, SearchResults};
+pub use messages::send::{HistoryPage, MyReactions, NewMessage, PendingCommand, SentMessage};
+pub use people::contacts::{BlockView, ContactStep, ContactView, PeopleList, PrivacyView};
+pub use people::notifications::InboxView;
+pub use people::presence::{OwnPresence, PresenceMode};
+pub use people::search::PersonView;
+pub use rooms::invitations::InvitationView;
+pub use rooms::links::{LinkPreview, LinkView};
+pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
+pub use rooms::membership::{NewRoom, RoomDetails};
+pub use rooms::moderation::{BanView, Expiry};
+pub use rooms::preferences::QuietPeriod;
+pub use rooms::room_list::{RoomList, UserRoomList};
+pub use rooms::webhooks::{IssuedWebhook, NewReceiver, WebhookMessage, WebhookView};
+pub use staff::accounts::AccountView;
+pub use staff::reports::{AuditView, NewReport, ReportView, StaffView};
+pub use staff::rooms::{SharedRoomMembers, SharedRoomView};
+pub use staff::suspension::SuspensionView;
+pub use staff::tunables::TunablesView;
+pub use views::{ClusterRoomViewer, MemberView, MemberViews, RoomViews};
+
+/// The limits of the service.
+#[derive(Debug, Clone)]
+pub struct ServiceOptions {
+    /// Bytes in a message's text at most.
+    pub text_bytes_max: usize,
+    /// Events in a page of history at most.
+    pub history_page_max: usize,
+    /// Bytes in a page of history at most, however few events that is.
+    pub history_bytes_max: usize,
+    /// Sessions of one user at most; one more ends the oldest.
+    pub sessions_max: u16,
+    /// Bots of one user at most.
+    pub bots_per_user_max: u16,
+    /// Tokens of one bot at most.
+    pub tokens_per_bot_max: u16,
+    /// Rooms of one user at most.
+    pub rooms_per_user_max: usize,
+    /// Pending invitations of one user at most.
+    pub invitations_per_user_max: usize,
+    /// The highest member limit that a room may be given.
+    pub room_places_max: u64,
+    /// Users whom the settings make admins of the staff.
+    pub admins: Vec<UserId>,
+    /// How the last activity of devices is stored.
+    pub seen: SeenOptions,
+    /// How long the order of a room list is kept for its next page.
+    pub room_orders: RoomOrderOptions,
+    /// How large files may be.
+    pub files: FileLimits,
+    /// Who may sign up.
+    pub sign_up: SignUpPolicy,
+}
+
+/// The operations of a node. Clones share everything.
+#[derive(Clone)]
+pub struct Service(Arc<ServiceShared>);
+
+struct ServiceShared {
+    cluster: Cluster,
+    rooms: RoomActors,
+    presence: PresenceHandle,
+    devices: Devices,
+    passwords: Passwords,
+    options: ServiceOptions,
+    seen: LastSeenWriter,
+    identities: KnownIdentities,
+    _reindexing: Reindexing,
+    _removal: AccountRemoval,
+    room_orders: RoomOrders,
+    files: ClusterFiles,
+    completing: FileTurns,
+    search: ClusterSearch,
+    notifications: Notifications,
+    webhooks: WebhookDelivery,
+}
+
+impl Service {
+    /// Creates the service. Must be called on a tokio runtime, because it starts background tasks.
+    pub fn new(
+        cluster: Cluster,
+        rooms: RoomActors,
+        presence: PresenceHandle,
+        devices: Devices,
+        passwords: Passwords,
+        (files, search, notifications, webhooks): (
+            ClusterFiles,
+            ClusterSearch,
+            Notifications,
+            WebhookDelivery,
+        ),
+        options: ServiceOptions,
+    ) -> Self {
+        let seen = LastSeenWriter::start(cluster.clone(), options.seen);
+        let _refiling = Reindexing::start(cluster.clone());
+        let _removal = AccountRemoval::start(cluster.clone());
+        let room_orders = RoomOrders::new(options.room_orders);
+        let service = Self(Arc::new(ServiceShared {
+            cluster,
+            rooms,
+            presence,
+            devices,
+            passwords,
+            options,
+            seen,
+            identities: KnownIdentities::default(),
+            room_orders,
+            files,
+            completing: FileTurns::default(),
+            search,
+            notifications,
+            webhooks,
+            _reindexing: _refiling,
+            _removal,
+        }));
+        let requests = Arc::new(operators::OperatorRequests::of(&service));
+        service.0.cluster.serve(ServiceId::ACCOUNTS, requests);
+        service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
+        service
+    }
+
+    /// Stores pending activity of devices and the search index, as the last step before the node stops.
+    pub async fn stop(&self, limit: Duration) {
+        self.0.notifications.stop();
+        self.0.webhooks.stop();
+        self.0.seen.write_all(limit).await;
+        self.0.search.stop().await;
+    }
+
+    /// Metrics of storing the devices' last activity.
+    pub fn seen_metrics(&self) -> SeenMetrics {
+        self.0.seen.metrics()
+    }
+
+    /// Counters of uploaded files.
+    pub fn file_metrics(&self) -> FileMetrics {
+        self.0.files.metrics()
+    }
+
+    /// Counters of the search for messages.
+    pub fn search_metrics(&self) -> SearchMetrics {
+        self.0.search.metrics()
+    }
+
+    /// The current limits.
+    pub fn options(&self) -> &ServiceOptions {
+        &self.0.options
+    }
+
+    /// How names are normalized for search in the current format version.
+    fn folding(&self) -> Folding {
+        Folding::of(self.0.cluster.format_version())
+    }
+
+    /// The cluster's time, the same on every node.
+    pub fn now_ms(&self) -> u64 {
+        self.0.cluster.now_ms()
+    }
+
+    /// Readers that show everything acknowledged before this call.
+    fn readers(&self) -> ShardReaders {
+        ShardReaders::new(&self.0.cluster)
+    }
+
+    /// Submits a command to a room, and waits until the shards of all users concerned have applied its
+    /// effects: a later read shows what was answered.
+    async fn change_room(&self, room: RoomId, user: &UserId, op: RoomOp) -> Result<(), ServiceError> {
+        let reply = self.0.rooms.decide(room, user, op).await??;
+        if let Reply::Done { outbox } = reply {
+            let shard = self.0.cluster.slots().of_room(&room);
+            self.0.cluster.settle(shard, &outbox).await;
+        }
+        Ok(())
+    }
+
+    /// Submits a command to a user's account.
+    async fn change_user(&self, user: &UserId, op: AccountOp) -> Result<(), ServiceError> {
+        let shard = self.0.cluster.slots().of_user(user);
+        self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await??;
+        Ok(())
+    }
+}
+
+/// A new 128-bit id: sortable by time, otherwise random.
+fn fresh_id(now_ms: u64) -> [u8; 16] {
+    ulid::Ulid::from_parts(now_ms, rand::random()).to_bytes()
+}

@@ -1,0 +1,184 @@
+//! Bots: accounts without a password, which a user owns and gives tokens.
+
+use madang_actors::views::ProfileView;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{BotScopes, SuspendedRow};
+use madang_rules::command::{AccountOp, BotOp, Refusal};
+
+use crate::auth::SessionToken;
+use crate::service::caller::Caller;
+use crate::service::{Service, ServiceError, SessionView, fresh_id};
+
+/// A token of a bot, without its secret.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BotTokenView {
+    /// Its id, its name and when it was used.
+    pub session: SessionView,
+    /// What it may do.
+    pub scopes: BotScopes,
+}
+
+/// A new token of a bot.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct IssuedBotToken {
+    /// Its id.
+    pub session: SessionId,
+    /// The token, which is not stored anywhere.
+    pub token: String,
+}
+
+impl Service {
+    /// Creates a bot of the caller. A repeat changes nothing.
+    pub async fn create_bot(
+        &self,
+        caller: &Caller,
+        bot: UserId,
+        display_name: Option<String>,
+    ) -> Result<ProfileView, ServiceError> {
+        self.check_accounts_format()?;
+        let bots_max = self.0.options.bots_per_user_max;
+        let list = AccountOp::Bot(BotOp::List { bot: bot.clone(), bots_max });
+        match self.change_user(&caller.user, list.clone()).await {
+            Err(ServiceError::Refused(Refusal::TooMany { .. })) if self.forget_strays(caller).await? => {
+                self.change_user(&caller.user, list.clone()).await?;
+            }
+            listed => listed?,
+        }
+        let display_name = display_name.unwrap_or_else(|| bot.as_str().to_owned());
+        let names = self.folding().names(&display_name);
+        let create = BotOp::Create { owner: caller.user.clone(), display_name, names };
+        let created = self.change_user(&bot, AccountOp::Bot(create)).await;
+        if let Err(ServiceError::Refused(_)) = created {
+            self.unlist(caller, &bot).await?;
+        }
+        created?;
+        // Without an account it was a stray: a request at the same time may have given its place away.
+        let listed = self.change_user(&caller.user, list).await;
+        if let Err(ServiceError::Refused(_)) = listed {
+            self.change_user(&bot, AccountOp::Delete { checked: None, by: None }).await?;
+        }
+        listed?;
+        self.readers().profile(&bot).await
+    }
+
+    /// The caller's bots, oldest first.
+    pub async fn bots(&self, caller: &Caller) -> Result<Vec<ProfileView>, ServiceError> {
+        self.check_accounts_format()?;
+        let readers = self.readers();
+        let mut bots = Vec::new();
+        for bot in readers.of_user(&caller.user).await?.bots(&caller.user).await? {
+            match readers.profile(&bot).await {
+                Ok(profile) if profile.bot_owner.as_ref() == Some(&caller.user) => bots.push(profile),
+                // It is on the list while it is created or deleted.
+                Ok(_) | Err(ServiceError::NoUser(_)) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(bots)
+    }
+
+    /// Deletes a bot of the caller, as if it deleted its account.
+    pub async fn delete_bot(&self, caller: &Caller, bot: &UserId) -> Result<(), ServiceError> {
+        self.check_owns(caller, bot).await?;
+        self.change_user(bot, AccountOp::Delete { checked: None, by: None }).await?;
+        self.unlist(caller, bot).await
+    }
+
+    /// Gives a bot of the caller a token.
+    pub async fn add_bot_token(
+        &self,
+        caller: &Caller,
+        bot: UserId,
+        name: String,
+        scopes: BotScopes,
+    ) -> Result<IssuedBotToken, ServiceError> {
+        self.check_owns(caller, &bot).await?;
+        let session = SessionId(fresh_id(self.now_ms()));
+        let token = SessionToken::new(bot.clone(), session);
+        let (token_hash, tokens_max) = (token.hash(), self.0.options.tokens_per_bot_max);
+        let add = BotOp::AddToken { session, token_hash, name, scopes, tokens_max };
+        self.change_user(&bot, AccountOp::Bot(add)).await?;
+        Ok(IssuedBotToken { session, token: token.reveal() })
+    }
+
+    /// The tokens of a bot of the caller, oldest first.
+    pub async fn bot_tokens(&self, caller: &Caller, bot: &UserId) -> Result<Vec<BotTokenView>, ServiceError> {
+        self.check_owns(caller, bot).await?;
+        let mut tokens = Vec::new();
+        for session in self.sessions_of(bot).await? {
+            if let Some(scopes) = self.session_row(bot, &session.session).await?.and_then(|row| row.scopes) {
+                tokens.push(BotTokenView { session, scopes });
+            }
+        }
+        Ok(tokens)
+    }
+
+    /// Ends a token of a bot of the caller.
+    pub async fn revoke_bot_token(
+        &self,
+        caller: &Caller,
+        bot: &UserId,
+        token: SessionId,
+    ) -> Result<(), ServiceError> {
+        self.check_owns(caller, bot).await?;
+        if self.readers().of_user(bot).await?.session(bot, &token).await?.is_none() {
+            return Err(ServiceError::NoSession(token));
+        }
+        self.change_user(bot, AccountOp::CloseSession(token)).await
+    }
+
+    /// Refuses a bot while it, or its owner, is suspended. Its tokens work again afterwards.
+    pub(in crate::service) async fn check_bot_is_on(&self, bot: &UserId) -> Result<(), ServiceError> {
+        let reader = self.0.cluster.reader_now(self.0.cluster.slots().of_user(bot))?;
+        let now_ms = self.now_ms();
+        let holds = |row: &SuspendedRow| row.until.holds(now_ms);
+        match reader.bot_suspensions(bot).await?.into_iter().find(holds) {
+            Some(SuspendedRow { until, reason, .. }) => {
+                Err(Refusal::Suspended { reason, retry_after_ms: until.remaining_ms(now_ms) }.into())
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// The caller of a session whose secret was checked. Errors: it is a bot's, and the bot is suspended.
+    pub(in crate::service) async fn caller(
+        &self,
+        user: UserId,
+        session: SessionId,
+        scopes: Option<BotScopes>,
+    ) -> Result<Caller, ServiceError> {
+        if scopes.is_some() {
+            self.check_bot_is_on(&user).await?;
+        }
+        Ok(Caller { user, session, scopes, token_until_ms: None })
+    }
+
+    /// Refuses whoever does not own the bot, as if there were none.
+    async fn check_owns(&self, caller: &Caller, bot: &UserId) -> Result<(), ServiceError> {
+        self.check_accounts_format()?;
+        let row = self.readers().of_user(bot).await?.user(bot).await?;
+        match row.filter(|row| row.bot_owner() == Some(&caller.user)) {
+            Some(_) => Ok(()),
+            None => Err(ServiceError::NoUser(bot.clone())),
+        }
+    }
+
+    async fn unlist(&self, caller: &Caller, bot: &UserId) -> Result<(), ServiceError> {
+        self.change_user(&caller.user, AccountOp::Bot(BotOp::Unlist(bot.clone()))).await
+    }
+
+    /// Takes names off the caller's list that are no bots of the caller: the node stopped before the account was created,
+    /// or before it learned that the name was taken. Returns whether there were any.
+    async fn forget_strays(&self, caller: &Caller) -> Result<bool, ServiceError> {
+        let readers = self.readers();
+        let mut is_shorter = false;
+        for bot in readers.of_user(&caller.user).await?.bots(&caller.user).await? {
+            let row = readers.of_user(&bot).await?.user(&bot).await?;
+            if row.is_none_or(|row| row.bot_owner() != Some(&caller.user)) {
+                self.unlist(caller, &bot).await?;
+                is_shorter = true;
+            }
+        }
+        Ok(is_shorter)
+    }
+}

@@ -1,0 +1,245 @@
+//! Deletion of accounts. The account is gone with one command; the leader of its shard then makes it leave its rooms
+//! and contacts, in small steps. The shard stores which accounts are left, so a new leader continues where the
+//! previous one stopped.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use madang_actors::feed_subscription::TaskGuard;
+use madang_cluster::{Cluster, ClusterError, ShardReader};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{MemberState, Role, RoomKind, RoomLife, RoomRow};
+use madang_rules::command::{
+    AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
+};
+use tokio::time::sleep;
+
+use crate::auth::Checked;
+use crate::service::accounts::ACCOUNTS_SINCE_FORMAT;
+use crate::service::accounts::sessions::password_of;
+use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
+use crate::service::{Service, ServiceError};
+
+/// How often a leader looks for deleted accounts.
+const TURN: Duration = Duration::from_secs(1);
+/// Accounts that are read at once.
+const ACCOUNTS_AT_ONCE: usize = 16;
+/// Members that are read at once to find a room's next owner.
+const MEMBERS_AT_ONCE: usize = 200;
+/// Members among whom the next owner is looked for; more only while there is no candidate.
+const MEMBERS_MAX: usize = 2_000;
+const WRONG_PASSWORD: &str = "the password is wrong";
+
+impl Service {
+    /// Deletes the caller's account. All sessions end; the rest follows within seconds. Without a password here, none
+    /// is needed.
+    pub async fn delete_account(&self, caller: &Caller, password: Option<&str>) -> Result<(), ServiceError> {
+        self.check_accounts_format()?;
+        let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
+        let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
+        let hash = row.password_hash.clone();
+        if let Some(hash) = password_of(row)
+            && self.0.passwords.check(password.unwrap_or_default(), Some(&hash)).await? == Checked::Wrong
+        {
+            return Err(ServiceError::Unauthenticated(WRONG_PASSWORD));
+        }
+        self.change_user(&caller.user, AccountOp::Delete { checked: Some(hash), by: None }).await
+    }
+
+    /// Deletes the account of somebody else.
+    pub(in crate::service) async fn delete_account_of(
+        &self,
+        user: &UserId,
+        by: UserId,
+    ) -> Result<(), ServiceError> {
+        self.check_accounts_format()?;
+        self.change_user(user, AccountOp::Delete { checked: None, by: Some(by) }).await
+    }
+}
+
+/// Makes deleted accounts leave rooms and contacts as long as this exists.
+pub(in crate::service) struct AccountRemoval {
+    _running: TaskGuard,
+}
+
+impl AccountRemoval {
+    /// Starts the task on the current runtime.
+    pub(in crate::service) fn start(cluster: Cluster) -> Self {
+        Self { _running: TaskGuard::start(run(cluster)) }
+    }
+}
+
+async fn run(cluster: Cluster) {
+    // Where the next round goes on in each shard.
+    let mut behind: BTreeMap<ShardId, UserId> = BTreeMap::new();
+    loop {
+        sleep(TURN).await;
+        if cluster.format_version() < ACCOUNTS_SINCE_FORMAT {
+            continue;
+        }
+        for shard in cluster.slots().all().filter(|shard| cluster.leads(*shard)) {
+            match remove_some(&cluster, shard, behind.remove(&shard)).await {
+                Ok(Some(last)) => _ = behind.insert(shard, last),
+                Ok(None) => {}
+                Err(error) => tracing::debug!(%error, %shard, "deleted accounts leave their rooms later"),
+            }
+        }
+    }
+}
+
+/// Removes the next accounts after `after`. Returns the last one if there may be more. Those that have to wait for a
+/// room's shard do not hold up the others.
+async fn remove_some(
+    cluster: &Cluster,
+    shard: ShardId,
+    after: Option<UserId>,
+) -> Result<Option<UserId>, ServiceError> {
+    let mut users = cluster.reader_now(shard)?.deleted_accounts(after.as_ref(), ACCOUNTS_AT_ONCE).await?;
+    for user in &users {
+        if let Err(error) = (Removal { cluster, shard, user }).run().await {
+            tracing::debug!(%error, %shard, "a deleted account leaves its rooms later");
+        }
+    }
+    Ok(if users.len() < ACCOUNTS_AT_ONCE { None } else { users.pop() })
+}
+
+/// Who could own a room next; the greater, the better.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Successor {
+    /// A bot, or an account that is deleted too.
+    Program(Role),
+    Person(Role),
+}
+
+/// The removal of one deleted account.
+struct Removal<'a> {
+    cluster: &'a Cluster,
+    shard: ShardId,
+    user: &'a UserId,
+}
+
+impl Removal<'_> {
+    async fn run(&self) -> Result<(), ServiceError> {
+        let (rooms, former): (Vec<_>, Vec<_>) = self
+            .reader()
+            .await?
+            .user_rooms(self.user)
+            .await?
+            .into_iter()
+            .partition(|(_, row)| row.state.is_some());
+        for (room, _) in &rooms {
+            self.leave(*room).await?;
+        }
+        let former: Vec<RoomId> = former.into_iter().map(|(room, _)| room).collect();
+        for rooms in former.chunks(SweepOp::ROWS_MAX) {
+            self.step(AccountSweep::FormerRooms(rooms.to_vec())).await?;
+        }
+        self.end_contacts().await?;
+        // A room whose shard could not be asked, or that has added the user meanwhile, is left in the next round.
+        let rooms = self.reader().await?.user_rooms(self.user).await?;
+        if rooms.iter().any(|(_, row)| row.state.is_some()) {
+            return Ok(());
+        }
+        let dismiss = StaffOp::Appoint { user: self.user.clone(), role: None };
+        let op = Op::Staff { by: self.user.clone(), standing: Authority::Named, op: dismiss };
+        self.cluster.propose(self.cluster.slots().staff_shard(), op).await??;
+        self.step(AccountSweep::Done).await
+    }
+
+    async fn reader(&self) -> Result<ShardReader, ClusterError> {
+        self.cluster.reader(self.shard).await
+    }
+
+    /// Leaves one room. Its owner hands it over first.
+    async fn leave(&self, room: RoomId) -> Result<(), ServiceError> {
+        let reader = self.cluster.reader_of_room(&room).await?;
+        let Some(head) = reader.room(&room).await?.filter(|head| head.life != RoomLife::Deleted) else {
+            // The room's own deletion takes it out of the list.
+            return Ok(());
+        };
+        if let (RoomKind::Direct, Some((a, b))) = (head.kind, &head.pair) {
+            let other = if a == self.user { b } else { a };
+            return self.step(AccountSweep::DirectRoom(other.clone())).await;
+        }
+        let successor = self.successor(&reader, &room, &head).await?;
+        let op = Op::Room { room, user: self.user.clone(), op: RoomOp::LeaveForGood { successor } };
+        let shard = self.cluster.slots().of_room(&room);
+        match self.cluster.propose(shard, op).await? {
+            Ok(Reply::Done { outbox }) => self.cluster.settle(shard, &outbox).await,
+            // The member or the room has gone meanwhile.
+            Ok(_) | Err(Refusal::NotMember | Refusal::NoRoom | Refusal::OwnerLeaves) => {}
+            Err(refusal) => return Err(refusal.into()),
+        }
+        Ok(())
+    }
+
+    /// Who owns the room next: the member with the highest role; among equals, the first by user name. A bot only if
+    /// there is nobody else. `None` if the user does not own it.
+    async fn successor(
+        &self,
+        reader: &ShardReader,
+        room: &RoomId,
+        head: &RoomRow,
+    ) -> Result<Option<UserId>, ServiceError> {
+        let me = reader.member(room, self.user).await?;
+        if head.joined < 2 || me.is_none_or(|me| me.role != Role::Owner) {
+            return Ok(None);
+        }
+        let accounts = ShardReaders::new(self.cluster);
+        let (mut best, mut after): (Option<(Successor, UserId)>, Option<UserId>) = (None, None);
+        let mut read = 0;
+        loop {
+            let members = reader.members(room, "", after.as_ref(), MEMBERS_AT_ONCE).await?;
+            after = members.last().map(|(user, _)| user.clone());
+            let is_last = members.len() < MEMBERS_AT_ONCE;
+            read += members.len();
+            for (user, row) in members {
+                let is_better = |than: Successor| best.as_ref().is_none_or(|(best, _)| than > *best);
+                if user == *self.user
+                    || row.state != MemberState::Joined
+                    || !is_better(Successor::Person(row.role))
+                {
+                    continue;
+                }
+                let account = accounts.of_user(&user).await?.user(&user).await?;
+                let is_person = account.is_some_and(|row| !row.is_deleted() && row.bot_owner().is_none());
+                let candidate =
+                    if is_person { Successor::Person(row.role) } else { Successor::Program(row.role) };
+                if is_better(candidate) {
+                    best = Some((candidate, user));
+                }
+            }
+            if is_last || (read >= MEMBERS_MAX && best.is_some()) {
+                break;
+            }
+        }
+        Ok(best.map(|(_, user)| user))
+    }
+
+    /// Ends the relations to contacts and blocked users, in both lists.
+    async fn end_contacts(&self) -> Result<(), ServiceError> {
+        loop {
+            let reader = self.reader().await?;
+            let contacts = reader.contacts(self.user, None, SweepOp::MEMBERS_MAX).await?;
+            let mut others: Vec<UserId> = contacts.into_iter().map(|(other, _)| other).collect();
+            if others.is_empty() {
+                let blocks = reader.blocks(self.user, None, SweepOp::MEMBERS_MAX).await?;
+                others.extend(blocks.into_iter().map(|(other, _)| other));
+            }
+            if others.is_empty() {
+                return Ok(());
+            }
+            self.step(AccountSweep::Contacts(others)).await?;
+        }
+    }
+
+    /// Carries out a step, and waits until its effects are delivered: at most those of one step are ahead of others.
+    async fn step(&self, step: AccountSweep) -> Result<(), ServiceError> {
+        let op = Op::Sweep(SweepOp::Account { user: self.user.clone(), step });
+        if let Reply::Done { outbox } = self.cluster.propose(self.shard, op).await?? {
+            self.cluster.settle(self.shard, &outbox).await;
+        }
+        Ok(())
+    }
+}

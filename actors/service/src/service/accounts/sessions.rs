@@ -1,0 +1,313 @@
+//! Accounts and sessions: sign-up, log-in and log-out, passwords, profiles, tokens.
+
+use madang_actors::connected_devices::DeviceConnection;
+use madang_actors::views::ProfileView;
+use madang_model::id::{LinkSecret, SessionId, UserId};
+use madang_model::row::{AccountState, SessionRow, UserRow};
+use madang_rules::account::NO_PASSWORD;
+use madang_rules::command::{AccountOp, Refusal};
+
+use super::last_seen::SeenReason;
+use crate::auth::{Checked, PasswordForm, SessionToken};
+use crate::service::caller::Caller;
+use crate::service::views::profile_of_webhooks;
+use crate::service::{Service, ServiceError, fresh_id};
+
+/// The error for a wrong user name or password. It never says which of the two is wrong.
+const WRONG_LOGIN: &str = "the user name or the password is wrong";
+pub(crate) const WRONG_TOKEN: &str = "the token is not valid (any more)";
+const WRONG_PASSWORD: &str = "the old password is wrong";
+
+const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs in elsewhere";
+
+/// How often a log-in is tried if the stored hash changes between check and log-in.
+const LOOKS: usize = 2;
+
+/// The precision of "last seen": each update costs a command.
+const SEEN_EVERY_MS: u64 = 5 * 60 * 1_000;
+
+/// A new session.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewSession {
+    /// The user who logged in.
+    pub user: UserId,
+    /// The session.
+    pub session: SessionId,
+    /// The session's token, which is not stored anywhere.
+    pub token: String,
+}
+
+/// One of a user's sessions.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SessionView {
+    /// Its id.
+    pub session: SessionId,
+    /// The device's name; may be empty.
+    pub device: String,
+    /// When it logged in, milliseconds since the epoch.
+    pub created_ms: u64,
+    /// When it was last active, approximately, in milliseconds since the epoch.
+    pub seen_ms: u64,
+    /// Whether the device is connected.
+    pub connected: DeviceConnection,
+}
+
+impl Service {
+    /// Creates an account and logs in. Without a display name, others see the user id.
+    pub async fn sign_up(
+        &self,
+        user: UserId,
+        password: &str,
+        (display_name, device): (Option<String>, String),
+        invitation: Option<LinkSecret>,
+    ) -> Result<NewSession, ServiceError> {
+        self.check_is_free(&user).await?;
+        let invitation = self.needed_invitation(invitation)?;
+        // Before the invitation is used: this can fail, and another user name would take another use.
+        let password_hash = self.0.passwords.hash(password, self.password_form()).await?;
+        let state = self.admit(&user, invitation).await?;
+        let created = self.create_account(&user, password_hash, display_name, state.clone()).await;
+        if let Err(ServiceError::Refused(Refusal::UserExists)) = created {
+            self.give_use_back(&user, state).await?;
+        }
+        created?;
+        self.open_session(user, device, None).await
+    }
+
+    /// Refuses a user name that somebody has. Checked first, because a hash is expensive; the state machine
+    /// checks it again.
+    pub(in crate::service) async fn check_is_free(&self, user: &UserId) -> Result<(), ServiceError> {
+        match self.readers().of_user(user).await?.user(user).await? {
+            Some(_) => Err(Refusal::UserExists.into()),
+            None => Ok(()),
+        }
+    }
+
+    /// Creates an account, whoever asks for it.
+    pub(in crate::service) async fn create_account(
+        &self,
+        user: &UserId,
+        password_hash: String,
+        display_name: Option<String>,
+        state: AccountState,
+    ) -> Result<(), ServiceError> {
+        let display_name = display_name.unwrap_or_else(|| user.as_str().to_owned());
+        let names = self.folding().names(&display_name);
+        let op = match state {
+            AccountState::Invited(invitation) => {
+                AccountOp::SignUpInvited { display_name, password_hash, names, invitation }
+            }
+            _ => AccountOp::SignUp { display_name, password_hash, names },
+        };
+        self.change_user(user, op).await
+    }
+
+    /// Logs a device in.
+    pub async fn log_in(
+        &self,
+        user: UserId,
+        password: &str,
+        device: String,
+    ) -> Result<NewSession, ServiceError> {
+        for _ in 0..LOOKS {
+            let row = self.readers().of_user(&user).await?.user(&user).await?;
+            let mut stored = row.filter(|row| !row.is_deleted()).and_then(password_of);
+            match self.0.passwords.check(password, stored.as_deref()).await? {
+                Checked::Wrong => break,
+                Checked::Right => {}
+                Checked::Outdated => {
+                    if let Some(old) = stored.take() {
+                        stored = Some(self.renew(&user, password, old).await);
+                    }
+                }
+            }
+            match self.open_session(user.clone(), device.clone(), stored).await {
+                // The hash was replaced after the check: the password has changed, or another device has
+                // renewed the hash.
+                Err(ServiceError::Refused(Refusal::PasswordChanged)) => {}
+                other => return other,
+            }
+        }
+        Err(ServiceError::Unauthenticated(WRONG_LOGIN))
+    }
+
+    /// Renews the hash of a password that matched an outdated one. Returns the hash that is stored now, as
+    /// far as known. A failure does not prevent the log-in.
+    async fn renew(&self, user: &UserId, password: &str, old_hash: String) -> String {
+        // Nodes that know only format 1 cannot read the command.
+        if self.password_form() == PasswordForm::Typed {
+            return old_hash;
+        }
+        let Ok(new_hash) = self.0.passwords.hash(password, PasswordForm::Opaque).await else {
+            return old_hash;
+        };
+        let op = AccountOp::RenewPassword { old_hash: old_hash.clone(), new_hash: new_hash.clone() };
+        match self.change_user(user, op).await {
+            Ok(()) => new_hash,
+            Err(error) => {
+                tracing::debug!(%error, "a password keeps its old hash for now");
+                old_hash
+            }
+        }
+    }
+
+    /// The form in which new passwords are hashed.
+    pub(in crate::service) fn password_form(&self) -> PasswordForm {
+        if self.0.cluster.format_version() >= 2 { PasswordForm::Opaque } else { PasswordForm::Typed }
+    }
+
+    /// What is stored of a session. Usually takes one local read.
+    pub(in crate::service) async fn session_row(
+        &self,
+        user: &UserId,
+        session: &SessionId,
+    ) -> Result<Option<SessionRow>, ServiceError> {
+        let shard = self.0.cluster.slots().of_user(user);
+        let known = self.0.cluster.reader_now(shard)?.session(user, session).await?;
+        if known.is_some() {
+            return Ok(known);
+        }
+        // The session may be so new that only its shard's leader has it.
+        Ok(self.0.cluster.reader(shard).await?.session(user, session).await?)
+    }
+
+    /// The user and session of a token. Usually takes one local read.
+    pub async fn authenticate(&self, token: &str) -> Result<Caller, ServiceError> {
+        const WRONG: ServiceError = ServiceError::Unauthenticated(WRONG_TOKEN);
+        let token = SessionToken::parse(token).map_err(|_| WRONG)?;
+        let row = self.session_row(&token.user, &token.session).await?.ok_or(WRONG)?;
+        if !token.fits(&row.token_hash) {
+            return Err(WRONG);
+        }
+        let caller = self.caller(token.user, token.session, row.scopes).await?;
+        self.note_seen(&caller, row.seen_ms);
+        Ok(caller)
+    }
+
+    /// Has it stored that a device is active, if what is stored is old.
+    pub(super) fn note_seen(&self, caller: &Caller, seen_ms: u64) {
+        // Also if the stored time is in the future because of a wrong clock.
+        if self.now_ms().abs_diff(seen_ms) > SEEN_EVERY_MS {
+            self.0.seen.note(caller, SeenReason::Came);
+        }
+    }
+
+    /// The caller's device has connected.
+    pub fn device_connected(&self, caller: &Caller) {
+        self.0.seen.back(caller);
+    }
+
+    /// The caller's device has disconnected. Unless it comes back, the time is stored a while later: the time
+    /// of that write.
+    pub fn device_disconnected(&self, caller: &Caller) {
+        self.0.seen.note(caller, SeenReason::Went);
+    }
+
+    /// Ends the caller's session.
+    pub async fn log_out(&self, caller: &Caller) -> Result<(), ServiceError> {
+        self.change_user(&caller.user, AccountOp::CloseSession(caller.session)).await
+    }
+
+    /// The caller's own profile.
+    pub async fn me(&self, caller: &Caller) -> Result<ProfileView, ServiceError> {
+        self.readers().profile(&caller.user).await
+    }
+
+    /// Whether the caller has a password here.
+    pub async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
+        let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
+        Ok(row.and_then(password_of).is_some())
+    }
+
+    /// A user's profile.
+    pub async fn profile(&self, _caller: &Caller, user: &UserId) -> Result<ProfileView, ServiceError> {
+        match self.readers().profile(user).await {
+            Err(ServiceError::NoUser(_)) if *user == UserId::of_webhooks() => Ok(profile_of_webhooks()),
+            profile => profile,
+        }
+    }
+
+    /// Changes the caller's display name.
+    pub async fn set_profile(
+        &self,
+        caller: &Caller,
+        display_name: String,
+    ) -> Result<ProfileView, ServiceError> {
+        let names = self.folding().names(&display_name);
+        self.change_user(&caller.user, AccountOp::SetProfile { display_name, names }).await?;
+        self.readers().profile(&caller.user).await
+    }
+
+    /// Changes the password and ends all other sessions.
+    pub async fn change_password(&self, caller: &Caller, old: &str, new: &str) -> Result<(), ServiceError> {
+        let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
+        let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
+        let old_hash =
+            password_of(row).ok_or_else(|| ServiceError::BadRequest { what: NO_PASSWORD_HERE.to_owned() })?;
+        if self.0.passwords.check(old, Some(&old_hash)).await? == Checked::Wrong {
+            return Err(ServiceError::Unauthenticated(WRONG_PASSWORD));
+        }
+        let new_hash = self.0.passwords.hash(new, self.password_form()).await?;
+        let op = AccountOp::SetPassword { old_hash, new_hash, keep: caller.session };
+        self.change_user(&caller.user, op).await
+    }
+
+    /// The caller's sessions, oldest first.
+    pub async fn sessions(&self, caller: &Caller) -> Result<Vec<SessionView>, ServiceError> {
+        self.sessions_of(&caller.user).await
+    }
+
+    /// A user's sessions, oldest first.
+    pub(in crate::service) async fn sessions_of(
+        &self,
+        user: &UserId,
+    ) -> Result<Vec<SessionView>, ServiceError> {
+        let readers = self.readers();
+        let reader = readers.of_user(user).await?;
+        let row = reader.user(user).await?;
+        let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
+        let connected = self.0.devices.connected(user).await;
+        let mut views = Vec::with_capacity(row.sessions.len());
+        for session in row.sessions {
+            // A session that ended between the two reads is left out.
+            if let Some(row) = reader.session(user, &session).await? {
+                let connected = match connected.contains(&session) {
+                    true => DeviceConnection::Yes,
+                    false => DeviceConnection::No,
+                };
+                let SessionRow { device, created_ms, seen_ms, .. } = row;
+                let seen_ms = seen_ms.max(created_ms);
+                views.push(SessionView { session, device, created_ms, seen_ms, connected });
+            }
+        }
+        Ok(views)
+    }
+
+    /// Ends one of the caller's sessions.
+    pub async fn revoke(&self, caller: &Caller, session: SessionId) -> Result<(), ServiceError> {
+        let readers = self.readers();
+        if readers.of_user(&caller.user).await?.session(&caller.user, &session).await?.is_none() {
+            return Err(ServiceError::NoSession(session));
+        }
+        self.change_user(&caller.user, AccountOp::CloseSession(session)).await
+    }
+
+    async fn open_session(
+        &self,
+        user: UserId,
+        device: String,
+        checked: Option<String>,
+    ) -> Result<NewSession, ServiceError> {
+        let session = SessionId(fresh_id(self.now_ms()));
+        let token = SessionToken::new(user.clone(), session);
+        let (token_hash, sessions_max) = (token.hash(), self.0.options.sessions_max);
+        let op = AccountOp::OpenSession { session, token_hash, device, sessions_max, checked };
+        self.change_user(&user, op).await?;
+        Ok(NewSession { user, session, token: token.reveal() })
+    }
+}
+
+/// The hash of the user's password; `None`: the user has none, and logs in elsewhere.
+pub(super) fn password_of(row: UserRow) -> Option<String> {
+    (row.password_hash != NO_PASSWORD).then_some(row.password_hash)
+}

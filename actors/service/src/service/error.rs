@@ -1,0 +1,127 @@
+//! The errors of operations, split by what the client can do.
+
+use madang_actors::error::ActorError;
+use madang_cluster::ClusterError;
+use madang_model::StorageError;
+use madang_model::id::{RoomId, SessionId, UserId};
+use madang_model::row::BotScope;
+use madang_rules::command::Refusal;
+
+use crate::auth::PasswordError;
+
+/// Why an operation failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ServiceError {
+    /// A field is invalid.
+    #[error("{what}")]
+    BadRequest {
+        /// The field and the reason.
+        what: String,
+    },
+    /// No valid token, or a wrong user name or password.
+    #[error("{0}")]
+    Unauthenticated(&'static str),
+    /// The settings let nobody sign up, or only people with an invitation.
+    #[error("{0}")]
+    SignUpClosed(&'static str),
+    /// A state machine or a permission check refused the operation.
+    #[error(transparent)]
+    Refused(#[from] Refusal),
+    /// The token of a bot may not do this.
+    #[error("this token lacks the scope `{}`: the bot's owner can make one that has it", .0.name())]
+    LacksScope(BotScope),
+    /// There is no such user.
+    #[error("there is no user {0}")]
+    NoUser(UserId),
+    /// There is no such room, or the user may not see it.
+    #[error("there is no room {0}")]
+    NoRoom(RoomId),
+    /// The user has no such session.
+    #[error("there is no session {0}")]
+    NoSession(SessionId),
+    /// Something is over its limit.
+    #[error("{what} is over the limit of {limit}")]
+    TooLarge {
+        /// What is too large.
+        what: &'static str,
+        /// How large it may be.
+        limit: u64,
+    },
+    /// The rate limit is reached.
+    #[error("too many at a time: wait {retry_after_ms} ms")]
+    RateLimited {
+        /// After how long to try again.
+        retry_after_ms: u64,
+    },
+    /// A queue is full. Nothing was done.
+    #[error("the node is overloaded; nothing was done")]
+    Overloaded,
+    /// The node cannot serve the request now.
+    #[error("not available: {0}")]
+    Unavailable(String),
+    /// There was no answer in time. The operation may or may not have been executed.
+    #[error("no answer in time: it may or may not have happened")]
+    Timeout,
+    /// A bug, or corrupt data on disk.
+    #[error("internal error: {0}")]
+    Internal(String),
+}
+
+impl ServiceError {
+    /// The actor that had the request is gone: it is being restarted, or the node stops.
+    pub(super) fn lost() -> Self {
+        Self::Timeout
+    }
+}
+
+impl From<ClusterError> for ServiceError {
+    fn from(error: ClusterError) -> Self {
+        match error {
+            ClusterError::Overloaded { .. } => Self::Overloaded,
+            ClusterError::Timeout { .. } | ClusterError::Lost { .. } | ClusterError::Interrupted { .. } => {
+                Self::Timeout
+            }
+            ClusterError::Storage(error) => error.into(),
+            ClusterError::NotLeader { .. } | ClusterError::Unavailable { .. } | ClusterError::Link(_) => {
+                Self::Unavailable(error.to_string())
+            }
+            ClusterError::Misfit(why) => Self::Internal(why),
+        }
+    }
+}
+
+impl From<ActorError> for ServiceError {
+    fn from(error: ActorError) -> Self {
+        match error {
+            ActorError::RateLimited { retry_after_ms } => Self::RateLimited { retry_after_ms },
+            ActorError::Overloaded { .. } => Self::Overloaded,
+            ActorError::Restarted => Self::Timeout,
+            ActorError::Cluster(error) => error.into(),
+        }
+    }
+}
+
+impl From<PasswordError> for ServiceError {
+    fn from(error: PasswordError) -> Self {
+        match error {
+            PasswordError::Overloaded => Self::Overloaded,
+            PasswordError::Broken(why) => Self::Internal(why),
+        }
+    }
+}
+
+impl From<StorageError> for ServiceError {
+    fn from(error: StorageError) -> Self {
+        match error {
+            StorageError::Overloaded { .. } => Self::Overloaded,
+            StorageError::Io { .. }
+            | StorageError::Panicked
+            | StorageError::Full { .. }
+            | StorageError::Fenced { .. }
+            | StorageError::Closed => {
+                Self::Unavailable("the node's disk failed, or the node is stopping".to_owned())
+            }
+            error => Self::Internal(error.to_string()),
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! Estimates the size of items in a page's JSON. JSON writes one control character as six. If only the stored
+//! bytes were counted, one user's texts could make other users' pages longer than their connections accept.
+
+use madang_actors::views::RoomView;
+use madang_model::row::{EventBody, ReportQuote, ReportRow};
+use madang_rules::event::RoomEvent;
+
+/// The approximate size of a room in a page, in bytes.
+pub(super) fn room(view: &RoomView) -> usize {
+    const BASE: usize = 256;
+    let last = view.last.as_ref().map_or(0, |last| event(last));
+    let texts = [&view.head.title, &view.head.topic, &view.head.picture];
+    BASE + texts.into_iter().map(|part| text(part)).sum::<usize>() + last
+}
+
+/// The size of an event, a quote or a report besides its texts.
+const BASE: usize = 128;
+
+/// A text as a JSON string.
+pub(super) fn text(text: &str) -> usize {
+    let written = |byte| match byte {
+        b'"' | b'\\' | b'\n' | b'\r' | b'\t' | 0x08 | 0x0c => 2,
+        0..0x20 => 6,
+        _ => 1,
+    };
+    text.bytes().map(written).sum()
+}
+
+/// An event. Only a message's text may be long and contain any character; all other fields are validated or
+/// short.
+pub(super) fn event(event: &RoomEvent) -> usize {
+    let said = match &event.row.body {
+        EventBody::Message { text, .. } => text.as_str(),
+        EventBody::Edited { now: Some(now), .. } => &now.text,
+        _ => "",
+    };
+    BASE + event.approx_bytes() + text(said) - said.len()
+}
+
+/// A report with the messages that it quotes.
+pub(super) fn report(row: &ReportRow) -> usize {
+    let quoted = |quoted: &ReportQuote| BASE + text(&quoted.text);
+    let steps = row.steps.iter().map(|step| BASE + text(&step.note));
+    BASE + text(&row.note) + row.context.iter().map(quoted).sum::<usize>() + steps.sum::<usize>()
+}
+
+/// How many items from the start fit into `bytes_max`. The first one always fits.
+pub(super) fn fitting(weights: impl Iterator<Item = usize>, bytes_max: usize) -> usize {
+    let mut bytes = 0;
+    let fits = |(index, weight): &(usize, usize)| {
+        bytes += weight;
+        *index == 0 || bytes <= bytes_max
+    };
+    weights.enumerate().take_while(fits).count()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_text_weighs_what_json_makes_of_it() {
+        for (given, written) in [("안녕", 6), ("a\nb", 4), ("\"\\", 4), ("\u{1}\u{1f}", 12), ("\u{7f} ", 2)]
+        {
+            assert_eq!(text(given), written, "{given:?}");
+        }
+    }
+
+    #[test]
+    fn a_page_holds_what_fits_and_at_least_one() {
+        for (weights, expected) in [(vec![], 0), (vec![5, 5, 1], 2), (vec![11, 1], 1), (vec![10], 1)] {
+            assert_eq!(fitting(weights.iter().copied(), 10), expected, "{weights:?}");
+        }
+    }
+}

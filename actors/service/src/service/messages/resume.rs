@@ -1,0 +1,323 @@
+//! Finds what a session missed since its cursor: everything, or the answer that it was too much.
+//!
+//! Of a room without new events only the end of its log is read. What was missed in a shard lies between two
+//! positions of its feed: the cursor's, and `told`, the position at the time of the look-up. Later events are
+//! pushed, because the session already listens.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::feed_position::{Cursors, Positions};
+use madang_actors::views::RoomView;
+use madang_cluster::{Freshness, LogEnds, LogPage, ShardReader};
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{MemberState, UserRoomRow};
+use madang_rules::event::RoomEvent;
+
+use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
+use crate::service::{RoomList, Service, ServiceError};
+
+/// Rooms or shards that are read at the same time.
+const READS_AT_ONCE: usize = 32;
+/// Events in the first page of a room: most rooms have few new events.
+const FIRST_PAGE_EVENTS: usize = 20;
+/// Events in each page after that.
+const PAGE_EVENTS: usize = 200;
+/// The approximate size of an event besides its text.
+const EVENT_BYTES: usize = 128;
+
+/// The most that a session may have missed. Above that the answer is [`Resumed::Limited`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ResumeLimits {
+    /// Events of all rooms together.
+    pub events_max: usize,
+    /// Bytes of these events.
+    pub bytes_max: usize,
+    /// Changes of the user's room list.
+    pub moves_max: usize,
+}
+
+impl Default for ResumeLimits {
+    fn default() -> Self {
+        Self { events_max: 1_000, bytes_max: 256 * 1024, moves_max: 100 }
+    }
+}
+
+/// The result of resuming a session from its cursor.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Resumed {
+    /// Everything that the session missed.
+    Missed(MissedEvents),
+    /// It missed too much, or it is unknown what it missed.
+    Limited,
+    /// The cursor is ahead of the log.
+    Reset,
+}
+
+/// Everything that a session missed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MissedEvents {
+    /// Rooms that the user has left.
+    pub removed: Vec<RoomId>,
+    /// Rooms that the user has joined or is invited to, in their current state.
+    pub added: Vec<RoomView>,
+    /// New events in all other rooms. The events of each room are in order of `seq` and without gaps.
+    pub events: Vec<Arc<RoomEvent>>,
+    /// Complete up to these positions.
+    pub told: Positions,
+}
+
+/// Why a search ended early.
+enum SearchEnd {
+    /// With an answer.
+    Answer(Resumed),
+    Failed(ServiceError),
+}
+
+impl<E: Into<ServiceError>> From<E> for SearchEnd {
+    fn from(error: E) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+impl Service {
+    /// The encoder of this cluster's cursors.
+    pub fn cursors(&self) -> Cursors {
+        Cursors::new(&self.0.cluster.cluster_id(), self.0.cluster.slots().shards())
+    }
+
+    /// What the caller missed since a cursor. The caller must already listen to all joined rooms of `list`,
+    /// since before its changes were read: everything behind [`MissedEvents::told`] is pushed.
+    pub async fn missed(
+        &self,
+        caller: &Caller,
+        since: &Positions,
+        list: RoomList,
+        limits: ResumeLimits,
+    ) -> Resumed {
+        let search = Search { service: self, readers: self.readers(), caller, since, limits };
+        match search.run(list).await {
+            Ok(missed) => Resumed::Missed(missed),
+            Err(SearchEnd::Answer(answer)) => answer,
+            Err(SearchEnd::Failed(error)) => {
+                tracing::warn!(user = %caller.user, %error, "cannot find what a session missed: it reads pages");
+                Resumed::Limited
+            }
+        }
+    }
+}
+
+struct Search<'a> {
+    service: &'a Service,
+    readers: ShardReaders,
+    caller: &'a Caller,
+    since: &'a Positions,
+    limits: ResumeLimits,
+}
+
+/// A room with missed events.
+#[derive(Clone, Copy)]
+struct MissedRange {
+    room: RoomId,
+    since: u64,
+    through: u64,
+}
+
+impl Search<'_> {
+    async fn run(&self, list: RoomList) -> Result<MissedEvents, SearchEnd> {
+        let slots = self.service.0.cluster.slots();
+        let mut told = self.since.clone();
+        let home = slots.of_user(&self.caller.user);
+        let reader = self.current(home).await?;
+        let RoomList { pos, rooms: list } = list;
+        if pos < self.since.of(home) {
+            return Err(SearchEnd::Answer(Resumed::Reset));
+        }
+        told.advance(home, pos);
+        // Rooms may have been left since then whose rows are already removed.
+        if self.since.of(home) < reader.gone_before(&self.caller.user).await? {
+            return Err(SearchEnd::Answer(Resumed::Limited));
+        }
+
+        let (moved, stayed): (Vec<_>, Vec<_>) =
+            list.into_iter().partition(|(_, row)| row.pos > self.since.of(home));
+        if moved.len() > self.limits.moves_max {
+            return Err(SearchEnd::Answer(Resumed::Limited));
+        }
+        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
+        for (room, _) in stayed.iter().filter(|(_, row)| row.state == Some(MemberState::Joined)) {
+            by_shard.entry(slots.of_room(room)).or_default().push(*room);
+        }
+        let behind = self.behind(by_shard, home, &mut told).await?;
+        let events = self.events(behind).await?;
+        let (removed, added) = self.moves(moved).await?;
+        Ok(MissedEvents { removed, added, events, told })
+    }
+
+    /// A reader of a shard's current rows. A node that cannot tell whether its rows are current gives no
+    /// answer.
+    async fn current(&self, shard: ShardId) -> Result<&ShardReader, SearchEnd> {
+        let reader = self.readers.of(shard).await?;
+        match reader.freshness() {
+            Freshness::Current => Ok(reader),
+            Freshness::Stale => Err(SearchEnd::Answer(Resumed::Limited)),
+        }
+    }
+
+    /// The position of a shard's feed, and the ends of these rooms' logs.
+    async fn look(
+        &self,
+        shard: ShardId,
+        reader: &ShardReader,
+        rooms: Vec<RoomId>,
+        told: &mut Positions,
+    ) -> Result<LogEnds, SearchEnd> {
+        let tails = reader.log_ends(rooms).await?;
+        if tails.pos < self.since.of(shard) {
+            return Err(SearchEnd::Answer(Resumed::Reset));
+        }
+        told.advance(shard, tails.pos);
+        Ok(tails)
+    }
+
+    /// The rooms with new events since the cursor.
+    async fn behind(
+        &self,
+        by_shard: BTreeMap<ShardId, Vec<RoomId>>,
+        home: ShardId,
+        told: &mut Positions,
+    ) -> Result<Vec<MissedRange>, SearchEnd> {
+        let looks = by_shard.into_iter().map(|(shard, rooms)| {
+            let mut told = Positions::start(self.service.0.cluster.slots().shards());
+            async move {
+                let reader = self.current(shard).await?;
+                let tails = self.look(shard, reader, rooms, &mut told).await?;
+                Ok::<_, SearchEnd>((shard, tails))
+            }
+        });
+        let looked: Vec<_> = stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
+        let mut behind = Vec::new();
+        for (shard, tails) in looked {
+            // The home shard's position stays at that of the room list, which was read before this look-up.
+            if shard != home {
+                told.advance(shard, tails.pos);
+            }
+            let (since, through) = (self.since.of(shard), told.of(shard));
+            let news = tails.rooms.iter().filter(|tail| tail.pos > since);
+            behind.extend(news.map(|tail| MissedRange { room: tail.room, since, through }));
+        }
+        if behind.len() > self.limits.events_max {
+            return Err(SearchEnd::Answer(Resumed::Limited));
+        }
+        Ok(behind)
+    }
+
+    /// The missed events of these rooms in order of time; within a room always in order of `seq`.
+    async fn events(&self, behind: Vec<MissedRange>) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
+        let rooms = behind.into_iter().map(|behind| self.events_of(behind));
+        let mut rooms = stream::iter(rooms).buffered(READS_AT_ONCE);
+        let (mut events, mut bytes) = (Vec::new(), 0);
+        while let Some(found) = rooms.next().await {
+            let found = found?;
+            bytes += found.iter().map(|event| weight(event)).sum::<usize>();
+            events.extend(in_turn(found));
+            if events.len() > self.limits.events_max || bytes > self.limits.bytes_max {
+                return Err(SearchEnd::Answer(Resumed::Limited));
+            }
+        }
+        // The sort is stable and the times never decrease within a room, so each room keeps its order.
+        events.sort_by_key(|(at_ms, _)| *at_ms);
+        Ok(events.into_iter().map(|(_, event)| event).collect())
+    }
+
+    /// The missed events of one room, oldest first. Stops soon after the limit is exceeded.
+    async fn events_of(&self, behind: MissedRange) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
+        let reader = self.readers.of_room(&behind.room).await?;
+        let (mut page, mut limit, mut newest_first) = (LogPage::Newest, FIRST_PAGE_EVENTS, Vec::new());
+        let mut bytes = 0;
+        loop {
+            let found = reader.events(&behind.room, page, limit, self.limits.bytes_max).await?;
+            let oldest = found.events.first().map(|event| (event.seq, event.row.pos));
+            let missed = found.events.into_iter().rev();
+            for event in missed.filter(|event| (behind.since + 1..=behind.through).contains(&event.row.pos)) {
+                bytes += weight(&event);
+                newest_first.push(event);
+            }
+            let enough = newest_first.len() > self.limits.events_max || bytes > self.limits.bytes_max;
+            match oldest {
+                Some((seq, pos)) if pos > behind.since && found.more && !enough => {
+                    (page, limit) = (LogPage::Before(seq), PAGE_EVENTS);
+                }
+                _ => break,
+            }
+        }
+        newest_first.reverse();
+        Ok(newest_first)
+    }
+
+    /// The rooms that the user has left, and the current state of those that the user has joined or is
+    /// invited to.
+    async fn moves(
+        &self,
+        moved: Vec<(RoomId, UserRoomRow)>,
+    ) -> Result<(Vec<RoomId>, Vec<RoomView>), SearchEnd> {
+        let (here, gone): (Vec<_>, Vec<_>) = moved.into_iter().partition(|(_, row)| row.state.is_some());
+        let removed = gone.into_iter().map(|(room, _)| room).collect();
+        let views = here.into_iter().map(|(room, _)| async move {
+            self.current(self.service.0.cluster.slots().of_room(&room)).await?;
+            match self.readers.room(&self.caller.user, &room).await {
+                Ok(view) => Ok(Some(view)),
+                // The user has left it again meanwhile, which is pushed.
+                Err(ServiceError::NoRoom(_)) => Ok(None),
+                Err(error) => Err(SearchEnd::Failed(error)),
+            }
+        });
+        let views: Vec<_> = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok((removed, views.into_iter().flatten().collect()))
+    }
+}
+
+/// Gives each event of a room the time by which it is sorted among other rooms: its own, or an earlier
+/// event's if the clock was set back in between.
+fn in_turn(events: Vec<Arc<RoomEvent>>) -> impl Iterator<Item = (u64, Arc<RoomEvent>)> {
+    events.into_iter().scan(0, |latest_ms, event| {
+        *latest_ms = event.row.at_ms.max(*latest_ms);
+        Some((*latest_ms, event))
+    })
+}
+
+/// The approximate size of an event in a frame.
+fn weight(event: &RoomEvent) -> usize {
+    EVENT_BYTES + event.approx_bytes()
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::id::UserId;
+    use madang_model::row::{EventBody, EventRow};
+
+    use super::*;
+
+    #[test]
+    fn a_room_keeps_its_order_among_others_when_its_clock_was_set_back() {
+        let event = |room: u8, seq: u64, at_ms: u64| {
+            let user = UserId::parse("minji").unwrap();
+            let row = EventRow {
+                at_ms,
+                user,
+                pos: 0,
+                messages: 0,
+                body: EventBody::Joined,
+                messages_in_threads: 0,
+            };
+            Arc::new(RoomEvent::new(RoomId([room; 16]), seq, row))
+        };
+        let rooms = [vec![event(1, 1, 10), event(1, 2, 90), event(1, 3, 20)], vec![event(2, 1, 15)]];
+        let mut events: Vec<_> = rooms.into_iter().flat_map(in_turn).collect();
+        events.sort_by_key(|(at_ms, _)| *at_ms);
+        let order: Vec<_> = events.iter().map(|(_, event)| (event.room.0[0], event.seq)).collect();
+        assert_eq!(order, [(1, 1), (2, 1), (1, 2), (1, 3)]);
+    }
+}

@@ -1,0 +1,153 @@
+//! Sending messages and reading a room's history.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use madang_actors::error::ActorError;
+use madang_actors::rooms::RoomActors;
+use madang_cluster::{EventPage, Freshness, LogPage};
+use madang_model::id::{Cid, Emoji, RoomId};
+use madang_model::row::{AutomaticAuthor, Content, Extra};
+use madang_rules::command::{Outcome, Repeat, Reply, RoomOp, StandsIn};
+use tokio::sync::oneshot;
+
+use crate::service::caller::Caller;
+use crate::service::{Service, ServiceError};
+
+/// Before this format all messages count as standing in the room.
+const THREADS_COUNTED_SINCE_FORMAT: u32 = 4;
+
+/// A message in the log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SentMessage {
+    /// Its seq in the room's log.
+    pub seq: u64,
+    /// When it was logged, in milliseconds since the epoch.
+    pub at_ms: u64,
+    /// Whether an earlier try had already stored it.
+    pub dup: Repeat,
+}
+
+/// A message to be sent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewMessage {
+    /// The client's id for this send: a retry with the same `cid` is stored once.
+    pub cid: Cid,
+    /// The text. Empty only with media or opaque content.
+    pub text: String,
+    /// The content besides the text.
+    pub extra: Extra,
+    /// The `cid` of the send that must be in the log before this one.
+    pub after: Option<Cid>,
+}
+
+/// A user's own reactions, by seq of the message.
+pub type MyReactions = BTreeMap<u64, Vec<Emoji>>;
+
+/// A page of a room's log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HistoryPage {
+    /// The events, oldest first.
+    pub page: EventPage,
+    /// The caller's own reactions to them.
+    pub mine: MyReactions,
+    /// Whether newer events may be missing.
+    pub freshness: Freshness,
+}
+
+/// A submitted command. Its order among the caller's other commands is fixed; the answer comes later.
+#[must_use = "only the answer tells whether the message was stored"]
+pub struct PendingCommand {
+    rooms: RoomActors,
+    answer: oneshot::Receiver<Result<Outcome, ActorError>>,
+}
+
+impl PendingCommand {
+    /// Waits for the answer: the message is on stable storage, or an error.
+    pub async fn sent(self) -> Result<SentMessage, ServiceError> {
+        match self.rooms.answered(self.answer).await?? {
+            Reply::Sent { seq, at_ms, dup } => Ok(SentMessage { seq, at_ms, dup }),
+            other => Err(unexpected("send", &other)),
+        }
+    }
+}
+
+impl Service {
+    /// Submits a message without waiting. Order: one caller's messages are stored in the order of these
+    /// calls.
+    pub fn send(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        message: NewMessage,
+    ) -> Result<PendingCommand, ServiceError> {
+        self.check_text("field `text`", message.text.len())?;
+        match &message.extra.content {
+            Content::Opaque { data, .. } => self.check_text("field `content.data`", data.len())?,
+            Content::Text | Content::System if message.text.is_empty() => {
+                let what = "field `text`: a message has at least one byte".to_owned();
+                return Err(ServiceError::BadRequest { what });
+            }
+            _ => {}
+        }
+        Ok(self.submit_message(caller, room, message))
+    }
+
+    pub(crate) fn submit_message(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        message: NewMessage,
+    ) -> PendingCommand {
+        let NewMessage { cid, text, mut extra, after } = message;
+        extra.automatic = caller.scopes.map(|_| AutomaticAuthor::Bot);
+        let is_counted = self.0.cluster.format_version() >= THREADS_COUNTED_SINCE_FORMAT;
+        let stands_in = if is_counted { StandsIn::of(&extra) } else { StandsIn::Room };
+        let op = RoomOp::Send { cid, text, after, extra: extra.boxed(), stands_in };
+        self.submit_command(caller, room, op)
+    }
+
+    /// Submits a command that is answered with its position in the room's log.
+    pub(crate) fn submit_command(&self, caller: &Caller, room: RoomId, op: RoomOp) -> PendingCommand {
+        let rooms = self.0.rooms.clone();
+        let answer = rooms.submit(room, caller.user.clone(), op);
+        PendingCommand { rooms, answer }
+    }
+
+    /// The current limit for a message's text. It is never above what every other node accepts.
+    pub fn text_bytes_max(&self) -> usize {
+        self.0.options.text_bytes_max.min(self.0.cluster.text_bytes_max())
+    }
+
+    /// Refuses a text above that limit.
+    pub(crate) fn check_text(&self, what: &'static str, bytes: usize) -> Result<(), ServiceError> {
+        let limit = self.text_bytes_max();
+        if bytes > limit { Err(ServiceError::TooLarge { what, limit: limit as u64 }) } else { Ok(()) }
+    }
+
+    /// A page of a room's log, oldest first. Errors: as for a room that the caller may not see, or a refusal
+    /// if the caller has not joined.
+    pub async fn history(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        page: LogPage,
+        limit: usize,
+    ) -> Result<HistoryPage, ServiceError> {
+        let max = self.0.options.history_page_max;
+        if limit > max {
+            return Err(ServiceError::TooLarge { what: "field `limit`", limit: max as u64 });
+        }
+        let readers = self.readers();
+        readers.joined(&caller.user, &room).await?;
+        let from = Arc::new(readers.of_room(&room).await?.clone());
+        let page = self.0.rooms.history(from, room, page, limit, self.0.options.history_bytes_max).await?;
+        let mine = readers.my_reactions(&caller.user, &room, &page.events).await?;
+        Ok(HistoryPage { page, mine, freshness: readers.freshness() })
+    }
+}
+
+/// The room sent a reply of the wrong kind.
+pub(crate) fn unexpected(asked: &str, reply: &Reply) -> ServiceError {
+    ServiceError::Internal(format!("`{asked}` was answered by {reply:?}"))
+}

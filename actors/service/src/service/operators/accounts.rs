@@ -1,0 +1,254 @@
+//! The operations of operators on accounts.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::connected_devices::DeviceConnection;
+use madang_cluster::Name;
+use madang_model::id::{SessionId, UserId};
+use madang_model::reserved_names::OPERATOR_NAME;
+use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, UserRow};
+use madang_rules::command::{AccountOp, Authority, Refusal, StaffOp};
+use rand::seq::IndexedRandom;
+
+use super::wire::{
+    AccountAnswer, AccountDetails, AccountDevice, AccountPage, AccountRefusal, AccountSummary,
+    AccountSuspension,
+};
+use crate::service::people::search::NameIndex;
+use crate::service::readers::ShardReaders;
+use crate::service::staff::accounts::AccountView;
+use crate::service::{Expiry, Service, ServiceError, fresh_id, page_cursor};
+
+/// Accounts on a page at most.
+const PAGE_MAX: usize = 200;
+/// Rows that are read at the same time.
+const READS_AT_ONCE: usize = 32;
+/// How often a new password is tried if another one is set at the same time.
+const LOOKS: usize = 3;
+
+/// The characters of generated passwords: none is taken for another one.
+const PASSWORD_LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
+/// 79 random bits.
+const PASSWORD_GROUPS: usize = 4;
+const PASSWORD_GROUP: usize = 4;
+
+impl Service {
+    /// Accounts whose user name or display name begins with `search`, or all of them by user name.
+    pub(in crate::service) async fn accounts(
+        &self,
+        search: &str,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<AccountPage, ServiceError> {
+        self.check_accounts_format()?;
+        let limit = limit.clamp(1, PAGE_MAX);
+        let (search, after) = (self.folding().fold(search), next.map(page_cursor::parse_name).transpose()?);
+        let readers = self.readers();
+        let (users, next) = found(&readers, &search, after, limit).await?;
+        let rows = users.into_iter().map(|user| {
+            let readers = &readers;
+            async move {
+                let row = readers.of_user(&user).await?.user(&user).await?;
+                Ok::<_, ServiceError>(row.map(|row| (user, row)))
+            }
+        });
+        let rows: Vec<Option<(UserId, UserRow)>> =
+            stream::iter(rows).buffered(READS_AT_ONCE).try_collect().await?;
+        let accounts = self.summaries(rows.into_iter().flatten().collect()).await?;
+        Ok(AccountPage { accounts, next: next.as_ref().map(page_cursor::name_text) })
+    }
+
+    /// Everything that operators see of an account.
+    pub(super) async fn account(&self, user: &UserId) -> Result<AccountDetails, ServiceError> {
+        let AccountView { summary, rooms, sessions } = self.account_view(user).await?;
+        let devices = sessions.into_iter().map(|session| AccountDevice {
+            device: session.device,
+            created_ms: session.created_ms,
+            seen_ms: session.seen_ms,
+            online: session.connected == DeviceConnection::Yes,
+        });
+        Ok(AccountDetails { summary, rooms, devices: devices.collect() })
+    }
+
+    /// The same with the sessions, so that one can be ended.
+    pub(in crate::service) async fn account_view(&self, user: &UserId) -> Result<AccountView, ServiceError> {
+        self.check_accounts_format()?;
+        let row = self.account_row(user).await?;
+        let rooms = self.readers().of_user(user).await?.user_rooms(user).await?;
+        let rooms = count(rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined)).count());
+        let sessions = self.sessions_of(user).await?;
+        let summary = self.summaries(vec![(user.clone(), row)]).await?.pop();
+        let summary = summary.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
+        Ok(AccountView { summary, rooms, sessions })
+    }
+
+    /// Replaces the password with a random one, which ends all sessions. Answers it.
+    pub(in crate::service) async fn renew_password(
+        &self,
+        user: &UserId,
+        by: UserId,
+    ) -> Result<String, ServiceError> {
+        self.account_row(user).await?;
+        let password = random_password();
+        let new_hash = self.0.passwords.hash(&password, self.password_form()).await?;
+        if self.check_accounts_format().is_ok() {
+            self.change_user(user, AccountOp::GivePassword { new_hash, by }).await?;
+            return Ok(password);
+        }
+        // No session has this id, so none is kept.
+        let keep = SessionId(fresh_id(self.now_ms()));
+        for _ in 0..LOOKS {
+            let old_hash = self.account_row(user).await?.password_hash;
+            let op = AccountOp::SetPassword { old_hash, new_hash: new_hash.clone(), keep };
+            match self.change_user(user, op).await {
+                Err(ServiceError::Refused(Refusal::PasswordChanged)) => {}
+                other => return other.map(|()| password),
+            }
+        }
+        Err(Refusal::PasswordChanged.into())
+    }
+
+    /// Creates an account with a random password. Answers it.
+    pub(super) async fn add_account(
+        &self,
+        user: &UserId,
+        display_name: Option<String>,
+    ) -> Result<String, ServiceError> {
+        self.check_is_free(user).await?;
+        let password = random_password();
+        let password_hash = self.0.passwords.hash(&password, self.password_form()).await?;
+        self.create_account(user, password_hash, display_name, AccountState::Open).await?;
+        Ok(password)
+    }
+
+    /// Suspends a user from the whole cluster; without `for_ms` until the user is restored.
+    pub(super) async fn suspend_by_operator(
+        &self,
+        user: UserId,
+        for_ms: Option<u64>,
+        reason: String,
+    ) -> Result<AccountAnswer, ServiceError> {
+        if self.options().admins.contains(&user) {
+            return Ok(AccountAnswer::Refused(AccountRefusal::InSettings(user)));
+        }
+        let lasting = for_ms.map_or(Expiry::ForGood, |for_ms| Expiry::For(Duration::from_millis(for_ms)));
+        match self.suspend_as(operator()?, user.clone(), lasting, reason).await {
+            Err(ServiceError::Refused(Refusal::OfStaff)) => {
+                Ok(AccountAnswer::Refused(AccountRefusal::OfStaff(user)))
+            }
+            other => other.map(|()| AccountAnswer::Done),
+        }
+    }
+
+    /// Lifts a suspension.
+    pub(super) async fn restore_by_operator(&self, user: UserId) -> Result<AccountAnswer, ServiceError> {
+        self.account_row(&user).await?;
+        self.change_staff_as(operator()?, StaffOp::Restore(user)).await?;
+        Ok(AccountAnswer::Done)
+    }
+
+    /// Gives a user a role in the staff, or takes it away.
+    pub(super) async fn appoint_by_operator(
+        &self,
+        user: UserId,
+        role: Option<StaffRole>,
+    ) -> Result<AccountAnswer, ServiceError> {
+        self.account_row(&user).await?;
+        if role != Some(StaffRole::Admin) && self.options().admins.contains(&user) {
+            return Ok(AccountAnswer::Refused(AccountRefusal::InSettings(user)));
+        }
+        self.change_staff_as(operator()?, StaffOp::Appoint { user, role }).await?;
+        Ok(AccountAnswer::Done)
+    }
+
+    async fn account_row(&self, user: &UserId) -> Result<UserRow, ServiceError> {
+        let row = self.readers().of_user(user).await?.user(user).await?;
+        let row = row.filter(|row| !row.is_deleted());
+        row.ok_or_else(|| ServiceError::NoUser(user.clone()))
+    }
+
+    async fn summaries(&self, rows: Vec<(UserId, UserRow)>) -> Result<Vec<AccountSummary>, ServiceError> {
+        let staff = self.staff_reader().await?;
+        let mut roles: HashMap<UserId, StaffRole> =
+            staff.all_staff().await?.into_iter().map(|(user, row)| (user, row.role)).collect();
+        roles.extend(self.options().admins.iter().map(|user| (user.clone(), StaffRole::Admin)));
+        let users = rows.iter().map(|(user, _)| user.clone()).collect();
+        let now_ms = self.now_ms();
+        let suspended = staff.suspensions_of(users).await?.into_iter();
+        let mut suspended: HashMap<UserId, SuspensionRow> =
+            suspended.filter(|(_, row)| row.until.holds(now_ms)).collect();
+        let summary = |(user, row): (UserId, UserRow)| AccountSummary {
+            display_name: row.display_name,
+            created_ms: row.created_ms,
+            devices: count(row.sessions.len()),
+            role: roles.get(&user).copied(),
+            suspended: suspended.remove(&user).map(|SuspensionRow { by, at_ms, until, reason }| {
+                AccountSuspension { by, at_ms, until, reason }
+            }),
+            user,
+        };
+        Ok(rows.into_iter().map(summary).collect())
+    }
+}
+
+/// Up to `limit` users with a name that begins with `search`, and the name behind which the next page starts.
+async fn found(
+    readers: &ShardReaders,
+    search: &str,
+    mut after: Option<Name>,
+    limit: usize,
+) -> Result<(Vec<UserId>, Option<Name>), ServiceError> {
+    let mut users: Vec<UserId> = Vec::new();
+    loop {
+        let names = readers.names(NameIndex::All, search, after.as_ref(), PAGE_MAX).await?;
+        let is_last = names.len() < PAGE_MAX;
+        for name in names {
+            if users.len() == limit {
+                return Ok((users, after));
+            }
+            // Every user has the user name among the names, which is enough to list all.
+            let is_listed = !search.is_empty() || name.0 == name.1.as_str();
+            if is_listed && !users.contains(&name.1) {
+                users.push(name.1.clone());
+            }
+            after = Some(name);
+        }
+        if is_last {
+            return Ok((users, None));
+        }
+    }
+}
+
+/// Who acts, and with which authority.
+pub(super) fn operator() -> Result<(UserId, Authority), ServiceError> {
+    let name = UserId::parse(OPERATOR_NAME).map_err(|error| ServiceError::Internal(error.to_string()))?;
+    Ok((name, Authority::Named))
+}
+
+fn random_password() -> String {
+    let mut random = rand::rng();
+    let groups = (0..PASSWORD_GROUPS).map(|_| {
+        let letters = (0..PASSWORD_GROUP).filter_map(|_| PASSWORD_LETTERS.choose(&mut random));
+        letters.map(|letter| char::from(*letter)).collect::<String>()
+    });
+    groups.collect::<Vec<_>>().join("-")
+}
+
+fn count(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn generated_passwords_differ_and_can_be_read_aloud() {
+        let password = random_password();
+        assert_eq!(password.len(), PASSWORD_GROUPS * (PASSWORD_GROUP + 1) - 1);
+        assert!(password.bytes().all(|letter| letter == b'-' || PASSWORD_LETTERS.contains(&letter)));
+        assert_ne!(password, random_password());
+    }
+}

@@ -1,0 +1,112 @@
+//! Asks a node about accounts, as an operator.
+
+use madang_actors::wire::{WireError, read, write};
+use madang_cluster::{ClusterError, Operator, ServiceId};
+use madang_model::id::{LinkId, UserId};
+use madang_model::row::{RoomLink, StaffRole};
+
+use super::wire::{AccountAnswer, AccountDetails, AccountPage, AccountRefusal, AccountRequest};
+
+/// The answer of a node: what was asked for, or why it refuses.
+pub type Answered<T> = Result<Result<T, AccountRefusal>, ClusterError>;
+
+/// A page of accounts. `search`: the beginning of a name; empty: all.
+pub async fn list(
+    node: &Operator,
+    search: String,
+    limit: u32,
+    next: Option<String>,
+) -> Answered<AccountPage> {
+    match ask(node, AccountRequest::List { search, limit, next }).await? {
+        AccountAnswer::List(page) => Ok(Ok(page)),
+        other => refused(other),
+    }
+}
+
+/// One account.
+pub async fn show(node: &Operator, user: UserId) -> Answered<AccountDetails> {
+    match ask(node, AccountRequest::Show(user)).await? {
+        AccountAnswer::Show(details) => Ok(Ok(details)),
+        other => refused(other),
+    }
+}
+
+/// Gives an account a new random password, and ends all its sessions. Answers the password.
+pub async fn renew_password(node: &Operator, user: UserId) -> Answered<String> {
+    match ask(node, AccountRequest::RenewPassword(user)).await? {
+        AccountAnswer::Password(password) => Ok(Ok(password)),
+        other => refused(other),
+    }
+}
+
+/// Suspends a user from the whole cluster; without `for_ms` until the user is restored.
+pub async fn suspend(node: &Operator, user: UserId, for_ms: Option<u64>, reason: String) -> Answered<()> {
+    done(ask(node, AccountRequest::Suspend { user, for_ms, reason }).await?)
+}
+
+/// Lifts a suspension.
+pub async fn restore(node: &Operator, user: UserId) -> Answered<()> {
+    done(ask(node, AccountRequest::Restore(user)).await?)
+}
+
+/// Gives a user a role in the staff; `None` takes it away.
+pub async fn appoint(node: &Operator, user: UserId, role: Option<StaffRole>) -> Answered<()> {
+    done(ask(node, AccountRequest::Appoint { user, role }).await?)
+}
+
+/// Creates an account. Answers its password.
+pub async fn add(node: &Operator, user: UserId, display_name: Option<String>) -> Answered<String> {
+    match ask(node, AccountRequest::Add { user, display_name }).await? {
+        AccountAnswer::Password(password) => Ok(Ok(password)),
+        other => refused(other),
+    }
+}
+
+/// Deletes an account for good.
+pub async fn delete(node: &Operator, user: UserId) -> Answered<()> {
+    done(ask(node, AccountRequest::Delete(user)).await?)
+}
+
+/// Makes an invitation to sign up.
+pub async fn invite(node: &Operator, for_ms: Option<u64>, uses_max: Option<u32>) -> Answered<Vec<RoomLink>> {
+    links(ask(node, AccountRequest::Invite { for_ms, uses_max }).await?)
+}
+
+/// The valid invitations to sign up.
+pub async fn invitations(node: &Operator) -> Answered<Vec<RoomLink>> {
+    links(ask(node, AccountRequest::Invitations).await?)
+}
+
+/// Revokes an invitation to sign up.
+pub async fn revoke_invitation(node: &Operator, link: LinkId) -> Answered<()> {
+    done(ask(node, AccountRequest::RevokeInvitation(link)).await?)
+}
+
+fn links(answer: AccountAnswer) -> Answered<Vec<RoomLink>> {
+    match answer {
+        AccountAnswer::Invitations(links) => Ok(Ok(links)),
+        other => refused(other),
+    }
+}
+
+async fn ask(node: &Operator, request: AccountRequest) -> Result<AccountAnswer, ClusterError> {
+    let odd = |error: WireError| ClusterError::Unavailable { why: error.to_string() };
+    let answer = node.request(ServiceId::ACCOUNTS, write(&request).map_err(odd)?).await?;
+    read(&answer).map_err(odd)
+}
+
+fn done(answer: AccountAnswer) -> Answered<()> {
+    match answer {
+        AccountAnswer::Done => Ok(Ok(())),
+        other => refused(other),
+    }
+}
+
+fn refused<T>(answer: AccountAnswer) -> Answered<T> {
+    match answer {
+        AccountAnswer::Refused(refusal) => Ok(Err(refusal)),
+        other => {
+            Err(ClusterError::Unavailable { why: format!("the node answers another question: {other:?}") })
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Searches for users by the beginning of their ids and names.
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::views::ProfileView;
+use madang_cluster::Name;
+use madang_model::id::{FileId, UserId};
+use tokio::task::coop;
+
+use crate::service::readers::ShardReaders;
+use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+
+/// Rows of one list that are read at the same time.
+const READS_AT_ONCE: usize = 32;
+/// Shards that are searched at the same time.
+const SHARDS_AT_ONCE: usize = 8;
+
+/// A user that a search found.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PersonView {
+    /// The user.
+    pub user: UserId,
+    /// The display name.
+    pub display_name: String,
+    /// The id of the user's picture.
+    pub picture: Option<FileId>,
+    /// Whether it is a bot.
+    pub is_bot: bool,
+}
+
+/// Which names a search finds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum NameIndex {
+    /// Those of users whom everybody may find.
+    Public,
+    /// All names.
+    All,
+}
+
+impl ShardReaders {
+    /// The first names of all shards that begin with `prefix`, in order, after `after`: at most `limit`.
+    pub(crate) async fn names(
+        &self,
+        index: NameIndex,
+        prefix: &str,
+        after: Option<&Name>,
+        limit: usize,
+    ) -> Result<Vec<Name>, ServiceError> {
+        let shards = self.shards().map(|shard| async move {
+            let reader = self.of(shard).await?;
+            Ok::<_, ServiceError>(match index {
+                NameIndex::Public => reader.names(prefix, after, limit).await?,
+                NameIndex::All => reader.all_names(prefix, after, limit).await?,
+            })
+        });
+        let found: Vec<Vec<Name>> =
+            stream::iter(shards).buffer_unordered(SHARDS_AT_ONCE).try_collect().await?;
+        let mut found: Vec<Name> = found.into_iter().flatten().collect();
+        found.sort_unstable();
+        found.truncate(limit);
+        Ok(found)
+    }
+}
+
+impl Service {
+    /// The users whose id or display name begins with `prefix`, in order of the text that matched. A user
+    /// whose id and name both match may appear again on another page.
+    pub async fn find_users(
+        &self,
+        prefix: &str,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<PeopleList<PersonView>, ServiceError> {
+        let (prefix, after) = (self.folding().fold(prefix), next.map(page_cursor::parse_name).transpose()?);
+        if prefix.is_empty() {
+            let what = "field `prefix`: there is nothing to look for".to_owned();
+            return Err(ServiceError::BadRequest { what });
+        }
+        let readers = self.readers();
+        // One more than `limit` shows whether there is a next page.
+        let mut found = readers.names(NameIndex::Public, &prefix, after.as_ref(), limit + 1).await?;
+        let more = found.len() > limit;
+        found.truncate(limit);
+        let next = found.last().filter(|_| more).map(page_cursor::name_text);
+        let mut users: Vec<UserId> = Vec::with_capacity(found.len());
+        for (_, user) in found {
+            if !users.contains(&user) {
+                users.push(user);
+            }
+        }
+        let views = users.into_iter().map(|user| {
+            let readers = &readers;
+            async move {
+                coop::consume_budget().await;
+                let ProfileView { display_name, picture, bot_owner, .. } = readers.profile(&user).await?;
+                let is_bot = bot_owner.is_some();
+                Ok::<_, ServiceError>(PersonView { user, display_name, picture, is_bot })
+            }
+        });
+        Ok(PeopleList { items: stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?, next })
+    }
+}

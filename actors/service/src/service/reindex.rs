@@ -1,0 +1,118 @@
+//! Updates the search index for users and open rooms that were stored by a build with other normalization
+//! rules: an older release, or one with older Unicode tables. The leader of each shard scans it once, slowly,
+//! and writes only what has changed.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use madang_actors::feed_subscription::TaskGuard;
+use madang_cluster::{Cluster, DirectoryEntry, Name};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::command::{Op, ReindexOp};
+use tokio::time::sleep;
+
+use super::ServiceError;
+use super::search_names::Folding;
+
+/// How often the task checks whether there is a shard to scan.
+const TURN: Duration = Duration::from_secs(1);
+/// Names in one read.
+const NAMES_AT_ONCE: usize = 256;
+/// The pause between two reads.
+const PAUSE: Duration = Duration::from_millis(10);
+
+/// Updates the index as long as this exists.
+pub(super) struct Reindexing {
+    _running: TaskGuard,
+}
+
+impl Reindexing {
+    /// Starts the task on the current runtime.
+    pub(super) fn start(cluster: Cluster) -> Self {
+        Self { _running: TaskGuard::start(run(cluster)) }
+    }
+}
+
+async fn run(cluster: Cluster) {
+    let mut done = BTreeSet::new();
+    loop {
+        sleep(TURN).await;
+        let folding = Folding::of(cluster.format_version());
+        if folding == Folding::Small {
+            continue;
+        }
+        for shard in cluster.slots().all() {
+            if done.contains(&shard) || !cluster.leads(shard) {
+                continue;
+            }
+            match (ShardScan { cluster: &cluster, shard, folding }).whole().await {
+                Ok(()) => drop(done.insert(shard)),
+                Err(error) => tracing::debug!(%error, %shard, "names are looked through again later"),
+            }
+        }
+    }
+}
+
+struct ShardScan<'a> {
+    cluster: &'a Cluster,
+    shard: ShardId,
+    folding: Folding,
+}
+
+impl ShardScan<'_> {
+    async fn whole(&self) -> Result<(), ServiceError> {
+        let mut last: Option<Name> = None;
+        loop {
+            let names =
+                self.cluster.reader(self.shard).await?.all_names("", last.as_ref(), NAMES_AT_ONCE).await?;
+            for (name, user) in &names {
+                if self.folding.fold(name) != *name {
+                    self.user(user, name).await?;
+                }
+            }
+            let Some(end) = names.into_iter().nth(NAMES_AT_ONCE - 1) else { break };
+            last = Some(end);
+            sleep(PAUSE).await;
+        }
+        let mut last: Option<DirectoryEntry> = None;
+        loop {
+            let rooms =
+                self.cluster.reader(self.shard).await?.directory("", last.as_ref(), NAMES_AT_ONCE).await?;
+            for (title, room) in &rooms {
+                if self.folding.sort_title(title) != *title {
+                    self.room(room, title).await?;
+                }
+            }
+            let Some(end) = rooms.into_iter().nth(NAMES_AT_ONCE - 1) else { return Ok(()) };
+            last = Some(end);
+            sleep(PAUSE).await;
+        }
+    }
+
+    /// Updates the index for a user who was found under `name`.
+    async fn user(&self, user: &UserId, name: &String) -> Result<(), ServiceError> {
+        let row = self.cluster.reader(self.shard).await?.user(user).await?;
+        let Some(display_name) = row.map(|row| row.display_name) else { return Ok(()) };
+        let names = self.folding.names(&display_name);
+        if names.contains(name) {
+            return Ok(());
+        }
+        self.file(ReindexOp::User { user: user.clone(), display_name, names }).await
+    }
+
+    /// Updates the index for a room that was found under `listed`.
+    async fn room(&self, room: &RoomId, listed: &str) -> Result<(), ServiceError> {
+        let head = self.cluster.reader(self.shard).await?.room(room).await?;
+        let Some(title) = head.map(|head| head.title) else { return Ok(()) };
+        let sort_title = self.folding.sort_title(&title);
+        if sort_title == listed {
+            return Ok(());
+        }
+        self.file(ReindexOp::Room { room: *room, title, sort_title }).await
+    }
+
+    async fn file(&self, op: ReindexOp) -> Result<(), ServiceError> {
+        self.cluster.propose(self.shard, Op::Reindex(op)).await??;
+        Ok(())
+    }
+}

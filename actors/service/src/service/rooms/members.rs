@@ -1,0 +1,198 @@
+//! A room's members: all of them by id, or those that a search finds.
+//!
+//! In small rooms a search reads all members. In larger ones it uses the walk in `search.rs`, which returns
+//! the same order, so that a room may grow between two pages.
+
+mod search;
+#[cfg(test)]
+mod search_tests;
+
+use std::collections::HashMap;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::views::ProfileView;
+use madang_cluster::Name;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::MemberRow;
+use madang_rules::command::Refusal;
+use tokio::task::coop;
+
+use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
+use crate::service::{MemberView, MemberViews, Service, ServiceError, page_cursor};
+use search::{MatchPage, Portion, Walk, WalkBounds, WalkRequest};
+
+pub(in crate::service) use search::FoundBy;
+
+/// Rows of one list that are read at the same time. Rows on this node are ready at once, so each read first
+/// consumes task budget, and a long list does not block the thread.
+const READS_AT_ONCE: usize = 32;
+/// Shards that are searched at the same time.
+const SHARDS_AT_ONCE: usize = 8;
+/// Up to this many members, including invited users, a search reads all of them.
+const LOOKED_AT_MAX: usize = 200;
+/// In larger rooms a page asks each shard four times at most. If hardly any user with such a name is a
+/// member, the page ends after about a thousand names.
+const BOUNDS: WalkBounds = WalkBounds { at_once: 256, of_each_min: 8, enough: 1_024 };
+
+impl Service {
+    /// A room's members by user id, including invited users. Only members may call it. With `search`: first
+    /// the members whose id begins with it, by id, then those for whom one of the first words of the display
+    /// name does, by name.
+    pub async fn members(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        search: Option<&str>,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<MemberViews, ServiceError> {
+        let readers = self.readers();
+        let (head, place) = readers.visible_room(&caller.user, &room).await?;
+        place.ok_or(Refusal::NotMember)?;
+        let (rows, next) = match search.map(|search| self.folding().fold(search)) {
+            None => readers.roll(&room, limit, next).await?,
+            // An empty search finds nobody.
+            Some(prefix) if prefix.is_empty() => (Vec::new(), None),
+            Some(prefix) => {
+                let after = next.map(|next| page_cursor::parse_found(next, &prefix)).transpose()?;
+                let (rows, next) = if head.joined + head.invited <= LOOKED_AT_MAX as u64 {
+                    readers.called(&room, &prefix, after, limit).await?
+                } else {
+                    let shards = usize::from(self.0.cluster.slots().shards());
+                    self.walk(&readers, &room, Walk::new(prefix, after, limit, shards, BOUNDS)).await?
+                };
+                (rows, next.as_ref().map(page_cursor::found_text))
+            }
+        };
+        let users: Vec<UserId> = rows.iter().map(|(user, _)| user.clone()).collect();
+        let shown = self.shown(caller, &readers, &users).await?;
+        let members = rows.into_iter().zip(shown).map(|((user, row), shown)| {
+            let readers = &readers;
+            async move {
+                coop::consume_budget().await;
+                let ProfileView { display_name, picture, bot_owner, .. } = readers.profile(&user).await?;
+                Ok::<_, ServiceError>(MemberView {
+                    user,
+                    display_name,
+                    picture,
+                    is_bot: bot_owner.is_some(),
+                    role: row.role,
+                    state: row.state,
+                    muted: row.muted,
+                    shown,
+                })
+            }
+        });
+        let members = stream::iter(members).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(MemberViews { members, next, freshness: readers.freshness() })
+    }
+}
+
+impl Service {
+    /// A page of a search through the names in all shards.
+    async fn walk(
+        &self,
+        readers: &ShardReaders,
+        room: &RoomId,
+        mut walk: Walk,
+    ) -> Result<MatchPage, ServiceError> {
+        while let Some(ask) = walk.ask() {
+            match ask {
+                WalkRequest::Ids { after, limit } => {
+                    let reader = readers.of_room(room).await?;
+                    walk.take_ids(reader.members(room, walk.prefix(), after.as_ref(), limit).await?);
+                }
+                WalkRequest::Names { after, of_each } => {
+                    let answers = self.names(readers, walk.prefix(), after.as_ref(), of_each).await?;
+                    let portion = walk.take_names(answers);
+                    readers.meet(room, portion, &mut walk).await?;
+                }
+            }
+        }
+        Ok(walk.page())
+    }
+
+    /// Up to `of_each` names from each shard that begin with `prefix`, starting behind `after`.
+    async fn names(
+        &self,
+        readers: &ShardReaders,
+        prefix: &str,
+        after: Option<&Name>,
+        of_each: usize,
+    ) -> Result<Vec<Vec<Name>>, ServiceError> {
+        let answers = self.0.cluster.slots().all().map(|shard| async move {
+            coop::consume_budget().await;
+            Ok::<_, ServiceError>(readers.of(shard).await?.all_names(prefix, after, of_each).await?)
+        });
+        stream::iter(answers).buffered(SHARDS_AT_ONCE).try_collect().await
+    }
+}
+
+impl ShardReaders {
+    /// All members, by id.
+    pub(in crate::service) async fn roll(
+        &self,
+        room: &RoomId,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<(Vec<(UserId, MemberRow)>, Option<String>), ServiceError> {
+        let after = next.map(page_cursor::parse_member).transpose()?;
+        // One more than `limit` shows whether there is a next page.
+        let mut rows = self.of_room(room).await?.members(room, "", after.as_ref(), limit + 1).await?;
+        let more = rows.len() > limit;
+        rows.truncate(limit);
+        let next = rows.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
+        Ok((rows, next))
+    }
+
+    /// A page of a search in a small room. Names are stored in their users' shards, so this reads all
+    /// members.
+    async fn called(
+        &self,
+        room: &RoomId,
+        prefix: &str,
+        after: Option<FoundBy>,
+        limit: usize,
+    ) -> Result<MatchPage, ServiceError> {
+        let rows = self.of_room(room).await?.members(room, "", None, LOOKED_AT_MAX).await?;
+        let found = rows.into_iter().map(|(user, row)| async move {
+            coop::consume_budget().await;
+            let by = FoundBy::of(prefix, &user, &self.names_of(&user).await?);
+            Ok::<_, ServiceError>(by.map(|by| (by, row)))
+        });
+        let found: Vec<_> = stream::iter(found).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(search::page_of(found.into_iter().flatten().collect(), after.as_ref(), limit))
+    }
+
+    /// Finds the room's members among these names, until the page is full.
+    async fn meet(&self, room: &RoomId, portion: Portion, walk: &mut Walk) -> Result<(), ServiceError> {
+        let Portion { names, end } = portion;
+        let users = names.iter().map(|(_, user)| user.clone()).collect();
+        let rows = self.of_room(room).await?.members_among(room, users).await?;
+        let rows: HashMap<UserId, MemberRow> = rows.into_iter().collect();
+        let members = names.into_iter().filter_map(|name| Some((rows.get(&name.1)?.clone(), name)));
+        let called = members.map(|(row, name)| async move {
+            coop::consume_budget().await;
+            let names = self.names_of(&name.1).await?;
+            Ok::<_, ServiceError>((name, row, names))
+        });
+        let mut called = stream::iter(called).buffered(READS_AT_ONCE);
+        while let Some(member) = called.next().await {
+            // The rest was read ahead, and belongs to the next page.
+            if walk.is_full() {
+                return Ok(());
+            }
+            let (name, row, names) = member?;
+            walk.meet(name, row, &names);
+        }
+        walk.pass(end);
+        Ok(())
+    }
+
+    /// The normalized texts under which a search finds a user.
+    async fn names_of(&self, user: &UserId) -> Result<Vec<String>, ServiceError> {
+        let row = self.of_user(user).await?.people(user).await?;
+        Ok(row.map(|row| row.names).unwrap_or_default())
+    }
+}

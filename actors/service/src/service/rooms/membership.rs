@@ -1,0 +1,151 @@
+//! Creating rooms, joining and leaving, invitations, and roles.
+
+use madang_actors::views::RoomView;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberState, Role, RoomKind};
+use madang_rules::command::RoomOp;
+use madang_rules::direct_room::direct_room;
+
+use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
+use crate::service::{Service, ServiceError, fresh_id};
+
+/// The kind and properties of a new room.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum NewRoom {
+    /// The direct room of the caller and this user. A pair has only one.
+    Direct {
+        /// The other user.
+        with: UserId,
+    },
+    /// A room that users join by invitation.
+    Group(RoomDetails),
+    /// A room that any user can find and join.
+    Open(RoomDetails),
+}
+
+/// The title, topic and first members of a group or open room.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct RoomDetails {
+    /// The title; may be empty.
+    pub title: String,
+    /// The topic; may be empty.
+    pub topic: String,
+    /// The users to invite.
+    pub members: Vec<UserId>,
+}
+
+impl Service {
+    /// Creates a room, or returns the existing direct room of the pair.
+    pub async fn create_room(&self, caller: &Caller, new: NewRoom) -> Result<RoomView, ServiceError> {
+        let (room, kind, described) = match new {
+            NewRoom::Direct { with } => {
+                if with == caller.user {
+                    let what = "field `with`: a direct room is with somebody else".to_owned();
+                    return Err(ServiceError::BadRequest { what });
+                }
+                let room = direct_room(&caller.user, &with);
+                (room, RoomKind::Direct, RoomDetails { members: vec![with], ..RoomDetails::default() })
+            }
+            NewRoom::Group(described) => (RoomId(fresh_id(self.now_ms())), RoomKind::Group, described),
+            NewRoom::Open(described) => (RoomId(fresh_id(self.now_ms())), RoomKind::Open, described),
+        };
+        let people = [std::slice::from_ref(&caller.user), &described.members].concat();
+        let readers = self.readers();
+        for user in &people {
+            let becomes = match kind {
+                RoomKind::Direct => MemberState::Joined,
+                _ if *user == caller.user => MemberState::Joined,
+                _ => MemberState::Invited,
+            };
+            self.check_limits(&readers, user, &room, becomes).await?;
+            if kind != RoomKind::Direct && *user != caller.user {
+                self.check_not_blocked(&readers, &caller.user, user).await?;
+            }
+        }
+        let RoomDetails { title, topic, members } = described;
+        let sort_title = self.folding().sort_title(&title);
+        let create = RoomOp::Create { kind, title, topic, members, sort_title };
+        self.change_room(room, &caller.user, create).await?;
+        self.readers().room(&caller.user, &room).await
+    }
+
+    /// One room.
+    pub async fn room(&self, caller: &Caller, room: &RoomId) -> Result<RoomView, ServiceError> {
+        self.readers().room(&caller.user, room).await
+    }
+
+    /// Joins an open room, or accepts an invitation.
+    pub async fn join(&self, caller: &Caller, room: RoomId) -> Result<RoomView, ServiceError> {
+        self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
+        self.change_room(room, &caller.user, RoomOp::Join).await?;
+        self.readers().room(&caller.user, &room).await
+    }
+
+    /// Leaves a room, or declines its invitation.
+    pub async fn leave(&self, caller: &Caller, room: RoomId) -> Result<(), ServiceError> {
+        self.change_room(room, &caller.user, RoomOp::Leave).await
+    }
+
+    /// Invites a user.
+    pub async fn invite(&self, caller: &Caller, room: RoomId, user: UserId) -> Result<(), ServiceError> {
+        let readers = self.readers();
+        readers.member_row(&caller.user, &room).await?;
+        self.check_not_blocked(&readers, &caller.user, &user).await?;
+        self.check_limits(&readers, &user, &room, MemberState::Invited).await?;
+        self.change_room(room, &caller.user, RoomOp::Invite(user)).await
+    }
+
+    /// Removes a user from a room.
+    pub async fn kick(&self, caller: &Caller, room: RoomId, user: UserId) -> Result<(), ServiceError> {
+        self.change_room(room, &caller.user, RoomOp::Kick(user)).await
+    }
+
+    /// Sets a member's role.
+    pub async fn set_role(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        user: UserId,
+        role: Role,
+    ) -> Result<(), ServiceError> {
+        self.change_room(room, &caller.user, RoomOp::SetRole(user, role)).await
+    }
+}
+
+impl Service {
+    /// Refuses if there is no such user, or if the user would exceed the limit for rooms or for invitations.
+    /// The two limits are separate, so that invitations from strangers do not prevent a user from joining
+    /// rooms. Concurrent requests may exceed the limits a little: they only bound memory.
+    pub(crate) async fn check_limits(
+        &self,
+        readers: &ShardReaders,
+        user: &UserId,
+        room: &RoomId,
+        becomes: MemberState,
+    ) -> Result<(), ServiceError> {
+        let reader = readers.of_user(user).await?;
+        let row = reader.user(user).await?.filter(|row| !row.is_deleted());
+        let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
+        // A bot that is invited joins at once.
+        let is_bot = row.bot_owner().is_some();
+        let soon = |state| if is_bot { MemberState::Joined } else { state };
+        let becomes = soon(becomes);
+        let now = reader.user_room(user, room).await?.and_then(|row| row.state).map(soon);
+        if now == Some(MemberState::Joined) || now == Some(becomes) {
+            return Ok(());
+        }
+        let rooms = reader.user_rooms(user).await?;
+        let same = rooms.iter().filter(|(_, row)| row.state.map(soon) == Some(becomes)).count();
+        let (what, limit) = match becomes {
+            MemberState::Joined => ("the user's list of rooms", self.0.options.rooms_per_user_max),
+            MemberState::Invited => {
+                ("the user's list of invitations", self.0.options.invitations_per_user_max)
+            }
+        };
+        if same >= limit {
+            return Err(ServiceError::TooLarge { what, limit: limit as u64 });
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,277 @@
+//! Moderation: room settings, bans, mutes, archiving and deletion.
+
+use std::time::Duration;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::views::RoomView;
+use madang_cluster::Cluster;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BanRow, RoomChange, Until};
+use madang_rules::command::{ModerationOp, Refusal, RoomOp};
+use madang_rules::meta::RetentionLimits;
+use madang_rules::room::rights;
+use madang_rules::room::rights::RoomAction;
+use tokio::task::coop;
+
+use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
+use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+
+/// Profiles that are read at the same time.
+const READS_AT_ONCE: usize = 32;
+
+/// Bans that are read at once to find expired ones.
+const BANS_READ_AT_ONCE: usize = 1_000;
+/// Expired bans that are removed at once.
+const LAPSED_MAX: usize = 100;
+
+/// A banned user.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BanView {
+    /// The banned user.
+    pub user: UserId,
+    /// The banned user's display name.
+    pub display_name: String,
+    /// The moderator.
+    pub by: UserId,
+    /// The time of the ban, in milliseconds since the epoch.
+    pub at_ms: u64,
+    /// The end of the ban.
+    pub until: Until,
+    /// The reason; may be empty.
+    pub reason: String,
+}
+
+/// How long something lasts from now on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Expiry {
+    /// Until it is ended.
+    ForGood,
+    /// For this duration.
+    For(Duration),
+}
+
+impl Expiry {
+    /// The end time and the duration for the command. The state machine computes the end time from the
+    /// duration. Nodes that know only format 1 cannot, so the end time is computed here for them.
+    pub(crate) fn end(self, cluster: &Cluster) -> (Until, Option<u64>) {
+        let Self::For(time) = self else { return (Until::FOREVER, None) };
+        let for_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
+        if cluster.format_version() >= 2 {
+            (Until::FOREVER, Some(for_ms))
+        } else {
+            (Until(cluster.now_ms().saturating_add(for_ms)), None)
+        }
+    }
+}
+
+/// Refuses an end time from a client that lies in the past.
+pub(crate) fn check_end(field: &str, end_ms: u64, now_ms: u64) -> Result<(), ServiceError> {
+    if end_ms > now_ms {
+        return Ok(());
+    }
+    // Times of these decades in seconds, read as milliseconds, lie in January 1970.
+    let looks = if end_ms.saturating_mul(1000) > now_ms / 2 { ", and this looks like seconds" } else { "" };
+    let what = format!(
+        "field `{field}`: {end_ms} lies in the past; milliseconds since 1970 are wanted{looks} (now it is {now_ms})"
+    );
+    Err(ServiceError::BadRequest { what })
+}
+
+impl Service {
+    /// Changes a room's title, topic or settings.
+    pub async fn set_room(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        change: RoomChange,
+    ) -> Result<RoomView, ServiceError> {
+        let ceiling = self.0.options.room_places_max;
+        if change.places_max.is_some_and(|places| places > ceiling) {
+            return Err(ServiceError::TooLarge { what: "field `places_max`", limit: ceiling });
+        }
+        if change.retention.is_some() {
+            self.check_format(RetentionLimits::SINCE_FORMAT)?;
+        }
+        let sort_title =
+            change.title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
+        self.moderate(caller, room, ModerationOp::Change { change: Box::new(change), sort_title }).await?;
+        self.readers().room(&caller.user, &room).await
+    }
+
+    /// Bans a user from a room.
+    pub async fn ban(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        target: UserId,
+        lasting: Expiry,
+        reason: String,
+    ) -> Result<(), ServiceError> {
+        let readers = self.readers();
+        readers.member_row(&caller.user, &room).await?;
+        readers.profile(&target).await?;
+        let (until, for_ms) = lasting.end(&self.0.cluster);
+        let ban = ModerationOp::Ban { target, until, reason, for_ms };
+        match self.moderate(caller, room, ban.clone()).await {
+            Err(ServiceError::Refused(Refusal::TooMany { .. })) => {
+                self.forget_lapsed_bans(caller, room, &readers).await?;
+                self.moderate(caller, room, ban).await
+            }
+            other => other,
+        }
+    }
+
+    /// Lifts a ban.
+    pub async fn unban(&self, caller: &Caller, room: RoomId, target: UserId) -> Result<(), ServiceError> {
+        self.moderate(caller, room, ModerationOp::Unban(target)).await
+    }
+
+    /// The banned users by user id, for moderators.
+    pub async fn bans(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<PeopleList<BanView>, ServiceError> {
+        let after = next.map(page_cursor::parse_member).transpose()?;
+        let readers = self.readers();
+        readers.allowed(&caller.user, &room, RoomAction::SeeBans).await?;
+        let mut rows = readers.of_room(&room).await?.bans(&room, after.as_ref(), limit + 1).await?;
+        let more = rows.len() > limit;
+        rows.truncate(limit);
+        let next = rows.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
+        let now_ms = self.now_ms();
+        let holding = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
+        let views = holding.map(|(user, row)| {
+            let readers = &readers;
+            async move {
+                coop::consume_budget().await;
+                let display_name = readers.profile(&user).await?.display_name;
+                let (by, at_ms, until, reason) = (row.by, row.at_ms, row.until, row.reason);
+                Ok::<_, ServiceError>(BanView { user, display_name, by, at_ms, until, reason })
+            }
+        });
+        let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(PeopleList { items, next })
+    }
+
+    /// Mutes a member.
+    pub async fn mute(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        target: UserId,
+        lasting: Expiry,
+    ) -> Result<(), ServiceError> {
+        let (until, for_ms) = lasting.end(&self.0.cluster);
+        self.moderate(caller, room, ModerationOp::Mute { target, until, for_ms }).await
+    }
+
+    /// Unmutes a member.
+    pub async fn unmute(&self, caller: &Caller, room: RoomId, target: UserId) -> Result<(), ServiceError> {
+        self.moderate(caller, room, ModerationOp::Mute { target, until: Until::OVER, for_ms: None }).await
+    }
+
+    /// Archives a room, which makes it read-only.
+    pub async fn archive(&self, caller: &Caller, room: RoomId) -> Result<RoomView, ServiceError> {
+        self.moderate(caller, room, ModerationOp::Archive).await?;
+        self.readers().room(&caller.user, &room).await
+    }
+
+    /// Takes a room out of the archive.
+    pub async fn unarchive(&self, caller: &Caller, room: RoomId) -> Result<RoomView, ServiceError> {
+        self.moderate(caller, room, ModerationOp::Unarchive).await?;
+        self.readers().room(&caller.user, &room).await
+    }
+
+    /// Deletes a room. It disappears for all members at once.
+    pub async fn delete_room(&self, caller: &Caller, room: RoomId) -> Result<(), ServiceError> {
+        self.moderate(caller, room, ModerationOp::Delete).await
+    }
+
+    /// Removes expired bans, which count towards the limit until then.
+    async fn forget_lapsed_bans(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        readers: &ShardReaders,
+    ) -> Result<(), ServiceError> {
+        let (reader, mut after) = (readers.of_room(&room).await?, None);
+        loop {
+            let rows = reader.bans(&room, after.as_ref(), BANS_READ_AT_ONCE).await?;
+            let over = lapsed(&rows, self.now_ms());
+            for user in &over {
+                self.moderate(caller, room, ModerationOp::Unban(user.clone())).await?;
+            }
+            if !over.is_empty() || rows.len() < BANS_READ_AT_ONCE {
+                return Ok(());
+            }
+            after = rows.into_iter().next_back().map(|(user, _)| user);
+        }
+    }
+
+    pub(crate) async fn moderate(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        op: ModerationOp,
+    ) -> Result<(), ServiceError> {
+        self.change_room(room, &caller.user, RoomOp::Moderation(op)).await
+    }
+}
+
+impl ShardReaders {
+    /// Refuses if the user's role does not allow the action. Uses the same table as the state machine.
+    pub(crate) async fn allowed(
+        &self,
+        user: &UserId,
+        room: &RoomId,
+        deed: RoomAction,
+    ) -> Result<(), ServiceError> {
+        let (head, place) = self.visible_room(user, room).await?;
+        match place {
+            Some(place) if rights::allows(&head, &place, deed) => Ok(()),
+            Some(_) => Err(Refusal::Forbidden.into()),
+            None => Err(Refusal::NotMember.into()),
+        }
+    }
+}
+
+/// Some users whose bans have expired. Removing such a ban notifies nobody.
+fn lapsed(bans: &[(UserId, BanRow)], now_ms: u64) -> Vec<UserId> {
+    let over = bans.iter().filter(|(_, row)| !row.until.holds(now_ms));
+    over.take(LAPSED_MAX).map(|(user, _)| user.clone()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_end_in_the_past_is_refused_and_says_if_it_looks_like_seconds() {
+        let now_ms = 1_797_730_000_000;
+        let refused = |end_ms| check_end("expires_ms", end_ms, now_ms).map_err(|error| error.to_string());
+        assert_eq!(refused(now_ms + 1), Ok(()));
+        let past = "field `expires_ms`: 9 lies in the past; milliseconds since 1970 are wanted \
+                    (now it is 1797730000000)";
+        assert_eq!(refused(9), Err(past.to_owned()));
+        for seconds in [1_797_729_000, 1_797_730_000, 1_797_731_000] {
+            assert!(refused(seconds).unwrap_err().contains("looks like seconds"));
+        }
+    }
+
+    #[test]
+    fn only_bans_that_are_over_make_room_and_not_all_at_once() {
+        let ban = |number: u64, until| {
+            let by = UserId::parse("minji").unwrap();
+            let user = UserId::parse(&format!("user{number}")).unwrap();
+            (user, BanRow { by, at_ms: 0, until: Until(until), reason: String::new() })
+        };
+        let bans = [ban(1, 10), ban(2, 11), ban(3, u64::MAX)];
+        assert_eq!(lapsed(&bans, 10), [bans[0].0.clone()]);
+        let many: Vec<_> = (0..500).map(|number| ban(number, 5)).collect();
+        assert_eq!(lapsed(&many, 10).len(), LAPSED_MAX);
+    }
+}

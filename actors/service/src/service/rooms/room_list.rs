@@ -1,0 +1,161 @@
+//! A user's room list. A page reads many rows, several at a time, because each may be on another node.
+
+use futures_util::{StreamExt, stream};
+use madang_actors::views::RoomView;
+use madang_cluster::{Freshness, ShardReader};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberState, UserRoomRow};
+use tokio::task::coop;
+
+use super::list_order::RoomOrderMetrics;
+use crate::service::accounts::sessions::WRONG_TOKEN;
+use crate::service::caller::Caller;
+use crate::service::page_cursor::RoomsCursor;
+use crate::service::readers::ShardReaders;
+use crate::service::rooms::list_order::READS_AT_ONCE;
+use crate::service::{RoomViews, Service, ServiceError, json_size};
+
+/// The first format in which a cursor has the time of the list's order. Nodes that know only format 1 refuse
+/// such a cursor.
+const DATED_SINCE_FORMAT: u32 = 2;
+
+impl Service {
+    /// The caller's rooms: first the pinned ones, latest pin first, then the others, latest activity first.
+    /// All pages show the order as of the first one.
+    pub async fn rooms(
+        &self,
+        caller: &Caller,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<RoomViews, ServiceError> {
+        let after = next.map(RoomsCursor::parse).transpose()?;
+        let (readers, user, orders) = (self.readers(), &caller.user, &self.0.room_orders);
+        let order = orders.order(&readers, user, after.and_then(|after| after.as_of_ms)).await?;
+        let mut end = order.start(after.as_ref().map(|after| &after.behind));
+        let mut rooms = Vec::new();
+        // A page whose rooms were all left meanwhile is skipped.
+        while rooms.is_empty() && end < order.keys.len() {
+            let page = order.keys.iter().skip(end).take(limit.max(1)).map(|key| key.room).collect();
+            let (found, taken) = self.views_of(&readers, user, page).await?;
+            // Open rooms are visible to all users, including those who have just left.
+            rooms.extend(found.into_iter().filter(|room| room.my.is_some()));
+            end += taken.max(1);
+        }
+        let last = end.checked_sub(1).and_then(|last| order.keys.get(last));
+        let next = last.filter(|_| order.keys.len() > end).map(|behind| {
+            let dated = self.0.cluster.format_version() >= DATED_SINCE_FORMAT;
+            if dated {
+                orders.keep(&readers, user, &order);
+            }
+            RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) }.text()
+        });
+        Ok(RoomViews { rooms, next, freshness: readers.freshness() })
+    }
+
+    /// Metrics of the orders of room lists.
+    pub fn room_order_metrics(&self) -> RoomOrderMetrics {
+        self.0.room_orders.metrics()
+    }
+
+    /// A handle with which a session that opens reads the user's room list.
+    pub async fn user_room_list(&self, caller: &Caller) -> Result<UserRoomList, ServiceError> {
+        let readers = self.readers();
+        let reader = readers.of_user(&caller.user).await?.clone();
+        Ok(UserRoomList { reader, caller: caller.clone() })
+    }
+
+    /// The rooms as the user sees them, until the page is large enough, and the number of ids that were used.
+    pub(crate) async fn views_of(
+        &self,
+        readers: &ShardReaders,
+        user: &UserId,
+        ids: Vec<RoomId>,
+    ) -> Result<(Vec<RoomView>, usize), ServiceError> {
+        let views = ids.into_iter().map(|room| async move {
+            coop::consume_budget().await;
+            readers.room(user, &room).await
+        });
+        let mut views = stream::iter(views).buffered(READS_AT_ONCE);
+        let (mut rooms, mut bytes, mut taken) = (Vec::new(), 0, 0);
+        while bytes < self.0.options.history_bytes_max
+            && let Some(view) = views.next().await
+        {
+            taken += 1;
+            if let Some(view) = gone_meanwhile(view) {
+                let view = view?;
+                bytes += json_size::room(&view);
+                rooms.push(view);
+            }
+        }
+        Ok((rooms, taken))
+    }
+}
+
+/// Reads a user's shard several times while a session opens.
+pub struct UserRoomList {
+    reader: ShardReader,
+    caller: Caller,
+}
+
+impl UserRoomList {
+    /// Whether the list may be outdated.
+    pub fn freshness(&self) -> Freshness {
+        self.reader.freshness()
+    }
+
+    /// The current list of the user's rooms.
+    pub async fn rooms(&self) -> Result<RoomList, ServiceError> {
+        // Read first, so that the list is at least as new.
+        let pos = self.pos().await?;
+        Ok(RoomList { pos, rooms: self.reader.user_rooms(&self.caller.user).await? })
+    }
+
+    /// Whether the list certainly still has the same rooms (the user's own settings for them may have
+    /// changed): nothing was applied in the whole shard since it was read. Costs one row, however long the
+    /// list is.
+    pub async fn is_unchanged(&self, list: &RoomList) -> Result<bool, ServiceError> {
+        Ok(self.pos().await? == list.pos)
+    }
+
+    /// The position of the shard's feed.
+    async fn pos(&self) -> Result<u64, ServiceError> {
+        Ok(self.reader.log_ends(Vec::new()).await?.pos)
+    }
+
+    /// Whether the session has not been ended.
+    pub async fn check_session(&self) -> Result<(), ServiceError> {
+        let row = self.reader.session(&self.caller.user, &self.caller.session).await?;
+        row.map(|_| ()).ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))
+    }
+}
+
+/// A user's room list, and the position of the shard's feed up to which it is complete.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RoomList {
+    pub(crate) pos: u64,
+    pub(crate) rooms: Vec<(RoomId, UserRoomRow)>,
+}
+
+impl RoomList {
+    /// All joined rooms, sorted. The session listens to these.
+    pub fn joined(&self) -> Vec<RoomId> {
+        let joined = self.rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
+        let mut joined: Vec<RoomId> = joined.map(|(room, _)| *room).collect();
+        joined.sort_unstable();
+        joined
+    }
+
+    /// The position of the newest change in the list; 0 for an empty one.
+    pub fn last_change(&self) -> u64 {
+        // A row may be newer than `pos`, but the list is only known to be complete up to there.
+        self.rooms.iter().map(|(_, row)| row.pos).max().unwrap_or(0).min(self.pos)
+    }
+}
+
+/// A room that the user left between two reads is skipped.
+fn gone_meanwhile<T>(view: Result<T, ServiceError>) -> Option<Result<T, ServiceError>> {
+    match view {
+        Err(ServiceError::NoRoom(_)) => None,
+        other => Some(other),
+    }
+}

@@ -1,0 +1,174 @@
+//! What the service returns about users and rooms, built from rows.
+
+use std::sync::Arc;
+
+use futures_util::future::BoxFuture;
+use madang_actors::presence::VisiblePresence;
+use madang_actors::views::{OwnMembership, ProfileView, RoomView, RoomViewer, Unreadable};
+use madang_cluster::{Cluster, Freshness, ShardReader};
+use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::{MemberRow, MemberState, Role, RoomKind, RoomLife, RoomRow, Until};
+use madang_rules::command::Refusal;
+use madang_rules::event::RoomEvent;
+use madang_text::unicode;
+
+use super::ServiceError;
+use super::readers::ShardReaders;
+
+/// The profile for clients that know nothing of webhooks.
+pub(super) fn profile_of_webhooks() -> ProfileView {
+    let (user, display_name) = (UserId::of_webhooks(), "Webhook".to_owned());
+    ProfileView { user, display_name, created_ms: 0, deleted: false, picture: None, bot_owner: None }
+}
+
+/// What deleted users are called.
+const DELETED_NAME: &str = "Deleted user";
+
+/// A page of rooms.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RoomViews {
+    /// The rooms.
+    pub rooms: Vec<RoomView>,
+    /// The cursor of the next page, if there is one.
+    pub next: Option<String>,
+    /// Whether it may be outdated.
+    pub freshness: Freshness,
+}
+
+/// One member of a room.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MemberView {
+    /// The member's user id.
+    pub user: UserId,
+    /// The display name.
+    pub display_name: String,
+    /// The id of the member's picture.
+    pub picture: Option<FileId>,
+    /// Whether it is a bot.
+    pub is_bot: bool,
+    /// The member's role.
+    pub role: Role,
+    /// Joined or invited.
+    pub state: MemberState,
+    /// Until when the member is muted.
+    pub muted: Until,
+    /// The member's presence.
+    pub shown: VisiblePresence,
+}
+
+/// A page of members.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MemberViews {
+    /// The members.
+    pub members: Vec<MemberView>,
+    /// The cursor of the next page, if there is one.
+    pub next: Option<String>,
+    /// Whether it may be outdated.
+    pub freshness: Freshness,
+}
+
+/// Shows rooms to the audiences as the service's answers show them.
+pub struct ClusterRoomViewer(pub Cluster);
+
+impl RoomViewer for ClusterRoomViewer {
+    fn room_view<'a>(
+        &'a self,
+        user: &'a UserId,
+        room: &'a RoomId,
+    ) -> BoxFuture<'a, Result<Option<RoomView>, Unreadable>> {
+        Box::pin(async move {
+            match ShardReaders::new(&self.0).room(user, room).await {
+                Ok(view) => Ok(Some(view)),
+                Err(ServiceError::NoRoom(_)) => Ok(None),
+                Err(error) => Err(Unreadable(error.to_string())),
+            }
+        })
+    }
+}
+
+impl ShardReaders {
+    /// The room as `user` sees it. Errors: [`ServiceError::NoRoom`], also for a room that the user may not
+    /// see.
+    pub(crate) async fn room(&self, user: &UserId, room: &RoomId) -> Result<RoomView, ServiceError> {
+        let reader = self.of_room(room).await?;
+        let (head, place) = self.visible_room(user, room).await?;
+        let my = match place {
+            Some(row) => {
+                let set = self.of_user(user).await?.user_room(user, room).await?;
+                Some(OwnMembership::new(&row, &head, set))
+            }
+            None => None,
+        };
+        let inside = my.as_ref().is_some_and(|my| my.state == MemberState::Joined);
+        let last = if inside { newest_message(reader, room, &head).await? } else { None };
+        let peer = match &head.pair {
+            Some((a, b)) => Some(self.profile(if a == user { b } else { a }).await?),
+            None => None,
+        };
+        let kept = self.default_retention().in_room(head.retention.own);
+        Ok(RoomView { room: *room, head, kept, last, my, peer, freshness: self.freshness() })
+    }
+
+    /// The public profile of `user`.
+    pub(super) async fn profile(&self, user: &UserId) -> Result<ProfileView, ServiceError> {
+        let row = self.of_user(user).await?.user(user).await?;
+        let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
+        let (deleted, bot_owner) = (row.is_deleted(), row.bot_owner().cloned());
+        // An old display name may be invisible.
+        let display_name = match unicode::is_visible(&row.display_name) {
+            _ if deleted => DELETED_NAME.to_owned(),
+            true => row.display_name,
+            false => user.as_str().to_owned(),
+        };
+        let (created_ms, picture) = (row.created_ms, row.picture);
+        Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner })
+    }
+
+    /// Refuses if there is no such user, or no longer.
+    pub(super) async fn existing(&self, user: &UserId) -> Result<(), ServiceError> {
+        match self.profile(user).await?.deleted {
+            true => Err(ServiceError::NoUser(user.clone())),
+            false => Ok(()),
+        }
+    }
+
+    /// The user's row in the room. Errors: [`ServiceError::NoRoom`] if the user may not see the room,
+    /// otherwise the same refusal as the state machine's for a user who is not a member.
+    pub(super) async fn member_row(&self, user: &UserId, room: &RoomId) -> Result<MemberRow, ServiceError> {
+        let (_, place) = self.visible_room(user, room).await?;
+        Ok(place.ok_or(Refusal::NotMember)?)
+    }
+
+    /// A room's row, and the user's row in it. Errors: [`ServiceError::NoRoom`] if the user may not see the
+    /// room. Users who are not members see only open rooms, banned users not even those, and nobody sees a
+    /// deleted room.
+    pub(super) async fn visible_room(
+        &self,
+        user: &UserId,
+        room: &RoomId,
+    ) -> Result<(RoomRow, Option<MemberRow>), ServiceError> {
+        let reader = self.of_room(room).await?;
+        let head = reader.room(room).await?.filter(|head| head.life != RoomLife::Deleted);
+        let head = head.ok_or(ServiceError::NoRoom(*room))?;
+        let place = reader.member(room, user).await?;
+        if place.is_none() {
+            let now_ms = self.now_ms();
+            let banned = reader.ban(room, user).await?.is_some_and(|ban| ban.until.holds(now_ms));
+            if head.kind != RoomKind::Open || banned {
+                return Err(ServiceError::NoRoom(*room));
+            }
+        }
+        Ok((head, place))
+    }
+}
+
+async fn newest_message(
+    reader: &ShardReader,
+    room: &RoomId,
+    head: &RoomRow,
+) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
+    if head.last_message_seq == 0 {
+        return Ok(None);
+    }
+    Ok(reader.event(room, head.last_message_seq).await?)
+}

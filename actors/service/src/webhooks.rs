@@ -1,0 +1,114 @@
+//! Webhooks: posts the events of rooms to the programs that want them.
+//!
+//! The leader of a room's shard has one task for each receiver (`receiver`), started and ended by `follower`. A
+//! receiver gets one request at a time; what happens meanwhile goes together with the next one. The shard stores
+//! how far each receiver is, not the events, which are in the room's log. Before a request, its end is stored: a
+//! new leader repeats the request with the same events and the same id, so that receivers can drop it.
+
+mod follower;
+mod receiver;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use madang_actors::feed_subscription::TaskGuard;
+use madang_cluster::Cluster;
+use madang_model::id::{LinkId, RoomId};
+use madang_model::row::SigningSecret;
+use madang_rules::event::RoomEvent;
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+
+use crate::notifications::PushOutcome;
+
+/// The first format version with webhooks.
+pub(crate) const WEBHOOKS_SINCE_FORMAT: u32 = 4;
+
+/// Sends requests to receivers. The node implements it.
+pub trait WebhookGateway: Send + Sync + 'static {
+    /// Checks the address of a new receiver. Errors: a sentence for the client.
+    fn check(&self, address: &str) -> Result<(), String>;
+
+    /// Sends one request, once. It answers within a limited time; the caller repeats.
+    fn post(&self, request: WebhookRequest) -> BoxFuture<'static, PushOutcome>;
+}
+
+/// Events for one receiver.
+#[derive(Debug, Clone)]
+pub struct WebhookRequest {
+    /// Where to.
+    pub address: String,
+    /// With what it is signed.
+    pub secret: SigningSecret,
+    /// The same for each repeat, so that receivers can drop them.
+    pub id: String,
+    /// The webhook.
+    pub webhook: LinkId,
+    /// The room.
+    pub room: RoomId,
+    /// What happened there, oldest first.
+    pub events: Vec<Arc<RoomEvent>>,
+}
+
+/// How long things take, and how many happen at once.
+#[derive(Debug, Clone, Copy)]
+pub struct WebhookOptions {
+    /// After so long without any success, a receiver is switched off.
+    pub off_after: Duration,
+    /// Requests at the same time.
+    pub requests_max: usize,
+}
+
+/// What became of requests to receivers.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct WebhookMetrics {
+    /// Requests that receivers took.
+    pub taken: u64,
+    /// Requests that failed, repeats included.
+    pub failed: u64,
+}
+
+/// The webhooks of a node. Clones share everything.
+#[derive(Clone)]
+pub struct WebhookDelivery(Arc<WebhooksShared>, Arc<Mutex<Vec<TaskGuard>>>);
+
+struct WebhooksShared {
+    cluster: Cluster,
+    gateway: Arc<dyn WebhookGateway>,
+    options: WebhookOptions,
+    /// Requests that may still begin. Never closed.
+    places: Semaphore,
+    taken: AtomicU64,
+    failed: AtomicU64,
+}
+
+impl WebhookDelivery {
+    /// Starts to post events. Must be called on a tokio runtime.
+    pub fn start(cluster: Cluster, gateway: Arc<dyn WebhookGateway>, options: WebhookOptions) -> Self {
+        let shards: Vec<_> = cluster.slots().all().collect();
+        let (taken, failed) = Default::default();
+        let places = Semaphore::new(options.requests_max);
+        let shared = Arc::new(WebhooksShared { cluster, gateway, options, places, taken, failed });
+        let follow = |shard| TaskGuard::start(follower::run(Arc::downgrade(&shared), shard));
+        let tasks = shards.into_iter().map(follow).collect();
+        Self(shared, Arc::new(Mutex::new(tasks)))
+    }
+
+    /// Posts nothing any more. The nodes that lead next go on.
+    pub fn stop(&self) {
+        self.1.lock().clear();
+    }
+
+    /// Takes a snapshot of the counters.
+    pub(crate) fn metrics(&self) -> WebhookMetrics {
+        let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
+        WebhookMetrics { taken: read(&self.0.taken), failed: read(&self.0.failed) }
+    }
+
+    /// Checks the address of a new receiver. Errors: a sentence for the client.
+    pub(crate) fn check(&self, address: &str) -> Result<(), String> {
+        self.0.gateway.check(address)
+    }
+}
