@@ -1,9 +1,8 @@
-//! The client API: JSON types, the error table, and the HTTP routes under `/v1`.
+//! The client API: the JSON types, the table of operations and the table of errors.
 //!
 //! [`operation`] lists every operation with its request and response types. WebSocket commands ([`request`],
-//! [`response`], [`push`]) and HTTP routes ([`http`]) are two transports for the same operations; both call
-//! [`Dispatch`]. The contract is `docs/protocol.md` and `docs/operations.md`; tests compare the tables there
-//! with the code.
+//! [`response`], [`push`]) and the node's HTTP routes are two transports for the same operations. The contract is
+//! `docs/protocol.md` and `docs/operations.md`; tests compare the tables there with the code.
 //!
 //! This module neither decides anything about rooms and users nor handles sockets.
 
@@ -26,12 +25,8 @@ pub mod push;
 pub mod request;
 pub mod response;
 
-pub mod dispatch;
-pub mod http;
-mod json;
-pub mod login_rate;
+pub mod json;
 
-pub use dispatch::{ClientCaller, Dispatch};
 pub use error::{ApiError, ErrorKind};
 pub use operation::{Operation, Request, Response};
 pub use push::Push;
@@ -41,6 +36,3 @@ pub use request::{ClientCommand, IncomingObject, InvalidCommand};
 fn is_zero(number: &u64) -> bool {
     *number == 0
 }
-
-#[cfg(test)]
-mod docs_tests;

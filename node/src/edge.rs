@@ -32,6 +32,7 @@ pub use tls::{CertificateSource, Tls, TlsError, TlsMeters, TlsOptions};
 
 mod drain;
 mod listening;
+pub(crate) mod normal_path;
 mod open_connections;
 pub use drain::{DrainPace, OtherNodes};
 pub use listening::ListeningConnection;

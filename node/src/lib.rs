@@ -1,10 +1,10 @@
 //! The outer layer of a madang node: everything that clients and operators reach directly.
 //!
 //! It owns the WebSocket edge, the HTTP API, the settings, the command line and the chat page. It makes no
-//! decisions about rooms and users: [`operations`] passes requests on to the service in `madang_actors`.
+//! decisions about rooms and users: [`operations`] passes requests on to the service in `madang_service`.
 //!
-//! Reading order: [`serve`] (how a node is put together), [`edge`], [`session`], [`stomp`], [`api`],
-//! [`operations`].
+//! Reading order: [`serve`] (how a node is put together), [`edge`], [`session`], [`stomp`], [`http`],
+//! [`dispatch`], [`operations`].
 
 pub mod acme;
 mod answer_body;
@@ -14,10 +14,13 @@ pub mod client;
 pub mod config;
 pub mod content_filter;
 mod derived_key;
+pub mod dispatch;
 pub mod edge;
 mod error_cause;
+pub mod http;
 pub mod identity;
 pub mod import;
+pub mod login_rate;
 pub mod nodes;
 pub mod operations;
 pub mod public_http;
@@ -27,6 +30,7 @@ pub mod serve;
 pub mod session;
 pub mod stomp;
 pub mod telemetry;
+pub mod tunables;
 pub mod web;
 pub mod web_previews;
 pub mod webhooks;

@@ -45,7 +45,7 @@ pub use responses::{event as event_answer, room as room_answer};
 pub use room_settings::until_ms as until_answer;
 
 #[cfg(doc)]
-use crate::api::Dispatch;
+use crate::dispatch::Dispatch;
 
 /// The number of items on a page: what the client asks for, or the default in the table of operations.
 fn page_items<const MAX: u32>(operation: Operation, asked: Option<PageLimit<MAX>>) -> usize {

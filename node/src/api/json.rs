@@ -22,7 +22,7 @@ pub(super) fn strip_byte_order_mark(text: &str) -> &str {
 ///
 /// # Errors
 /// The text is not JSON, or one of its objects has a field twice.
-pub(super) fn parse_strict(text: &[u8]) -> serde_json::Result<Value> {
+pub fn parse_strict(text: &[u8]) -> serde_json::Result<Value> {
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     serde_json::from_slice::<Strict>(text).map(|tree| tree.0)
 }

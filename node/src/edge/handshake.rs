@@ -7,8 +7,8 @@ use bytes::Bytes;
 
 use super::config::EdgeConfig;
 use super::handler::WebSocketProtocol;
+use super::normal_path::normal_path;
 use super::refusal::ConnectionRefusal;
-use crate::api::http::normal_path;
 use crate::client::WebOrigin;
 
 /// The paths of WebSockets, what is spoken there, and the subprotocols that say so, the best one first.
@@ -127,10 +127,11 @@ fn check_origin(headers: &HeaderMap, config: &EdgeConfig) -> Result<(), Connecti
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::edge::Origins;
     use actix_http::header::HeaderValue;
     use actix_http::test::TestRequest;
+
+    use super::*;
+    use crate::edge::Origins;
 
     const GOOD: &[(&str, &str)] = &[
         ("host", "chat.example:8080"),

@@ -7,8 +7,8 @@ use madang_service::service::{ServiceError, TunablesView};
 
 use super::dispatch::Operations;
 use crate::api::accounts::Empty;
-use crate::api::http::TunablesReport;
 use crate::api::staff::tunables as json;
+use crate::tunables::TunablesReport;
 
 pub(super) async fn list(
     operations: &Operations,

@@ -5,8 +5,8 @@ use actix_web::middleware::Compress;
 use actix_web::{HttpRequest, HttpResponse, web};
 use rust_embed::{EmbeddedFile, RustEmbed};
 
-use crate::api::http::not_found;
-use crate::api::http::state::HttpState;
+use crate::http::not_found;
+use crate::http::state::HttpState;
 
 /// The page as users get it: few files, which `make page` writes from the sources.
 #[derive(RustEmbed)]

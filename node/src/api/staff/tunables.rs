@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::api::fields::Check;
-use crate::api::http::TunableReport;
 
 /// Changes one setting on all nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -41,3 +40,21 @@ pub struct TunedSettings {
 }
 
 impl Check for TuneSetting {}
+
+/// One tunable setting.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+#[schema(as = Tunable)]
+pub struct TunableReport {
+    /// Its name.
+    pub name: &'static str,
+    /// Its value.
+    pub value: u64,
+    /// The value it has unless somebody changes it.
+    pub default: u64,
+    /// The lowest value allowed.
+    pub min: u64,
+    /// The highest value allowed.
+    pub max: u64,
+    /// What it means.
+    pub what: &'static str,
+}

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use madang_cluster::{GroupView, NodeView, Overview};
 use madang_rules::meta::Tunables;
 
-use crate::api::http::{RoomReport, RoomsReport};
 use crate::api::rooms::role::RoomKind;
+use crate::http::{RoomReport, RoomsReport};
 
 /// Three healthy nodes with META and two shards.
 pub(super) fn three_nodes() -> Overview {

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use super::contact::{ContactError, ContactFlags, OperatorContact};
 use super::{tables, wait};
-use crate::api::http::{RoomsReport, SHOWN, SHOWN_MAX};
 use crate::cli::output::CommandEnd;
+use crate::http::{RoomsReport, SHOWN, SHOWN_MAX};
 
 /// How often `--watch` refreshes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

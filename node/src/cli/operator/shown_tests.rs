@@ -5,7 +5,7 @@ use madang_rules::meta::Tunables;
 
 use super::rooms::{RoomFilter, select_rooms, text};
 use super::{example, status_text, tables};
-use crate::api::http::TunablesReport;
+use crate::tunables::TunablesReport;
 
 #[test]
 fn a_well_cluster_says_so() {

@@ -7,8 +7,8 @@ use madang_cluster::{FormatView, Overview};
 
 use super::contact::{ContactError, ContactFlags, OperatorContact};
 use super::{status_text, wait};
-use crate::api::http::ClusterReport;
 use crate::cli::output::CommandEnd;
+use crate::http::ClusterReport;
 
 /// How often `--watch` refreshes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -4,7 +4,9 @@ use comfy_table::{CellAlignment, Table, presets};
 use madang_cluster::{GroupView, NodeView, Overview};
 
 use super::status_text::{group_name, join_ids, room_kind, time};
-use crate::api::http::{RoomReport, RoomsReport, TunableReport, TunablesReport};
+use crate::api::staff::tunables::TunableReport;
+use crate::http::{RoomReport, RoomsReport};
+use crate::tunables::TunablesReport;
 
 /// Fills cells without a value.
 const NOTHING: &str = "-";

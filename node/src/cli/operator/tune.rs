@@ -4,9 +4,9 @@ use madang_rules::meta::TuneError;
 
 use super::contact::ContactFlags;
 use super::{tables, wait};
-use crate::api::http::{TunablesReport, change};
 use crate::cli::output::{CommandEnd, print};
 use crate::config::ConfigError;
+use crate::tunables::{TunablesReport, change};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct TuneArgs {

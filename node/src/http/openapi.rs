@@ -70,7 +70,7 @@ pub fn document() -> OpenApi {
 }
 
 /// All schemas that have a name, some of them several times.
-pub(in crate::api) fn schemas() -> Schemas {
+pub(crate) fn schemas() -> Schemas {
     let mut schemas = Schemas::new();
     for operation in Operation::ALL {
         operation.collect_schemas(&mut schemas);

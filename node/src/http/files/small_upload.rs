@@ -9,9 +9,9 @@ use madang_service::service::{NewUpload, UploadState};
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, room, session};
 use crate::api::ApiError;
-use crate::api::http::problem::HttpRefusal;
-use crate::api::http::state::HttpState;
 use crate::api::operation::BotAccess;
+use crate::http::problem::HttpRefusal;
+use crate::http::state::HttpState;
 use crate::operations::{file_error, uploaded};
 
 pub(super) async fn upload(

@@ -14,9 +14,9 @@ use tokio::time::{Instant, timeout_at};
 
 use super::listener::Listener;
 use super::{caller, events, query, sessions};
-use crate::api::http::problem;
-use crate::api::http::state::HttpState;
 use crate::api::{ApiError, ErrorKind};
+use crate::http::problem;
+use crate::http::state::HttpState;
 use crate::session::SessionOutput;
 
 /// How long a request waits if it does not say. Many proxies cut it after 30 s.

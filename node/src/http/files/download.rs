@@ -16,10 +16,10 @@ use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
 use super::{FileResponse, answer, headers, operations, room_and_file, session};
-use crate::api::http::problem::HttpRefusal;
-use crate::api::http::state::HttpState;
 use crate::api::operation::BotAccess;
 use crate::api::{ApiError, ErrorKind};
+use crate::http::problem::HttpRefusal;
+use crate::http::state::HttpState;
 use crate::operations::file_error;
 
 /// Nothing of a file may run, and it may be shown in any page of ours.

@@ -16,9 +16,10 @@ use serde_json::{Value, json};
 use super::*;
 use crate::api::accounts::{Empty, LoggedIn};
 use crate::api::messages::Sent;
-use crate::api::{ApiError, ClientCaller, Dispatch, ErrorKind, Request, Response};
+use crate::api::{ApiError, ErrorKind, Request, Response};
 use crate::client::{ClientAddress, TrustedProxies};
 use crate::config::{Config, LiveConfig};
+use crate::dispatch::{ClientCaller, Dispatch};
 use crate::telemetry::{Metrics, Readiness, Ready};
 
 const ROOM: &str = "01K9ZZZZZZZZZZZZZZZZZZZZZZ";

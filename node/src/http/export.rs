@@ -16,7 +16,8 @@ use serde_json::{Map, Value, json};
 
 use super::state::HttpState;
 use super::{handle, problem};
-use crate::api::{ApiError, ClientCaller, Dispatch, ErrorKind, Operation, Request};
+use crate::api::{ApiError, ErrorKind, Operation, Request};
+use crate::dispatch::{ClientCaller, Dispatch};
 use crate::operations::Operations;
 
 /// What is asked, how its lines are called, and the list that has them; without one the answer is a line. The first one

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::api::dispatch::Dispatch;
-use crate::api::http::cluster::ClusterAccess;
 use crate::client::TrustedProxies;
 use crate::config::LiveConfig;
+use crate::dispatch::Dispatch;
+use crate::http::cluster::ClusterAccess;
 use crate::operations::Operations;
 use crate::session::SessionParts;
 use crate::telemetry::{Metrics, Readiness};

@@ -4,9 +4,9 @@ use actix_cors::Cors;
 use actix_web::http::{Method, header};
 use actix_web::middleware::DefaultHeaders;
 
-use crate::api::http::state::NodeAddresses;
 use crate::client::WebOrigin;
 use crate::config::Http;
+use crate::http::state::NodeAddresses;
 
 /// How long a browser may cache a preflight response.
 const PREFLIGHT_SECONDS: usize = 600;

@@ -14,11 +14,11 @@ use governor::middleware::NoOpMiddleware;
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
 
-use super::dispatch::{ClientCaller, Dispatch};
-use super::error::{ApiError, ErrorKind};
-use super::operation::{Operation, Request, Response};
+use crate::api::error::{ApiError, ErrorKind};
+use crate::api::operation::{Operation, Request, Response};
 use crate::client::ClientAddress;
 use crate::config::Limits;
+use crate::dispatch::{ClientCaller, Dispatch};
 
 /// Idle addresses are removed at most this often.
 const SWEEP_EVERY: Duration = Duration::from_secs(1);

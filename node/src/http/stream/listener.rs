@@ -8,9 +8,9 @@ use actix_web::HttpRequest;
 use madang_actors::outbound::CoarseTime;
 use madang_service::service::caller::Caller;
 
-use crate::api::http::state::HttpState;
 use crate::api::{ApiError, ErrorKind};
 use crate::edge::ListeningConnection;
+use crate::http::state::HttpState;
 use crate::session::{ListeningSession, SessionOutput, SessionParts, poll_heard};
 
 /// An open session. It ends when this is dropped.

@@ -9,6 +9,8 @@
 mod body;
 mod cluster;
 mod docs;
+#[cfg(test)]
+mod docs_tests;
 mod export;
 mod files;
 mod handle;
@@ -16,7 +18,6 @@ mod headers;
 mod health;
 mod hooks;
 mod hot_rooms;
-mod normal_path;
 mod openapi;
 mod openid;
 mod problem;
@@ -32,19 +33,14 @@ use actix_web::body::MessageBody;
 use actix_web::dev::{Service, ServiceFactory, ServiceRequest, ServiceResponse};
 use actix_web::{App, Error, web};
 
-use crate::edge::plain_requests;
+use crate::edge::{normal_path, plain_requests};
+use crate::http::state::HttpState;
 use crate::web::page;
-
-use crate::api::http::state::HttpState;
 pub use cluster::{ClusterAccess, ClusterReport, ClusterSource, LiveClusterSource};
 pub use hot_rooms::{RoomReport, RoomsReport, SHOWN, SHOWN_MAX};
-pub(crate) use normal_path::normal_path;
 pub use openapi::document;
-#[cfg(test)]
-pub(in crate::api) use openapi::schemas;
 pub(crate) use problem::not_found;
 pub use route::{ROUTES, Route};
-pub use tune::{TunableReport, TunablesReport, change};
 
 /// Builds the whole HTTP application, once per worker thread.
 pub fn app(

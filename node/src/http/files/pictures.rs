@@ -15,10 +15,10 @@ use tokio::runtime::Handle;
 use super::download::{POLICY, parts};
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, session};
-use crate::api::http::problem::HttpRefusal;
-use crate::api::http::state::HttpState;
 use crate::api::operation::BotAccess;
 use crate::api::{ApiError, ErrorKind};
+use crate::http::problem::HttpRefusal;
+use crate::http::state::HttpState;
 use crate::operations::file_error;
 
 /// The address of another picture is another one. Caches between the browser and the node would keep removed pictures.

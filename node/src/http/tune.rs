@@ -5,63 +5,13 @@ use std::collections::BTreeMap;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use madang_rules::meta::{TUNABLES, Tunable, Tunables, TuneError};
-use serde::Serialize;
-use utoipa::ToSchema;
+use madang_protocol::{ApiError, ErrorKind, json};
+use madang_rules::meta::Tunables;
 
 use super::body::read_body;
 use super::state::HttpState;
 use super::{cluster, problem};
-use crate::api::{ApiError, ErrorKind, json};
-
-/// All tunable settings.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct TunablesReport {
-    /// In the order of the documentation.
-    pub tunables: Vec<TunableReport>,
-}
-
-/// One tunable setting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
-#[schema(as = Tunable)]
-pub struct TunableReport {
-    /// Its name.
-    pub name: &'static str,
-    /// Its value.
-    pub value: u64,
-    /// The value it has unless somebody changes it.
-    pub default: u64,
-    /// The lowest value allowed.
-    pub min: u64,
-    /// The highest value allowed.
-    pub max: u64,
-    /// What it means.
-    pub what: &'static str,
-}
-
-impl TunablesReport {
-    /// Reports the values in `tunables`.
-    pub fn new(tunables: &Tunables) -> Self {
-        let usual = Tunables::default();
-        let report = |tunable: &Tunable| {
-            let Tunable { name, what, min, max, .. } = *tunable;
-            TunableReport { name, value: tunable.of(tunables), default: tunable.of(&usual), min, max, what }
-        };
-        Self { tunables: TUNABLES.iter().map(report).collect() }
-    }
-}
-
-/// Applies `changes` to `tunables`: all of them or none.
-pub fn change<'a>(
-    tunables: &Tunables,
-    changes: impl IntoIterator<Item = (&'a str, u64)>,
-) -> Result<Tunables, TuneError> {
-    let mut changed = tunables.clone();
-    for (name, value) in changes {
-        Tunable::named(name)?.change(&mut changed, value)?;
-    }
-    Ok(changed)
-}
+use crate::tunables::{TunablesReport, change};
 
 pub(super) fn routes(config: &mut web::ServiceConfig) {
     let here = web::resource("/v1/cluster/tunables");

@@ -14,7 +14,7 @@ const DOCS: &str = "/v1/docs/";
 
 /// Turns HEAD into GET and removes redundant slashes. The HTTP layer of actix remembers that the method was
 /// HEAD and leaves out the body.
-pub(super) fn normalise(request: &mut ServiceRequest) {
+pub(crate) fn normalise(request: &mut ServiceRequest) {
     if request.method() == Method::HEAD {
         request.head_mut().method = Method::GET;
     }

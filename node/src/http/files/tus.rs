@@ -19,10 +19,10 @@ use tokio::sync::Semaphore;
 
 use super::upload_body::{BodyEnd, read_whole, write};
 use super::{FileResponse, answer, headers, operations, room, room_and_file, session};
-use crate::api::http::problem::HttpRefusal;
-use crate::api::http::state::HttpState;
 use crate::api::operation::BotAccess;
 use crate::api::{ApiError, ErrorKind};
+use crate::http::problem::HttpRefusal;
+use crate::http::state::HttpState;
 use crate::operations::{Operations, file_error, uploaded};
 
 const VERSION: &str = "1.0.0";

@@ -4,8 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::http::{ROUTES, document, schemas};
-use super::{ErrorKind, Operation};
+use super::openapi::schemas;
+use super::{ROUTES, document};
+use crate::api::{ErrorKind, Operation};
 
 /// The page on connections: errors, pushes, close codes.
 const PROTOCOL: &str = "protocol.md";

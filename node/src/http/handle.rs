@@ -16,8 +16,9 @@ use super::route::{ROUTES, Route};
 use super::state::HttpState;
 use crate::api::fields::Secret;
 use crate::api::operation::Access;
-use crate::api::{ApiError, ClientCaller, ErrorKind, Request, Response, json};
+use crate::api::{ApiError, ErrorKind, Request, Response, json};
 use crate::client::ClientAddress;
+use crate::dispatch::ClientCaller;
 use crate::telemetry::traces;
 
 /// Fields in paths that are numbers in requests.

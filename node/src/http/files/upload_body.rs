@@ -8,8 +8,8 @@ use futures_util::StreamExt;
 use madang_service::files::UploadWriter;
 use tokio::time::{Instant, timeout_at};
 
-use crate::api::http::problem::HttpRefusal;
 use crate::api::{ApiError, ErrorKind};
+use crate::http::problem::HttpRefusal;
 use crate::operations::file_error;
 
 /// How a body ended.

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
 
-use super::error::ApiError;
-use super::fields::Secret;
-use super::operation::{Request, Response};
+use crate::api::error::ApiError;
+use crate::api::fields::Secret;
+use crate::api::operation::{Request, Response};
 use crate::client::ClientAddress;
 
 /// The caller of a request.

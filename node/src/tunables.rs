@@ -1,0 +1,37 @@
+//! The settings that can be changed while the cluster runs, as operators and admins are shown them.
+
+use madang_rules::meta::{TUNABLES, Tunable, Tunables, TuneError};
+use serde::Serialize;
+
+use crate::api::staff::tunables::TunableReport;
+
+/// All tunable settings.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct TunablesReport {
+    /// In the order of the documentation.
+    pub tunables: Vec<TunableReport>,
+}
+
+impl TunablesReport {
+    /// Reports the values in `tunables`.
+    pub fn new(tunables: &Tunables) -> Self {
+        let usual = Tunables::default();
+        let report = |tunable: &Tunable| {
+            let Tunable { name, what, min, max, .. } = *tunable;
+            TunableReport { name, value: tunable.of(tunables), default: tunable.of(&usual), min, max, what }
+        };
+        Self { tunables: TUNABLES.iter().map(report).collect() }
+    }
+}
+
+/// Applies `changes` to `tunables`: all of them or none.
+pub fn change<'a>(
+    tunables: &Tunables,
+    changes: impl IntoIterator<Item = (&'a str, u64)>,
+) -> Result<Tunables, TuneError> {
+    let mut changed = tunables.clone();
+    for (name, value) in changes {
+        Tunable::named(name)?.change(&mut changed, value)?;
+    }
+    Ok(changed)
+}
