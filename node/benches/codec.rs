@@ -9,11 +9,11 @@ use std::hint::black_box;
 use criterion::{Criterion, Throughput};
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, EventRow};
-use madang_node::api::messages::Sent;
-use madang_node::api::response::WebSocketReply;
-use madang_node::api::{IncomingObject, Push, Response};
 use madang_node::edge::frame;
 use madang_node::operations::event_answer;
+use madang_protocol::messages::Sent;
+use madang_protocol::response::WebSocketReply;
+use madang_protocol::{IncomingObject, Push, Response};
 use madang_rules::event::RoomEvent;
 
 const ROOM: RoomId = RoomId([1; 16]);

@@ -16,8 +16,8 @@ mod webhook;
 use std::sync::Arc;
 
 use madang_model::id::{RoomId, SessionId, UserId};
+use madang_protocol::{ApiError, ErrorKind};
 
-use crate::api::{ApiError, ErrorKind};
 use crate::config::{HookDown, Safety};
 use rules::Rules;
 use shown_text::{ShownText, WordUse};

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
+use madang_protocol::error::ApiError;
+use madang_protocol::fields::Secret;
+use madang_protocol::operation::{Request, Response};
 
-use crate::api::error::ApiError;
-use crate::api::fields::Secret;
-use crate::api::operation::{Request, Response};
 use crate::client::ClientAddress;
 
 /// The caller of a request.

@@ -8,7 +8,6 @@
 
 pub mod acme;
 mod answer_body;
-pub mod api;
 pub mod cli;
 pub mod client;
 pub mod config;

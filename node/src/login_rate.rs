@@ -13,9 +13,9 @@ use governor::clock::{Clock, DefaultClock};
 use governor::middleware::NoOpMiddleware;
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
+use madang_protocol::error::{ApiError, ErrorKind};
+use madang_protocol::operation::{Operation, Request, Response};
 
-use crate::api::error::{ApiError, ErrorKind};
-use crate::api::operation::{Operation, Request, Response};
 use crate::client::ClientAddress;
 use crate::config::Limits;
 use crate::dispatch::{ClientCaller, Dispatch};
@@ -177,10 +177,10 @@ mod tests {
     use std::sync::atomic::AtomicUsize;
 
     use governor::clock::FakeRelativeClock;
+    use madang_protocol::accounts::{Empty, Login, SignUp};
+    use madang_protocol::fields::Secret;
 
     use super::*;
-    use crate::api::accounts::{Empty, Login, SignUp};
-    use crate::api::fields::Secret;
 
     struct Counting(Arc<AtomicUsize>);
 

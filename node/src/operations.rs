@@ -1,5 +1,5 @@
 //! Carries out requests: translates the client API's types to calls of the service, and the results back.
-//! Each operation has one handler; the table in [`api::operation`](crate::api::operation) names it.
+//! Each operation has one handler; the table in [`api::operation`](madang_protocol::operation) names it.
 //!
 //! HTTP requests come through [`Dispatch`] with a token. A WebSocket session has checked its token when it
 //! connected, and calls [`Operations::run`]. Deliberately absent: decisions. Everything but translation
@@ -32,9 +32,9 @@ mod tunables;
 mod web_previews;
 mod webhooks;
 
-use crate::api::Operation;
-use crate::api::fields::PageLimit;
-use crate::api::operation::AnswerSize;
+use madang_protocol::Operation;
+use madang_protocol::fields::PageLimit;
+use madang_protocol::operation::AnswerSize;
 
 pub use dispatch::Operations;
 pub(crate) use files::{file_error, uploaded};

@@ -10,10 +10,10 @@ use governor::clock::{Clock, DefaultClock};
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
 use madang_model::id::UserId;
+use madang_protocol::operation::Pace;
+use madang_protocol::{ApiError, ErrorKind, Operation, Request};
 use madang_service::service::caller::Caller;
 
-use crate::api::operation::Pace;
-use crate::api::{ApiError, ErrorKind, Operation, Request};
 use crate::config::Limits;
 
 /// Idle keys are removed after this many requests.
@@ -188,10 +188,10 @@ impl<K: Hash + Eq + Clone> RateLimit<K> {
 #[cfg(test)]
 mod tests {
     use madang_model::id::SessionId;
+    use madang_protocol::rooms::INVITED_AT_CREATION_MAX;
     use serde_json::json;
 
     use super::*;
-    use crate::api::rooms::INVITED_AT_CREATION_MAX;
 
     fn user(name: &str) -> Caller {
         let (user, session) = (UserId::parse(name).unwrap(), SessionId([1; 16]));

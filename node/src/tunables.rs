@@ -1,9 +1,8 @@
 //! The settings that can be changed while the cluster runs, as operators and admins are shown them.
 
+use madang_protocol::staff::tunables::TunableReport;
 use madang_rules::meta::{TUNABLES, Tunable, Tunables, TuneError};
 use serde::Serialize;
-
-use crate::api::staff::tunables::TunableReport;
 
 /// All tunable settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -22,6 +22,7 @@ use std::time::{Duration, Instant};
 
 use madang_media::{MediaLimits, Thumbnail, thumbnail};
 use madang_model::id::UserId;
+use madang_protocol::web_previews::LINK_BYTES_MAX;
 use madang_text::unicode::is_visible;
 use moka::Expiry;
 use moka::future::Cache;
@@ -178,7 +179,7 @@ impl PreviewsShared {
         let site = url.host_str()?.trim_start_matches("www.").to_owned();
         let is_allowed =
             |texts: &[&str]| self.filter.check_rules(&ShownText::web_page(texts.iter().copied())).is_ok();
-        let is_short = url.as_str().len() <= link::LINK_BYTES_MAX;
+        let is_short = url.as_str().len() <= LINK_BYTES_MAX;
         if !is_short || !is_visible(&title) || !is_allowed(&[url.as_str(), &title, &text]) {
             return None;
         }

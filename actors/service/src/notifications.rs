@@ -47,7 +47,6 @@ use wire::{NotificationRequest, UserNotice};
 
 pub use metrics::NotificationMetrics;
 pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays};
-pub use quiet_hours::is_time_zone;
 
 /// The first format version with notifications.
 pub const NOTIFICATIONS_SINCE_FORMAT: u32 = 4;

@@ -31,7 +31,7 @@ const PERF_NEEDED: &str = "perf is needed (Debian: linux-perf)";
 /// behind `^` begins it.
 const STAGES: [(&str, &[&str]); 18] = [
     ("sockets", &["madang_node::edge::"]),
-    ("session and JSON", &["madang_node::session::", "madang_node::api::", "madang_node::http::"]),
+    ("session and JSON", &["madang_node::session::", "madang_protocol::", "madang_node::http::"]),
     (
         "operations and limits",
         &[

@@ -6,19 +6,18 @@
 
 use madang_model::id::RoomId;
 use madang_model::row;
+use madang_protocol::Request;
+use madang_protocol::accounts::{SetProfile, SignUp};
+use madang_protocol::bots::CreateBot;
+use madang_protocol::messages::Send;
+use madang_protocol::messages::annotations::{Edit, React};
+use madang_protocol::messages::content::Content;
+use madang_protocol::operation::for_each_operation;
+use madang_protocol::people::presence::SetPresence;
+use madang_protocol::rooms::CreateRoom;
+use madang_protocol::rooms::moderation::{Ban, SetRoom};
+use madang_protocol::webhooks::CreateWebhook;
 use serde::Serialize;
-
-use crate::api::Request;
-use crate::api::accounts::{SetProfile, SignUp};
-use crate::api::bots::CreateBot;
-use crate::api::messages::Send;
-use crate::api::messages::annotations::{Edit, React};
-use crate::api::messages::content::Content;
-use crate::api::operation::for_each_operation;
-use crate::api::people::presence::SetPresence;
-use crate::api::rooms::CreateRoom;
-use crate::api::rooms::moderation::{Ban, SetRoom};
-use crate::api::webhooks::CreateWebhook;
 
 /// Where a text appears.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -196,8 +195,9 @@ for_each_operation!(define);
 
 #[cfg(test)]
 mod tests {
+    use madang_protocol::request::{ClientCommand, IncomingObject};
+
     use super::*;
-    use crate::api::request::{ClientCommand, IncomingObject};
 
     #[test]
     fn whatever_others_would_see_is_found() {

@@ -7,10 +7,9 @@ use std::time::{Duration, SystemTime};
 use actix_http::StatusCode;
 use actix_http::header::{self, HttpDate};
 use actix_web::HttpResponse;
+use madang_protocol::error::Problem;
+use madang_protocol::{ApiError, ErrorKind};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-
-use crate::api::error::Problem;
-use crate::api::{ApiError, ErrorKind};
 
 /// How long a client waits before it tries a full or stopping node again.
 const RETRY_AFTER_MS: u64 = 5_000;

@@ -7,10 +7,10 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use flate2::read::MultiGzDecoder;
+use madang_protocol::{ApiError, ErrorKind};
 
 use super::problem::HttpRefusal;
 use super::state::HttpState;
-use crate::api::{ApiError, ErrorKind};
 
 /// Reads the whole body and checks its arrival time, length and media type.
 pub(super) async fn read_body(

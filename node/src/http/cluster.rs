@@ -13,12 +13,12 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::hot_rooms::{HotRoomReporter, HotRooms};
 use madang_cluster::{Cluster, FormatView, Overview};
+use madang_protocol::{ApiError, ErrorKind};
 use madang_rules::meta::Tunables;
 use serde::Serialize;
 
 use super::problem;
 use super::state::HttpState;
-use crate::api::{ApiError, ErrorKind};
 use crate::config::SecretText;
 
 /// Headers that a proxy adds when it forwards a request.

@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use madang_protocol::{ErrorKind, Operation};
+
 use super::openapi::schemas;
 use super::{ROUTES, document};
-use crate::api::{ErrorKind, Operation};
 
 /// The page on connections: errors, pushes, close codes.
 const PROTOCOL: &str = "protocol.md";

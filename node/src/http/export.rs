@@ -11,12 +11,12 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::stream;
+use madang_protocol::{ApiError, ErrorKind, Operation, Request};
 use madang_service::service::caller::Caller;
 use serde_json::{Map, Value, json};
 
 use super::state::HttpState;
 use super::{handle, problem};
-use crate::api::{ApiError, ErrorKind, Operation, Request};
 use crate::dispatch::{ClientCaller, Dispatch};
 use crate::operations::Operations;
 

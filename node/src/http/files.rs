@@ -13,14 +13,14 @@ mod upload_body;
 use actix_web::http::Method;
 use actix_web::{HttpRequest, HttpResponse, guard, web};
 use madang_model::id::{FileId, RoomId};
+use madang_protocol::operation::BotAccess;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::caller::Caller;
 
 use super::handle::caller;
 use super::problem;
 use super::problem::HttpRefusal;
 use super::state::HttpState;
-use crate::api::operation::BotAccess;
-use crate::api::{ApiError, ErrorKind};
 use crate::operations::Operations;
 
 type FileResponse = Result<HttpResponse, HttpRefusal>;

@@ -6,6 +6,9 @@ use std::time::Instant;
 
 use actix_web::http::{Method, StatusCode, header};
 use actix_web::{HttpRequest, HttpResponse, web};
+use madang_protocol::fields::Secret;
+use madang_protocol::operation::Access;
+use madang_protocol::{ApiError, ErrorKind, Request, Response, json};
 use serde_json::{Map, Value};
 use tracing::Instrument;
 
@@ -14,9 +17,6 @@ use super::problem;
 use super::problem::HttpRefusal;
 use super::route::{ROUTES, Route};
 use super::state::HttpState;
-use crate::api::fields::Secret;
-use crate::api::operation::Access;
-use crate::api::{ApiError, ErrorKind, Request, Response, json};
 use crate::client::ClientAddress;
 use crate::dispatch::ClientCaller;
 use crate::telemetry::traces;
@@ -122,8 +122,7 @@ fn from_query(route: &Route, query: &str, path: &BTreeMap<String, String>) -> Re
     let filled = form_urlencoded::parse(query.as_bytes()).filter(|(_, value)| !value.is_empty());
     let fields =
         form_urlencoded::Serializer::new(String::new()).extend_pairs(filled).extend_pairs(path).finish();
-    let pairs = form_urlencoded::parse(fields.as_bytes());
-    Request::read(route.operation, serde_urlencoded::Deserializer::new(pairs))
+    Request::read_query(route.operation, &fields)
 }
 
 /// The key by which a repeated request is recognised, for clients that send one with every request.

@@ -2,11 +2,11 @@
 
 use actix_web::http::header::{self, Accept, Header, Quality};
 use actix_web::{HttpRequest, HttpResponse, web};
+use madang_protocol::{ApiError, ErrorKind};
 use serde_json::json;
 
 use super::problem;
 use super::state::HttpState;
-use crate::api::{ApiError, ErrorKind};
 use crate::telemetry::{Finding, Ready};
 
 /// The media types of the text formats for metrics.

@@ -5,6 +5,7 @@ use std::time::Instant;
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_model::id::LinkCode;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::WebhookMessage;
 
 use super::body::read_any_body;
@@ -12,7 +13,6 @@ use super::handle::idempotency_key;
 use super::problem;
 use super::problem::HttpRefusal;
 use super::state::HttpState;
-use crate::api::{ApiError, ErrorKind};
 use crate::webhooks::payload;
 
 /// Registers the path.

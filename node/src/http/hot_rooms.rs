@@ -5,12 +5,12 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_actors::hot_rooms::{HotRoom, HotRooms};
 use madang_actors::shed::ShedClass;
+use madang_protocol::ApiError;
+use madang_protocol::rooms::role::RoomKind;
 use serde::Serialize;
 
 use super::state::HttpState;
 use super::{cluster, problem};
-use crate::api::ApiError;
-use crate::api::rooms::role::RoomKind;
 
 /// How many rooms are shown by default.
 pub const SHOWN: usize = 20;

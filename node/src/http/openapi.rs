@@ -5,6 +5,11 @@ mod files;
 use std::collections::BTreeMap;
 
 use actix_web::http::Method;
+use madang_protocol::accounts::{Connect, RenewToken};
+use madang_protocol::error::Problem;
+use madang_protocol::files::UploadedFile;
+use madang_protocol::operation::{Access, Schemas};
+use madang_protocol::{Operation, Push};
 use utoipa::ToSchema;
 use utoipa::openapi::path::{
     HttpMethod, OperationBuilder, ParameterBuilder, ParameterIn, PathItem, PathsBuilder,
@@ -19,11 +24,6 @@ use utoipa::openapi::{
 };
 
 use super::route::{ROUTES, Route};
-use crate::api::accounts::{Connect, RenewToken};
-use crate::api::error::Problem;
-use crate::api::files::UploadedFile;
-use crate::api::operation::{Access, Schemas};
-use crate::api::{Operation, Push};
 
 /// The name of the bearer token in the document.
 const TOKEN: &str = "token";

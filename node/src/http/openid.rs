@@ -5,17 +5,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use actix_web::cookie::time;
-use actix_web::cookie::{Cookie, SameSite};
+use actix_web::cookie::{Cookie, SameSite, time};
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
+use madang_protocol::fields::DeviceName;
+use madang_protocol::{ApiError, ErrorKind};
 use serde::Deserialize;
 
 use super::body::read_body;
 use super::problem::{self, HttpRefusal};
 use super::state::HttpState;
-use crate::api::fields::DeviceName;
-use crate::api::{ApiError, ErrorKind};
 use crate::identity::{CALLBACK_PATH, CallbackQuery, LOGIN_PATH, LoginError, OpenIdLogin};
 use crate::operations::Operations;
 

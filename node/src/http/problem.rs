@@ -2,9 +2,8 @@
 
 use actix_web::http::{StatusCode, header};
 use actix_web::{HttpRequest, HttpResponse};
-
-use crate::api::error::Problem;
-use crate::api::{ApiError, ErrorKind};
+use madang_protocol::error::Problem;
+use madang_protocol::{ApiError, ErrorKind};
 
 /// An error, and its HTTP status if a more specific one fits better than that of the error table.
 pub(super) struct HttpRefusal(ApiError, Option<u16>);

@@ -1,9 +1,8 @@
 //! Which method and path stand for which operation.
 
 use actix_web::http::Method;
-
-use crate::api::Operation;
-use crate::api::operation::for_each_operation;
+use madang_protocol::Operation;
+use madang_protocol::operation::for_each_operation;
 
 /// One operation over HTTP.
 #[derive(Debug, Clone)]

@@ -19,13 +19,13 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::Stream;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::caller::Caller;
 use serde::Deserialize;
 use tokio::time::{Instant, Sleep, sleep};
 
 use super::state::HttpState;
 use super::{handle, problem};
-use crate::api::{ApiError, ErrorKind};
 use crate::session::{SessionOutput, SessionParts};
 use events::{EventWriter, LastEvent};
 use listener::Listener;

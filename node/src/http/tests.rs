@@ -11,12 +11,12 @@ use actix_web::dev::{Service, ServiceResponse};
 use actix_web::http::{StatusCode, header};
 use actix_web::test::{TestRequest, init_service};
 use futures_util::future::{BoxFuture, ready};
+use madang_protocol::accounts::{Empty, LoggedIn};
+use madang_protocol::messages::Sent;
+use madang_protocol::{ApiError, ErrorKind, Request, Response};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::api::accounts::{Empty, LoggedIn};
-use crate::api::messages::Sent;
-use crate::api::{ApiError, ErrorKind, Request, Response};
 use crate::client::{ClientAddress, TrustedProxies};
 use crate::config::{Config, LiveConfig};
 use crate::dispatch::{ClientCaller, Dispatch};
@@ -148,7 +148,7 @@ fn command(name: &str, fields: Value) -> Request {
     Request::read(Operation::from_name(name).unwrap(), fields).unwrap()
 }
 
-use crate::api::Operation;
+use madang_protocol::Operation;
 
 #[actix_web::test]
 async fn every_route_makes_the_request_that_the_command_makes() {

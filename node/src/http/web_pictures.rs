@@ -2,13 +2,13 @@
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::auth::WebPictureAddress;
 use serde::Deserialize;
 
 use super::problem;
 use super::problem::HttpRefusal;
 use super::state::HttpState;
-use crate::api::{ApiError, ErrorKind};
 
 /// How long a browser keeps a picture. Its address is valid as long.
 const CACHING: &str = "private, max-age=86400";

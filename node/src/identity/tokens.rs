@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::ready;
+use madang_protocol::fields::DisplayName;
 use madang_service::service::{DeviceToken, VouchedIdentity};
 use madang_text::TextError;
 use serde_json::Value;
@@ -13,7 +14,6 @@ use super::http;
 use super::jwt::{CLOCK_SKEW_MS, Claims, JwtError, TokenRules, UncheckedToken, is_jwt};
 use super::key_source::KeySource;
 use super::keys::{self, KeysError, VerifyingKey};
-use crate::api::fields::DisplayName;
 use crate::config::Jwt;
 
 /// Far more than the keys of an issuer need.

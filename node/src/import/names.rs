@@ -40,11 +40,11 @@ pub(super) fn hash(what: &[u8], program: &str, texts: &[&str]) -> [u8; 32] {
 
 #[cfg(test)]
 mod tests {
+    use madang_protocol::fields::{DisplayName, Title};
     use proptest::prelude::*;
     use serde_json::json;
 
     use super::*;
-    use crate::api::fields::{DisplayName, Title};
 
     #[test]
     fn names_lose_what_disturbs() {

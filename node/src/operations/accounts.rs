@@ -3,19 +3,19 @@
 use std::sync::Arc;
 
 use madang_actors::views::ProfileView;
+use madang_protocol::accounts::invitations::{GetSignUpPolicy, LoginProvider, SignUpBy, SignUpPolicyInfo};
+use madang_protocol::accounts::{
+    ChangePassword, ClientLimits, Connect, Connected, DeleteAccount, Empty, GetProfile, LoggedIn, Login,
+    Nodes, Profile, RenewToken, Revoke, Sessions, SetProfile, SignUp, StreamTicket, TokenRenewed,
+};
+use madang_protocol::fields::Secret;
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::auth::STREAM_TICKET_MS;
 use madang_service::service::caller::Caller;
 use madang_service::service::{ServiceError, SignUpPolicy, TicketStream, VouchedIdentity};
 
 use super::dispatch::Operations;
 use super::{errors, responses};
-use crate::api::accounts::invitations::{GetSignUpPolicy, LoginProvider, SignUpBy, SignUpPolicyInfo};
-use crate::api::accounts::{
-    ChangePassword, ClientLimits, Connect, Connected, DeleteAccount, Empty, GetProfile, LoggedIn, Login,
-    Nodes, Profile, RenewToken, Revoke, Sessions, SetProfile, SignUp, StreamTicket, TokenRenewed,
-};
-use crate::api::fields::Secret;
-use crate::api::{ApiError, ErrorKind, Operation};
 use crate::identity::{LOGIN_PATH, OpenIdLogin};
 
 /// Always an error: a WebSocket session carries out `connect` itself, before there is a caller.

@@ -1,13 +1,13 @@
 //! The handlers of the rooms of the whole cluster, as the staff sees them.
 
 use madang_model::row::RoomLife;
+use madang_protocol::Operation;
+use madang_protocol::staff::rooms as json;
 use madang_service::service::caller::Caller;
 use madang_service::service::{PeopleList, ServiceError, SharedRoomMembers, SharedRoomView};
 
 use super::dispatch::Operations;
 use super::{page_items, responses};
-use crate::api::Operation;
-use crate::api::staff::rooms as json;
 
 pub(super) async fn list(
     operations: &Operations,

@@ -2,15 +2,15 @@
 
 use madang_actors::connected_devices::DeviceConnection;
 use madang_model::row::BotScope;
+use madang_protocol::accounts::{Empty, Profile};
+use madang_protocol::bots::{
+    BotToken, BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken, Scope,
+};
 use madang_service::service::caller::Caller;
 use madang_service::service::{BotTokenView, ServiceError, SessionView};
 
 use super::dispatch::Operations;
 use super::responses::profile;
-use crate::api::accounts::{Empty, Profile};
-use crate::api::bots::{
-    BotToken, BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken, Scope,
-};
 
 pub(super) async fn create(
     operations: &Operations,

@@ -7,6 +7,10 @@ use futures_util::future::{BoxFuture, ready};
 use madang_cluster::Freshness;
 use madang_model::id::RoomId;
 use madang_model::row::MemberState;
+use madang_protocol::accounts::ClientLimits;
+use madang_protocol::operation::{Access, BotAccess, for_each_operation};
+use madang_protocol::rooms::Room;
+use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
@@ -15,13 +19,8 @@ use super::{
     presence, responses, rooms, search, sending, staff, staff_accounts, suspension, tunables, web_previews,
     webhooks,
 };
-use crate::api;
-use crate::api::accounts::ClientLimits;
-use crate::api::operation::{Access, BotAccess, for_each_operation};
-use crate::api::rooms::Room;
-use crate::api::{ApiError, ErrorKind, Operation, Request, Response};
 use crate::content_filter::ContentFilter;
-use crate::dispatch::Dispatch;
+use crate::dispatch::{ClientCaller, Dispatch};
 use crate::identity::{DeviceTokens, Issuers};
 use crate::nodes::Directory;
 use crate::rate_limit::UserRateLimits;
@@ -219,7 +218,7 @@ macro_rules! define {
 for_each_operation!(define);
 
 impl Dispatch for Operations {
-    fn dispatch(&self, caller: api::ClientCaller, request: Request) -> ResponseFuture {
+    fn dispatch(&self, caller: ClientCaller, request: Request) -> ResponseFuture {
         let Some(token) = caller.token.filter(|_| request.operation().access() != Access::Public) else {
             return self.handle_public(request);
         };

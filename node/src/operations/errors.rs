@@ -1,11 +1,11 @@
 //! Translates errors of the service to errors of the client protocol. Internal errors are logged here, and
 //! nowhere else.
 
+use madang_protocol::accounts::ClientLimits;
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_rules::command::Refusal;
 use madang_service::service::ServiceError;
 
-use crate::api::accounts::ClientLimits;
-use crate::api::{ApiError, ErrorKind, Operation};
 use crate::identity::IdentityError;
 
 /// How long a client should wait before it tries an overloaded or unavailable node again, in milliseconds.

@@ -2,6 +2,8 @@
 
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{FileKind, FileRow};
+use madang_protocol::files::{FileAddresses, GetFileAddresses, SentAs, UploadedFile};
+use madang_protocol::{ApiError, Operation};
 use madang_service::auth::FileAddress;
 use madang_service::files::UploadWriter;
 use madang_service::service::caller::Caller;
@@ -9,8 +11,6 @@ use madang_service::service::{NewUpload, ServiceError};
 
 use super::dispatch::Operations;
 use super::errors;
-use crate::api::files::{FileAddresses, GetFileAddresses, SentAs, UploadedFile};
-use crate::api::{ApiError, Operation};
 use crate::content_filter::shown_text::ShownText;
 
 /// Addresses are valid for one to two hours.

@@ -5,12 +5,12 @@
 use std::sync::Arc;
 
 use madang_cluster::{Freshness, LogPage};
+use madang_protocol::messages;
+use madang_protocol::messages::HistoryEntry;
 use madang_rules::event::RoomEvent;
 use madang_service::service::{HistoryPage, MyReactions};
 
 use super::responses::{event, event_for};
-use crate::api::messages;
-use crate::api::messages::HistoryEntry;
 
 /// The most bytes of the events on a page, in JSON. A single event may be larger.
 const PAGE_BYTES_MAX: usize = 256 * 1024;

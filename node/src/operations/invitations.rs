@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use madang_model::row::RoomLink;
+use madang_protocol::accounts::{Empty, invitations as json};
 use madang_service::service::ServiceError;
 use madang_service::service::caller::Caller;
 
 use super::dispatch::Operations;
 use super::room_settings::until_ms;
-use crate::api::accounts::{Empty, invitations as json};
 
 pub(super) async fn create(
     operations: &Operations,

@@ -6,11 +6,10 @@ use madang_model::row::{
     AnnotationsRow, AutomaticAuthor, Content, EditedTo, Everybody, Extra, InThread, Media, MediaPlace,
     Mentions,
 };
+use madang_protocol::messages::{EventKind, Send, content as parts};
 use madang_rules::event::RoomEvent;
 use madang_service::service::NewMessage;
 use madang_service::service::messages::reactions;
-
-use crate::api::messages::{EventKind, Send, content as parts};
 
 /// The message that a client sends.
 pub(super) fn new_message(send: Send) -> NewMessage {

@@ -3,6 +3,11 @@
 use madang_cluster::{Freshness, LogPage};
 use madang_model::row;
 use madang_model::row::{EditedTo, Mentions, Switch, VersionRow};
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::messages::{History, MarkRead, Page, ReadMark, Sent, annotations as json};
+use madang_protocol::people::{MarkReceived, Receipt, Receipts, ReceivedMark, Unread};
+use madang_protocol::rooms::InRoom;
 use madang_rules::event::RoomEvent;
 use madang_service::service::caller::Caller;
 use madang_service::service::{MentionPage, MessageAt, MyReactions, PinPage, ReactionPage, ServiceError};
@@ -10,11 +15,6 @@ use madang_service::service::{MentionPage, MessageAt, MyReactions, PinPage, Reac
 use super::dispatch::Operations;
 use super::message_content::{content_shown, mentions_asked};
 use super::{history_page, page_items, responses};
-use crate::api::Operation;
-use crate::api::accounts::Empty;
-use crate::api::messages::{History, MarkRead, Page, ReadMark, Sent, annotations as json};
-use crate::api::people::{MarkReceived, Receipt, Receipts, ReceivedMark, Unread};
-use crate::api::rooms::InRoom;
 
 pub(super) async fn history(
     operations: &Operations,

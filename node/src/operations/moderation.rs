@@ -1,14 +1,14 @@
 //! The handlers of room moderation: settings, roles, bans, mutes, the archive and deletion.
 
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::rooms::{InRoom, Room, SetRole, UserInRoom, moderation as json};
 use madang_service::service::caller::Caller;
 use madang_service::service::{BanView, ServiceError};
 
 use super::dispatch::Operations;
 use super::responses::role_asked;
 use super::{page_items, responses};
-use crate::api::Operation;
-use crate::api::accounts::Empty;
-use crate::api::rooms::{InRoom, Room, SetRole, UserInRoom, moderation as json};
 use crate::operations::room_settings::{duration, room_change, until_ms};
 
 pub(super) async fn set_room(

@@ -7,21 +7,21 @@ use madang_model::row::{
     InboxEntry, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushLanguage,
     RoomNotifications, ShownInNotification, Switch,
 };
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::notifications::{
+    About, DeviceType, Entry, Inbox, InboxPage, InboxUnread, Language, NotificationSettings,
+    NotificationShown, QuietTimes, ReadInbox, Reason, SetFocus, SetNotifications, Shows, Subscribe,
+    time_text,
+};
+use madang_protocol::push::Notification;
+use madang_protocol::rooms::RoomNotify;
 use madang_rules::command::QuietHoursChange;
 use madang_service::service::ServiceError;
 use madang_service::service::caller::Caller;
 
 use super::dispatch::Operations;
 use super::page_items;
-use crate::api::Operation;
-use crate::api::accounts::Empty;
-use crate::api::people::notifications::{
-    About, DeviceType, Entry, Inbox, InboxPage, InboxUnread, Language, NotificationSettings,
-    NotificationShown, QuietTimes, ReadInbox, Reason, SetFocus, SetNotifications, Shows, Subscribe,
-    time_text,
-};
-use crate::api::push::Notification;
-use crate::api::rooms::RoomNotify;
 
 pub(super) async fn focus(
     operations: &Operations,

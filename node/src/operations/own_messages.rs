@@ -1,12 +1,12 @@
 //! The caller's own messages, for the export of `api/http/export.rs`.
 
+use madang_protocol::messages::Event;
+use madang_protocol::{ApiError, Operation};
 use madang_service::service::OwnMessagePage;
 use madang_service::service::caller::Caller;
 
 use super::dispatch::Operations;
 use super::{errors, responses};
-use crate::api::messages::Event;
-use crate::api::{ApiError, Operation};
 
 impl Operations {
     /// A page of the caller's messages in all rooms where the caller is or was, and where the next page begins.

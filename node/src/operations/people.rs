@@ -1,14 +1,14 @@
 //! The handlers of contacts, blocks, the search for people, and privacy.
 
 use madang_model::row::{Findable, ReadPrivacy, Relation};
+use madang_protocol::accounts::Empty;
+use madang_protocol::{Operation, people as json};
 use madang_service::service::caller::Caller;
 use madang_service::service::{ContactStep, ContactView, PeopleList, PersonView, PrivacyView, ServiceError};
 
 use super::dispatch::Operations;
 use super::page_items;
 use super::responses::picture_path;
-use crate::api::accounts::Empty;
-use crate::api::{Operation, people as json};
 
 pub(super) async fn contacts(
     operations: &Operations,

@@ -4,6 +4,11 @@ use madang_actors::presence::VisiblePresence;
 use madang_actors::typing::Typing;
 use madang_model::id::UserId;
 use madang_model::row::{PresenceRow, Status, Visibility};
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::presence as json;
+use madang_protocol::people::presence::{
+    GetPresence, Presences, SetPresence, SetTyping, StateAsked, StatusAsked,
+};
 use madang_rules::command::StatusChange;
 use madang_service::service;
 use madang_service::service::caller::Caller;
@@ -11,9 +16,6 @@ use madang_service::service::{Expiry, ServiceError};
 
 use super::dispatch::Operations;
 use super::room_settings::duration;
-use crate::api::accounts::Empty;
-use crate::api::people::presence as json;
-use crate::api::people::presence::{GetPresence, Presences, SetPresence, SetTyping, StateAsked, StatusAsked};
 use crate::operations::responses::state;
 
 pub(super) async fn get(

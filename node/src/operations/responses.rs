@@ -6,14 +6,14 @@ use madang_actors::views::{ProfileView, ReadPosition, RoomView};
 use madang_cluster::Freshness;
 use madang_model::id::{FileId, SessionId, UserId};
 use madang_model::row::{BotScope, EventBody, MemberState, Role, RoomKind, RoomLife, Switch, Until};
+use madang_protocol::people::presence;
+use madang_protocol::{accounts, messages, rooms as json};
 use madang_rules::command::Repeat;
 use madang_rules::event::RoomEvent;
 use madang_service::service::caller::Caller;
 use madang_service::service::{MemberViews, MyReactions, NewSession, RoomViews, SentMessage, SessionView};
 
 use super::message_content::{deleted_event, edit_event, message_event, reaction_event};
-use crate::api::people::presence;
-use crate::api::{accounts, messages, rooms as json};
 
 pub(super) fn logged_in(login: NewSession, nodes: Vec<String>) -> accounts::LoggedIn {
     let NewSession { user, session, token } = login;

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use madang_model::row::{Feature, Features, Retention, Right, Rights, RoomChange, Switch, Until};
+use madang_protocol::fields::DurationMs;
+use madang_protocol::rooms::moderation as json;
 use madang_service::service::Expiry;
 
-use crate::api::fields::DurationMs;
-use crate::api::rooms::moderation as json;
 use crate::operations::responses::{role, role_asked};
 
 /// Stands for "for good" in the client API: the greatest integer that every client can represent.
@@ -85,7 +85,7 @@ pub(crate) fn feature_field(change: &mut json::FeaturesChange, feature: Feature)
 pub(crate) fn right_field(
     change: &mut json::RightsChange,
     right: Right,
-) -> &mut Option<crate::api::rooms::role::Role> {
+) -> &mut Option<madang_protocol::rooms::role::Role> {
     match right {
         Right::Send => &mut change.send,
         Right::Invite => &mut change.invite,

@@ -4,6 +4,14 @@
 use std::time::Duration;
 
 use madang_model::row::{MemberState, Until};
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::{Invitation, Invitations};
+use madang_protocol::rooms::moderation::{
+    ByCode, CreateLink, LinkInfo, Links, OpenRoomsPage, Preview, RevokeLink, SetMyRoom,
+};
+use madang_protocol::rooms::role::RoomKind;
+use madang_protocol::rooms::{CreateRoom, InRoom, Members, MembersPage, Room, Rooms, RoomsPage, UserInRoom};
 use madang_service::service::caller::Caller;
 use madang_service::service::{
     InvitationView, LinkPreview, LinkView, NewRoom, QuietPeriod, RoomDetails, ServiceError,
@@ -13,14 +21,6 @@ use super::dispatch::Operations;
 use super::notifications::notifications_of;
 use super::room_settings::{duration, switch, until_ms};
 use super::{page_items, responses};
-use crate::api::Operation;
-use crate::api::accounts::Empty;
-use crate::api::people::{Invitation, Invitations};
-use crate::api::rooms::moderation::{
-    ByCode, CreateLink, LinkInfo, Links, OpenRoomsPage, Preview, RevokeLink, SetMyRoom,
-};
-use crate::api::rooms::role::RoomKind;
-use crate::api::rooms::{CreateRoom, InRoom, Members, MembersPage, Room, Rooms, RoomsPage, UserInRoom};
 
 pub(super) async fn create_room(
     operations: &Operations,

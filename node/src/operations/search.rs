@@ -1,13 +1,13 @@
 //! The handler of the search for messages.
 
+use madang_protocol::Operation;
+use madang_protocol::search::{FoundEvent, FoundMessages, HasContent, SearchMessages};
 use madang_service::search::SearchedContent;
 use madang_service::service::caller::Caller;
 use madang_service::service::{MyReactions, SearchFor, SearchResults, ServiceError};
 
 use super::dispatch::Operations;
 use super::{page_items, responses};
-use crate::api::Operation;
-use crate::api::search::{FoundEvent, FoundMessages, HasContent, SearchMessages};
 
 pub(super) async fn search(
     operations: &Operations,

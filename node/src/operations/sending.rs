@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::future::ready;
+use madang_protocol::messages::Send;
+use madang_protocol::messages::annotations::Forward;
+use madang_protocol::{Operation, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{MessageAt, ServiceError};
 
 use super::dispatch::{Operations, ResponseFuture};
 use super::message_content::new_message;
 use super::{errors, responses};
-use crate::api::messages::Send;
-use crate::api::messages::annotations::Forward;
-use crate::api::{Operation, Response};
 use crate::content_filter::shown_text::ShownText;
 
 /// Checks a message with the content filter and sends it. Without a webhook the message is queued before this

@@ -3,6 +3,8 @@
 use madang_model::row::{
     AuditAction, AuditRow, Reason, ReportRow, ReportState, ReportTarget, RoomAuditAction, StaffRole,
 };
+use madang_protocol::accounts::Empty;
+use madang_protocol::{Operation, staff as json};
 use madang_service::service::caller::Caller;
 use madang_service::service::{AuditView, NewReport, PeopleList, ReportView, ServiceError};
 
@@ -10,8 +12,6 @@ use super::dispatch::Operations;
 use super::page_items;
 use super::responses::role;
 use super::room_settings::until_ms;
-use crate::api::accounts::Empty;
-use crate::api::{Operation, staff as json};
 
 pub(super) async fn report(
     operations: &Operations,

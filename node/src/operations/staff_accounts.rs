@@ -1,5 +1,10 @@
 //! The handlers of accounts, as the staff sees and changes them.
 
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::OfUser;
+use madang_protocol::staff::accounts as json;
+use madang_protocol::staff::suspension::Suspension;
 use madang_service::service::caller::Caller;
 use madang_service::service::operators::{AccountPage, AccountSummary};
 use madang_service::service::{AccountView, ServiceError};
@@ -8,11 +13,6 @@ use super::dispatch::Operations;
 use super::room_settings::until_ms;
 use super::staff::staff_role;
 use super::{page_items, responses};
-use crate::api::Operation;
-use crate::api::accounts::Empty;
-use crate::api::people::OfUser;
-use crate::api::staff::accounts as json;
-use crate::api::staff::suspension::Suspension;
 
 pub(super) async fn list(
     operations: &Operations,

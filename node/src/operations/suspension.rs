@@ -1,15 +1,15 @@
 //! The handlers of suspensions.
 
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::OfUser;
+use madang_protocol::staff::suspension as json;
 use madang_service::service::caller::Caller;
 use madang_service::service::{PeopleList, ServiceError};
 
 use super::dispatch::Operations;
 use super::page_items;
 use super::room_settings::{duration, until_ms};
-use crate::api::Operation;
-use crate::api::accounts::Empty;
-use crate::api::people::OfUser;
-use crate::api::staff::suspension as json;
 
 pub(super) async fn suspend(
     operations: &Operations,

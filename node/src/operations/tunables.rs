@@ -1,13 +1,13 @@
 //! The handlers of the settings that change on the running cluster.
 
 use madang_model::reserved_names::OPERATOR_NAME;
+use madang_protocol::accounts::Empty;
+use madang_protocol::staff::tunables as json;
 use madang_rules::meta::TuningChange;
 use madang_service::service::caller::Caller;
 use madang_service::service::{ServiceError, TunablesView};
 
 use super::dispatch::Operations;
-use crate::api::accounts::Empty;
-use crate::api::staff::tunables as json;
 use crate::tunables::TunablesReport;
 
 pub(super) async fn list(

@@ -1,11 +1,11 @@
 //! The handler of the previews of web pages. Their pictures come from `api/http/web_pictures.rs`.
 
+use madang_protocol::web_previews::{GetWebPreview, WebPageCard, WebPreview};
 use madang_service::auth::WebPictureAddress;
 use madang_service::service::caller::Caller;
 use madang_service::service::{MessageAt, ServiceError};
 
 use super::dispatch::Operations;
-use crate::api::web_previews::{GetWebPreview, WebPageCard, WebPreview};
 use crate::web_previews::WebPreviews;
 use crate::web_previews::link::has_link;
 

@@ -2,15 +2,15 @@
 
 use madang_model::id::{LinkCode, LinkId, UserId};
 use madang_model::row;
+use madang_protocol::accounts::Empty;
+use madang_protocol::rooms::InRoom;
+use madang_protocol::webhooks::{CreateWebhook, NewWebhook, OfWebhook, WebhookInfo, WebhookState, Webhooks};
+use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
 use madang_service::service::{NewReceiver, SentMessage, ServiceError, WebhookMessage, WebhookView};
 
 use super::dispatch::Operations;
 use super::errors;
-use crate::api::accounts::Empty;
-use crate::api::rooms::InRoom;
-use crate::api::webhooks::{CreateWebhook, NewWebhook, OfWebhook, WebhookInfo, WebhookState, Webhooks};
-use crate::api::{ApiError, ErrorKind, Operation};
 use crate::content_filter::shown_text::ShownText;
 use crate::webhooks::signing;
 

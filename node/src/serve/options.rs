@@ -8,6 +8,7 @@ use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, Typ
 use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
 use madang_link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_model::id::UserId;
+use madang_protocol::accounts::ClientLimits;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_service::auth::PasswordOptions;
 use madang_service::notifications::NotificationOptions;
@@ -18,7 +19,6 @@ use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync}
 use super::advertise;
 use super::node::NodeError;
 use super::open_files::SocketLimits;
-use crate::api::accounts::ClientLimits;
 use crate::client::TrustedProxies;
 use crate::config::{Config, SecretText, SignUpRule, Webhooks};
 use crate::edge::{CertificateSource, ConnectionAdmission, EdgeConfig, Tls, TlsError, TlsOptions};

@@ -12,18 +12,17 @@ use std::time::Duration;
 use madang_actors::hub::{Hubs, LocalHub, SessionKey};
 use madang_actors::outbound::{Close, CoarseTime};
 use madang_actors::presence::PresenceHandle;
+use madang_protocol::accounts::ClientLimits;
+use madang_protocol::operation::AnswerSize;
+use madang_protocol::response::WebSocketReply;
+use madang_protocol::{ApiError, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::expected_bytes::ExpectedOutput;
 use super::machine::{AfterAnswer, SessionEffect, SessionMachine};
 use super::room_join::{JoinedRoom, read_joined_room};
-use crate::api;
-use crate::api::accounts::ClientLimits;
-use crate::api::operation::AnswerSize;
-use crate::api::response::WebSocketReply;
-use crate::api::{ApiError, Response};
-use crate::dispatch::Dispatch;
+use crate::dispatch::{ClientCaller, Dispatch};
 use crate::edge::{Closed, SessionHandler, SessionLink};
 use crate::operations::Operations;
 use crate::session::expected_bytes;
@@ -159,7 +158,7 @@ impl SessionShared {
             }
             SessionEffect::Welcome { id, caller, cursor } => self.welcome(Some(id), caller, cursor),
             SessionEffect::RunPublic { id, request } => {
-                let caller = api::ClientCaller { token: None, remote: self.link.remote() };
+                let caller = ClientCaller { token: None, remote: self.link.remote() };
                 let answer = self.parts.public.dispatch(caller, request);
                 self.answer(id, answer, AfterAnswer::Continue, None);
             }

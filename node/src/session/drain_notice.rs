@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::id::ShardId;
+use madang_protocol::Push;
 
 use super::frame_encoder::encode;
-use crate::api::Push;
 use crate::edge::{ConnectionLabel, LastFrameWriter, OtherNodes};
 use crate::nodes::Directory;
 

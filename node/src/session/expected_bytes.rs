@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use madang_actors::hub::Hubs;
 use madang_model::id::RoomId;
+use madang_protocol::operation::AnswerSize;
+use madang_protocol::{ApiError, ClientCommand, IncomingObject, InvalidCommand, Request, Response};
 
 use super::machine::AfterAnswer;
-use crate::api::operation::AnswerSize;
-use crate::api::{ApiError, ClientCommand, IncomingObject, InvalidCommand, Request, Response};
 
 /// Shorter messages only count until they are answered: even with the most commands in flight they do not fill
 /// a queue.

@@ -10,9 +10,9 @@ use madang_actors::typing::Typing;
 use madang_actors::views::{PageNotification, ReadPosition, RoomView};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Until};
+use madang_protocol::Push;
 use madang_rules::event::RoomEvent;
 
-use crate::api::Push;
 use crate::operations::{
     contact_state, event_answer, my_presence_answer, notification_answer, presence_answer, room_answer,
     room_notify_answer, until_answer,

@@ -3,11 +3,10 @@
 use std::collections::VecDeque;
 
 use madang_actors::outbound::Close;
+use madang_protocol::fields::Secret;
+use madang_protocol::operation::Access;
+use madang_protocol::{ApiError, ClientCommand, ErrorKind, IncomingObject, InvalidCommand, Request};
 use madang_service::service::caller::Caller;
-
-use crate::api::fields::Secret;
-use crate::api::operation::Access;
-use crate::api::{ApiError, ClientCommand, ErrorKind, IncomingObject, InvalidCommand, Request};
 
 /// This many invalid objects in a row close the connection.
 pub(super) const INVALID_IN_A_ROW_MAX: u8 = 10;

@@ -2,10 +2,10 @@
 
 use madang_actors::outbound::Close;
 use madang_model::id::{SessionId, UserId};
+use madang_protocol::{ApiError, ErrorKind, IncomingObject};
 use madang_service::service::caller::Caller;
 
 use super::machine::{AfterAnswer, INVALID_IN_A_ROW_MAX, SessionEffect, SessionMachine};
-use crate::api::{ApiError, ErrorKind, IncomingObject};
 
 const IN_FLIGHT_MAX: usize = 3;
 /// The free space in the client's queue, in bytes.

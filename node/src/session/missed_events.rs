@@ -1,10 +1,10 @@
 //! Encodes the events that a resumed session missed as pushes.
 
 use bytes::Bytes;
+use madang_protocol::Push;
 use madang_service::service::MissedEvents;
 
 use super::frame_encoder::encode;
-use crate::api::Push;
 use crate::operations::{event_answer, room_answer};
 
 /// The frames of all pushes; `None` if they exceed `bytes_max` together. A client that gets more than its queue

@@ -3,9 +3,8 @@
 
 use madang_actors::hub::{Begun, Hubs};
 use madang_model::id::RoomId;
+use madang_protocol::rooms::Room;
 use madang_service::service::ServiceError;
-
-use crate::api::rooms::Room;
 
 /// The result of reading the room after the subscription.
 #[derive(Debug, PartialEq)]

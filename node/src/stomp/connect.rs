@@ -1,7 +1,8 @@
 //! Reads the CONNECT frame.
 
+use madang_protocol::{ApiError, ErrorKind};
+
 use super::frame::{ClientFrame, StompVersion};
-use crate::api::{ApiError, ErrorKind};
 
 /// What a client says when it connects.
 pub(super) struct ConnectRequest {

@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use madang_actors::outbound::Close;
+use madang_protocol::{ApiError, ErrorKind};
 use serde_json::{Value, json};
 
 use super::about_frame::AboutFrame;
@@ -16,7 +17,6 @@ use super::frame::{ClientFrame, ServerFrame, StompCommand, StompVersion};
 use super::send::{send_request, transaction};
 use super::session_object::{SessionError, SessionObject, SessionOpened};
 use super::subscriptions::{StompSubscription, StompTopic, Subscriptions, acknowledged};
-use crate::api::{ApiError, ErrorKind};
 
 /// Comes between the last object of a session and the first one of the next.
 pub(super) const BETWEEN_SESSIONS: &str = r#"{"id":0}"#;

@@ -1,10 +1,10 @@
 //! Reads the SEND frame.
 
+use madang_protocol::ApiError;
 use serde_json::{Map, Value};
 
 use super::frame::ClientFrame;
 use super::subscriptions::room_of;
-use crate::api::ApiError;
 
 const JSON: &str = "application/json";
 

@@ -1,11 +1,10 @@
 //! What the session answers and pushes, as far as it matters for STOMP. Everything else is handed on as it is.
 
 use madang_model::id::RoomId;
+use madang_protocol::ApiError;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
-
-use crate::api::ApiError;
 
 /// A device this much older than the current one that is not connected was left behind.
 const LEFT_BEHIND_MS: u64 = 60_000;

@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use madang_model::id::RoomId;
+use madang_protocol::{ApiError, ErrorKind};
 use serde_json::json;
 
 use super::effect::{StompEffect, Wake};
 use super::frame::{ClientFrame, ServerFrame, StompVersion};
 use super::room_position::{EventArrival, RoomPosition};
 use super::session_object::{LoggedEvent, ReadRoom, RoomLogPage, SessionError, SessionObject};
-use crate::api::{ApiError, ErrorKind};
 
 /// Subscriptions of one connection.
 const SUBSCRIPTIONS_MAX: usize = 1_000;

@@ -1,11 +1,9 @@
 //! Links in messages, as people write them: also `example.org` without `https://`.
 
+use madang_protocol::web_previews::LINK_BYTES_MAX;
 use reqwest::Url;
 
 use crate::public_http::{AddressError, PublicHttp};
-
-/// The longest address that is called.
-pub const LINK_BYTES_MAX: usize = 2_048;
 
 /// Whether a link stands in a text as it is written there. Without `https://` it must not be the end of a longer address.
 /// It may begin where the chat page finds links (`node/web/js/text/links.js`).

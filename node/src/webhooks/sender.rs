@@ -5,13 +5,13 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_protocol::messages::Event;
 use madang_service::notifications::PushOutcome;
 use madang_service::webhooks::{WebhookGateway, WebhookRequest};
 use reqwest::Method;
 use serde::Serialize;
 
 use super::signing::signed;
-use crate::api::messages::Event;
 use crate::config::{Safety, Webhooks};
 use crate::operations::event_answer;
 use crate::public_http::PublicHttp;

@@ -15,8 +15,8 @@ use madang_model::row::{
     ReportRow, RoomRow, Row, SentRow, SessionRow, StaffRow, SuspensionRow, SweepRow, UserRoomRow, UserRow,
     VersionRow, WebhookTargetRow, WebhooksRow,
 };
-use madang_node::api::{IncomingObject, Operation, Request};
 use madang_node::webhooks::payload;
+use madang_protocol::{IncomingObject, Operation, Request};
 use madang_rules::command::{Command, CommandBatch};
 use madang_rules::meta::MetaRow;
 use madang_service::auth::{SessionToken, SignedTicket};
@@ -34,9 +34,8 @@ pub(crate) fn client_commands(object: &str) {
 /// Every operation reads its fields from a query.
 pub(crate) fn queries(query: &str) {
     for operation in Operation::ALL {
-        let fields = serde_urlencoded::Deserializer::new(form_urlencoded::parse(query.as_bytes()));
         assert!(
-            Request::read(*operation, fields)
+            Request::read_query(*operation, query)
                 .map_or_else(|error| !error.message.is_empty(), |request| request.operation() == *operation)
         );
     }

@@ -20,11 +20,6 @@ pub(super) fn is_quiet(hours: &QuietHours, now_ms: u64) -> bool {
     since < length
 }
 
-/// Whether there is such a time zone.
-pub fn is_time_zone(name: &str) -> bool {
-    TimeZone::get(name).is_ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use madang_cluster::{GroupView, NodeView, Overview};
+use madang_protocol::rooms::role::RoomKind;
 use madang_rules::meta::Tunables;
 
-use crate::api::rooms::role::RoomKind;
 use crate::http::{RoomReport, RoomsReport};
 
 /// Three healthy nodes with META and two shards.

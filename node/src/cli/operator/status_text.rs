@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use madang_cluster::{FormatView, GroupView, Overview};
+use madang_protocol::rooms::role::RoomKind;
 
 use super::tables::nodes;
-use crate::api::rooms::role::RoomKind;
 
 /// The name of META's group in an overview.
 const META: &str = "meta";

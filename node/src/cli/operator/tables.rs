@@ -2,9 +2,9 @@
 
 use comfy_table::{CellAlignment, Table, presets};
 use madang_cluster::{GroupView, NodeView, Overview};
+use madang_protocol::staff::tunables::TunableReport;
 
 use super::status_text::{group_name, join_ids, room_kind, time};
-use crate::api::staff::tunables::TunableReport;
 use crate::http::{RoomReport, RoomsReport};
 use crate::tunables::TunablesReport;
 

@@ -11,12 +11,12 @@ use anyhow::bail;
 use clap::{Subcommand, ValueEnum};
 use madang_model::id::{LinkId, UserId};
 use madang_model::row::StaffRole;
+use madang_protocol::fields::DisplayName;
 use madang_service::service::operators::client;
 
 use super::contact::{ContactFlags, OperatorContact};
 use super::remove::is_yes;
 use super::wait;
-use crate::api::fields::DisplayName;
 use crate::cli::output::{CommandEnd, note, print};
 pub(in crate::cli) use text::date;
 

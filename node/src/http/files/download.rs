@@ -10,14 +10,14 @@ use bytes::Bytes;
 use futures_util::{Stream, stream};
 use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use madang_model::row::{FileRow, PreviewSize, StoredFile};
+use madang_protocol::operation::BotAccess;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::auth::FileAddress;
 use madang_service::files::FileReader;
 use madang_service::service::caller::Caller;
 use serde::Deserialize;
 
 use super::{FileResponse, answer, headers, operations, room_and_file, session};
-use crate::api::operation::BotAccess;
-use crate::api::{ApiError, ErrorKind};
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
 use crate::operations::file_error;

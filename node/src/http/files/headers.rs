@@ -4,9 +4,8 @@ use actix_web::HttpRequest;
 use actix_web::http::header::{self, HeaderValue};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use madang_protocol::ApiError;
 use serde::Serialize;
-
-use crate::api::ApiError;
 
 /// The value of a header as text; `None` if it is missing or not ASCII.
 pub(super) fn text<'a>(request: &'a HttpRequest, name: &str) -> Option<&'a str> {

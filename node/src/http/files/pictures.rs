@@ -9,14 +9,14 @@ use actix_web::body::SizedStream;
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_model::id::{FileId, UserId};
+use madang_protocol::operation::BotAccess;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::{Service, ServiceError};
 use tokio::runtime::Handle;
 
 use super::download::{POLICY, parts};
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, session};
-use crate::api::operation::BotAccess;
-use crate::api::{ApiError, ErrorKind};
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
 use crate::operations::file_error;

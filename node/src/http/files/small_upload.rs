@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
+use madang_protocol::ApiError;
+use madang_protocol::operation::BotAccess;
 use madang_service::service::{NewUpload, UploadState};
 
 use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, room, session};
-use crate::api::ApiError;
-use crate::api::operation::BotAccess;
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
 use crate::operations::{file_error, uploaded};

@@ -10,6 +10,8 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::FileRow;
+use madang_protocol::operation::BotAccess;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::files::UploadProgress;
 use madang_service::service::caller::Caller;
 use madang_service::service::{NewUpload, UploadState};
@@ -19,8 +21,6 @@ use tokio::sync::Semaphore;
 
 use super::upload_body::{BodyEnd, read_whole, write};
 use super::{FileResponse, answer, headers, operations, room, room_and_file, session};
-use crate::api::operation::BotAccess;
-use crate::api::{ApiError, ErrorKind};
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
 use crate::operations::{Operations, file_error, uploaded};

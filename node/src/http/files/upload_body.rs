@@ -5,10 +5,10 @@ use std::time::Duration;
 use actix_web::web;
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::files::UploadWriter;
 use tokio::time::{Instant, timeout_at};
 
-use crate::api::{ApiError, ErrorKind};
 use crate::http::problem::HttpRefusal;
 use crate::operations::file_error;
 

@@ -1,5 +1,8 @@
 //! The paths whose bodies are no JSON. Resumable uploads are described by tus itself.
 
+use madang_protocol::Operation;
+use madang_protocol::accounts::Profile;
+use madang_protocol::files::UploadedFile;
 use utoipa::ToSchema;
 use utoipa::openapi::path::{
     HttpMethod, OperationBuilder, Parameter, ParameterBuilder, ParameterIn, PathItem,
@@ -10,9 +13,6 @@ use utoipa::openapi::security::SecurityRequirement;
 use utoipa::openapi::{Content, ObjectBuilder, Ref, Required, Response, ResponseBuilder};
 
 use super::{TOKEN, failure};
-use crate::api::Operation;
-use crate::api::accounts::Profile;
-use crate::api::files::UploadedFile;
 
 /// The chapter of files.
 const FILES: &str = Operation::FileAddresses.chapter();

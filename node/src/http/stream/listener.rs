@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use actix_web::HttpRequest;
 use madang_actors::outbound::CoarseTime;
+use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::caller::Caller;
 
-use crate::api::{ApiError, ErrorKind};
 use crate::edge::ListeningConnection;
 use crate::http::state::HttpState;
 use crate::session::{ListeningSession, SessionOutput, SessionParts, poll_heard};

@@ -8,13 +8,13 @@ use std::time::Duration;
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use madang_actors::outbound::Close;
+use madang_protocol::{ApiError, ErrorKind};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use tokio::time::{Instant, timeout_at};
 
 use super::listener::Listener;
 use super::{caller, events, query, sessions};
-use crate::api::{ApiError, ErrorKind};
 use crate::http::problem;
 use crate::http::state::HttpState;
 use crate::session::SessionOutput;

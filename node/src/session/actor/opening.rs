@@ -7,12 +7,12 @@ use madang_actors::hub::Begun;
 use madang_actors::outbound::Close;
 use madang_cluster::Freshness;
 use madang_model::id::RoomId;
+use madang_protocol::accounts::{ClientLimits, Connected, Resume};
+use madang_protocol::{ApiError, ErrorKind, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{ResumeLimits, Resumed, RoomList, ServiceError};
 
 use super::{HubRegistration, SessionShared};
-use crate::api::accounts::{ClientLimits, Connected, Resume};
-use crate::api::{ApiError, ErrorKind, Response};
 use crate::session::{drain_notice, missed_events};
 
 /// How often a user's room list is read until it stays unchanged. It only changes if the user joined or left a

@@ -8,13 +8,13 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::Either;
 use madang_actors::outbound::Close;
+use madang_protocol::accounts::TokenRenewed;
+use madang_protocol::fields::Secret;
+use madang_protocol::{ApiError, Request, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::oneshot;
 
 use super::SessionShared;
-use crate::api::accounts::TokenRenewed;
-use crate::api::fields::Secret;
-use crate::api::{ApiError, Request, Response};
 
 /// A token is watched until this is dropped.
 pub(super) type TokenWatch = oneshot::Sender<Infallible>;

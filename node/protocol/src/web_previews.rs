@@ -5,7 +5,9 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::fields::Check;
-use crate::web_previews::link::LINK_BYTES_MAX;
+
+/// The longest address that is called.
+pub const LINK_BYTES_MAX: usize = 2_048;
 
 /// Asks for the preview of a web page to which a message links.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]

@@ -20,7 +20,8 @@ pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Respons
 /// | pace | which rate limit by user counts it: see [`Pace`] |
 /// | answer size | see [`AnswerSize`]; `Pages(50)`: 50 items if the client names no number |
 /// | words | `Shown`: other people see words of the request, so the content filter checks them. Else `Hidden` |
-/// | handler | the function in `crate::operations` that carries it out |
+/// | handler | the function in `node/src/operations` that carries it out |
+#[macro_export]
 macro_rules! for_each_operation {
     ($make:ident) => {
         $make! {
@@ -392,4 +393,4 @@ macro_rules! for_each_operation {
         }
     };
 }
-pub(crate) use for_each_operation;
+pub use for_each_operation;

@@ -4,8 +4,8 @@ use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::fields::{Check, PageLimit, Search};
-use crate::api::rooms::{MemberState, Role, RoomKind};
+use crate::fields::{Check, PageLimit, Search};
+use crate::rooms::{MemberState, Role, RoomKind};
 
 /// Asks for a page of all rooms but direct ones.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -13,13 +13,13 @@ use crate::api::rooms::{MemberState, Role, RoomKind};
 pub struct FindAllRooms {
     /// A part of the title, in upper or lower case; all rooms if absent.
     #[schema(value_type = Option<String>, min_length = 1, max_length = 64)]
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub search: Option<Search>,
     /// Rooms on the page, 1 to 100; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 
@@ -73,7 +73,7 @@ pub struct InspectRoom {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

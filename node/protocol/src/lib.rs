@@ -4,7 +4,7 @@
 //! [`response`], [`push`]) and the node's HTTP routes are two transports for the same operations. The contract is
 //! `docs/protocol.md` and `docs/operations.md`; tests compare the tables there with the code.
 //!
-//! This module neither decides anything about rooms and users nor handles sockets.
+//! This crate neither decides anything about rooms and users nor handles sockets.
 
 pub mod accounts;
 pub mod bots;

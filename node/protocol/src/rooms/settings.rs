@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::fields::{RetentionDays, RetentionMessages};
-use crate::api::is_zero;
-use crate::api::json::Fields;
-use crate::api::rooms::role::Role;
+use crate::fields::{RetentionDays, RetentionMessages};
+use crate::is_zero;
+use crate::json::Fields;
+use crate::rooms::role::Role;
 
 /// The features of a room that can be turned on and off.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]

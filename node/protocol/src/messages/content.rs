@@ -8,7 +8,7 @@ use madang_model::row;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::json::Fields;
+use crate::json::Fields;
 
 /// How many users one message may mention by name.
 pub const MENTIONS_MAX: usize = 50;

@@ -7,7 +7,7 @@ use utoipa::ToSchema;
 
 use super::Event;
 use super::content::{Content, Mentions, check_base64};
-use crate::api::fields::{Check, PageLimit};
+use crate::fields::{Check, PageLimit};
 
 /// Sends a copy of an existing message to another room, or to the same.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -44,7 +44,7 @@ pub struct Edit {
     #[schema(value_type = Option<String>)]
     pub cid: Option<Cid>,
     /// The users that the new text mentions; nobody if absent.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub mentions: Option<Mentions>,
     /// The new data of an opaque message, base64.
     pub data: Option<String>,
@@ -119,7 +119,7 @@ pub struct ReactionsPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 
@@ -170,7 +170,7 @@ pub struct PinsPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 50)]
     pub limit: Option<PageLimit<50>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 
@@ -231,7 +231,7 @@ pub struct MentionsPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

@@ -1,12 +1,12 @@
 //! Requests and responses of notifications: what calls the user, on which devices, and the inbox.
 
+use jiff::tz::TimeZone;
 use madang_model::id::{RoomId, UserId};
-use madang_service::notifications::is_time_zone;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::fields::{Check, PageLimit};
-use crate::api::json::Fields;
+use crate::fields::{Check, PageLimit};
+use crate::json::Fields;
 
 /// The longest text of an address that a device registers.
 const ADDRESS_CHARS_MAX: usize = 2_048;
@@ -139,7 +139,7 @@ impl QuietHoursAsked {
             (Some(from), Some(to), Some(zone)) => (from, to, zone),
             _ => return Err("field `quiet_hours`: `from`, `to` and `time_zone` belong together".into()),
         };
-        if !is_time_zone(zone) {
+        if TimeZone::get(zone).is_err() {
             let why = "field `quiet_hours.time_zone`: there is no such time zone. An example is Asia/Seoul";
             return Err(why.into());
         }
@@ -167,7 +167,7 @@ pub struct SetNotifications {
     /// What a notification shows.
     pub show: Option<Shows>,
     /// When nothing rings.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub quiet_hours: Option<QuietHoursAsked>,
 }
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::fields::Check;
+use crate::fields::Check;
 
 /// Changes one setting on all nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]

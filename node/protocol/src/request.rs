@@ -136,7 +136,7 @@ impl<'de> Visitor<'de> for FrameVisitor {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::ErrorKind;
+    use crate::ErrorKind;
 
     const ROOM: &str = "01K9ZZZZZZZZZZZZZZZZZZZZZZ";
 

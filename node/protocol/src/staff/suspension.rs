@@ -4,7 +4,7 @@ use madang_model::id::UserId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::fields::{Check, DurationMs, PageLimit, Reason};
+use crate::fields::{Check, DurationMs, PageLimit, Reason};
 
 /// Suspends a user in the whole cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -29,7 +29,7 @@ pub struct SuspensionsPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

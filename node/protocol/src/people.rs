@@ -28,7 +28,7 @@ pub struct PeoplePage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 
@@ -102,7 +102,7 @@ pub struct FindUsers {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 50)]
     pub limit: Option<PageLimit<50>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

@@ -38,7 +38,7 @@ pub struct Send {
     /// The seq of the message whose thread this one belongs to.
     pub thread: Option<u64>,
     /// The users that the message mentions.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub mentions: Option<Mentions>,
 }
 

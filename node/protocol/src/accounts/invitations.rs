@@ -6,7 +6,7 @@ use madang_model::id::{LinkId, LinkSecret, UserId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use utoipa::ToSchema;
 
-use crate::api::fields::{Check, DurationMs, LinkUses};
+use crate::fields::{Check, DurationMs, LinkUses};
 
 /// The code of an invitation to sign up: 26 characters of Crockford base32. Not shown by `Debug`.
 #[derive(Clone, Copy, PartialEq, Eq)]

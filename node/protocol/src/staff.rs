@@ -91,7 +91,7 @@ pub struct ReportsPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 
@@ -230,7 +230,7 @@ pub struct AuditPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

@@ -7,7 +7,7 @@ use utoipa::ToSchema;
 
 use super::RoomNotify;
 use super::role::RoomKind;
-use crate::api::fields::{
+use crate::fields::{
     Check, DurationMs, LinkUses, MemberLimit, PageLimit, Picture, Reason, Search, SlowMode, Title, Topic,
 };
 
@@ -32,10 +32,10 @@ pub struct SetRoom {
     #[schema(value_type = Option<String>, max_length = 512)]
     pub picture: Option<Picture>,
     /// Features to turn on or off.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub features: Option<FeaturesChange>,
     /// Rights that get another lowest role.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub rights: Option<RightsChange>,
     /// Seconds between two messages of one member, up to a day; 0 turns slow mode off.
     #[schema(value_type = Option<u32>, maximum = 86400)]
@@ -44,7 +44,7 @@ pub struct SetRoom {
     #[schema(value_type = Option<u64>, minimum = 2)]
     pub places_max: Option<MemberLimit>,
     /// Which messages the room keeps. Others are removed for good.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub retention: Option<RetentionChange>,
 }
 
@@ -107,7 +107,7 @@ pub struct BansPage {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 
@@ -263,13 +263,13 @@ impl Check for SetMyRoom {
 pub struct OpenRoomsPage {
     /// The first characters of the titles, in upper or lower case; all rooms if absent.
     #[schema(value_type = Option<String>, min_length = 1, max_length = 64)]
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub search: Option<Search>,
     /// Rooms on the page, 1 to 100; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

@@ -44,10 +44,10 @@ mod tests {
     use madang_model::id::{Cid, RoomId, UserId};
 
     use super::*;
-    use crate::api::messages::content::Message;
-    use crate::api::messages::{Event, EventKind, Sent};
-    use crate::api::rooms::settings::Changed;
-    use crate::api::{ErrorKind, Push};
+    use crate::messages::content::Message;
+    use crate::messages::{Event, EventKind, Sent};
+    use crate::rooms::settings::Changed;
+    use crate::{ErrorKind, Push};
 
     #[test]
     fn a_reply_has_the_id_and_the_name_of_its_command() {

@@ -6,8 +6,8 @@ use utoipa::ToSchema;
 
 use super::StaffRole;
 use super::suspension::Suspension;
-use crate::api::accounts::SessionInfo;
-use crate::api::fields::{Check, PageLimit, Search};
+use crate::accounts::SessionInfo;
+use crate::fields::{Check, PageLimit, Search};
 
 /// Asks for a page of accounts.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
@@ -15,13 +15,13 @@ use crate::api::fields::{Check, PageLimit, Search};
 pub struct FindAccounts {
     /// The first characters of a user id or of a word in a display name; all accounts if absent.
     #[schema(value_type = Option<String>, min_length = 1, max_length = 64)]
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub search: Option<Search>,
     /// Accounts on the page, 1 to 200; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
     /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::api::json::unless_empty")]
+    #[serde(default, deserialize_with = "crate::json::unless_empty")]
     pub next: Option<String>,
 }
 

@@ -4,8 +4,8 @@ use madang_model::id::{RoomId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::api::fields::{Check, DurationMs, Emoji, StatusText};
-use crate::api::json::Fields;
+use crate::fields::{Check, DurationMs, Emoji, StatusText};
+use crate::json::Fields;
 
 /// The most users in one `presence` request.
 pub const PRESENCE_USERS_MAX: usize = 100;
@@ -120,7 +120,7 @@ pub struct SetPresence {
     /// The state of this device, or `invisible`.
     pub state: Option<StateAsked>,
     /// The new status.
-    #[serde(default, deserialize_with = "crate::api::json::object")]
+    #[serde(default, deserialize_with = "crate::json::object")]
     pub status: Option<StatusAsked>,
 }
 

@@ -228,11 +228,27 @@ macro_rules! define {
                 match self { $($( Self::$op(_) => Operation::$op, )*)* }
             }
 
-            /// Reads the fields of `operation` from JSON, a query string or a JSON tree.
-            pub fn read<'de, D: Deserializer<'de>>(operation: Operation, from: D) -> Result<Self, ApiError> {
+            /// Private, so that its copy for each deserializer is compiled here, and not again with each caller.
+            fn read_from<'de, D: Deserializer<'de>>(operation: Operation, from: D) -> Result<Self, ApiError> {
                 match operation {
                     $($( Operation::$op => Ok(Self::$op(read_fields::<$request, D>(from)?)), )*)*
                 }
+            }
+
+            /// Reads the fields of `operation` from a JSON tree.
+            ///
+            /// # Errors
+            /// `bad_request`, with the name of the field.
+            pub fn read(operation: Operation, tree: serde_json::Value) -> Result<Self, ApiError> {
+                Self::read_from(operation, tree)
+            }
+
+            /// Reads the fields of `operation` from a query string.
+            ///
+            /// # Errors
+            /// As [`read`](Self::read).
+            pub fn read_query(operation: Operation, query: &str) -> Result<Self, ApiError> {
+                Self::read_from(operation, serde_urlencoded::Deserializer::new(form_urlencoded::parse(query.as_bytes())))
             }
 
             /// Reads the fields of `operation` from a JSON text.
@@ -240,7 +256,7 @@ macro_rules! define {
             /// # Errors
             /// As [`read`](Self::read).
             pub fn read_text(operation: Operation, text: &str) -> Result<Self, ApiError> {
-                match Self::read(operation, &mut serde_json::Deserializer::from_str(text)) {
+                match Self::read_from(operation, &mut serde_json::Deserializer::from_str(text)) {
                     // Rare, so the slower way through a tree is only taken now.
                     Err(error) if json::is_fraction_error(&error.message) => match json::parse_strict(text.as_bytes()) {
                         Ok(tree) => Self::read(operation, tree),
