@@ -8,9 +8,11 @@ use std::io::{BufReader, Cursor};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 
-use fast_image_resize::{FilterType, ResizeAlg, ResizeOptions, Resizer};
+use fast_image_resize::{
+    FilterType, IntoImageView, IntoImageViewMut, PixelTrait, ResizeAlg, ResizeOptions, Resizer, pixels,
+};
 use image::metadata::Orientation;
-use image::{DynamicImage, ImageFormat};
+use image::{ColorType, DynamicImage, ImageFormat};
 
 use crate::probe::{Container, Probe};
 
@@ -191,9 +193,25 @@ fn shrink(image: &DynamicImage, size: PreviewSize) -> Option<DynamicImage> {
         u32::try_from(side).ok().map(|side| side.max(1))
     };
     let mut small = DynamicImage::new(scaled(image.width())?, scaled(image.height())?, image.color());
-    let options = ResizeOptions::new().resize_alg(ResizeAlg::Convolution(FilterType::CatmullRom));
-    Resizer::new().resize(image, &mut small, &options).ok()?;
+    // Only the pixels that our decoders make: each type costs a fifth of a megabyte of code.
+    let resize = match image.color() {
+        ColorType::L8 => resize::<pixels::U8>,
+        ColorType::La8 => resize::<pixels::U8x2>,
+        ColorType::Rgb8 => resize::<pixels::U8x3>,
+        ColorType::Rgba8 => resize::<pixels::U8x4>,
+        ColorType::L16 => resize::<pixels::U16>,
+        ColorType::La16 => resize::<pixels::U16x2>,
+        ColorType::Rgb16 => resize::<pixels::U16x3>,
+        ColorType::Rgba16 => resize::<pixels::U16x4>,
+        _ => return None,
+    };
+    resize(image, &mut small)?;
     Some(small)
+}
+
+fn resize<P: PixelTrait>(image: &DynamicImage, small: &mut DynamicImage) -> Option<()> {
+    let options = ResizeOptions::new().resize_alg(ResizeAlg::Convolution(FilterType::CatmullRom));
+    Resizer::new().resize_typed(&image.image_view::<P>()?, &mut small.image_view_mut::<P>()?, &options).ok()
 }
 
 #[cfg(test)]
