@@ -33,7 +33,10 @@ impl VapidKey {
     /// Derives it; see [`DerivedKey::of`] for `None`.
     pub(super) fn derive(secret: &ClusterKey) -> Option<Self> {
         let DerivedKey { pair, public } = DerivedKey::of(secret, PURPOSE)?;
-        Some(Self { key: TokenKey::Es256(pair), public: URL_SAFE_NO_PAD.encode(public) })
+        Some(Self {
+            key: TokenKey::es256(pair.to_pkcs8v1().ok()?.as_ref()),
+            public: URL_SAFE_NO_PAD.encode(public),
+        })
     }
 }
 
