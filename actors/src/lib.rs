@@ -17,6 +17,7 @@
 //! stops all of them).
 
 pub mod actors;
+pub mod admission;
 pub mod audience;
 pub mod cluster_port;
 pub mod connected_devices;

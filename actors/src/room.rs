@@ -17,7 +17,6 @@ mod heat;
 pub use heat::Heat;
 pub(crate) use heat::HeatReading;
 
-mod admission;
 mod newest_events;
 mod send_rate;
 mod typing_rate;

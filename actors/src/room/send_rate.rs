@@ -1,35 +1,14 @@
-//! Rate limits for the users who send to one room: the generic cell rate algorithm, which needs one number
-//! for each user (ITU-T I.371, "virtual scheduling").
+//! Rate limits for the users who send to one room: one [`Bucket`] for each.
 
 use std::collections::HashMap;
 
 use madang_model::id::UserId;
 
+use crate::admission::Bucket;
 use crate::options::SendRate;
 
 /// Users that are counted at the same time. Users who could send a full burst again are removed first.
 const USERS_MAX: usize = 16_384;
-const MICROS_PER_SECOND: u64 = 1_000_000;
-
-/// When the next message would be due at the average rate.
-#[derive(Debug, Default, Clone, Copy)]
-pub(super) struct Bucket {
-    due_us: u64,
-}
-
-impl Bucket {
-    /// Takes one message, or returns after how many milliseconds the next one is accepted.
-    pub(super) fn admit(&mut self, rate: SendRate, now_us: u64) -> Result<(), u64> {
-        let interval_us = MICROS_PER_SECOND / u64::from(rate.per_second.max(1));
-        let slack_us = interval_us * u64::from(rate.burst.max(1) - 1);
-        let early_us = self.due_us.saturating_sub(now_us);
-        if early_us > slack_us {
-            return Err((early_us - slack_us).div_ceil(1000));
-        }
-        self.due_us = self.due_us.max(now_us) + interval_us;
-        Ok(())
-    }
-}
 
 /// The buckets of users who sent lately.
 #[derive(Debug, Default)]
@@ -55,7 +34,7 @@ impl UserRates {
             return bucket.admit(rate, now_us).map_err(|retry_after_ms| TooFast::Wait { retry_after_ms });
         }
         if self.buckets.len() >= self.prune_at.max(64) {
-            self.buckets.retain(|_, bucket| bucket.due_us > now_us);
+            self.buckets.retain(|_, bucket| !bucket.is_rested(now_us));
             self.prune_at = self.buckets.len() * 2;
             if self.buckets.len() >= USERS_MAX {
                 return Err(TooFast::TooMany { users_max: USERS_MAX });

@@ -2,7 +2,8 @@
 
 use madang_model::id::UserId;
 
-use super::send_rate::{Bucket, TooFast, UserRates};
+use super::send_rate::{TooFast, UserRates};
+use crate::admission::Bucket;
 use crate::error::ActorError;
 use crate::options::TypingOptions;
 

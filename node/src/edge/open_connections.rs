@@ -10,6 +10,7 @@ use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
+use madang_actors::admission::{Admission, AdmissionTurn};
 use madang_actors::outbound::Close;
 use parking_lot::Mutex;
 use slab::Slab;
@@ -17,7 +18,7 @@ use tokio::sync::{Notify, mpsc, oneshot};
 
 use super::drain::ReconnectDelay;
 use super::handler::{LastFrameWriter, SessionLink};
-use super::handshake_rate::{ConnectionAdmission, HandshakeRate, HandshakeTurn};
+use super::handshake_rate::ConnectionAdmission;
 
 /// Connections closed before other work of the thread gets its turn.
 const CLOSES_PER_TURN: usize = 64;
@@ -29,7 +30,7 @@ pub(super) struct Connections {
     over_http: AtomicUsize,
     open_max: usize,
     admission: ConnectionAdmission,
-    handshake_rate: Mutex<HandshakeRate>,
+    handshake_rate: Mutex<Admission>,
     put_off: AtomicU64,
     waiting: AtomicUsize,
     began: Instant,
@@ -176,10 +177,10 @@ impl Connections {
     /// How long a connection that was already counted waits for its turn.
     fn take_turn(&self) -> Result<Duration, AdmissionRefusal> {
         let now_us = u64::try_from(self.began.elapsed().as_micros()).unwrap_or(u64::MAX);
-        match self.handshake_rate.lock().on_handshake(self.admission, now_us) {
-            HandshakeTurn::Now => Ok(Duration::ZERO),
-            HandshakeTurn::After(wait) => Ok(wait),
-            HandshakeTurn::RetryAfter(wait) => {
+        match self.admission.turn(&mut self.handshake_rate.lock(), now_us) {
+            AdmissionTurn::Now => Ok(Duration::ZERO),
+            AdmissionTurn::After(wait) => Ok(wait),
+            AdmissionTurn::RetryAfter(wait) => {
                 self.put_off.fetch_add(1, Ordering::Relaxed);
                 Err(AdmissionRefusal::Later(wait))
             }
