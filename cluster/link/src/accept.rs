@@ -24,9 +24,7 @@ use super::tls::Secured;
 /// The pause after a failed accept, for example when the system has no free file descriptors.
 const BREATH: Duration = Duration::from_millis(50);
 
-/// Runs until the links are shut down. It runs on raft's runtime, since sockets stay registered with the
-/// runtime that accepted them, and bulk traffic must not delay the raft lane. All other work runs on the bulk
-/// runtime.
+/// Runs until the links are shut down.
 pub(super) async fn accept(shared: Arc<LinksShared>, listener: TcpListener) {
     let places = Arc::new(Semaphore::new(shared.options.connections_max));
     loop {
@@ -38,7 +36,7 @@ pub(super) async fn accept(shared: Arc<LinksShared>, listener: TcpListener) {
             Ok((stream, from)) => match Arc::clone(&places).try_acquire_owned() {
                 Ok(place) => {
                     let greeting = greet(Arc::clone(&shared), stream, from, place);
-                    shared.tasks.spawn_on(greeting, &shared.runtimes.bulk);
+                    shared.tasks.spawn_on(greeting, &shared.runtime);
                 }
                 Err(_) => shared.counters.refused_connections.add(1),
             },
@@ -136,9 +134,8 @@ async fn link(
     let after_ms = shared.options.handshake_timeout_ms;
     let welcomed = timeout(shared.options.handshake_timeout(), welcome(shared, caller, who)).await;
     let made = welcomed.unwrap_or(Err(HandshakeError::Timeout { after_ms }))?;
-    let runtime = shared.runtime(made.lane).clone();
     let running = Arc::clone(shared);
-    shared.tasks.spawn_on(async move { run(&running, made).await }, &runtime);
+    shared.tasks.spawn_on(async move { run(&running, made).await }, &shared.runtime);
     // From here on the connection is a link, of which each peer has at most two.
     drop(place);
     Ok(())

@@ -49,7 +49,7 @@ pub(super) fn adjust(shared: &Arc<LinksShared>, standing: &mut KnownPeers) {
             let stop = shared.stop.child_token();
             for lane in Lane::ALL {
                 let call = Call { myself, node: *node, peer: peer.clone(), lane, stop: stop.clone() };
-                shared.tasks.spawn_on(keep(Arc::clone(shared), call), shared.runtime(lane));
+                shared.tasks.spawn_on(keep(Arc::clone(shared), call), &shared.runtime);
             }
             Dialler { peer: peer.clone(), stop }
         });

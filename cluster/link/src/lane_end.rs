@@ -51,7 +51,7 @@ impl LaneEnd {
         self.routes.lock().remove(token);
     }
 
-    /// Starts the carrier on the current runtime, which must be the lane's. Errors: the reason as text.
+    /// Starts the carrier on the current runtime, which must be that of the links. Errors: the reason as text.
     pub(super) async fn start(self: &Arc<Self>, options: &CarrierOptions) -> Result<(), String> {
         let inbox = Arc::clone(self);
         let carrier = Carrier::start(options, inbox).await?;

@@ -1,6 +1,6 @@
 //! The links between nodes: authentication of peers, and delivery of requests, answers and messages.
 //!
-//! A peer has two connections, one for each [`Lane`], so that bulk traffic can never delay raft. On each
+//! A peer has two connections, one for each [`Lane`], so that raft never waits in a queue behind bulk traffic. On each
 //! connection the two nodes first complete a handshake (`handshake`: proof of the secret, cluster, identity).
 //! Then the stream is passed to ractor_cluster (`carrier`), whose static gateway actor carries batches of
 //! envelopes. What ractor_cluster leaves open is handled here: authentication, detection of silent peers,
@@ -50,6 +50,6 @@ pub use handshake::PROTOCOL_VERSION;
 pub use identity::{Lane, LinkIdentity, PeerAddress};
 pub use links::PeerLinks;
 pub use metrics::{LaneMeters, LinkMeters};
-pub use options::{LinkOptions, LinkRuntimes, LinkTls};
+pub use options::{LinkOptions, LinkTls};
 pub use request_handler::RequestHandler;
 pub use secret::ClusterSecret;

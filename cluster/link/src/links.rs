@@ -16,7 +16,7 @@ use super::dial::adjust;
 use super::error::LinkError;
 use super::identity::{Lane, LinkIdentity, PeerAddress};
 use super::metrics::LinkMeters;
-use super::options::{LinkOptions, LinkRuntimes};
+use super::options::LinkOptions;
 use super::request_handler::RequestHandler;
 use super::shared_state::LinksShared;
 use super::tls::TlsEnds;
@@ -37,23 +37,16 @@ impl PeerLinks {
     ///
     /// # Errors
     /// `Misconfigured`, `Tls`, `Listen`.
-    pub async fn listen(
-        options: LinkOptions,
-        runtimes: LinkRuntimes,
-        door: Arc<dyn RequestHandler>,
-    ) -> Result<Self, LinkError> {
+    pub async fn listen(options: LinkOptions, door: Arc<dyn RequestHandler>) -> Result<Self, LinkError> {
         options.check()?;
         let tls = options.tls.as_ref().map(TlsEnds::load).transpose()?;
         let address = options.listen;
         let failed = |why: String| LinkError::Listen { address: address.to_string(), why };
-        let shared = LinksShared::new(options, tls, runtimes, door);
-        // Bound on raft's runtime: accepted sockets stay registered there.
-        let bound = shared.runtimes.raft.spawn(TcpListener::bind(address)).await;
-        let listener =
-            bound.map_err(|error| failed(error.to_string()))?.map_err(|error| failed(error.to_string()))?;
+        let shared = LinksShared::new(options, tls, door);
+        let listener = TcpListener::bind(address).await.map_err(|error| failed(error.to_string()))?;
         let local_addr = listener.local_addr().map_err(|error| failed(error.to_string()))?;
-        shared.tasks.spawn_on(accept(Arc::clone(&shared), listener), &shared.runtimes.raft);
-        shared.tasks.spawn_on(link_events::tell(Arc::clone(&shared)), &shared.runtimes.bulk);
+        shared.tasks.spawn_on(accept(Arc::clone(&shared), listener), &shared.runtime);
+        shared.tasks.spawn_on(link_events::tell(Arc::clone(&shared)), &shared.runtime);
         Ok(Self { shared, local_addr })
     }
 
@@ -93,7 +86,7 @@ impl PeerLinks {
     }
 
     async fn start(&self, lane: Lane, myself: &LinkIdentity) -> Result<(), String> {
-        let (runtime, end) = (self.shared.runtime(lane), Arc::clone(self.shared.ends.get(lane)));
+        let (runtime, end) = (&self.shared.runtime, Arc::clone(self.shared.ends.get(lane)));
         if end.carrier().is_some() {
             return Ok(());
         }

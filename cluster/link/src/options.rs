@@ -4,8 +4,6 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use tokio::runtime::Handle;
-
 use super::error::LinkError;
 use super::secret::ClusterSecret;
 
@@ -52,15 +50,6 @@ pub struct LinkTls {
     pub key: PathBuf,
     /// The authority that signed every node's certificate.
     pub ca: PathBuf,
-}
-
-/// The runtimes of the two lanes. The raft runtime should run raft itself and nothing else.
-#[derive(Debug, Clone)]
-pub struct LinkRuntimes {
-    /// For the raft lane and the listener, which only passes connections on.
-    pub raft: Handle,
-    /// For the bulk lane and for handshakes.
-    pub bulk: Handle,
 }
 
 impl Default for LinkOptions {

@@ -6,7 +6,7 @@ use futures_util::future::BoxFuture;
 use super::identity::Lane;
 
 /// Handles requests, messages and link events. The methods must return at once: anything slow belongs into
-/// the returned futures, which run on the lane's runtime.
+/// the returned futures, which run on the links' runtime.
 pub trait RequestHandler: Send + Sync + 'static {
     /// Handles a peer's request. `service` is a small number defined by the layer above.
     ///

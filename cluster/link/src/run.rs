@@ -1,5 +1,5 @@
 //! Runs one link from the completed handshake to its end: passes the stream to the carrier, sends batches and
-//! heartbeats, detects silence, and cleans up. Runs on the lane's runtime.
+//! heartbeats, detects silence, and cleans up. Runs on the links' runtime.
 
 use std::sync::Arc;
 use std::time::Duration;

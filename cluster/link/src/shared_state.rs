@@ -9,6 +9,7 @@ use std::time::Instant;
 use hmac::Mac;
 use madang_model::folder_stamp::{FolderStamp, is_old_copy};
 use parking_lot::Mutex;
+use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -22,7 +23,7 @@ use super::identity::{Lane, LinkIdentity, PeerAddress, PerLane};
 use super::lane_end::LaneEnd;
 use super::log_limiter::LogLimiter;
 use super::metrics::LinkCounters;
-use super::options::{LinkOptions, LinkRuntimes};
+use super::options::LinkOptions;
 use super::request_handler::RequestHandler;
 use super::secret::ClusterSecret;
 use super::table::LinkTable;
@@ -35,7 +36,8 @@ pub(super) struct LinksShared {
     pub(super) options: LinkOptions,
     pub(super) secret: ClusterSecret,
     pub(super) tls: Option<TlsEnds>,
-    pub(super) runtimes: LinkRuntimes,
+    /// On which the links were made, and both lanes run: callers may be on other threads.
+    pub(super) runtime: Handle,
     pub(super) handler: Arc<dyn RequestHandler>,
     pub(super) counters: LinkCounters,
     pub(super) ends: PerLane<Arc<LaneEnd>>,
@@ -66,7 +68,6 @@ impl LinksShared {
     pub(super) fn new(
         options: LinkOptions,
         tls: Option<TlsEnds>,
-        runtimes: LinkRuntimes,
         door: Arc<dyn RequestHandler>,
     ) -> Arc<Self> {
         let counters = LinkCounters::default();
@@ -78,7 +79,7 @@ impl LinksShared {
         Arc::new(Self {
             secret: options.secret(),
             tls,
-            runtimes,
+            runtime: Handle::current(),
             handler: door,
             ends,
             counters,
@@ -96,14 +97,6 @@ impl LinksShared {
     /// A number that no other link of this process has.
     pub(super) fn next_number(&self) -> u64 {
         self.last_number.fetch_add(1, Ordering::Relaxed) + 1
-    }
-
-    /// The runtime of a lane.
-    pub(super) fn runtime(&self, lane: Lane) -> &tokio::runtime::Handle {
-        match lane {
-            Lane::Raft => &self.runtimes.raft,
-            Lane::Bulk => &self.runtimes.bulk,
-        }
     }
 
     /// The oldest protocol version that a peer may speak.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_link::{LinkError, LinkIdentity, LinkRuntimes, PROTOCOL_VERSION, PeerLinks};
+use madang_link::{LinkError, LinkIdentity, PROTOCOL_VERSION, PeerLinks};
 use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::{MetaOp, NewNode};
 use madang_rules::meta::{ClusterKey, MetaRow, Tunables};
@@ -69,9 +69,7 @@ pub(crate) async fn run(
 ) -> Result<Arc<NodeParts>, ClusterError> {
     let peers = &options.peers;
     let requests = Arc::new(PeerRequests::new(peers.seeds.clone()));
-    let runtime = tokio::runtime::Handle::current();
-    let runtimes = LinkRuntimes { raft: runtime.clone(), bulk: runtime };
-    let links = PeerLinks::listen(peers.link.clone(), runtimes, Arc::clone(&requests) as _).await?;
+    let links = PeerLinks::listen(peers.link.clone(), Arc::clone(&requests) as _).await?;
     requests.stands_at(links.advertised());
     let place = match Identity::load(&log)? {
         Some(identity) => {

@@ -90,7 +90,7 @@ mod tests {
 
     use bytes::Bytes;
     use futures_util::future::{BoxFuture, ready};
-    use madang_link::{ClusterSecret, Lane, LinkOptions, LinkRuntimes, PeerLinks, RequestHandler};
+    use madang_link::{ClusterSecret, Lane, LinkOptions, PeerLinks, RequestHandler};
 
     use super::*;
     use crate::config::Peer;
@@ -155,10 +155,8 @@ mod tests {
     #[tokio::test]
     async fn a_node_goes_by_what_the_others_take() {
         for (theirs, agreed) in [("5ecret\n", "5ecret\n"), ("5ecret", "5ecret"), ("other", "5ecret")] {
-            let here = tokio::runtime::Handle::current();
-            let runtimes = LinkRuntimes { raft: here.clone(), bulk: here };
             let options = LinkOptions { secret: Some(ClusterSecret::new(theirs)), ..LinkOptions::default() };
-            let links = PeerLinks::listen(options, runtimes, Arc::new(Nobody)).await.unwrap();
+            let links = PeerLinks::listen(options, Arc::new(Nobody)).await.unwrap();
             let mut config = set("5ecret\n");
             config.peer.seeds = vec!["127.0.0.1:1".to_owned(), links.local_addr().to_string()];
             let chosen = SecretForms::read(&config).unwrap().choose_accepted(&config).await;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ractor::{Actor, ActorCell, ActorId, ActorProcessingErr, ActorRef, BytesConvertable};
 use ractor_cluster::RactorClusterMessage;
 
-/// Receives the batches that arrive. Called in order of arrival, on the lane's runtime.
+/// Receives the batches that arrive. Called in order of arrival, on the links' runtime.
 pub(crate) trait Inbox: Send + Sync + 'static {
     /// Handles an encoded batch. Its token identifies the link.
     fn deliver(&self, batch: &[u8]);

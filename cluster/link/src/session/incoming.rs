@@ -16,7 +16,7 @@ const HANDLER_BYTES: usize = 1_024;
 
 impl LinkSession {
     /// Handles a batch of the peer, in order: resolves pending requests, and passes requests and messages to
-    /// the request handler `door`. Must run on the lane's runtime.
+    /// the request handler `door`. Must run on the links' runtime.
     pub(crate) fn receive(self: &Arc<Self>, batch: EnvelopeBatch, door: &Arc<dyn RequestHandler>) {
         self.counters.received_envelopes.add(batch.envelopes.len());
         let cost = batch.cost_bytes() as u64;

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use futures_util::future::join_all;
-use madang_link::{Lane, LinkError, LinkOptions, LinkRuntimes};
+use madang_link::{Lane, LinkError, LinkOptions};
 use madang_test_support::wait_until;
 use tokio::runtime::{Builder, Runtime};
 
@@ -75,8 +75,9 @@ async fn requests_beyond_what_a_peer_holds_in_hand_are_answered_busy() {
     assert_eq!(one.asks(2, Lane::Bulk, ECHO, "free again").await.unwrap(), "free again");
 }
 
+/// A node's runtime on two cores.
 fn runtime() -> Runtime {
-    Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap()
+    Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap()
 }
 
 /// The median time to an answer.
@@ -93,15 +94,13 @@ async fn median(node: &Node, lane: Lane, payload: Bytes, rounds: usize) -> Durat
     times[times.len() / 2]
 }
 
+/// As in a node, one runtime has both lanes, and those who send on them.
 #[test]
 fn a_saturated_bulk_lane_does_not_delay_raft() {
-    let [raft, bulk, test] = [runtime(), runtime(), runtime()];
-    let runtimes = LinkRuntimes { raft: raft.handle().clone(), bulk: bulk.handle().clone() };
-    test.block_on(async {
-        let one = Node::on(runtimes.clone(), calm()).await;
-        let two = Node::on(runtimes, calm()).await;
-        one.links.activate(myself(1)).await.unwrap();
-        two.links.activate(myself(2)).await.unwrap();
+    let [of_one, of_two] = [runtime(), runtime()];
+    let two = of_two.block_on(Node::start(calm(), myself(2)));
+    let measured = of_one.spawn(async move {
+        let one = Node::start(calm(), myself(1)).await;
         introduce(&one, &two).await;
         let flood: Vec<_> = (0..100)
             .map(|_| {
@@ -121,5 +120,6 @@ fn a_saturated_bulk_lane_does_not_delay_raft() {
         one.links.shutdown().await;
         two.links.shutdown().await;
     });
-    [raft, bulk, test].into_iter().for_each(Runtime::shutdown_background);
+    of_one.block_on(measured).unwrap();
+    [of_one, of_two].into_iter().for_each(Runtime::shutdown_background);
 }

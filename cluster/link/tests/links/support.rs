@@ -9,12 +9,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_link::{
-    ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions, LinkRuntimes, PeerAddress, PeerLinks,
-    RequestHandler,
+    ClusterSecret, Lane, LinkError, LinkIdentity, LinkOptions, PeerAddress, PeerLinks, RequestHandler,
 };
 use madang_test_support::wait_until;
 use parking_lot::Mutex;
-use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 
 /// Answers with the payload.
@@ -140,10 +138,6 @@ pub(crate) fn calm() -> LinkOptions {
     }
 }
 
-pub(crate) fn here() -> LinkRuntimes {
-    LinkRuntimes { raft: Handle::current(), bulk: Handle::current() }
-}
-
 pub(crate) fn myself(node: u64) -> LinkIdentity {
     LinkIdentity { cluster_id: [7; 16], node, incarnation: node * 100, shards: 16 }
 }
@@ -151,17 +145,12 @@ pub(crate) fn myself(node: u64) -> LinkIdentity {
 impl Node {
     /// Listens without an identity.
     pub(crate) async fn listen(options: LinkOptions) -> Self {
-        Self::on(here(), options).await
-    }
-
-    pub(crate) async fn on(runtimes: LinkRuntimes, options: LinkOptions) -> Self {
         let door = Arc::new(Probe {
             heard: Mutex::default(),
             asked: AtomicUsize::new(0),
             gate: Arc::new(Semaphore::new(0)),
         });
-        let links =
-            PeerLinks::listen(options, runtimes, Arc::clone(&door) as Arc<dyn RequestHandler>).await.unwrap();
+        let links = PeerLinks::listen(options, Arc::clone(&door) as Arc<dyn RequestHandler>).await.unwrap();
         Self { links, door }
     }
 
