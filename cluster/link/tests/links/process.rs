@@ -18,10 +18,8 @@ fn attentive() -> LinkOptions {
     LinkOptions { heartbeat_ms: 100, heartbeats_missed_max: 5, handshake_timeout_ms: 1_000, ..calm() }
 }
 
-/// Runs node 2 if another test started it; otherwise does nothing.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_peer() {
-    let Ok(one) = std::env::var(NODE_ONE) else { return };
+/// Runs node 2, in the process that the test has started of itself.
+async fn be_the_peer(one: &str) {
     let node = Node::start(attentive(), myself(2)).await;
     node.knows(myself(1), one.parse().unwrap());
     println!("\nlistening on {}", node.address());
@@ -35,7 +33,7 @@ impl Peer {
     /// Starts node 2. Answers its address.
     fn start(one: &Node) -> (Self, std::net::SocketAddr) {
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--exact", "process::the_peer", "--nocapture"])
+            .args(["--exact", std::thread::current().name().unwrap(), "--nocapture"])
             .env(NODE_ONE, one.address().to_string())
             .stdout(Stdio::piped())
             .spawn()
@@ -60,6 +58,9 @@ impl Drop for Peer {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stopped_process_is_noticed_and_linked_again_when_it_goes_on() {
+    if let Ok(one) = std::env::var(NODE_ONE) {
+        return be_the_peer(&one).await;
+    }
     let one = Node::start(attentive(), myself(1)).await;
     let (peer, address) = Peer::start(&one);
     one.knows(myself(2), address);
