@@ -43,8 +43,7 @@ pub(super) fn memory(config: &Config) -> SharedMemory {
 }
 
 /// If set to 1, the node acknowledges writes that are not synced. This and the next three variables exist only
-/// for tests that must detect such faults. They are not settings, so that nobody finds them in a list and
-/// enables them for speed.
+/// for tests that must detect such faults: they are not settings, and only debug builds read them.
 const WITHOUT_FSYNC: &str = "MADANG_TEST_WITHOUT_FSYNC";
 /// If set to 1, the node acknowledges writes that no other node has.
 const ACK_BEFORE_COMMIT: &str = "MADANG_TEST_ACK_BEFORE_COMMIT";
@@ -55,7 +54,7 @@ const WITHOUT_DEDUP: &str = "MADANG_TEST_WITHOUT_DEDUP";
 const BACKUP_WITHOUT_CUT: &str = "MADANG_TEST_BACKUP_WITHOUT_CUT";
 
 fn is_set(name: &str) -> bool {
-    std::env::var_os(name).is_some_and(|set| set == "1")
+    cfg!(debug_assertions) && std::env::var_os(name).is_some_and(|set| set == "1")
 }
 
 pub(super) fn log(config: &Config, memory: &SharedMemory) -> LogOptions {
