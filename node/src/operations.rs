@@ -36,7 +36,7 @@ use madang_protocol::Operation;
 use madang_protocol::fields::PageLimit;
 use madang_protocol::operation::AnswerSize;
 
-pub use dispatch::Operations;
+pub use dispatch::{OperationParts, Operations};
 pub(crate) use files::{file_error, uploaded};
 pub use notifications::{notification as notification_answer, room_notify as room_notify_answer};
 pub use people::contact_state;

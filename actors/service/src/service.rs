@@ -123,6 +123,28 @@ pub struct ServiceOptions {
     pub sign_up: SignUpPolicy,
 }
 
+/// What the service depends on.
+pub struct ServiceParts {
+    /// The cluster.
+    pub cluster: Cluster,
+    /// Takes commands to the owners of rooms.
+    pub rooms: RoomActors,
+    /// Who is online.
+    pub presence: PresenceHandle,
+    /// Which devices are connected, on any node.
+    pub devices: Devices,
+    /// Hashes and checks passwords.
+    pub passwords: Passwords,
+    /// Uploaded files.
+    pub files: ClusterFiles,
+    /// The search in messages.
+    pub search: ClusterSearch,
+    /// Sends notifications.
+    pub notifications: Notifications,
+    /// Posts events to programs.
+    pub webhooks: WebhookDelivery,
+}
+
 /// The operations of a node. Clones share everything.
 #[derive(Clone)]
 pub struct Service(Arc<ServiceShared>);
@@ -148,22 +170,20 @@ struct ServiceShared {
 
 impl Service {
     /// Creates the service. Must be called on a tokio runtime, because it starts background tasks.
-    pub fn new(
-        cluster: Cluster,
-        rooms: RoomActors,
-        presence: PresenceHandle,
-        devices: Devices,
-        passwords: Passwords,
-        (files, search, notifications, webhooks): (
-            ClusterFiles,
-            ClusterSearch,
-            Notifications,
-            WebhookDelivery,
-        ),
-        options: ServiceOptions,
-    ) -> Self {
+    pub fn new(parts: ServiceParts, options: ServiceOptions) -> Self {
+        let ServiceParts {
+            cluster,
+            rooms,
+            presence,
+            devices,
+            passwords,
+            files,
+            search,
+            notifications,
+            webhooks,
+        } = parts;
         let seen = LastSeenWriter::start(cluster.clone(), options.seen);
-        let _refiling = Reindexing::start(cluster.clone());
+        let _reindexing = Reindexing::start(cluster.clone());
         let _removal = AccountRemoval::start(cluster.clone());
         let room_orders = RoomOrders::new(options.room_orders);
         let service = Self(Arc::new(ServiceShared {
@@ -181,7 +201,7 @@ impl Service {
             search,
             notifications,
             webhooks,
-            _reindexing: _refiling,
+            _reindexing,
             _removal,
         }));
         let requests = Arc::new(operators::OperatorRequests::of(&service));

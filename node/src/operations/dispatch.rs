@@ -28,6 +28,28 @@ use crate::telemetry::traces;
 use crate::web_previews::WebPreviews;
 use crate::webhooks::WebhookPace;
 
+/// What the operations depend on.
+pub struct OperationParts {
+    /// Carries them out.
+    pub service: Service,
+    /// The nodes that clients are sent to.
+    pub directory: Directory,
+    /// Where people reach this cluster; if empty, this node's address counts.
+    pub public_url: String,
+    /// Checks words before others see them.
+    pub filter: ContentFilter,
+    /// Fetches pages to which messages link.
+    pub web_previews: Option<WebPreviews>,
+    /// How often a user may ask.
+    pub paces: UserRateLimits,
+    /// How often a webhook may post.
+    pub webhook_pace: WebhookPace,
+    /// The limits that clients get to know.
+    pub limits: ClientLimits,
+    /// Those who vouch for users that log in elsewhere.
+    pub issuers: Issuers,
+}
+
 /// Carries out requests with the service. Clones share everything.
 #[derive(Clone)]
 pub struct Operations {
@@ -45,28 +67,19 @@ pub struct Operations {
 pub(super) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
 
 impl Operations {
-    /// `directory` knows the nodes that clients are sent to, `public_url` is where people reach this cluster (if empty,
-    /// this node's address counts), `filter` checks words before others see them,
-    /// `web_previews` fetches pages to which messages link, `paces` limits how often a user may ask, and `limits` are
-    /// the limits that clients get to know.
-    pub fn new(
-        service: Service,
-        (directory, public_url): (Directory, String),
-        filter: ContentFilter,
-        web_previews: Option<WebPreviews>,
-        (paces, webhook_pace): (UserRateLimits, WebhookPace),
-        limits: ClientLimits,
-    ) -> Self {
-        let (paces, webhook_pace) = (Arc::new(paces), Arc::new(webhook_pace));
-        let (limits, public_url) = (Arc::new(limits), public_url.into());
-        let issuers = Issuers::default();
-        Self { service, directory, filter, web_previews, paces, webhook_pace, public_url, limits, issuers }
-    }
-
-    /// Also accepts those for whom these issuers vouch.
-    #[must_use]
-    pub fn with_issuers(self, issuers: Issuers) -> Self {
-        Self { issuers, ..self }
+    /// Puts the parts together.
+    pub fn new(parts: OperationParts) -> Self {
+        Self {
+            service: parts.service,
+            directory: parts.directory,
+            filter: parts.filter,
+            web_previews: parts.web_previews,
+            paces: Arc::new(parts.paces),
+            webhook_pace: Arc::new(parts.webhook_pace),
+            public_url: parts.public_url.into(),
+            limits: Arc::new(parts.limits),
+            issuers: parts.issuers,
+        }
     }
 
     /// Carries out the request of an authenticated caller. Order: a send is queued behind the caller's

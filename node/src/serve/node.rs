@@ -20,7 +20,7 @@ use madang_service::auth::{PasswordError, Passwords};
 use madang_service::files::ClusterFiles;
 use madang_service::notifications::{NotificationParts, Notifications};
 use madang_service::search::ClusterSearch;
-use madang_service::service::{ClusterRoomViewer, Service};
+use madang_service::service::{ClusterRoomViewer, Service, ServiceParts};
 use madang_service::webhooks::WebhookDelivery;
 use madang_storage::{FileStore, LogStore, SharedMemory, StateStore};
 use tokio::task::JoinSet;
@@ -41,7 +41,7 @@ use crate::http::{ClusterAccess, LiveClusterSource, app};
 use crate::identity::{IdentitySettingsError, Issuers};
 use crate::login_rate::LoginRate;
 use crate::nodes::Directory;
-use crate::operations::Operations;
+use crate::operations::{OperationParts, Operations};
 use crate::push_services::{PushError, PushServices, page_address};
 use crate::rate_limit::UserRateLimits;
 use crate::serve::drain;
@@ -171,25 +171,21 @@ impl RunningNode {
             certificate::keep_current(live.clone(), tls, &cluster, tasks)?;
         }
 
-        let audiences = Audiences::new(Arc::new(cluster.clone()));
-        let hubs = Hubs::new(options::hubs(&config), Some(Arc::new(audiences.clone())));
-        let encoder: Arc<dyn FrameEncoder> =
-            Arc::new(JsonFrames::new(Cursors::new(&cluster.cluster_id(), cluster.slots().shards())));
-        let parts = ActorParts {
-            cluster: Arc::new(cluster.clone()),
-            hubs: hubs.clone(),
-            audiences,
-            encoder: encoder.clone(),
-            viewer: Arc::new(ClusterRoomViewer(cluster.clone())),
-        };
-        let actors = Actors::start(parts, options::actors(&config)).await?;
-
+        let (actors, hubs, encoder) = start_actors(&config, &cluster).await?;
         let directory = Directory::new(cluster.clone());
         let meta = cluster.meta();
         let push = PushServices::new(&config, move || meta.borrow().key.clone())?;
-        let services = (directory.clone(), push.clone());
-        let operations =
-            operations(&config, &cluster, &actors, (&hubs, encoder), services, (bucket, disk)).await?;
+        let below = BelowService {
+            cluster: &cluster,
+            actors: &actors,
+            hubs: &hubs,
+            encoder,
+            directory: directory.clone(),
+            push: push.clone(),
+            bucket,
+            disk,
+        };
+        let operations = operations(&config, below).await?;
         let this_edge = Arc::new(OnceLock::new());
         let measured = MeasuredParts {
             memory,
@@ -344,37 +340,61 @@ async fn open(config: &Config, memory: &SharedMemory) -> Result<(LogStore, State
     })?
 }
 
-async fn operations(
+async fn start_actors(
     config: &Config,
     cluster: &Cluster,
-    actors: &Actors,
-    (hubs, encoder): (&Hubs, Arc<dyn FrameEncoder>),
-    (directory, push): (Directory, PushServices),
-    (bucket, disk): (Option<BucketOptions>, &DiskWatch),
-) -> Result<Operations, NodeError> {
+) -> Result<(Actors, Hubs, Arc<dyn FrameEncoder>), NodeError> {
+    let audiences = Audiences::new(Arc::new(cluster.clone()));
+    let hubs = Hubs::new(options::hubs(config), Some(Arc::new(audiences.clone())));
+    let encoder: Arc<dyn FrameEncoder> =
+        Arc::new(JsonFrames::new(Cursors::new(&cluster.cluster_id(), cluster.slots().shards())));
+    let parts = ActorParts {
+        cluster: Arc::new(cluster.clone()),
+        hubs: hubs.clone(),
+        audiences,
+        encoder: encoder.clone(),
+        viewer: Arc::new(ClusterRoomViewer(cluster.clone())),
+    };
+    let actors = Actors::start(parts, options::actors(config)).await?;
+    Ok((actors, hubs, encoder))
+}
+
+/// What is there before the service starts.
+struct BelowService<'a> {
+    cluster: &'a Cluster,
+    actors: &'a Actors,
+    hubs: &'a Hubs,
+    encoder: Arc<dyn FrameEncoder>,
+    directory: Directory,
+    push: PushServices,
+    bucket: Option<BucketOptions>,
+    disk: &'a DiskWatch,
+}
+
+/// Runs a step of the start that blocks.
+async fn blocking<T: Send + 'static>(
+    what: &str,
+    step: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, NodeError> {
+    let failed = |error| NodeError::System { what: what.to_owned(), error: io::Error::other(error) };
+    tokio::task::spawn_blocking(step).await.map_err(failed)
+}
+
+async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operations, NodeError> {
+    let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, disk } = below;
     let options = options::passwords(config);
-    let passwords = tokio::task::spawn_blocking(move || Passwords::new(options));
-    let passwords = passwords.await.map_err(|error| NodeError::System {
-        what: "hashing a first password".to_owned(),
-        error: io::Error::other(error),
-    })??;
+    let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
     let (folder, free_bytes_min) = (config.node.data_dir.join("files"), config.files.disk_free_bytes_min);
-    let files = tokio::task::spawn_blocking(move || FileStore::open(&folder, free_bytes_min));
-    let files = files.await.map_err(|error| NodeError::System {
-        what: "opening the folder for files".to_owned(),
-        error: io::Error::other(error),
-    })??;
+    let files =
+        blocking("opening the folder for files", move || FileStore::open(&folder, free_bytes_min)).await??;
     files.on_fence(disk.listener());
     let bucket = bucket::open(&config.files, bucket, cluster.cluster_id())?;
     let files = ClusterFiles::start(cluster.clone(), files, bucket);
     let folder = config.node.data_dir.join("search");
-    let index = tokio::task::spawn_blocking(move || {
+    let index = blocking("opening the search index", move || {
         SearchIndex::open(&folder, IndexOptions::default(), Instant::now())
-    });
-    let index = index.await.map_err(|error| NodeError::System {
-        what: "opening the search index".to_owned(),
-        error: io::Error::other(error),
-    })??;
+    })
+    .await??;
     let search = ClusterSearch::start(cluster.clone(), index);
     let parts = NotificationParts {
         cluster: cluster.clone(),
@@ -387,28 +407,36 @@ async fn operations(
     let notifications = Notifications::start(parts, options::notifications(config));
     let sender = Arc::new(WebhookSender::new(&config.safety, &config.webhooks)?);
     let webhooks = WebhookDelivery::start(cluster.clone(), sender, options::webhooks(config));
-    let (rooms, presence) = (actors.rooms().clone(), actors.presence().clone());
-    let service = Service::new(
-        cluster.clone(),
-        rooms,
-        presence,
-        actors.devices().clone(),
+    let parts = ServiceParts {
+        cluster: cluster.clone(),
+        rooms: actors.rooms().clone(),
+        presence: actors.presence().clone(),
+        devices: actors.devices().clone(),
         passwords,
-        (files, search, notifications, webhooks),
-        options::service(config),
-    );
-    let gate = ContentFilter::new(&config.safety)?;
-    let web_previews = WebPreviews::new(&config.safety, gate.clone())?;
-    let paces = (UserRateLimits::new(&config.limits), WebhookPace::new(config.webhooks.messages_per_minute));
-    let public_url = page_address(&config.push.page_url, &config.http);
-    let limits = options::client_limits(config);
+        files,
+        search,
+        notifications,
+        webhooks,
+    };
+    let service = Service::new(parts, options::service(config));
+    let filter = ContentFilter::new(&config.safety)?;
+    let web_previews = WebPreviews::new(&config.safety, filter.clone())?;
     let meta = cluster.meta();
     let issuers = Issuers::new(config, Arc::new(move || meta.borrow().key.clone()))?;
     if let Some(tokens) = &issuers.tokens {
         tokens.fetch_keys();
     }
-    let operations = Operations::new(service, (directory, public_url), gate, web_previews, paces, limits);
-    Ok(operations.with_issuers(issuers))
+    Ok(Operations::new(OperationParts {
+        service,
+        directory,
+        public_url: page_address(&config.push.page_url, &config.http),
+        filter,
+        web_previews,
+        paces: UserRateLimits::new(&config.limits),
+        webhook_pace: WebhookPace::new(config.webhooks.messages_per_minute),
+        limits: options::client_limits(config),
+        issuers,
+    }))
 }
 
 /// What the edge serves to clients and operators.
