@@ -5,6 +5,7 @@ mod collector;
 mod log;
 mod metric_tables;
 mod metrics;
+mod moved_modules;
 mod prometheus_text;
 mod readiness;
 pub(crate) mod traces;

@@ -18,6 +18,7 @@ use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, fmt, reload};
 
 use super::bounded_write::run_with_timeout;
+use super::moved_modules::with_moved_modules;
 use super::traces::{self, TracesEnd};
 use crate::config::{Log, LogFormat, Traces};
 
@@ -41,7 +42,7 @@ impl LogFilter {
     /// # Errors
     /// The text is not a valid filter; the old one stays in force.
     pub fn set_filter(&self, filter: &str) -> anyhow::Result<()> {
-        self.0.reload(EnvFilter::try_new(filter)?)?;
+        self.0.reload(EnvFilter::try_new(with_moved_modules(filter))?)?;
         Ok(())
     }
 }
@@ -63,7 +64,7 @@ impl Drop for LogGuard {
 /// # Errors
 /// The filter or the address for traces is invalid, or logging was already started.
 pub fn start_logging(log: &Log, traces: &Traces) -> anyhow::Result<(LogFilter, LogGuard)> {
-    let (filter, handle) = reload::Layer::new(EnvFilter::try_new(&log.filter)?);
+    let (filter, handle) = reload::Layer::new(EnvFilter::try_new(with_moved_modules(&log.filter))?);
     // Not `io::stderr()`, whose lock would block other writers.
     let (writer, mut end) =
         writer(File::from(io::stderr().as_fd().try_clone_to_owned()?), log.lines_waiting_max);
