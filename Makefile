@@ -9,11 +9,11 @@ ARGS ?=
 DRILLS ?=
 SCENARIOS ?=
 TARGETS ?=
-# Which build measures and plays back: release or debug.
+# Which build measures and plays back: release, dist (for published figures) or debug.
 PROFILE = $(or $(MADANG_PROFILE),release)
 LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
 
-.PHONY: help run dev build-node build install test test-rust test-browser test-sdk fault fuzz page lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring docs logs-named
+.PHONY: help run dev build-node build dist install test test-rust test-browser test-sdk fault fuzz page lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring docs logs-named
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -31,11 +31,14 @@ build-node:
 
 build: ## the release binaries: madang and madang-loadtest
 	@deploy/setup.sh build
-	@$(CARGO) build $(if $(filter release,$(PROFILE)),--release) --locked --workspace --bins
+	@$(CARGO) build --profile $(PROFILE:debug=dev) --locked --workspace --bins
+
+dist: PROFILE = dist
+dist: build ## the same optimised across crates, for packages, images and published figures; slow
 
 install: build ## put madang and madang-loadtest into cargo's bin folder, which rustup has on the PATH
 	@$(ENV) bash -c 'bin="$${CARGO_HOME:-$$HOME/.cargo}/bin" && mkdir -p "$$bin" && \
-	  install -m 755 "$$CARGO_TARGET_DIR/release/madang" "$$CARGO_TARGET_DIR/release/madang-loadtest" "$$bin" && \
+	  install -m 755 "$$CARGO_TARGET_DIR/$(PROFILE)/madang" "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$bin" && \
 	  echo "installed madang and madang-loadtest in $$bin"'
 
 test: ## the whole suite, browser included
@@ -98,7 +101,7 @@ replay-ring: logs-named build ## the same against three nodes, each killed and s
 bench: build ## measure one node, and three against one (ARGS="sends idle" for some); writes docs/benchmarks.md
 	@$(LOADTEST) measure bench $(ARGS)
 
-curves: PROFILE = $(if $(filter --small,$(ARGS)),debug,release)
+curves: PROFILE = $(or $(MADANG_PROFILE),$(if $(filter --small,$(ARGS)),debug,release))
 curves: build ## how cost grows with size, as plots (ARGS=--small to see that it works, ARGS=recovery for one); writes docs/
 	@$(LOADTEST) measure curves $(ARGS)
 
