@@ -1,0 +1,62 @@
+// `node:test` for tests that start nodes or browsers. A test that meets `Missing` goes to `skip`, and one that fails
+// leaves logs and traces.
+
+import * as runner from 'node:test';
+import { saveFailure, withRecordings } from './failures.mjs';
+import { Missing, skip } from './skip.mjs';
+
+/** The share of a file's time limit after which it is taken to hang. */
+const SAVE_AT = 0.95;
+
+/** The file or the `describe` that is being read. `missing` is what its `before` lacked. */
+let scope = {};
+let running = 'before';
+
+export const { after } = runner;
+
+export function describe(name, define) {
+  runner.describe(name, () => {
+    const outer = scope;
+    scope = { outer };
+    define();
+    scope = outer;
+  });
+}
+
+export function before(prepare) {
+  const own = scope;
+  runner.before(async () => {
+    running = 'before';
+    try {
+      await prepare();
+    } catch (error) {
+      if (!(error instanceof Missing)) throw await withRecordings(error, running);
+      own.missing = error;
+    }
+  });
+}
+
+export function test(name, run) {
+  const own = scope;
+  return runner.test(name, async (t) => {
+    running = name;
+    // The first hook, so that nodes and browsers are still there. It also sees what an event handler has thrown.
+    t.after(() => t.error && withRecordings(t.error.cause instanceof Error ? t.error.cause : t.error, name));
+    try {
+      for (let at = own; at; at = at.outer) if (at.missing) throw at.missing;
+      await run(t);
+    } catch (error) {
+      if (!(error instanceof Missing)) throw error;
+      skip(t, error);
+    }
+  });
+}
+
+// The runner ends a file that exceeds `--test-timeout`, and drops what it prints after that. So this saves just before.
+const limitMs = Number(process.execArgv.join(' ').match(/--test-timeout[= ](\d+)/)?.[1]);
+if (limitMs) {
+  const save = async () => console.error(`“${running}” hangs\nlogs and traces: ${await saveFailure(running)}`);
+  setTimeout(() => void save(), limitMs * SAVE_AT - performance.now()).unref();
+}
+// Through `exit`, whose handlers end nodes and browsers.
+process.once('SIGTERM', () => process.exit(1));
