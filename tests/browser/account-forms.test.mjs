@@ -1,7 +1,7 @@
 // Forms that say what is wrong at the field, invitations that outlive a reload, and chats that are hidden.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { focused, personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

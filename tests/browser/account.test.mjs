@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { after, before, test } from 'node:test';
 import { createClient } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { focused, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 

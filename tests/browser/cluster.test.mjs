@@ -1,75 +1,18 @@
-// The cluster page: its layout on wide and narrow screens, in both colour schemes and languages, and a real cluster of
-// three nodes of which two are killed. MADANG_SCREENSHOTS names a folder for pictures of each view.
+// The cluster page: its layout, and a real cluster of three nodes of which two are killed.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
-import { busy, moving, noQuorum, well } from './cluster-reports.mjs';
-import { accessible, fits, readable } from './layout-checks.mjs';
-import { startNode, startNodes } from './node.mjs';
-import { launch, personAt, until } from './person.mjs';
+import { launch } from './chromium.mjs';
+import { moving, noQuorum, well } from './cluster-reports.mjs';
+import { after, before, test } from './harness.mjs';
+import { browser, node, shown, start, stop, tilesFit, walk } from './layouts/cluster.mjs';
+import { EVERYDAY_LOOKS } from './layouts/looks.mjs';
+import { startNodes } from './node.mjs';
+import { personAt, until } from './person.mjs';
 
-let node;
-let browser;
+before(start);
+after(stop);
 
-before(async () => {
-  node = await startNode({ settings: ['peer.secret=open-sesame'] });
-  browser = await launch();
-});
-
-after(async () => {
-  await browser?.close();
-  await node?.stop();
-});
-
-/** Opens the page with `report()` as the node's answer. */
-async function shown(report, look) {
-  const person = await personAt(browser, node.url, look);
-  await person.page.route('**/v1/cluster', (route) => route.fulfill({ json: report() }));
-  await person.page.route('**/v1/cluster/rooms?*', (route) => route.fulfill({ json: busy() }));
-  await person.page.goto(`${node.url}/cluster`);
-  await person.page.locator('.node-card').first().waitFor();
-  return person;
-}
-
-/** The page fits, and in the tiles no mark covers a name. */
-async function tilesFit(person) {
-  await fits(person);
-  const covered = await person.page.evaluate(() =>
-    [...document.querySelectorAll('.group-tile')]
-      .filter((tile) => {
-        const [name, marks] = [tile.querySelector('.group-name'), tile.querySelector('.marks')].map((el) =>
-          el.getBoundingClientRect(),
-        );
-        return name.bottom > marks.top && marks.bottom > name.top && name.right > marks.left;
-      })
-      .map((tile) => tile.dataset.group),
-  );
-  assert.deepEqual(covered, [], 'marks stand on names');
-}
-
-for (const phone of [false, true]) {
-  for (const locale of ['ko-KR', 'en-US']) {
-    const name = [phone ? 'phone' : 'desktop', locale.slice(0, 2)].join('-');
-    test(`the cluster page fits: ${name}`, async () => {
-      let report = well;
-      const person = await shown(() => report(), { phone, locale });
-      for (const [state, next] of Object.entries({ well, moving, noQuorum })) {
-        report = next;
-        await person.page.reload();
-        await person.page.locator('.node-card').first().waitFor();
-        await tilesFit(person);
-        for (const colorScheme of ['light', 'dark']) {
-          await person.page.emulateMedia({ colorScheme });
-          await readable(person);
-          await accessible(person);
-          await person.shot(`${name}-cluster-${state}-${colorScheme}`);
-        }
-      }
-      assert.deepEqual(person.problems, []);
-      await person.context.close();
-    });
-  }
-}
+for (const [name, look] of EVERYDAY_LOOKS) test(`the cluster page fits: ${name}`, () => walk(name, look));
 
 test('the page follows the cluster and changes its language', async () => {
   let report = well();
@@ -119,9 +62,7 @@ test('under another host name the page asks for the secret', async (t) => {
   assert.equal(await person.page.locator('.group-tile').count(), 9);
 });
 
-test('the page of a cluster shows the nodes that were killed', {
-  skip: process.env.MADANG_URL && 'needs nodes of its own',
-}, async () => {
+test('the page of a cluster shows the nodes that were killed', async () => {
   const nodes = await startNodes(3);
   try {
     const person = await personAt(browser, `${nodes.urls[0]}/cluster`, {});

@@ -1,8 +1,8 @@
 // Actions on messages: reply, react, edit, delete and report, by mouse and keyboard.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { fill } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
 

@@ -1,11 +1,11 @@
 // One user goes from door to door and from node to node with one cursor, and misses nothing.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { Client } from '@stomp/stompjs';
 import { EventSource } from 'eventsource';
 import WebSocket from 'ws';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { startNodes } from './node.mjs';
 
 const run = Date.now().toString(36);
@@ -14,7 +14,7 @@ const MESSAGES = 30;
 let nodes;
 
 before(async () => {
-  nodes = await startNodes(3, { settings: ['auth.argon2_memory_kib=8', 'auth.argon2_iterations=1'] });
+  nodes = await startNodes(3);
 });
 
 after(() => nodes?.stop());

@@ -1,7 +1,7 @@
 // Drafts outlive reloads and edits, and the next user of the browser does not see them.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 

@@ -1,11 +1,11 @@
 // The `EventSource` of a browser and that of Node.js hear every message once, also when their node is killed.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { EventSource } from 'eventsource';
 import { signedUp } from './api.mjs';
+import { launch } from './chromium.mjs';
+import { after, before, test } from './harness.mjs';
 import { startNodes } from './node.mjs';
-import { launch } from './person.mjs';
 
 const run = Date.now().toString(36);
 const MESSAGES = 20;

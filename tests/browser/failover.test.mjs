@@ -1,27 +1,28 @@
 // When its node dies, the page goes on at another one, with its uploads and pictures too.
 
 import assert from 'node:assert/strict';
-import { afterEach, beforeEach, test } from 'node:test';
 import { signedUp, uploaded } from './api.mjs';
+import { launch } from './chromium.mjs';
+import { test } from './harness.mjs';
 import { startNodes } from './node.mjs';
-import { launch, personAt, until } from './person.mjs';
+import { personAt, until } from './person.mjs';
 import { file, picture } from './samples.mjs';
 
-let nodes;
-let browser;
-
-beforeEach(async () => {
-  nodes = await startNodes(3);
-  await nodes.isWhole();
+/** Three nodes that can lose one, and a browser. Both end with the test. */
+async function clusterFor(t) {
+  const nodes = await startNodes(3);
+  let browser;
+  t.after(async () => {
+    await browser?.close();
+    await nodes.stop();
+  });
   browser = await launch();
-});
+  await nodes.isWhole();
+  return { nodes, browser };
+}
 
-afterEach(async () => {
-  await browser?.close();
-  await nodes?.stop();
-});
-
-test('a page whose node is killed continues at another node without a reload', async () => {
+test('a page whose node is killed continues at another node without a reload', async (t) => {
+  const { nodes, browser } = await clusterFor(t);
   const minji = await personAt(browser, nodes.urls[0]);
   const sockets = [];
   minji.page.on('websocket', (socket) => sockets.push(new URL(socket.url()).host));
@@ -37,7 +38,8 @@ test('a page whose node is killed continues at another node without a reload', a
   assert.deepEqual(minji.problems, []);
 });
 
-test('an upload whose node is killed goes on at another, and pictures are shown there', async () => {
+test('an upload whose node is killed goes on at another, and pictures are shown there', async (t) => {
+  const { nodes, browser } = await clusterFor(t);
   const haru = await personAt(browser, nodes.urls[0]);
   const { page } = haru;
   const asked = [];

@@ -1,8 +1,8 @@
 // Pictures and files: chosen, pasted and dropped, sent with a caption, shown, opened and found again.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { uploaded } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { focused, until } from './person.mjs';
 import { file, picture } from './samples.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';

@@ -1,7 +1,7 @@
 // Formatted messages: how they look in a room, and as plain text everywhere else.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

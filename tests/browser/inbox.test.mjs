@@ -1,7 +1,7 @@
 // Notifications while the page is open, the inbox, and their settings.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

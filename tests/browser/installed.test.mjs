@@ -1,7 +1,7 @@
 // The page as an installed app: few requests, opens without a connection, changes to a new version as a whole.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { lineTo } from './line.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

@@ -1,7 +1,7 @@
 // The list after `@` in a room with more members than the page loads at first.
 
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 
 const run = Date.now().toString(36);

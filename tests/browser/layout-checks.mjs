@@ -1,7 +1,10 @@
 // Checks that every view must pass: layout, accessible names, contrast, and the rules of axe-core.
 
 import assert from 'node:assert/strict';
-import axe from 'axe-core';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+
+const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 /** Runs all checks on what the page shows now, and those that see colours in both schemes. */
 export async function checkView(person, name, { phone = false } = {}) {
@@ -99,8 +102,11 @@ export async function sound({ page }) {
 
 /** What axe-core finds with all its rules: nothing. */
 export async function accessible({ page }) {
-  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
-  const { violations } = await page.evaluate(() => window.axe.run());
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(AXE);
+  // All rules run. Describing each element that passes, and sending that here, would take as long again.
+  const violations = await page.evaluate(
+    async () => (await window.axe.run({ resultTypes: ['violations'] })).violations,
+  );
   const found = violations.flatMap(({ id, help, nodes }) => nodes.map(({ target }) => `${id}: ${help}: ${target}`));
   assert.deepEqual(found, []);
 }

@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { request as ask, createServer } from 'node:http';
 import { connect } from 'node:net';
+import { freePorts } from './ports.mjs';
 
 /**
  * Returns `{ url, requests, answers, rename, cut(), mend() }`. `requests` are the paths that were asked for. `answers`
@@ -55,12 +56,12 @@ export async function lineTo(url) {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
   });
-  const listen = async (at) => {
-    server.listen(at, '127.0.0.1');
+  const [own] = await freePorts(1);
+  const listen = async () => {
+    server.listen(own, '127.0.0.1');
     await once(server, 'listening');
   };
-  await listen(0);
-  const { port: own } = server.address();
+  await listen();
   const cut = async () => {
     const closed = once(server, 'close');
     server.close();
@@ -73,7 +74,7 @@ export async function lineTo(url) {
     answers,
     rename: (path) => path,
     cut,
-    mend: () => listen(own),
+    mend: listen,
   };
   return line;
 }

@@ -1,8 +1,8 @@
 // The list of people after `@`, also while Korean is being composed.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';

@@ -1,8 +1,8 @@
 // Moderation of a room: mute, ban, slow mode, member limit, invite links, archive, transfer of ownership and deletion.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 

@@ -2,32 +2,40 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { recordOutput } from './failures.mjs';
+import { freePorts } from './ports.mjs';
+import { Missing, needs } from './skip.mjs';
 
 const START_LIMIT_MS = 30_000;
 const WHOLE_LIMIT_MS = 60_000;
-/** Tests prepare thousands of messages, and no password here needs protection. */
-const TEST_SETTINGS = [
-  'limits.sends_per_second=100000',
-  'limits.sends_burst=100000',
-  'auth.argon2_memory_kib=8',
-  'auth.argon2_iterations=1',
-];
+/** No password here needs protection. */
+const CHEAP_PASSWORDS = ['auth.argon2_memory_kib=8', 'auth.argon2_iterations=1'];
+/** Tests prepare thousands of messages. */
+const TEST_SETTINGS = ['limits.sends_per_second=100000', 'limits.sends_burst=100000', ...CHEAP_PASSWORDS];
+/** What a test needs that kills or freezes its node. */
+export const OWN_NODE = 'a node of its own (set MADANG_BIN instead of MADANG_URL)';
+
+const children = new Set();
+// No node outlives a file that is ended before its `after`.
+process.on('exit', () => {
+  for (const child of children) child.kill('SIGKILL');
+});
 
 /**
  * Returns `{ url, canRestart, folder, kill(), freeze(), stop() }`. `folder`, where the node keeps its data, `kill` and
- * `freeze` exist only if the test started the node.
+ * `freeze` need a node that the test started.
  */
 export async function startNode({ settings = [] } = {}) {
-  const { MADANG_URL, MADANG_BIN } = process.env;
-  if (MADANG_URL) return { url: MADANG_URL.replace(/\/$/, ''), canRestart: false, stop: async () => {} };
-  if (!MADANG_BIN) throw new Error('set MADANG_BIN to the madang binary, or MADANG_URL to a running node');
+  if (process.env.MADANG_URL) return runningNode(process.env.MADANG_URL);
+  const bin = binary();
   const dir = await mkdtemp(path.join(tmpdir(), 'madang-browser-'));
   const more = [...TEST_SETTINGS, ...settings].flatMap((pair) => ['--set', pair]);
-  let running = await spawnNode(MADANG_BIN, dir, '127.0.0.1:0', more);
+  const [listen] = await freeAddresses(1);
+  let running = await spawnNode(bin, dir, listen, more);
   return {
     url: running.url,
     canRestart: true,
@@ -38,9 +46,8 @@ export async function startNode({ settings = [] } = {}) {
      */
     async kill({ settings: changed = [] } = {}) {
       await end(running.child, 'SIGKILL');
-      const listen = new URL(running.url).host;
       return async () => {
-        running = await spawnNode(MADANG_BIN, dir, listen, [...more, ...changed.flatMap((pair) => ['--set', pair])]);
+        running = await spawnNode(bin, dir, listen, [...more, ...changed.flatMap((pair) => ['--set', pair])]);
       };
     },
     /** Stops the process without closing its connections, like a pulled cable. Returns a function that continues it. */
@@ -62,19 +69,19 @@ export async function startNode({ settings = [] } = {}) {
  * and starts it again.
  */
 export async function startNodes(count, { settings = [] } = {}) {
-  const { MADANG_BIN } = process.env;
-  if (!MADANG_BIN) throw new Error('set MADANG_BIN to the madang binary');
+  const bin = binary();
   const dir = await mkdtemp(path.join(tmpdir(), 'madang-browser-'));
-  const peers = (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
-  const start = (index, listen) =>
-    spawnNode(MADANG_BIN, path.join(dir, String(index)), listen, [
+  const peers = await freeAddresses(count);
+  const listens = await freeAddresses(count);
+  const start = (index) =>
+    spawnNode(bin, path.join(dir, String(index)), listens[index], [
       '--peer-listen',
       peers[index],
       '--seeds',
       peers.join(','),
-      ...settings.flatMap((pair) => ['--set', pair]),
+      ...[...CHEAP_PASSWORDS, ...settings].flatMap((pair) => ['--set', pair]),
     ]);
-  const started = peers.map((_, index) => start(index, '127.0.0.1:0'));
+  const started = peers.map((_, index) => start(index));
   const outcomes = await Promise.allSettled(started);
   const running = outcomes.map(({ value }) => value);
   const stop = async () => {
@@ -102,25 +109,33 @@ export async function startNodes(count, { settings = [] } = {}) {
     async kill(index) {
       await end(running[index].child, 'SIGKILL');
       return async () => {
-        running[index] = await start(index, new URL(running[index].url).host);
+        running[index] = await start(index);
       };
     },
     async restart(index) {
       await end(running[index].child, 'SIGTERM');
-      running[index] = await start(index, new URL(running[index].url).host);
+      running[index] = await start(index);
     },
     stop,
   };
 }
 
-/** Distinct free ports. */
-export async function freePorts(count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
+function runningNode(url) {
+  const refuse = () => {
+    throw new Missing(OWN_NODE);
+  };
+  return { url: url.replace(/\/$/, ''), canRestart: false, kill: refuse, freeze: refuse, stop: async () => {} };
 }
+
+function binary() {
+  const { MADANG_BIN } = process.env;
+  needs(MADANG_BIN, 'MADANG_BIN, the path of the madang binary');
+  // A bare name is looked up in PATH.
+  needs(!MADANG_BIN.includes(path.sep) || existsSync(MADANG_BIN), `the madang binary at ${MADANG_BIN} (MADANG_BIN)`);
+  return MADANG_BIN;
+}
+
+const freeAddresses = async (count) => (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
 
 async function spawnNode(bin, dir, listen, more) {
   await mkdir(dir, { recursive: true });
@@ -141,11 +156,8 @@ async function spawnNode(bin, dir, listen, more) {
     ],
     { stdio: ['ignore', 'pipe', 'pipe'] },
   );
-  let said = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (data) => {
-      said = (said + data).slice(-8_000);
-    });
+  children.add(child);
+  const said = recordOutput(child, `node-${listen.split(':')[1]}`);
   const until = Date.now() + START_LIMIT_MS;
   while (Date.now() < until && child.exitCode === null) {
     // The file is missing or incomplete.
@@ -156,7 +168,9 @@ async function spawnNode(bin, dir, listen, more) {
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
   await end(child, 'SIGKILL');
-  throw new Error(`the node was not ready within ${START_LIMIT_MS} ms, or ended (${child.exitCode}):\n${said}`);
+  throw new Error(
+    `the node was not ready within ${START_LIMIT_MS} ms, or ended (${child.exitCode}):\n${said().slice(-8_000)}`,
+  );
 }
 
 async function end(child, signal) {

@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { launchProfile } from './chromium.mjs';
+import { after, before, test } from './harness.mjs';
 import { startNode } from './node.mjs';
-import { launchProfile, until } from './person.mjs';
+import { until } from './person.mjs';
 
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;

@@ -1,10 +1,12 @@
 // The page shows a lost connection at once, in every view, and recovers by itself.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { fits, readable, usable } from './layout-checks.mjs';
+import { OWN_NODE } from './node.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
+import { needs } from './skip.mjs';
 
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;
@@ -24,8 +26,8 @@ after(() => end?.());
 
 const notice = (person) => person.page.locator('.connection-status');
 
-test('on a phone both the room and the list show a lost connection', async (t) => {
-  if (!node.canRestart) return t.skip('the node at MADANG_URL is not ours to kill');
+test('on a phone both the room and the list show a lost connection', async () => {
+  needs(node.canRestart, OWN_NODE);
   const phones = [
     await personAt(browser, node.url, { phone: true, locale: 'ko-KR' }),
     await personAt(browser, node.url, { phone: true, colorScheme: 'dark' }),
@@ -57,8 +59,8 @@ test('on a phone both the room and the list show a lost connection', async (t) =
   }
 });
 
-test('an offline browser is reported at once, and a message written meanwhile arrives once', async (t) => {
-  if (!node.canRestart) return t.skip('the node at MADANG_URL is not ours to freeze');
+test('an offline browser is reported at once, and a message written meanwhile arrives once', async () => {
+  needs(node.canRestart, OWN_NODE);
   await minji.openRoom(ROOM);
   const thaw = node.freeze();
   await haru.context.setOffline(true);

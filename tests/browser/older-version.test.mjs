@@ -1,10 +1,11 @@
 // What a version of the page from before the SDK has left in the browser: its session, drafts and unsent messages.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { launch } from './chromium.mjs';
+import { test } from './harness.mjs';
 import { startNode } from './node.mjs';
-import { launch, personAt, until } from './person.mjs';
+import { personAt, until } from './person.mjs';
 
 test('drafts and unsent messages of an older version are kept, and each message is sent once', async (t) => {
   const node = await startNode();

@@ -5,13 +5,14 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
 // biome-ignore lint/correctness/noUnresolvedImports: the linter needs `exports`, and this package has `main`
 import { Provider } from 'oidc-provider';
 import { createClient } from './api.mjs';
+import { launch } from './chromium.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { startNode } from './node.mjs';
-import { launch, personAt } from './person.mjs';
+import { personAt } from './person.mjs';
 
 const SECRET = 'the secret of the chat at its provider';
 let browser;

@@ -1,7 +1,7 @@
 // Profile pictures: chosen on the account page, seen by others, removed, refused.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { picture } from './samples.mjs';

@@ -1,7 +1,7 @@
 // Uploads that are slow, break off, are refused or have to wait. What the user has chosen arrives once, in its place.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { personAt, until } from './person.mjs';
 import { file, picture } from './samples.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';

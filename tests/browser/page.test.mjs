@@ -1,10 +1,12 @@
 // The main path: two users sign up, chat in an open room, scroll back, and reconnect after the node was killed.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { createClient, fill } from './api.mjs';
-import { startNode } from './node.mjs';
-import { launch, personAt, until } from './person.mjs';
+import { launch } from './chromium.mjs';
+import { after, before, test } from './harness.mjs';
+import { OWN_NODE, startNode } from './node.mjs';
+import { personAt, until } from './person.mjs';
+import { needs } from './skip.mjs';
 
 // Names are unique to a run, so that a running node can be used again.
 const run = Date.now().toString(36);
@@ -223,8 +225,8 @@ test('a new message does not move the view of a user who reads older ones, and a
   );
 });
 
-test('the page reconnects after the node was killed, and no message is lost or doubled', async (t) => {
-  if (!node.canRestart) return t.skip('the node at MADANG_URL is not ours to kill');
+test('the page reconnects after the node was killed, and no message is lost or doubled', async () => {
+  needs(node.canRestart, OWN_NODE);
   await minji.openRoom(YARD);
   await haru.openRoom(YARD);
   await minji.say('before the night');
@@ -247,8 +249,8 @@ test('the page reconnects after the node was killed, and no message is lost or d
   }
 });
 
-test('messages sent while the node is killed and restarted arrive once and in order', async (t) => {
-  if (!node.canRestart) return t.skip('the node at MADANG_URL is not ours to kill');
+test('messages sent while the node is killed and restarted arrive once and in order', async () => {
+  needs(node.canRestart, OWN_NODE);
   const texts = Array.from({ length: 24 }, (_, n) => `storm ${n}`);
   const storming = (async () => {
     for (const text of texts) await haru.say(text);

@@ -1,8 +1,8 @@
 // Choosing people: by name, by id, in a new room, an invitation, and for the owner's role.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

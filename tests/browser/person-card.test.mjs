@@ -1,8 +1,8 @@
 // The card that tells who somebody is, and what can be done with them.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

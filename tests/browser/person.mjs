@@ -2,37 +2,8 @@
 
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { chromium } from 'playwright-core';
 
-const FLAGS = [
-  '--no-sandbox',
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-  // Chromium takes a page from the disk (MADANG_PAGE) for one from afar, which may not connect to this machine.
-  ...(process.env.MADANG_PAGE ? ['--disable-features=LocalNetworkAccessChecks'] : []),
-];
 export const LIMIT_MS = 15_000;
-
-export function launch(more = []) {
-  return chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    headless: true,
-    args: [...FLAGS, ...more],
-  });
-}
-
-/** A browser that keeps its profile in `folder`, as the user's own does. */
-export const launchProfile = (folder, { locale = 'en-US' } = {}) =>
-  chromium.launchPersistentContext(folder, {
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    headless: true,
-    args: FLAGS,
-    locale,
-  });
 
 /**
  * Opens the page in a new browser profile, logged in if there is a `token`. `person.problems` collects the errors of

@@ -2,7 +2,7 @@
 // the emoji picker.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { focused, personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';

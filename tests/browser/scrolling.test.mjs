@@ -1,7 +1,7 @@
 // Positions in a room: it opens at the first unread message, its header stays in view, and scrolling keeps its place.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { stands } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

@@ -1,8 +1,8 @@
 // The search in messages, by mouse, keyboard and on a phone.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { fill } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { focused, personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

@@ -1,8 +1,10 @@
 // The common start of many tests: a node and two users, each with a browser and an API client.
 
 import { signedUp } from './api.mjs';
+import { launch } from './chromium.mjs';
+import { withRecordings } from './failures.mjs';
 import { startNode } from './node.mjs';
-import { launch, personAt } from './person.mjs';
+import { personAt } from './person.mjs';
 
 /**
  * Minji creates the rooms. Haru joins them, or is only invited if `joins` is false. `host` and `guest` are their API
@@ -45,6 +47,7 @@ export async function startTwoPeople({
     ]);
     return { node, url, browser, host, guest, rooms, minji, haru, end };
   } catch (error) {
+    await withRecordings(error, 'start');
     await end();
     throw error;
   }

@@ -1,10 +1,11 @@
 // Who may sign up, invitations to do so, and the deletion of an account.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { createClient, signedUp } from './api.mjs';
+import { launch } from './chromium.mjs';
+import { after, before, test } from './harness.mjs';
 import { startNode } from './node.mjs';
-import { launch, personAt } from './person.mjs';
+import { personAt } from './person.mjs';
 
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;

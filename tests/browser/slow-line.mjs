@@ -3,8 +3,8 @@
 
 import { cpus, release } from 'node:os';
 import { fill, signedUp } from './api.mjs';
+import { launch } from './chromium.mjs';
 import { startNode } from './node.mjs';
-import { launch } from './person.mjs';
 
 process.env.MADANG_BUNDLE = '1';
 

@@ -1,92 +1,33 @@
-// The staff page: its layout on wide and narrow screens, and what moderators and admins do there.
-// MADANG_SCREENSHOTS names a folder for pictures of each view.
+// The staff page: its layout, and what moderators and admins do there.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { createClient, signedUp } from './api.mjs';
-import { checkView } from './layout-checks.mjs';
-import { startNode } from './node.mjs';
-import { launch, personAt } from './person.mjs';
+import { after, before, test } from './harness.mjs';
+import { EVERYDAY_LOOKS } from './layouts/looks.mjs';
+import {
+  admin,
+  browser,
+  haru,
+  id,
+  MARKUP,
+  moderator,
+  node,
+  openPage,
+  openPart,
+  row,
+  start,
+  stop,
+  walk,
+} from './layouts/staff.mjs';
+import { personAt } from './person.mjs';
 
-const run = Date.now().toString(36);
-const id = (name) => `${name}-${run}`;
-const MARKUP = '<img src=x onerror=alert(1)>';
-let node;
-let browser;
-let admin;
-let moderator;
-let haru;
+before(start);
+after(stop);
 
-before(async () => {
-  node = await startNode({ settings: [`safety.admins=${id('minji')}`] });
-  browser = await launch();
-  admin = await signedUp(node.url, id('minji'), '김민지');
-  moderator = await signedUp(node.url, id('sora'), 'Sora');
-  haru = await signedUp(node.url, id('haru'), 'Haru Tanaka');
-  const troll = await signedUp(node.url, id('troll'), `${MARKUP} shouts`);
-  await admin.post(`staff/${id('sora')}`, { role: 'moderator' });
-  const { room } = await haru.post('rooms', { kind: 'open', title: `${MARKUP} ${run}` });
-  await haru.post('rooms', { kind: 'group', title: `마당 고치기 ${run}`, members: [id('troll')] });
-  await troll.post(`rooms/${room}/join`);
-  const { seq } = await troll.post(`rooms/${room}/messages`, { cid: 'shout', text: 'NOBODY NEEDS A BENCH' });
-  await haru.post('reports', { room, seq, reason: 'harassment', note: 'again' });
-  await admin.patch('tunables', { name: 'joins.per_s', value: 700 });
-});
-
-after(async () => {
-  await browser?.close();
-  await node?.stop();
-});
-
-const openPage = (who, look = {}, part = '') =>
-  personAt(browser, `${node.url}/staff${part}`, { ...look, token: who.token });
-const openPart = (person, part) => person.page.locator(`.staff-parts [data-part=${part}]`).click();
-const row = (person, user) => person.page.locator(`li[data-user="${id(user)}"]`);
 const dialog = (person) => person.page.locator('dialog').last();
 const confirm = (person) => dialog(person).locator('.actions .danger').click();
 
-/** Part → what is there once it is loaded. */
-const VIEWS = {
-  users: '.staff-row',
-  reports: '.report',
-  suspensions: '.hint',
-  rooms: '.staff-row',
-  settings: '[data-setting]',
-  audit: '.entry',
-  staff: 'li[data-user]',
-};
-
-for (const [name, look] of Object.entries({
-  'desktop-en': {},
-  'desktop-ko': { locale: 'ko-KR' },
-  'phone-ko': { phone: true, locale: 'ko-KR' },
-  'phone-en': { phone: true },
-}))
-  test(`the staff page fits and can be used: ${name}`, async () => {
-    const person = await openPage(admin, look);
-    const { page } = person;
-    for (const [part, loaded] of Object.entries(VIEWS)) {
-      await openPart(person, part);
-      await page.locator(`.staff-content ${loaded}`).first().waitFor();
-      await checkView(person, `${name}-staff-${part}`, look);
-    }
-    await openPart(person, 'rooms');
-    await page.locator('.staff-row').first().click();
-    await page.locator('.facts').waitFor();
-    await checkView(person, `${name}-staff-room`, look);
-    await openPart(person, 'users');
-    await row(person, 'haru').locator('a').click();
-    await page.locator('[data-do=end-session]').first().waitFor();
-    await checkView(person, `${name}-staff-account`, look);
-    for (const what of ['suspension', 'new-password', 'set-role', 'end-session']) {
-      await page.locator(`[data-do=${what}]`).first().click();
-      await checkView(person, `${name}-staff-${what}`, look);
-      await person.closeDialogs();
-      assert.equal(await page.evaluate(() => document.activeElement.dataset.do), what);
-    }
-    assert.deepEqual(person.problems, []);
-    await person.context.close();
-  });
+for (const [name, look] of EVERYDAY_LOOKS) test(`the staff page fits and can be used: ${name}`, () => walk(name, look));
 
 test('a moderator finds a user, logs a device out and suspends', async () => {
   const tablet = await createClient(node.url).post('login', {
@@ -149,8 +90,11 @@ test('an admin gives a new password, which is shown once and works', async () =>
   await person.page.getByText('Not logged in anywhere.').waitFor();
   assert.ok(!(await person.page.content()).includes(password));
   await assert.rejects(haru.get('me'), /unauthenticated/);
-  haru = createClient(node.url, (await createClient(node.url).post('login', { user: id('haru'), password })).token);
-  await haru.get('me');
+  const again = createClient(
+    node.url,
+    (await createClient(node.url).post('login', { user: id('haru'), password })).token,
+  );
+  await again.get('me');
   await person.context.close();
 });
 

@@ -1,7 +1,7 @@
 // The staff tools: appointing and dismissing staff, suspending users, and the audit log.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { personAt } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
 

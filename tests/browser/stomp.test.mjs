@@ -1,11 +1,11 @@
 // Clients of STOMP as people use them hear every message once and in order, also when their node is killed.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { Client } from '@stomp/stompjs';
 import webstomp from 'webstomp-client';
 import WebSocket from 'ws';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { startNodes } from './node.mjs';
 
 const run = Date.now().toString(36);
@@ -15,7 +15,7 @@ let nodes;
 let minji;
 
 before(async () => {
-  nodes = await startNodes(3, { settings: ['auth.argon2_memory_kib=8', 'auth.argon2_iterations=1'] });
+  nodes = await startNodes(3);
   await nodes.isWhole();
   minji = await signedUp(nodes.urls[2], `minji-${run}`, '민지');
 });

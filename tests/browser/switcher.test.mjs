@@ -1,8 +1,8 @@
 // Ways to a room by its name: Ctrl+K, and the field above the list of rooms.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { signedUp } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';

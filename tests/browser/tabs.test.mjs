@@ -4,11 +4,12 @@ import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { test } from 'node:test';
 import { createClient, signedUp } from './api.mjs';
+import { launch, launchProfile } from './chromium.mjs';
+import { test } from './harness.mjs';
 import { lineTo } from './line.mjs';
 import { startNode } from './node.mjs';
-import { launch, launchProfile, personAt, until } from './person.mjs';
+import { personAt, until } from './person.mjs';
 
 /** Minji with one tab that shows a room. `open()` adds a tab, `connections()` counts what they have dialled. */
 async function minjisTabs(t) {

@@ -1,8 +1,8 @@
 // Threads, pinned messages, mentions, the edit history and forwarded messages.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { fill } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { focused, personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';

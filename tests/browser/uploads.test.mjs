@@ -5,11 +5,12 @@ import { createHash, randomBytes } from 'node:crypto';
 import { rm, stat, utimes } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { after, before, describe, test } from 'node:test';
 import { Upload } from 'tus-js-client';
 import { createClient, fill, signedUp } from './api.mjs';
-import { startNode, startNodes } from './node.mjs';
+import { after, before, describe, test } from './harness.mjs';
+import { OWN_NODE, startNode, startNodes } from './node.mjs';
 import { until } from './person.mjs';
+import { needs } from './skip.mjs';
 
 /** The size of the large file. */
 const LARGE_BYTES = Number(process.env.MADANG_UPLOAD_BYTES ?? 40_000_000);
@@ -290,7 +291,8 @@ describe('a node for small files', () => {
     assert.equal(await served(node.url, room, file, minji), sha256(bytes));
   });
 
-  test('a file that was sent just before an outage is still there', { skip: !process.env.MADANG_BIN }, async () => {
+  test('a file that was sent just before an outage is still there', async () => {
+    needs(node.canRestart, OWN_NODE);
     const send = async (bytes) => {
       const file = await uploading(node.url, room, minji, bytes).done;
       await sendFile(minji, room, file);

@@ -1,7 +1,7 @@
 // Voice messages: recorded, sent and played, with a microphone that beeps.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 

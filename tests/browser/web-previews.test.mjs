@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { after, before, test } from 'node:test';
+import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { personAt, until } from './person.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';

@@ -1,8 +1,8 @@
 // Webhooks in the settings of a room, and bots in the settings of the account.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { createClient } from './api.mjs';
+import { after, before, test } from './harness.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 
 const run = Date.now().toString(36);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { test } from 'node:test';
+import { test } from '../../../tests/browser/harness.mjs';
 import { apiTypes } from '../scripts/api-types.mjs';
 import { nodeFor } from './people.mjs';
 

@@ -5,8 +5,8 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { launch } from '../../../tests/browser/chromium.mjs';
 import { lineTo } from '../../../tests/browser/line.mjs';
-import { launch } from '../../../tests/browser/person.mjs';
 import { clientFor, newUser, nodeFor } from './people.mjs';
 
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));

@@ -1,7 +1,7 @@
 // The package in a real browser: examples/message-list.html, with its outbox in IndexedDB.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test } from '../../../tests/browser/harness.mjs';
 import { browserFor } from './browser-tabs.mjs';
 import { textsOf, until } from './people.mjs';
 

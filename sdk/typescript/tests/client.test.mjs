@@ -5,7 +5,7 @@ import { createHmac } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, before, test } from '../../../tests/browser/harness.mjs';
 import { lineTo } from '../../../tests/browser/line.mjs';
 import { startNode } from '../../../tests/browser/node.mjs';
 import { clientFor, newUser, nodeFor, together, until } from './people.mjs';

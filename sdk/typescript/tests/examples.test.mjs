@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readFile } from 'node:fs/promises';
-import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { after, before, test } from '../../../tests/browser/harness.mjs';
 import { startNode } from '../../../tests/browser/node.mjs';
 import { clientFor, listen, newUser, nodeFor, together, until } from './people.mjs';
 

@@ -1,7 +1,7 @@
 // One connection for all tabs of a browser, also when the tab that holds it goes away.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test } from '../../../tests/browser/harness.mjs';
 import { browserFor } from './browser-tabs.mjs';
 import { clientFor, numbered, textsOf, until } from './people.mjs';
 

@@ -2,14 +2,17 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { homedir, tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePorts } from './node.mjs';
-import { until } from './person.mjs';
+import { recordOutput } from '../failures.mjs';
+import { until } from '../person.mjs';
+import { freePorts } from '../ports.mjs';
+import { needs } from '../skip.mjs';
 
-const SAMPLES = new URL('../../deploy/proxy/', import.meta.url);
+const SAMPLES = new URL('../../../deploy/proxy/', import.meta.url);
 /** Where deploy/setup.sh puts programs that Debian does not have, or only in an old version. */
 const INSTALLED = path.join(process.env.XDG_CACHE_HOME ?? path.join(homedir(), '.cache'), 'madang/proxies/bin');
 const env = { ...process.env, PATH: `${INSTALLED}:${process.env.PATH}:/usr/sbin` };
@@ -59,13 +62,21 @@ const PROXIES = {
   },
 };
 
+/** Ends the test unless this proxy is installed, and what makes its certificate. */
+export function needsProxy(name) {
+  for (const program of [name, 'openssl']) {
+    const isInstalled = env.PATH.split(':').some((folder) => existsSync(path.join(folder, program)));
+    needs(isInstalled, `${program} (deploy/setup.sh test-release)`);
+  }
+}
+
 /** The address that a proxy will have: the nodes are told before it starts. */
 export async function proxyAddress() {
   const [port] = await freePorts(1);
   return `https://localhost:${port}`;
 }
 
-/** Starts a proxy at `url` before these nodes. Resolves with `stop()`, or null if the program is not installed. */
+/** Starts a proxy at `url` before these nodes. Resolves with `{ stop() }`. */
 export async function startProxy(name, url, nodes) {
   const dir = await mkdtemp(path.join(tmpdir(), `madang-${name}-`));
   const remove = () => rm(dir, { recursive: true, force: true });
@@ -79,20 +90,11 @@ export async function startProxy(name, url, nodes) {
   for (const [file, text] of Object.entries({ ...files, 'both.pem': both.join('') }))
     await writeFile(path.join(dir, file), text);
   const child = spawn(name, flags, { env: { ...env, HOME: dir, XDG_DATA_HOME: dir, XDG_CONFIG_HOME: dir } });
-  let said = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (data) => {
-      said = (said + data).slice(-4_000);
-    });
-  const missing = await Promise.race([
-    once(child, 'spawn').then(() => null),
-    once(child, 'error').then(([error]) => error),
-  ]);
-  if (missing) {
+  const said = recordOutput(child, name);
+  await once(child, 'spawn').catch(async (error) => {
     await remove();
-    if (missing.code === 'ENOENT') return null;
-    throw missing;
-  }
+    throw error;
+  });
   const stop = async () => {
     if (child.exitCode === null && child.signalCode === null) {
       child.kill('SIGKILL');
@@ -102,7 +104,7 @@ export async function startProxy(name, url, nodes) {
   };
   const accepts = () =>
     new Promise((resolve) => {
-      if (child.exitCode !== null) throw new Error(`${name} has ended:\n${said}`);
+      if (child.exitCode !== null) throw new Error(`${name} has ended:\n${said().slice(-4_000)}`);
       const socket = connect(port, '127.0.0.1', () => resolve(true));
       socket.on('error', () => resolve(false));
       socket.on('connect', () => socket.destroy());

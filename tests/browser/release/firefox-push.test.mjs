@@ -5,11 +5,12 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { test } from 'node:test';
 import puppeteer from 'puppeteer-core';
-import { signedUp } from './api.mjs';
-import { startNode } from './node.mjs';
-import { until } from './person.mjs';
+import { signedUp } from '../api.mjs';
+import { test } from '../harness.mjs';
+import { OWN_NODE, startNode } from '../node.mjs';
+import { until } from '../person.mjs';
+import { needs } from '../skip.mjs';
 import { ANSWER, startPushService } from './push-service.mjs';
 
 const { FIREFOX = '/usr/bin/firefox', DISPLAY, MADANG_SCREENSHOTS } = process.env;
@@ -22,10 +23,11 @@ const SETTINGS = [
 ];
 
 test('Firefox decrypts a push and shows it with the page closed', async (t) => {
-  if (!existsSync(FIREFOX)) return t.skip(`${FIREFOX} is not installed`);
+  needs(existsSync(FIREFOX), `Firefox at ${FIREFOX} (deploy/setup.sh test-release, or set FIREFOX)`);
   const node = await startNode({ settings: SETTINGS });
   t.after(() => node.stop());
-  if (!node.canRestart) return t.skip('the node at MADANG_URL may not call a push service on this machine');
+  // Another node may not call a push service on this machine.
+  needs(node.canRestart, OWN_NODE);
   const service = await startPushService();
   t.after(() => service.stop());
   const browser = await launchFirefox(service.port);

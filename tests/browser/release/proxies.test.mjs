@@ -1,16 +1,18 @@
 // People behind a proxy notice neither a node that is killed nor a rolling restart.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { startNodes } from './node.mjs';
-import { launch, personAt, until } from './person.mjs';
-import { proxyAddress, startProxy } from './proxies.mjs';
+import { launch } from '../chromium.mjs';
+import { test } from '../harness.mjs';
+import { startNodes } from '../node.mjs';
+import { personAt, until } from '../person.mjs';
+import { needsProxy, proxyAddress, startProxy } from './proxies.mjs';
 
 const LIMIT_MS = 60_000;
 const RESTARTED = [0, 1, 2];
 
 for (const name of ['haproxy', 'nginx', 'caddy'])
   test(`behind ${name} a conversation goes on while nodes are killed and restarted`, async (t) => {
+    needsProxy(name);
     const url = await proxyAddress();
     const settings = [`http.advertise=${url}`, 'http.trusted_proxies=127.0.0.1'];
     const nodes = await startNodes(3, { settings });
@@ -18,9 +20,6 @@ for (const name of ['haproxy', 'nginx', 'caddy'])
     const isWhole = async () => (await (await fetch(`${nodes.urls[0]}/v1/cluster`)).json()).healthy;
     await until('the ring is whole', isWhole, LIMIT_MS);
     const proxy = await startProxy(name, url, nodes.urls);
-    // deploy/setup.sh installs HAProxy everywhere, and the others where it can.
-    if (proxy === null && name !== 'haproxy') return t.skip(`${name} is not installed`);
-    assert.ok(proxy, 'HAProxy is installed');
     t.after(() => proxy.stop());
     const browser = await launch(['--ignore-certificate-errors']);
     t.after(() => browser.close());
