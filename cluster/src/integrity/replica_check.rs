@@ -42,14 +42,15 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>,
         (groups, Duration::from_millis(router.groups.options().compare_every_ms))
     });
     let Some((groups, every)) = plan.filter(|(_, every)| !every.is_zero()) else { return };
-    if let Err(error) = tokio::task::spawn_blocking(identify).await.map_err(io::Error::other).flatten() {
-        tracing::warn!(%error, "replicas are not compared: this program cannot read its own file");
-        return;
-    }
     for group in (0..groups).cycle() {
         tokio::select! {
             () = stop.cancelled() => return,
             () = tokio::time::sleep(every / u32::from(groups)) => {}
+        }
+        // Not at the start, which reading the whole program would slow down.
+        if let Err(error) = tokio::task::spawn_blocking(identify).await.map_err(io::Error::other).flatten() {
+            tracing::warn!(%error, "replicas are not compared: this program cannot read its own file");
+            return;
         }
         let Some(router) = router.upgrade() else { return };
         match look(&router, group).await {
