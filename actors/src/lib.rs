@@ -16,6 +16,8 @@
 //! rooms that cost too much), [`typing`], [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
 //! stops all of them).
 
+#![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
+
 pub mod actors;
 pub mod admission;
 pub mod audience;

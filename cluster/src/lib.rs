@@ -14,6 +14,8 @@
 //! nodes), `clock`, `router` (commands to the leader of a group), `remote_reads`, `leader_tasks`, `backup`, `integrity`,
 //! [`placement`], `membership`, `node_parts`, `operators`, `peer_requests`, `start`, [`Cluster`].
 
+#![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
+
 #[cfg(test)]
 mod ailing_tests;
 mod backup;

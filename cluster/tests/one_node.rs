@@ -1,5 +1,8 @@
 //! One node on a real store: the whole path of a command, restarts, order, retries, checkpoints.
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
+
 use std::path::Path;
 
 use madang_cluster::{Cluster, ClusterOptions, CommandAnswer, EventPage, Leader, LogPage};

@@ -8,6 +8,8 @@
 //! Read in this order: [`client`], [`chat`], [`scenario`], [`hot_room`], [`local`], [`drill`], [`measure`],
 //! [`report`]. For people who use it: `docs/loadtest.md`.
 
+#![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
+
 pub mod accounts;
 pub mod benchmark_page;
 pub mod chat;

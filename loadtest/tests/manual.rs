@@ -1,5 +1,8 @@
 //! The program itself. Since it is tested here, `cargo test` also builds it for the test of the Debian package.
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
+
 use std::fs;
 use std::process::Command;
 

@@ -2,7 +2,8 @@
 //!
 //! `cargo bench -p madang-node --bench codec`
 
-#![allow(clippy::expect_used, reason = "a bench ends at the first thing that goes wrong")]
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 
 use std::hint::black_box;
 

@@ -6,6 +6,8 @@
 //! Reading order: [`serve`] (how a node is put together), [`edge`], [`session`], [`stomp`], [`http`],
 //! [`dispatch`], [`operations`].
 
+#![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
+
 pub mod acme;
 mod answer_body;
 pub mod cli;

@@ -5,7 +5,8 @@
 //! minute to minute. `MADANG_BENCH_SECONDS` sets the time of each measurement (default 3), `MADANG_BENCH_DIR`
 //! the disk.
 
-#![allow(clippy::expect_used, reason = "a bench ends at the first thing that goes wrong")]
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 
 use std::fs::OpenOptions;
 use std::io::Write;

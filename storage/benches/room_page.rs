@@ -6,7 +6,8 @@
 //! after the other. The table at the end measures all rooms in turns, so that other load on the machine
 //! affects them equally.
 
-#![allow(clippy::expect_used, reason = "a bench ends at the first thing that goes wrong")]
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};

@@ -24,6 +24,8 @@
 //!
 //! Reading order: `fence`, `rocks`, then `log`, `state`, `files`.
 
+#![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
+
 mod fence;
 mod memory;
 mod rocks;

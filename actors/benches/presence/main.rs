@@ -4,6 +4,9 @@
 //!
 //! `cargo bench -p madang-actors --bench presence -- [seconds]`
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
+
 mod fake_cluster;
 
 use std::collections::HashMap;

@@ -7,6 +7,8 @@
 //! Reading order: [`auth`] (passwords and tokens), [`files`] (uploaded files), [`search`], [`notifications`],
 //! [`webhooks`] (posts events to programs), and on top [`service`].
 
+#![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
+
 pub mod auth;
 mod feed_gathering;
 pub mod files;

@@ -1,5 +1,8 @@
 //! Several nodes in one process, linked over loopback.
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
+
 mod absence;
 mod backup;
 mod commands;

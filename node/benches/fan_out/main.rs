@@ -8,7 +8,8 @@
 //! `cargo bench -p madang-node --bench fan_out -- [sessions …]`, or `-- rooms [sessions]` for rooms of many
 //! sizes alone
 
-#![allow(clippy::expect_used, reason = "a bench ends at the first thing that goes wrong")]
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 
 mod baseline;
 mod readers;

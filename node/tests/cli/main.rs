@@ -1,5 +1,8 @@
 //! The program as operators use it: real processes, exit codes and output.
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
+
 mod dev;
 mod log;
 mod open_files;

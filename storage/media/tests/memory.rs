@@ -1,5 +1,8 @@
 //! Measures the memory that files take, alone in its process.
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
+
 use std::alloc::System;
 use std::fs::{self, File};
 use std::io::{Cursor, Write};

@@ -7,7 +7,8 @@
 //! Korean, and a quarter has a word that occurs nowhere else, as names and typing errors do. 2,000 rooms, of
 //! which some are much larger than others, stand in 16 shards.
 
-#![allow(clippy::expect_used, reason = "a bench ends at the first thing that goes wrong")]
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 
 use std::path::Path;
 use std::time::{Duration, Instant};
