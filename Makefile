@@ -3,6 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 ENV := deploy/with-env.sh
 CARGO := $(ENV) cargo
+TESTS := $(ENV) tests/run.sh
 BIOME := tests/browser/node_modules/.bin/biome
 BUNDLE_PAGE = node deploy/bundle-page.mjs
 ARGS ?=
@@ -13,7 +14,7 @@ TARGETS ?=
 PROFILE = $(or $(MADANG_PROFILE),release)
 LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
 
-.PHONY: help run dev build-node build dist install test test-rust test-browser test-sdk fault fuzz page lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring docs logs-named
+.PHONY: help run dev build-node build dist install check test test-release test-rust test-browser test-sdk fault fuzz page lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring docs logs-named
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -41,23 +42,25 @@ install: build ## put madang and madang-loadtest into cargo's bin folder, which 
 	  install -m 755 "$$CARGO_TARGET_DIR/$(PROFILE)/madang" "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$bin" && \
 	  echo "installed madang and madang-loadtest in $$bin"'
 
-test: ## the whole suite, browser included
+check: ## formatting and the tests that need no server and no browser
+	@deploy/setup.sh lint
+	@cargo fmt --all --check
+	@$(BIOME) check --linter-enabled=false
+	@$(TESTS) unit
+
+test: ## also the tests with servers, clusters, processes and a browser; what CI runs
 	@deploy/setup.sh test
-	@$(MAKE) --no-print-directory test-rust test-browser test-sdk
+	@$(TESTS) rust browser sdk
 
-test-rust:
-	@$(CARGO) test --locked --workspace
+test-release: ## also older releases, the Debian package, proxies, S3, ACME, Firefox, all layouts, new fault schedules
+	@deploy/setup.sh test-release
+	@$(TESTS) rust browser sdk release
 
-# Against the bundle, which is what users get.
-test-browser:
-	@$(BUNDLE_PAGE) >/dev/null
-	@$(ENV) bash -c 'MADANG_BUNDLE=1 MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" npm --prefix tests/browser test --silent'
-
-test-sdk:
-	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" npm --prefix sdk/typescript test --silent'
+test-rust test-browser test-sdk:
+	@$(TESTS) $(@:test-%=%)
 
 fault: ## random schedules of faults against three nodes (MADANG_FAULT_SCHEDULES=100, _SECONDS=30, _SHARDS=16)
-	@$(CARGO) build --locked --workspace --bins
+	@$(CARGO) build --locked --workspace --bins --test promises
 	@MADANG_FAULT_SCHEDULES=$${MADANG_FAULT_SCHEDULES:-100} MADANG_FAULT_SECONDS=$${MADANG_FAULT_SECONDS:-30} \
 	  MADANG_FAULT_SHARDS=$${MADANG_FAULT_SHARDS:-16} \
 	  $(CARGO) test --locked --workspace --test promises -- fault:: control:: --nocapture --test-threads=1
@@ -76,9 +79,7 @@ lint: ## formatting, clippy, tsc and the page's linter with warnings as errors; 
 	@$(BIOME) check --error-on-warnings
 	@npm --prefix sdk/typescript run --silent check
 	@cargo fmt --all --check
-	@$(CARGO) clippy --locked --workspace --lib --bins -- -D warnings
-	@$(CARGO) clippy --locked --workspace --tests --benches -- -D warnings -A clippy::unwrap_used \
-	  -A clippy::expect_used -A clippy::panic -A clippy::indexing_slicing -A clippy::cast_possible_truncation -A clippy::too_many_lines
+	@$(CARGO) clippy --locked --workspace --all-targets -- -D warnings
 
 fmt: ## format everything
 	@deploy/setup.sh node

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Installs what a fresh Debian 12 machine lacks. Says what it does; does nothing twice.
 #
-#   deploy/setup.sh build    what compiling needs (libclang for RocksDB's bindings, a C++ compiler)
-#   deploy/setup.sh node     the node packages: the linter, what drives the browser in tests, and the SDK's compiler
-#   deploy/setup.sh lint     what `make lint` needs: both of these
-#   deploy/setup.sh test     also what the tests need (browsers, fonts, node packages, SeaweedFS, proxies, Pebble)
+#   deploy/setup.sh build          what compiling needs (libclang for RocksDB's bindings, a C++ compiler)
+#   deploy/setup.sh node           the node packages: the linter, what drives the browser in tests, and the SDK's compiler
+#   deploy/setup.sh lint           what `make lint` and `make check` need: both of these
+#   deploy/setup.sh test           also what `make test` needs (Chromium, fonts, tools for faults)
+#   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -57,6 +58,12 @@ from_conda_forge() {
     echo "not installed: $*, for the tests of $purpose" >&2
 }
 
+for_tests() {
+  build
+  install chromium fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 python3 strace libfaketime
+  node_packages
+}
+
 case "${1:-build}" in
   build) build ;;
   node) node_packages ;;
@@ -64,14 +71,12 @@ case "${1:-build}" in
     build
     node_packages
     ;;
-  test)
-    build
-    install chromium firefox-esr fonts-noto-cjk fonts-noto-color-emoji e2fsprogs strace libfaketime haproxy \
-      dpkg-dev man-db pebble systemd-container
-    node_packages
+  test) for_tests ;;
+  test-release)
+    for_tests
+    install firefox-esr haproxy openssl dpkg-dev man-db pebble systemd-container
     from_conda_forge seaweedfs files.s3_endpoint seaweedfs
     from_conda_forge proxies deploy/proxy nginx caddy
-    for release in f1c2bb5 e02de00 3acf3aa ddc13a2; do deploy/release-before.sh "$release" >/dev/null; done
     ;;
-  *) sed -n '2,7p' "$0" >&2; exit 2 ;;
+  *) sed -n '2,8p' "$0" >&2; exit 2 ;;
 esac

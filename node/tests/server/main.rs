@@ -1,16 +1,15 @@
 //! A whole node in one process, tested over real sockets against docs/protocol.md.
 
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
+#![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 #![recursion_limit = "256"]
 
 mod accounts;
-mod acme;
-mod backup;
 mod bad_input;
 mod bots;
 mod client;
 mod deletion;
 mod export;
-mod file_store;
 mod files;
 mod hook;
 mod hot_rooms;
@@ -39,7 +38,6 @@ mod room_list;
 mod rooms;
 mod safety;
 mod search;
-mod seaweed;
 mod sending;
 mod staff;
 mod stomp;
@@ -49,3 +47,5 @@ mod tls;
 mod unicode;
 mod web_previews;
 mod webhooks;
+mod with_pebble;
+mod with_seaweedfs;

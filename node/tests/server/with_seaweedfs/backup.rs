@@ -9,9 +9,9 @@ use reqwest::Client as Http;
 use serde_json::json;
 use tempfile::TempDir;
 
+use super::Seaweed;
 use crate::files::{json_of, send, upload};
 use crate::node::TestNode;
-use crate::seaweed::Seaweed;
 
 /// A file that the store takes in several parts.
 const LARGE: usize = 11_000_000;

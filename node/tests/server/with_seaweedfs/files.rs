@@ -9,11 +9,11 @@ use reqwest::{Client as Http, Method, Response, StatusCode};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use super::Seaweed;
 use crate::client::Client;
 use crate::files::{Tus, json_of, send, upload};
 use crate::node::{LIMIT, TestNode};
 use crate::pictures::{get, set_picture};
-use crate::seaweed::Seaweed;
 
 /// A file of several parts.
 const LARGE: usize = 12_000_000;

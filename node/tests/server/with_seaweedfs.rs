@@ -1,6 +1,9 @@
 //! SeaweedFS, an S3-compatible store, for one test: a process on loopback with a folder of its own.
 //! `deploy/setup.sh test` installs it.
 
+mod backup;
+mod files;
+
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
