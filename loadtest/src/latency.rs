@@ -1,17 +1,18 @@
-//! A histogram of durations with buckets at most 1/32 wide: exact enough for a report, and small. Pure.
+//! A histogram of durations: percentiles to two significant digits, mean and maximum exact. Pure.
 
 use std::time::Duration;
 
+use hdrhistogram::Histogram;
 use serde::Serialize;
 
-/// Buckets per power of two.
-const STEPS: u64 = 32;
+/// Buckets are then at most 1/128 wide, and each power of two up to the longest duration takes 512 bytes.
+const SIGNIFICANT_DIGITS: u8 = 2;
 
 /// Durations, counted.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Latencies {
-    counts: Vec<u64>,
-    total: u64,
+    /// Made for the first duration: most users of a run never send.
+    histogram_us: Option<Histogram<u32>>,
     sum_us: u64,
     max_us: u64,
 }
@@ -37,74 +38,38 @@ impl Latencies {
     /// Counts one.
     pub fn record(&mut self, took: Duration) {
         let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
-        let bucket = bucket_of(us);
-        if self.counts.len() <= bucket {
-            self.counts.resize(bucket + 1, 0);
-        }
-        if let Some(count) = self.counts.get_mut(bucket) {
-            *count += 1;
-        }
-        self.total += 1;
+        // It grows to hold any value.
+        let _ = self.histogram_us().record(us);
         self.sum_us = self.sum_us.saturating_add(us);
         self.max_us = self.max_us.max(us);
     }
 
     /// Adds all of another.
     pub fn merge(&mut self, other: &Self) {
-        if self.counts.len() < other.counts.len() {
-            self.counts.resize(other.counts.len(), 0);
-        }
-        for (mine, theirs) in self.counts.iter_mut().zip(&other.counts) {
-            *mine += theirs;
-        }
-        self.total += other.total;
+        let Some(theirs) = &other.histogram_us else { return };
+        let _ = self.histogram_us().add(theirs);
         self.sum_us = self.sum_us.saturating_add(other.sum_us);
         self.max_us = self.max_us.max(other.max_us);
     }
 
-    /// The duration that `percent` of all do not exceed, in microseconds; 0 when there are none.
-    pub fn percentile_us(&self, percent: u64) -> u64 {
-        let wanted = (self.total * percent).div_ceil(100).max(1);
-        let mut seen = 0;
-        for (bucket, count) in self.counts.iter().enumerate() {
-            seen += count;
-            if seen >= wanted {
-                return highest_of(bucket).min(self.max_us);
-            }
-        }
-        0
-    }
-
-    /// All in numbers.
+    /// All in numbers; zeros when there are none.
     pub fn summary(&self) -> LatencySummary {
+        let Some(histogram) = &self.histogram_us else { return LatencySummary::default() };
+        let at = |quantile| histogram.value_at_quantile(quantile).min(self.max_us);
         LatencySummary {
-            count: self.total,
-            mean_us: self.sum_us.checked_div(self.total).unwrap_or(0),
-            p50_us: self.percentile_us(50),
-            p95_us: self.percentile_us(95),
-            p99_us: self.percentile_us(99),
+            count: histogram.len(),
+            mean_us: self.sum_us.checked_div(histogram.len()).unwrap_or(0),
+            p50_us: at(0.5),
+            p95_us: at(0.95),
+            p99_us: at(0.99),
             max_us: self.max_us,
         }
     }
-}
 
-/// Values below [`STEPS`] have a bucket each; above, each power of two has [`STEPS`] buckets.
-fn bucket_of(us: u64) -> usize {
-    let power = us.checked_ilog2().unwrap_or(0);
-    let shift = power.saturating_sub(STEPS.ilog2());
-    let bucket = u64::from(shift) * STEPS + (us >> shift);
-    usize::try_from(bucket).unwrap_or(usize::MAX)
-}
-
-/// The largest value of a bucket.
-fn highest_of(bucket: usize) -> u64 {
-    let bucket = bucket as u64;
-    if bucket < 2 * STEPS {
-        return bucket;
+    #[expect(clippy::expect_used, reason = "only more than five digits are refused")]
+    fn histogram_us(&mut self) -> &mut Histogram<u32> {
+        self.histogram_us.get_or_insert_with(|| Histogram::new(SIGNIFICANT_DIGITS).expect("a histogram"))
     }
-    let shift = bucket / STEPS - 1;
-    let step = bucket % STEPS + STEPS;
-    ((step + 1) << shift) - 1
 }
 
 #[cfg(test)]
@@ -113,14 +78,19 @@ mod tests {
 
     #[test]
     fn every_value_lies_in_a_bucket_that_is_at_most_a_32nd_wide() {
+        let highest_of = |us: u64| {
+            let mut latencies = Latencies::default();
+            latencies.record(Duration::from_micros(us));
+            latencies.record(Duration::from_micros(2 * us));
+            latencies.summary().p50_us
+        };
         let mut last = 0;
         for us in (0..5000).chain([1 << 20, (1 << 20) + 1, u64::from(u32::MAX), 1 << 40]) {
-            let bucket = bucket_of(us);
-            assert!(bucket >= last, "buckets rise with their values");
-            last = bucket;
-            let highest = highest_of(bucket);
-            assert!(highest >= us && highest - us <= us / STEPS, "{us} in a bucket up to {highest}");
-            assert_eq!(bucket_of(highest), bucket);
+            let highest = highest_of(us);
+            assert!(highest >= last, "buckets rise with their values");
+            last = highest;
+            assert!(highest >= us && highest - us <= us / 32, "{us} in a bucket up to {highest}");
+            assert_eq!(highest_of(highest), highest);
         }
     }
 
