@@ -12,10 +12,10 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio_tungstenite::Connector;
+use tokio_tungstenite::tungstenite::Error as WsError;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::http::HeaderValue;
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
-use tokio_tungstenite::tungstenite::{Error as WsError, Message};
 
 use super::error::{ClientError, CloseReason, ServerError};
 use super::frame::{Answer, Heard, ServerPush};
@@ -215,11 +215,6 @@ impl ClientConnection {
         let (reply, answered) = oneshot::channel();
         self.enqueue(Outgoing::Command { id, line, reply }).await?;
         Ok(AwaitedReply { reply: answered, closed: self.closed.clone() })
-    }
-
-    /// Sends any WebSocket message as it is. For tests of bad input.
-    pub async fn send_raw(&self, message: Message) -> Result<(), ClientError> {
-        self.enqueue(Outgoing::Raw(message)).await
     }
 
     /// Where the next connection can go on: the newest cursor that came. Whoever listens must have taken

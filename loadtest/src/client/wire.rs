@@ -30,8 +30,6 @@ const OPEN_SWEEP: usize = 1024;
 pub(super) enum Outgoing {
     /// A command; the answer goes to `reply`.
     Command { id: u64, line: String, reply: oneshot::Sender<ServerReply> },
-    /// Anything, as it is.
-    Raw(Message),
     /// From now on, say something at least this often.
     KeepAlive { every: Duration },
     /// Close with a close frame.
@@ -139,10 +137,9 @@ impl Wire {
         self.flush(batch).await
     }
 
-    /// What cannot share a frame with commands: raw messages and the ways to end.
+    /// What cannot share a frame with commands: the ways to end.
     async fn last_words(&mut self, outgoing: Option<Outgoing>) -> Result<(), CloseReason> {
         match outgoing {
-            Some(Outgoing::Raw(message)) => self.socket.send(message).await.map_err(|error| cut_off(&error)),
             Some(Outgoing::Cut) => Err(CloseReason { code: None, reason: "cut by the client".to_owned() }),
             // The handle was dropped or asks to close: both are a normal end.
             _ => {
