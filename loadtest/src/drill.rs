@@ -1,7 +1,7 @@
 //! Drills start a cluster on this machine, put load on it, and kill, restart or overload nodes. At the end they
 //! compare what clients were told with the rooms' logs.
 //!
-//! `shard_of_room`, `received_events`, `send_queue`, `time_away`, `log_check` and `faults` are pure.
+//! `shard_of_room`, `received_events`, `send_queue`, `time_away`, `log_faults` and `faults` are pure.
 
 mod shard_of_room;
 
@@ -17,7 +17,7 @@ mod client_report;
 
 mod one_client;
 
-mod log_check;
+mod log_faults;
 
 mod faults;
 

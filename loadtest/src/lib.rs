@@ -1,18 +1,20 @@
 //! Puts load on a running madang and checks what comes out of it.
 //!
 //! Owns: a client of the protocol (`docs/protocol.md`); scenarios, which run against any cluster; drills, which
-//! start nodes of their own and kill, restart or overload them; local nodes; measurements; records of runs, their
-//! pages, and how two of them compare. Never: anything of the server, but for how it reads text files. The server
-//! is only known by its protocol, so that a mistake in the server's own types cannot hide itself here.
+//! start nodes of their own and kill, restart or overload them; the checker of logs; local nodes; measurements;
+//! records of runs, their pages, and how two of them compare. Never: anything of the server, but for how it reads
+//! text files. The server is only known by its protocol, so that a mistake in the server's own types cannot hide
+//! itself here.
 //!
-//! Read in this order: [`client`], [`chat`], [`scenario`], [`hot_room`], [`local`], [`drill`], [`measure`],
-//! [`report`]. For people who use it: `docs/loadtest.md`.
+//! Read in this order: [`client`], [`chat`], [`scenario`], [`hot_room`], [`local`], [`drill`], [`checker`],
+//! [`measure`], [`report`]. For people who use it: `docs/loadtest.md`.
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 pub mod accounts;
 pub mod benchmark_page;
 pub mod chat;
+pub mod checker;
 pub mod cli;
 pub mod client;
 pub mod compare;

@@ -8,7 +8,6 @@
 //! `tests/`, one file each.
 
 pub mod authority;
-pub mod checker;
 pub mod clock;
 pub mod cluster;
 pub mod command;
@@ -19,8 +18,9 @@ pub mod leftover;
 pub mod network;
 pub mod node;
 pub mod people;
-pub mod record;
 pub mod release;
 pub mod schedule;
 pub mod syscall;
 pub mod workload;
+
+pub use madang_loadtest::checker::{self, record};

@@ -13,7 +13,7 @@ use tokio::task::JoinSet;
 use super::client_control::{ClientBoard, Orders};
 use super::client_report::{ClientDiary, DrillRole};
 use super::faults::Wrong;
-use super::log_check::{AckedPosition, check_log};
+use super::log_faults::{AckedPosition, check_log};
 use super::one_client::Resident;
 use super::send_queue::SendSchedule;
 use crate::accounts::patiently;

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use serde::Serialize;
 
-use super::log_check::LogFaults;
+use super::log_faults::LogFaults;
 use crate::chat::Faults;
 
 /// Sentences that are kept.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use madang_loadtest::client::{Backoff, ClientConnection, ClientError, PushFeed, Pushes};
 
 use crate::people::Person;
-use crate::record::{ClientRecord, Ears, Entry, Moment, NodeIndex, RecordClock, SendOutcome, Told};
+use crate::record::{ClientRecord, Ears, Moment, NodeIndex, RecordClock, RecordEntry, SendOutcome, Told};
 
 /// How long one command may take before the client thinks that the node is no good.
 pub(super) const COMMAND_LIMIT: Duration = Duration::from_secs(5);
@@ -22,7 +22,7 @@ pub(super) struct Roamer {
     urls: Vec<String>,
     at: usize,
     failures: u32,
-    entries: Vec<Entry>,
+    entries: Vec<RecordEntry>,
 }
 
 impl Roamer {
@@ -79,7 +79,7 @@ impl Roamer {
 
     /// Notes down what it was told.
     pub(super) fn note(&mut self, begin: Moment, end: Moment, told: Told) {
-        self.entries.push(Entry { node: self.node(), begin, end, told });
+        self.entries.push(RecordEntry { node: self.node(), begin, end, told });
     }
 
     /// Complains about an error that says that this client is in the wrong: it is not.

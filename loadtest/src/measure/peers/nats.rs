@@ -34,7 +34,7 @@ struct LoadTimes {
 }
 
 /// What a client has seen while it counted: acks or deliveries, and how long they took.
-type Seen = (u64, Latencies);
+type NatsTotals = (u64, Latencies);
 
 /// Starts a server with an empty folder, and puts the load on it.
 pub(super) async fn measure(load: PeerLoad, folder: &Path) -> anyhow::Result<PeerFigures> {
@@ -87,7 +87,7 @@ async fn first_client(address: SocketAddrV4) -> anyhow::Result<Client> {
 }
 
 /// Sends the next message when the last one is in the stream.
-async fn send(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<Seen> {
+async fn send(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<NatsTotals> {
     let (subject, mut latencies) = (format!("room.{user}"), Latencies::default());
     tokio::time::sleep_until(times.talks.into()).await;
     for number in 0.. {
@@ -106,7 +106,7 @@ async fn send(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> 
 }
 
 /// Hears everybody in the room, and sends the next message on hearing the last own one. The server keeps nothing.
-async fn talk(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<Seen> {
+async fn talk(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<NatsTotals> {
     let (subject, own) = (format!("talk.{}", user / load.room_size), format!("{user} "));
     let mut heard = client.subscribe(subject.clone()).await?;
     client.flush().await?;
@@ -133,7 +133,7 @@ async fn talk(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> 
 }
 
 /// Hears the first user, who sends at a fixed rate.
-async fn listen(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<Seen> {
+async fn listen(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<NatsTotals> {
     const SUBJECT: &str = "talk.all";
     let mut heard = client.subscribe(SUBJECT).await?;
     client.flush().await?;

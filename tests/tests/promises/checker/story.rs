@@ -2,7 +2,7 @@
 
 use madang_tests::checker::{Verdict, check};
 use madang_tests::record::{
-    Attempt, ChatRecord, ClientPage, ClientRecord, Ears, Entry, FinalLog, Moment, NodeIndex, ReadBack,
+    Attempt, ChatRecord, ClientPage, ClientRecord, Ears, FinalLog, Moment, NodeIndex, ReadBack, RecordEntry,
     RoomIndex, Seen, SeenKind, SendOutcome, TextHash, Told,
 };
 
@@ -62,7 +62,7 @@ impl Story {
     pub(crate) fn told_after(mut self, user: &str, lines: u64, told: Told) -> Self {
         self.now += 1_000_000;
         let begin = Moment(self.now.saturating_sub(lines * 1_000_000 + 1));
-        let entry = Entry { node: NodeIndex(1), begin, end: Moment(self.now), told };
+        let entry = RecordEntry { node: NodeIndex(1), begin, end: Moment(self.now), told };
         let client = self.record.clients.iter().position(|client| client.user == user);
         let client = client.unwrap_or_else(|| {
             self.record.clients.push(ClientRecord { user: user.to_owned(), entries: Vec::new() });

@@ -1,45 +1,10 @@
 //! The violations that were found: the first few in full, the rest counted.
 
+use super::record::{ChatRecord, SendOutcome, Told};
 use super::violation::Violation;
-use crate::record::{ChatRecord, SendOutcome, Told};
 
 /// Violations that are kept; more are counted.
 const KEPT_MAX: usize = 200;
-
-/// Violations as they are found.
-#[derive(Debug, Default)]
-pub(super) struct CheckFindings {
-    kept: Vec<Violation>,
-    total: usize,
-}
-
-impl CheckFindings {
-    pub(super) fn add(&mut self, violation: Violation) {
-        self.total += 1;
-        if self.kept.len() < KEPT_MAX {
-            self.kept.push(violation);
-        }
-    }
-
-    pub(super) fn verdict(self, record: &ChatRecord) -> Verdict {
-        let mut verdict =
-            Verdict { violations: self.kept, total: self.total, acked: 0, attempts: 0, heard: 0, paged: 0 };
-        for entry in record.clients.iter().flat_map(|client| &client.entries) {
-            match &entry.told {
-                Told::Sent(attempt) => {
-                    verdict.attempts += 1;
-                    if matches!(attempt.outcome, SendOutcome::Acked { dup: _, seq: _ }) {
-                        verdict.acked += 1;
-                    }
-                }
-                Told::Heard { .. } => verdict.heard += 1,
-                Told::Paged { .. } | Told::PagedStale { .. } => verdict.paged += 1,
-                Told::Connected(_) | Told::Parted { .. } | Told::Marker { .. } => {}
-            }
-        }
-        verdict
-    }
-}
 
 /// The judgement over a record.
 #[derive(Debug)]
@@ -59,6 +24,24 @@ pub struct Verdict {
 }
 
 impl Verdict {
+    pub(super) fn new(mut violations: Vec<Violation>, record: &ChatRecord) -> Self {
+        let total = violations.len();
+        violations.truncate(KEPT_MAX);
+        let mut verdict = Self { violations, total, acked: 0, attempts: 0, heard: 0, paged: 0 };
+        for entry in record.clients.iter().flat_map(|client| &client.entries) {
+            match &entry.told {
+                Told::Sent(attempt) => {
+                    verdict.attempts += 1;
+                    verdict.acked += usize::from(matches!(attempt.outcome, SendOutcome::Acked { .. }));
+                }
+                Told::Heard { .. } => verdict.heard += 1,
+                Told::Paged { .. } | Told::PagedStale { .. } => verdict.paged += 1,
+                Told::Connected(_) | Told::Parted { .. } | Told::Marker { .. } => {}
+            }
+        }
+        verdict
+    }
+
     /// Whether every promise was kept.
     pub fn is_clean(&self) -> bool {
         self.total == 0

@@ -3,12 +3,11 @@
 
 use std::collections::HashSet;
 
-use super::findings::CheckFindings;
 use super::index::{Index, SendName};
+use super::record::{RecordEntry, SendOutcome, Told};
 use super::violation::Violation;
-use crate::record::{Entry, SendOutcome, Told};
 
-pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
+pub(super) fn check(index: &Index<'_>, findings: &mut Vec<Violation>) {
     for client in &index.record.clients {
         let mut new: HashSet<SendName<'_>> = HashSet::new();
         for entry in &client.entries {
@@ -18,7 +17,7 @@ pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
                 acknowledgement(index, name, entry, seq, findings);
                 if !dup && !new.insert(name) {
                     let spot = index.spot(&client.user, attempt.room, entry);
-                    findings.add(Violation::NewTwice { spot, cid: attempt.cid.clone(), seq });
+                    findings.push(Violation::NewTwice { spot, cid: attempt.cid.clone(), seq });
                 }
             }
         }
@@ -31,25 +30,25 @@ pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
 fn acknowledgement(
     index: &Index<'_>,
     name: SendName<'_>,
-    entry: &Entry,
+    entry: &RecordEntry,
     seq: u64,
-    findings: &mut CheckFindings,
+    findings: &mut Vec<Violation>,
 ) {
     if !index.references.contains_key(&name.room) {
         return; // That the log is missing was found already.
     }
     let (spot, cid) = (index.spot(name.user, name.room, entry), name.cid.to_owned());
     match index.logged.get(&name) {
-        None => findings.add(Violation::Lost { spot, cid, seq }),
+        None => findings.push(Violation::Lost { spot, cid, seq }),
         Some(logged) if *logged != seq => {
-            findings.add(Violation::Moved { spot, cid, seq, logged: *logged });
+            findings.push(Violation::Moved { spot, cid, seq, logged: *logged });
         }
         Some(_) => {}
     }
 }
 
 /// What is in the log comes behind what it named in `after`.
-fn chain(index: &Index<'_>, name: SendName<'_>, findings: &mut CheckFindings) {
+fn chain(index: &Index<'_>, name: SendName<'_>, findings: &mut Vec<Violation>) {
     let (Some(send), Some(seq)) = (index.sends.get(&name), index.logged.get(&name)) else { return };
     let Some(after) = &send.attempt.after else { return };
     let before = match index.logged.get(&SendName { cid: after, ..name }) {
@@ -57,7 +56,7 @@ fn chain(index: &Index<'_>, name: SendName<'_>, findings: &mut CheckFindings) {
         Some(before) => format!("is at seq {before}"),
         None => "is not in the log".to_owned(),
     };
-    findings.add(Violation::Overtook {
+    findings.push(Violation::Overtook {
         spot: index.spot(name.user, name.room, send.last),
         cid: name.cid.to_owned(),
         seq: *seq,

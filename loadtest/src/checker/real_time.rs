@@ -3,22 +3,21 @@
 
 use std::collections::BTreeMap;
 
-use super::findings::CheckFindings;
-use super::index::{Index, Send, SendName};
+use super::index::{Index, SendAttempts, SendName};
+use super::record::{Moment, RecordEntry, RoomIndex};
 use super::violation::Violation;
-use crate::record::{Entry, Moment, RoomIndex};
 
 struct AckedSend<'a> {
     name: SendName<'a>,
     begin: Moment,
-    ack: &'a Entry,
+    ack: &'a RecordEntry,
     seq: u64,
 }
 
-pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
+pub(super) fn check(index: &Index<'_>, findings: &mut Vec<Violation>) {
     let mut rooms: BTreeMap<RoomIndex, Vec<AckedSend<'_>>> = BTreeMap::new();
     for name in &index.order {
-        if let Some(Send { first_begin, ack: Some((ack, seq)), .. }) = index.sends.get(name) {
+        if let Some(SendAttempts { first_begin, ack: Some((ack, seq)), .. }) = index.sends.get(name) {
             let acked = AckedSend { name: *name, begin: *first_begin, ack, seq: *seq };
             rooms.entry(name.room).or_default().push(acked);
         }
@@ -29,7 +28,7 @@ pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
 }
 
 /// Goes through the sends by the moment they began, beside them by the moment they were acknowledged.
-fn room(index: &Index<'_>, sends: &[AckedSend<'_>], findings: &mut CheckFindings) {
+fn room(index: &Index<'_>, sends: &[AckedSend<'_>], findings: &mut Vec<Violation>) {
     let mut by_begin: Vec<&AckedSend<'_>> = sends.iter().collect();
     by_begin.sort_by_key(|send| send.begin);
     let mut by_end: Vec<&AckedSend<'_>> = sends.iter().collect();
@@ -43,7 +42,7 @@ fn room(index: &Index<'_>, sends: &[AckedSend<'_>], findings: &mut CheckFindings
             }
         }
         if let Some(highest) = highest.filter(|highest| highest.seq >= send.seq) {
-            findings.add(Violation::AgainstTime {
+            findings.push(Violation::AgainstTime {
                 spot: index.spot(send.name.user, send.name.room, send.ack),
                 cid: send.name.cid.to_owned(),
                 seq: send.seq,

@@ -2,7 +2,7 @@
 
 use thiserror::Error;
 
-use crate::record::{Moment, NodeIndex};
+use super::record::{Moment, NodeIndex};
 
 /// Who was told something, where, by whom and when.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -192,7 +192,7 @@ pub enum Violation {
     #[error(
         "{spot}: connected to the end, but heard nothing beyond seq {heard}; seq {acked} was acknowledged"
     )]
-    Deaf {
+    PushesStopped {
         /// The last it heard.
         spot: Spot,
         /// Up to where it heard.

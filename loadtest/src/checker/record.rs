@@ -1,11 +1,11 @@
-//! Everything that clients of a workload asked and received, with times and nodes. [`crate::checker`] judges it.
+//! Everything that clients asked and received, with times and nodes. [`crate::checker`] judges it.
 
 mod clock;
 mod log;
 
+pub use crate::client::ClientPage;
 pub use clock::{Moment, RecordClock};
 pub use log::{FinalLog, ReadBack, Seen, SeenKind, TextHash};
-pub use madang_loadtest::client::ClientPage;
 
 /// Everything that one run of clients was told.
 #[derive(Clone, Debug, Default)]
@@ -22,7 +22,7 @@ pub struct ClientRecord {
     /// Who it is.
     pub user: String,
     /// In the order in which it took notice; only ever added to.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<RecordEntry>,
 }
 
 /// A room of the record, counted from 0.
@@ -41,7 +41,7 @@ impl std::fmt::Display for NodeIndex {
 
 /// One thing that a client was told.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub struct RecordEntry {
     /// By which node.
     pub node: NodeIndex,
     /// When it asked; for pushes, when it heard.

@@ -2,12 +2,11 @@
 
 use std::collections::HashMap;
 
-use super::findings::CheckFindings;
 use super::index::{Index, Reference, SendName};
+use super::record::{FinalLog, ReadBack, RoomIndex, Seen, SeenKind};
 use super::violation::Violation;
-use crate::record::{FinalLog, ReadBack, RoomIndex, Seen, SeenKind};
 
-pub(super) fn check(index: &Index<'_>, read_back: &ReadBack, findings: &mut CheckFindings) {
+pub(super) fn check(index: &Index<'_>, read_back: &ReadBack, findings: &mut Vec<Violation>) {
     for log in &read_back.0 {
         holes(index, log, findings);
         if let Some(reference) = index.references.get(&log.room).filter(|other| other.node != log.node) {
@@ -22,21 +21,19 @@ pub(super) fn check(index: &Index<'_>, read_back: &ReadBack, findings: &mut Chec
     }
 }
 
-/// Only the first hole of a log: behind it every seq is "wrong".
-fn holes(index: &Index<'_>, log: &FinalLog, findings: &mut CheckFindings) {
-    let wrong = log.events.iter().zip(1..).find(|(event, expected)| event.seq != *expected);
-    if let Some((event, expected)) = wrong {
-        findings.add(Violation::Hole {
-            room: index.room(log.room),
-            node: log.node,
-            expected,
-            found: event.seq,
-        });
+/// Every seq that does not follow the one before it.
+fn holes(index: &Index<'_>, log: &FinalLog, findings: &mut Vec<Violation>) {
+    let mut expected = 1;
+    for found in log.events.iter().map(|event| event.seq) {
+        if found != expected {
+            findings.push(Violation::Hole { room: index.room(log.room), node: log.node, expected, found });
+        }
+        expected = found + 1;
     }
 }
 
 /// Only the first difference of two logs: behind it everything may be shifted.
-fn compare(index: &Index<'_>, log: &FinalLog, reference: Reference<'_>, findings: &mut CheckFindings) {
+fn compare(index: &Index<'_>, log: &FinalLog, reference: Reference<'_>, findings: &mut Vec<Violation>) {
     let length = log.events.len().max(reference.events.len());
     let differs = |at: &usize| log.events.get(*at) != reference.events.get(*at);
     let Some(at) = (0..length).find(differs) else { return };
@@ -44,7 +41,7 @@ fn compare(index: &Index<'_>, log: &FinalLog, reference: Reference<'_>, findings
         Some(event) => format!("{event} logged at {} ms", event.at_ms),
         None => "nothing more".to_owned(),
     };
-    findings.add(Violation::LogsDiffer {
+    findings.push(Violation::LogsDiffer {
         room: index.room(log.room),
         node: log.node,
         here: say(log.events.get(at)),
@@ -53,12 +50,12 @@ fn compare(index: &Index<'_>, log: &FinalLog, reference: Reference<'_>, findings
     });
 }
 
-fn doubles(index: &Index<'_>, room: RoomIndex, reference: Reference<'_>, findings: &mut CheckFindings) {
+fn doubles(index: &Index<'_>, room: RoomIndex, reference: Reference<'_>, findings: &mut Vec<Violation>) {
     let mut first_seqs: HashMap<(&str, &str), u64> = HashMap::new();
     for event in reference.events {
         let SeenKind::Message { cid, .. } = &event.what else { continue };
         if let Some(first) = first_seqs.insert((&event.by, cid), event.seq) {
-            findings.add(Violation::Doubled {
+            findings.push(Violation::Doubled {
                 room: index.room(room),
                 node: reference.node,
                 client: event.by.clone(),
@@ -70,20 +67,20 @@ fn doubles(index: &Index<'_>, room: RoomIndex, reference: Reference<'_>, finding
     }
 }
 
-fn sources(index: &Index<'_>, room: RoomIndex, reference: Reference<'_>, findings: &mut CheckFindings) {
+fn sources(index: &Index<'_>, room: RoomIndex, reference: Reference<'_>, findings: &mut Vec<Violation>) {
     for event in reference.events {
         let SeenKind::Message { cid, text } = &event.what else { continue };
         match index.sends.get(&SendName { room, user: &event.by, cid }) {
             Some(send) if send.attempt.text == *text => {
                 if !send.may_be_logged {
-                    findings.add(Violation::RefusedButLogged {
+                    findings.push(Violation::RefusedButLogged {
                         spot: index.spot(&event.by, room, send.last),
                         cid: cid.clone(),
                         seq: event.seq,
                     });
                 }
             }
-            Some(_) | None => findings.add(Violation::NeverSent {
+            Some(_) | None => findings.push(Violation::NeverSent {
                 room: index.room(room),
                 node: reference.node,
                 event: event.to_string(),

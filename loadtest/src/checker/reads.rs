@@ -3,12 +3,11 @@
 
 use std::collections::HashMap;
 
-use super::findings::CheckFindings;
 use super::index::Index;
+use super::record::{ClientPage, ClientRecord, Moment, RecordEntry, RoomIndex, Seen, SendOutcome, Told};
 use super::violation::Violation;
-use crate::record::{ClientPage, ClientRecord, Entry, Moment, RoomIndex, Seen, SendOutcome, Told};
 
-pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
+pub(super) fn check(index: &Index<'_>, findings: &mut Vec<Violation>) {
     for client in &index.record.clients {
         let own = OwnWrites::of(client);
         for entry in &client.entries {
@@ -27,7 +26,7 @@ pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
                     let acked = own.before(*room, entry.begin);
                     if acked > seen {
                         let spot = index.spot(&client.user, *room, entry);
-                        findings.add(Violation::OwnWriteUnseen { spot, seen, acked });
+                        findings.push(Violation::OwnWriteUnseen { spot, seen, acked });
                     }
                 }
                 Told::PagedStale { room, events } => {
@@ -45,14 +44,14 @@ fn shown(
     index: &Index<'_>,
     client: &ClientRecord,
     room: RoomIndex,
-    entry: &Entry,
+    entry: &RecordEntry,
     event: &Seen,
-    findings: &mut CheckFindings,
+    findings: &mut Vec<Violation>,
 ) {
     let Some(reference) = index.references.get(&room) else { return };
     let logged = reference.at(event.seq);
     if logged != Some(event) {
-        findings.add(Violation::ShownOtherwise {
+        findings.push(Violation::ShownOtherwise {
             spot: index.spot(&client.user, room, entry),
             shown: format!("{event} logged at {} ms", event.at_ms),
             logged: logged.map_or_else(
@@ -68,9 +67,9 @@ fn density(
     index: &Index<'_>,
     client: &ClientRecord,
     room: RoomIndex,
-    entry: &Entry,
+    entry: &RecordEntry,
     (page, events): (ClientPage, &[Seen]),
-    findings: &mut CheckFindings,
+    findings: &mut Vec<Violation>,
 ) {
     let first = match page {
         ClientPage::After(after) => Some(after + 1),
@@ -82,7 +81,7 @@ fn density(
     let wrong = events.iter().zip(first..).find(|(event, expected)| event.seq != *expected);
     if let Some((event, expected)) = wrong {
         let spot = index.spot(&client.user, room, entry);
-        findings.add(Violation::HoleInPage { spot, expected, found: event.seq });
+        findings.push(Violation::HoleInPage { spot, expected, found: event.seq });
     }
 }
 

@@ -1,30 +1,35 @@
 //! Compares a record of what clients were told with the final logs of the nodes. Pure; time and memory grow with
 //! the record's length (times a logarithm where moments are sorted).
 //!
-//! All logs of a room must be equal; everything else is compared with the first one. Reading order: `violation.rs`
-//! (what can be wrong), `index.rs` (what the checks look up), then one file for each kind of promise.
+//! Drills and the tests with real processes use it. All logs of a room must be equal; everything else is compared
+//! with the first one. Reading order: `record.rs` (what is judged), `violation.rs` (what can be wrong), `index.rs`
+//! (what the checks look up), then one file for each kind of promise.
 
-mod findings;
 mod heard;
 mod index;
 mod logs;
 mod markers;
 mod reads;
 mod real_time;
+pub mod record;
 mod sends;
+mod verdict;
 mod violation;
 
-pub use findings::Verdict;
+pub use verdict::Verdict;
 pub use violation::{Spot, Violation};
 
-use findings::CheckFindings;
 use index::Index;
-
-use crate::record::{ChatRecord, ReadBack};
+use record::{ChatRecord, ReadBack};
 
 /// Judges a record.
 pub fn check(record: &ChatRecord, read_back: &ReadBack) -> Verdict {
-    let mut findings = CheckFindings::default();
+    Verdict::new(violations(record, read_back), record)
+}
+
+/// All violations of a record.
+pub(crate) fn violations(record: &ChatRecord, read_back: &ReadBack) -> Vec<Violation> {
+    let mut findings = Vec::new();
     let index = Index::new(record, read_back, &mut findings);
     logs::check(&index, read_back, &mut findings);
     sends::check(&index, &mut findings);
@@ -32,5 +37,5 @@ pub fn check(record: &ChatRecord, read_back: &ReadBack) -> Verdict {
     heard::check(&index, &mut findings);
     reads::check(&index, &mut findings);
     markers::check(&index, &mut findings);
-    findings.verdict(record)
+    findings
 }

@@ -2,12 +2,11 @@
 
 use std::collections::HashMap;
 
-use super::findings::CheckFindings;
-use super::violation::{Spot, Violation};
-use crate::record::{
-    Attempt, ChatRecord, ClientRecord, Entry, Moment, NodeIndex, ReadBack, RoomIndex, Seen, SeenKind,
+use super::record::{
+    Attempt, ChatRecord, ClientRecord, Moment, NodeIndex, ReadBack, RecordEntry, RoomIndex, Seen, SeenKind,
     SendOutcome, Told,
 };
+use super::violation::{Spot, Violation};
 
 /// The name of one send: no two sends share one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -19,13 +18,13 @@ pub(super) struct SendName<'a> {
 
 /// All attempts of one send.
 #[derive(Debug)]
-pub(super) struct Send<'a> {
+pub(super) struct SendAttempts<'a> {
     /// When it was first tried.
     pub(super) first_begin: Moment,
     /// The first acknowledgement: which entry, and where the log has it.
-    pub(super) ack: Option<(&'a Entry, u64)>,
+    pub(super) ack: Option<(&'a RecordEntry, u64)>,
     /// The latest attempt.
-    pub(super) last: &'a Entry,
+    pub(super) last: &'a RecordEntry,
     /// What was to be said.
     pub(super) attempt: &'a Attempt,
     /// Whether any attempt may have reached the log.
@@ -52,14 +51,18 @@ pub(super) struct Index<'a> {
     pub(super) record: &'a ChatRecord,
     pub(super) references: HashMap<RoomIndex, Reference<'a>>,
     pub(super) logged: HashMap<SendName<'a>, u64>,
-    pub(super) sends: HashMap<SendName<'a>, Send<'a>>,
+    pub(super) sends: HashMap<SendName<'a>, SendAttempts<'a>>,
     /// The names of `sends` in the order in which they were first answered, so that verdicts come out the
     /// same each time.
     pub(super) order: Vec<SendName<'a>>,
 }
 
 impl<'a> Index<'a> {
-    pub(super) fn new(record: &'a ChatRecord, read_back: &'a ReadBack, findings: &mut CheckFindings) -> Self {
+    pub(super) fn new(
+        record: &'a ChatRecord,
+        read_back: &'a ReadBack,
+        findings: &mut Vec<Violation>,
+    ) -> Self {
         let mut index = Self {
             record,
             references: HashMap::new(),
@@ -74,7 +77,7 @@ impl<'a> Index<'a> {
         index.look_up_log();
         for (number, room) in record.rooms.iter().enumerate() {
             if !index.references.contains_key(&RoomIndex(number)) {
-                findings.add(Violation::NoLog { room: room.clone() });
+                findings.push(Violation::NoLog { room: room.clone() });
             }
         }
         for client in &record.clients {
@@ -93,7 +96,7 @@ impl<'a> Index<'a> {
     }
 
     /// Where and when an entry was told.
-    pub(super) fn spot(&self, user: &str, room: RoomIndex, entry: &Entry) -> Spot {
+    pub(super) fn spot(&self, user: &str, room: RoomIndex, entry: &RecordEntry) -> Spot {
         Spot { client: user.to_owned(), room: self.room(room), node: entry.node, at: entry.end }
     }
 
@@ -120,12 +123,12 @@ impl<'a> Index<'a> {
         }
     }
 
-    fn add_attempt(&mut self, client: &'a ClientRecord, entry: &'a Entry, attempt: &'a Attempt) {
+    fn add_attempt(&mut self, client: &'a ClientRecord, entry: &'a RecordEntry, attempt: &'a Attempt) {
         let name = SendName { room: attempt.room, user: &client.user, cid: &attempt.cid };
         let order = &mut self.order;
         let send = self.sends.entry(name).or_insert_with(|| {
             order.push(name);
-            Send { first_begin: entry.begin, ack: None, last: entry, attempt, may_be_logged: false }
+            SendAttempts { first_begin: entry.begin, ack: None, last: entry, attempt, may_be_logged: false }
         });
         send.first_begin = send.first_begin.min(entry.begin);
         send.last = entry;

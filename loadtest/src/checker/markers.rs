@@ -3,14 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use super::findings::CheckFindings;
 use super::index::Index;
+use super::record::{RecordEntry, RoomIndex, Told};
 use super::violation::Violation;
-use crate::record::{Entry, RoomIndex, Told};
 
-pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
+pub(super) fn check(index: &Index<'_>, findings: &mut Vec<Violation>) {
     for client in &index.record.clients {
-        let mut rooms: BTreeMap<RoomIndex, Vec<(&Entry, u64)>> = BTreeMap::new();
+        let mut rooms: BTreeMap<RoomIndex, Vec<(&RecordEntry, u64)>> = BTreeMap::new();
         for entry in &client.entries {
             if let Told::Marker { room, read_seq } = entry.told {
                 rooms.entry(room).or_default().push((entry, read_seq));
@@ -29,7 +28,7 @@ pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
                 }
                 if found < before {
                     let spot = index.spot(&client.user, room, entry);
-                    findings.add(Violation::MarkerWentBack { spot, before, found });
+                    findings.push(Violation::MarkerWentBack { spot, before, found });
                 }
             }
         }

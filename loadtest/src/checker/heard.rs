@@ -5,10 +5,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::findings::CheckFindings;
 use super::index::Index;
+use super::record::{ClientPage, ClientRecord, Ears, Moment, RecordEntry, RoomIndex, Seen, Told};
 use super::violation::Violation;
-use crate::record::{ClientPage, ClientRecord, Ears, Entry, Moment, RoomIndex, Seen, Told};
 
 /// One room on one connection.
 #[derive(Default)]
@@ -17,7 +16,7 @@ struct Listening<'a> {
     next_push: Option<u64>,
     /// Where the first complete reading of history ended.
     paged_to: Option<u64>,
-    last: Option<&'a Entry>,
+    last: Option<&'a RecordEntry>,
 }
 
 /// One connection.
@@ -26,7 +25,7 @@ struct HeardConnection<'a> {
     rooms: BTreeMap<RoomIndex, Listening<'a>>,
 }
 
-pub(super) fn check(index: &Index<'_>, findings: &mut CheckFindings) {
+pub(super) fn check(index: &Index<'_>, findings: &mut Vec<Violation>) {
     let last_acked = index.last_acked();
     for client in &index.record.clients {
         let mut connection: Option<HeardConnection<'_>> = None;
@@ -66,24 +65,24 @@ impl<'a> Listening<'a> {
         index: &Index<'_>,
         client: &ClientRecord,
         room: RoomIndex,
-        entry: &'a Entry,
+        entry: &'a RecordEntry,
         event: &Seen,
-        findings: &mut CheckFindings,
+        findings: &mut Vec<Violation>,
     ) {
         let found = event.seq;
         let spot = || index.spot(&client.user, room, entry);
         match self.next_push {
             Some(expected) if found > expected => {
-                findings.add(Violation::MissedPush { spot: spot(), expected, found });
+                findings.push(Violation::MissedPush { spot: spot(), expected, found });
             }
             Some(expected) if found < expected => {
-                findings.add(Violation::RepeatedPush { spot: spot(), expected, found });
+                findings.push(Violation::RepeatedPush { spot: spot(), expected, found });
             }
             Some(_) => {}
             None => {
                 self.first_push = Some(found);
                 if let Some(paged) = self.paged_to.filter(|paged| found > paged + 1) {
-                    findings.add(Violation::GapBehindHistory { spot: spot(), paged, pushed: found });
+                    findings.push(Violation::GapBehindHistory { spot: spot(), paged, pushed: found });
                 }
             }
         }
@@ -96,9 +95,9 @@ impl<'a> Listening<'a> {
         index: &Index<'_>,
         client: &ClientRecord,
         room: RoomIndex,
-        entry: &'a Entry,
+        entry: &'a RecordEntry,
         end: u64,
-        findings: &mut CheckFindings,
+        findings: &mut Vec<Violation>,
     ) {
         if self.paged_to.is_some() {
             return;
@@ -107,7 +106,7 @@ impl<'a> Listening<'a> {
         self.last = Some(entry);
         if let Some(pushed) = self.first_push.filter(|pushed| *pushed > end + 1) {
             let spot = index.spot(&client.user, room, entry);
-            findings.add(Violation::GapBehindHistory { spot, paged: end, pushed });
+            findings.push(Violation::GapBehindHistory { spot, paged: end, pushed });
         }
     }
 }
@@ -119,14 +118,14 @@ impl HeardConnection<'_> {
         index: &Index<'_>,
         client: &ClientRecord,
         last_acked: &HashMap<RoomIndex, u64>,
-        findings: &mut CheckFindings,
+        findings: &mut Vec<Violation>,
     ) {
         for (room, listening) in &self.rooms {
             let heard = listening.next_push.map_or(0, |next| next - 1).max(listening.paged_to.unwrap_or(0));
             let acked = last_acked.get(room).copied().unwrap_or(0);
             if let Some(entry) = listening.last.filter(|_| heard < acked) {
                 let spot = index.spot(&client.user, *room, entry);
-                findings.add(Violation::Deaf { spot, heard, acked });
+                findings.push(Violation::PushesStopped { spot, heard, acked });
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use madang_loadtest::client::{ClientEvent, ClientEventKind};
+use crate::client::{ClientEvent, ClientEventKind};
 
 use super::{NodeIndex, RoomIndex};
 
