@@ -25,6 +25,8 @@ mod wire;
 
 mod operations;
 
+mod history;
+
 mod lane;
 
 mod steady;
@@ -36,6 +38,7 @@ pub use connection::{AwaitedReply, ClientConnection, Goodbye, PushFeed, Pushes, 
 pub use error::{ClientError, CloseReason, ServerError};
 pub use follow::{Follower, PushedEvent};
 pub use frame::{Answer, Heard, ServerPush};
+pub use history::{PAGE_MAX, read_log_backwards, read_log_forwards};
 pub use http::{ClientFile, HttpClient, Session, UploadStep};
 pub use lane::{LaneSend, SendLane};
 pub use model::{

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{
-    AwaitedReply, ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, HttpClient,
-    NewRoomOptions, PushFeed, Pushes, SendAck, SendMessage,
+    AwaitedReply, ClientConnection, ClientError, ClientEvent, ClientEventKind, HttpClient, NewRoomOptions,
+    PAGE_MAX, PushFeed, Pushes, SendAck, SendMessage, read_log_backwards, read_log_forwards,
 };
 
 /// How long one command may take.
@@ -59,30 +59,12 @@ impl Person {
 
 /// The whole log of a room, read forwards in pages.
 pub async fn read_forwards(http: &HttpClient, room: &str) -> Vec<ClientEvent> {
-    let mut events: Vec<ClientEvent> = Vec::new();
-    loop {
-        let after = events.last().map_or(0, |event| event.seq);
-        let page = http.history(room, ClientPage::After(after), 200).await.expect("a page");
-        events.extend(page.events);
-        if !page.more {
-            return events;
-        }
-    }
+    read_log_forwards(|page| http.history(room, page, PAGE_MAX)).await.expect("a page")
 }
 
 /// The whole log of a room, read backwards from the newest page.
 pub async fn read_backwards(connection: &ClientConnection, room: &str) -> Vec<ClientEvent> {
-    let (mut pages, mut page) = (Vec::new(), ClientPage::Newest);
-    loop {
-        let found = connection.history(room, page, 200, LIMIT).await.expect("a page");
-        let Some(first) = found.events.first() else { break };
-        page = ClientPage::Before(first.seq);
-        pages.push(found.events);
-        if !found.more {
-            break;
-        }
-    }
-    pages.into_iter().rev().flatten().collect()
+    read_log_backwards(|page| connection.history(room, page, PAGE_MAX, LIMIT)).await.expect("a page")
 }
 
 /// The messages among events, as (seq, user, cid, text).

@@ -18,7 +18,7 @@ use super::one_client::Resident;
 use super::send_queue::SendSchedule;
 use crate::accounts::patiently;
 use crate::chat::{ChatStage, Plan};
-use crate::client::{Backoff, ClientError, ClientEvent, ClientPage, HttpClient, NodeUrls};
+use crate::client::{Backoff, ClientError, ClientEvent, HttpClient, NodeUrls, PAGE_MAX, read_log_forwards};
 use crate::local::KeepFiles;
 
 /// How long everybody may take to get where they are told to go.
@@ -30,8 +30,6 @@ const ARRIVE_WITHIN: Duration = Duration::from_secs(3);
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// Rooms read back at the same time.
 const READS_AT_ONCE: usize = 4;
-/// Most events on a page of history; the protocol's limit.
-const PAGE_MAX: usize = 200;
 
 /// What all drills have in common.
 #[derive(Debug, Clone)]
@@ -246,15 +244,5 @@ fn last_of(log: &[ClientEvent]) -> u64 {
 }
 
 async fn read_log(reader: &HttpClient, room: &str) -> Result<Vec<ClientEvent>, ClientError> {
-    let mut events: Vec<ClientEvent> = Vec::new();
-    loop {
-        let after = last_of(&events);
-        let ask = || reader.history(room, ClientPage::After(after), PAGE_MAX);
-        let page = patiently(HEARD_WITHIN, ask).await?;
-        let is_empty = page.events.is_empty();
-        events.extend(page.events);
-        if !page.more || is_empty {
-            return Ok(events);
-        }
-    }
+    read_log_forwards(|page| patiently(HEARD_WITHIN, move || reader.history(room, page, PAGE_MAX))).await
 }

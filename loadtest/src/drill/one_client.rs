@@ -14,14 +14,12 @@ use super::send_queue::{Letter, Outbox};
 use super::time_away::{Absence, Cause};
 use crate::chat::Payload;
 use crate::client::{
-    ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, ClientResume, Goodbye, PushFeed,
-    Pushes, Rotation, SendAck, SendMessage, ServerPush,
+    ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, ClientResume, Goodbye, PAGE_MAX,
+    PushFeed, Pushes, Rotation, SendAck, SendMessage, ServerPush,
 };
 
 /// Pushes that may wait for one client: far more than come.
 const FEED_MAX: usize = 100_000;
-/// Most events on a page of history; the protocol's limit.
-const PAGE_MAX: usize = 200;
 /// Over this time the departures are spread when everybody is told to go.
 const MARCH: Duration = Duration::from_secs(2);
 /// Sentences that are kept of what must not happen.

@@ -8,8 +8,8 @@ use tokio::sync::watch;
 
 use crate::chat::Payload;
 use crate::client::{
-    Backoff, ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, Follower, PushFeed,
-    PushedEvent, Pushes, ServerPush,
+    Backoff, ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, Follower, PAGE_MAX,
+    PushFeed, PushedEvent, Pushes, ServerPush,
 };
 use crate::scenario::{Hall, PartReporter};
 
@@ -23,8 +23,6 @@ pub(super) const TAKEN: &str = "events";
 pub(super) const FILLED: &str = "pages to fill holes";
 /// Pushes that may wait.
 const FEED_MAX: usize = 50_000;
-/// Events of a page.
-const PAGE_MAX: usize = 200;
 
 /// Where each room's log ends, once nobody says anything more.
 pub(super) type Ends = Arc<HashMap<String, u64>>;

@@ -8,14 +8,12 @@ use tokio::sync::watch;
 
 use super::parts::PartReporter;
 use crate::client::{
-    Backoff, ClientConnection, ClientError, ClientPage, Follower, PushFeed, PushedEvent, Pushes, ServerPush,
-    history_fields,
+    Backoff, ClientConnection, ClientError, ClientPage, Follower, PAGE_MAX, PushFeed, PushedEvent, Pushes,
+    ServerPush, history_fields,
 };
 
 /// Pushes that may wait while a page is read.
 const FEED_MAX: usize = 50_000;
-/// Most events of a page that the protocol allows by default.
-const PAGE_MAX: usize = 200;
 /// How often counts go to the board.
 const TELL_EVERY: Duration = Duration::from_millis(500);
 

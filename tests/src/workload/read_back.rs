@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
-use madang_loadtest::client::ClientPage;
+use madang_loadtest::client::{PAGE_MAX, read_log_forwards};
 
 use crate::people::Person;
 use crate::record::{FinalLog, NodeIndex, ReadBack, RoomIndex, Seen};
@@ -13,8 +13,6 @@ const STALE_AGAIN_AFTER: Duration = Duration::from_millis(100);
 
 /// How long a node may refuse to be read from, when all is healed.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// The most events on a page.
-const PAGE_MAX: usize = 200;
 
 /// Reads every room from every node.
 pub async fn read_back(urls: &[String], reader: &Person, rooms: &[String]) -> ReadBack {
@@ -29,19 +27,16 @@ pub async fn read_back(urls: &[String], reader: &Person, rooms: &[String]) -> Re
 }
 
 async fn read_room(url: &str, reader: &Person, room: &str) -> Vec<Seen> {
-    let http = reader.http(url);
-    let mut events: Vec<Seen> = Vec::new();
-    loop {
-        let after = events.last().map_or(0, |event| event.seq);
-        let page = patiently(PATIENCE, || http.history(room, ClientPage::After(after), PAGE_MAX)).await;
-        if page.as_ref().is_ok_and(|page| page.stale) {
-            tokio::time::sleep(STALE_AGAIN_AFTER).await;
-            continue;
+    let http = &reader.http(url);
+    let current_page = |page| async move {
+        loop {
+            match patiently(PATIENCE, || http.history(room, page, PAGE_MAX)).await {
+                Ok(found) if found.stale => tokio::time::sleep(STALE_AGAIN_AFTER).await,
+                other => return other,
+            }
         }
-        let page = page.unwrap_or_else(|error| panic!("room {room} cannot be read from {url}: {error}"));
-        events.extend(page.events.iter().map(Seen::from));
-        if !page.more {
-            return events;
-        }
-    }
+    };
+    let events = read_log_forwards(current_page).await;
+    let events = events.unwrap_or_else(|error| panic!("room {room} cannot be read from {url}: {error}"));
+    events.iter().map(Seen::from).collect()
 }

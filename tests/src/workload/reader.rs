@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use madang_loadtest::client::{
-    AwaitedReply, ClientConnection, ClientError, ClientEvent, ClientPage, PushFeed, ServerPush,
+    AwaitedReply, ClientConnection, ClientError, ClientEvent, ClientPage, PAGE_MAX, PushFeed, ServerPush,
 };
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -25,8 +25,6 @@ const STALE_AGAIN_AFTER: Duration = Duration::from_millis(100);
 const MARK_EVERY: u64 = 10;
 /// How often a reader makes sure that its node is still there: a frozen one closes nothing.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
-/// The most events on a page.
-const PAGE_MAX: usize = 200;
 
 /// Somebody who listens.
 pub(super) struct WorkloadReader {
