@@ -1,9 +1,10 @@
 //! A client of the protocol `madang.v1+json`, over WebSocket and over HTTP.
 //!
-//! [`ClientConnection`] is one WebSocket; it does not reconnect. [`Steady`] uses it and reconnects by itself. [`SendLane`]
-//! decides what a pipelining sender sends again, and in which order. [`Follower`] decides what a client has to read
-//! of rooms whose events are not all pushed. [`HttpClient`] offers the same operations over HTTP. [`Steady`] and
-//! [`HttpClient`] know all [`NodeUrls`] of a cluster and go to the next one when theirs fails.
+//! [`ClientConnection`] is one WebSocket; it does not reconnect. [`ReconnectingClient`] makes one after the other, and
+//! resumes with a cursor. [`SendLane`] decides what a pipelining sender sends again, and in which order. [`Follower`]
+//! decides what a client has to read of rooms whose events are not all pushed. [`HttpClient`] offers the same
+//! operations over HTTP. [`ReconnectingClient`] and [`HttpClient`] know all [`NodeUrls`] of a cluster and go to the
+//! next one when theirs fails.
 
 mod model;
 
@@ -29,7 +30,7 @@ mod history;
 
 mod lane;
 
-mod steady;
+mod reconnecting;
 
 mod http;
 
@@ -48,5 +49,5 @@ pub use model::{
 pub use nodes::{NodeTurn, NodeUrls, NotANode, Rotation};
 pub(crate) use operations::history_fields;
 pub use operations::{FindMessages, NewRoomOptions, SendMessage};
-pub use steady::{Restarts, RetryPolicy, Steady, SteadyCounts};
+pub use reconnecting::{NewConnection, ReconnectingClient, Restarts, RetryCounts, RetryPolicy};
 pub use trust::{http_builder, trust, trusted_files};

@@ -5,7 +5,8 @@ use std::time::Duration;
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{
     AwaitedReply, ClientConnection, ClientError, ClientEvent, ClientEventKind, HttpClient, NewRoomOptions,
-    PAGE_MAX, PushFeed, Pushes, SendAck, SendMessage, read_log_backwards, read_log_forwards,
+    PAGE_MAX, PushFeed, Pushes, ReconnectingClient, RetryPolicy, SendAck, SendMessage, read_log_backwards,
+    read_log_forwards,
 };
 
 /// How long one command may take.
@@ -33,6 +34,11 @@ impl Person {
     /// HTTP as this person.
     pub fn http(&self, url: &str) -> HttpClient {
         HttpClient::new(url, LIMIT).expect("an HTTP client").with_token(&self.token)
+    }
+
+    /// A client that reconnects among these nodes, and begins at the one of that number.
+    pub fn client(&self, urls: &[String], number: usize, policy: RetryPolicy) -> ReconnectingClient {
+        ReconnectingClient::new(&urls.join(",").parse().expect("addresses"), number, &self.token, policy)
     }
 
     /// Connects without listening.
@@ -85,15 +91,17 @@ pub struct Pipeline {
     pub person: Person,
     /// Where.
     pub room: String,
+    client: ReconnectingClient,
     cids: Vec<String>,
     acks: Vec<SendAck>,
 }
 
 impl Pipeline {
     /// `count` sends, named `<user>-<number>`; the text is the name.
-    pub fn new(person: Person, room: &str, count: usize) -> Self {
+    pub fn new(person: Person, url: &str, room: &str, count: usize) -> Self {
         let cids = (0..count).map(|number| format!("{}-{number}", person.user)).collect();
-        Self { person, room: room.to_owned(), cids, acks: Vec::new() }
+        let client = ReconnectingClient::of_node(url, &person.token, LIMIT);
+        Self { person, room: room.to_owned(), client, cids, acks: Vec::new() }
     }
 
     /// Whether everything was answered.
@@ -108,8 +116,8 @@ impl Pipeline {
 
     /// One connection's worth: pipelines what is unanswered (50 more than it will wait for), takes at most
     /// `acks_max` answers, then cuts the connection. Trouble of any kind ends it early.
-    pub async fn burst(&mut self, url: &str, acks_max: usize) {
-        let Ok(connection) = self.person.connect(url).await else { return };
+    pub async fn burst(&mut self, acks_max: usize) {
+        let Ok((connection, ..)) = self.client.connect(Pushes::Ignored).await else { return };
         let mut waiting: Vec<AwaitedReply> = Vec::new();
         let first = self.acks.len();
         let last = self.cids.len().min(first + acks_max + 50);

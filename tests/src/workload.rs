@@ -4,10 +4,10 @@
 //! node and repeat what was not acknowledged, each message naming the one before it. Readers listen to all rooms,
 //! read what they missed after each reconnect, and move their read markers.
 
-mod failover_client;
 mod phase;
 mod read_back;
 mod reader;
+mod recorder;
 mod writer;
 
 use std::sync::Arc;
@@ -26,9 +26,9 @@ use madang_test_support::wait_for;
 
 use crate::people::{LIMIT, PASSWORD, Person};
 use crate::record::{ChatRecord, ClientRecord, RecordClock, RoomIndex, SendOutcome, Told};
-use failover_client::Roamer;
 use phase::WorkloadStage;
 use reader::WorkloadReader;
+use recorder::Recorder;
 use writer::Writer;
 
 /// How long setting up may be held up by trouble.
@@ -120,15 +120,15 @@ impl Workload {
         let readers = (0..chat.readers).map(|number| enter(home_of(number), names("reader", number), rooms));
         let (writers, readers) = futures_util::join!(writers, join_all(readers));
         for (number, person) in writers.into_iter().enumerate() {
-            let roamer = Roamer::new(urls, number, person, clock);
+            let recorder = Recorder::new(urls, number, person, clock);
             let room = room_of(number);
             let room = (RoomIndex(room), workload.rooms[room].clone());
-            let writer = Writer::new(roamer, room, chat, watched.clone(), Arc::clone(&acked));
+            let writer = Writer::new(recorder, room, chat, watched.clone(), Arc::clone(&acked));
             workload.writers.push(tokio::spawn(writer.run()));
         }
         for (number, person) in readers.into_iter().enumerate() {
-            let roamer = Roamer::new(urls, number, person, clock);
-            let reader = WorkloadReader::new(roamer, workload.rooms.clone(), watched.clone());
+            let recorder = Recorder::new(urls, number, person, clock);
+            let reader = WorkloadReader::new(recorder, workload.rooms.clone(), watched.clone());
             workload.readers.push(tokio::spawn(reader.run()));
         }
         workload

@@ -1,7 +1,7 @@
 //! One WebSocket: commands go out with ids, replies come back to whoever asked, pushes go to a feed.
 //!
 //! A connection never comes back by itself; when it is gone every open and later command is answered
-//! with [`ClientError::Disconnected`]. For one that comes back see `steady.rs`.
+//! with [`ClientError::Disconnected`]. For one that comes back see `reconnecting.rs`.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

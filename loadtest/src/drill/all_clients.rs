@@ -14,11 +14,13 @@ use super::client_control::{ClientBoard, Orders};
 use super::client_report::{ClientDiary, DrillRole};
 use super::faults::Wrong;
 use super::log_faults::{AckedPosition, check_log};
-use super::one_client::Resident;
+use super::one_client::DrillClient;
 use super::send_queue::SendSchedule;
 use crate::accounts::patiently;
 use crate::chat::{ChatStage, Plan};
-use crate::client::{Backoff, ClientError, ClientEvent, HttpClient, NodeUrls, PAGE_MAX, read_log_forwards};
+use crate::client::{
+    Backoff, ClientError, ClientEvent, HttpClient, NodeUrls, PAGE_MAX, RetryPolicy, read_log_forwards,
+};
 use crate::local::KeepFiles;
 
 /// How long everybody may take to get where they are told to go.
@@ -85,8 +87,8 @@ impl DrillCrowd {
         let users = u32::try_from(options.plan.users).unwrap_or(u32::MAX).max(1);
         for user in 0..options.plan.users {
             let role = crowd.role(user, began)?;
-            let resident = Resident::new(role, crowd.orders.subscribe(), Arc::clone(&crowd.board));
-            crowd.running.spawn(resident.live());
+            let client = DrillClient::new(role, crowd.orders.subscribe(), Arc::clone(&crowd.board));
+            crowd.running.spawn(client.live());
             tokio::time::sleep(ARRIVE_WITHIN / users).await;
         }
         crowd.wait("everybody is connected", |board| board.level() == options.plan.users).await?;
@@ -169,9 +171,11 @@ impl DrillCrowd {
             room_starts_after: room.last_seq,
             schedule: plan.sender_number(user).map(schedule),
             text_bytes: self.options.text_bytes,
-            command_timeout: self.options.command_timeout,
-            give_up_after: self.options.give_up_after,
-            backoff: Backoff { cap: Duration::from_secs(3), ..Backoff::default() },
+            policy: RetryPolicy {
+                give_up_after: self.options.give_up_after,
+                backoff: Backoff { cap: Duration::from_secs(3), ..Backoff::default() },
+                ..RetryPolicy::patient(self.options.command_timeout)
+            },
             epoch,
         })
     }

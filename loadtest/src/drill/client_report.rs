@@ -1,12 +1,12 @@
 //! The task of one client of a drill, and what it reports at the end.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use super::received_events::Hearing;
 use super::send_queue::{Ack, SendSchedule};
 use super::time_away::Absence;
 use crate::chat::Faults;
-use crate::client::Backoff;
+use crate::client::RetryPolicy;
 
 /// Positions that are named when a client missed something.
 const POSITIONS_MAX: usize = 5;
@@ -22,11 +22,7 @@ pub(super) struct DrillRole {
     /// When it sends, if it does.
     pub(super) schedule: Option<SendSchedule>,
     pub(super) text_bytes: usize,
-    /// Limit of one attempt.
-    pub(super) command_timeout: Duration,
-    /// Limit of all attempts.
-    pub(super) give_up_after: Duration,
-    pub(super) backoff: Backoff,
+    pub(super) policy: RetryPolicy,
     /// All texts tell time from here.
     pub(super) epoch: Instant,
 }

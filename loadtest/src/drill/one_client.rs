@@ -14,8 +14,8 @@ use super::send_queue::{Letter, Outbox};
 use super::time_away::{Absence, Cause};
 use crate::chat::Payload;
 use crate::client::{
-    ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, ClientResume, Goodbye, PAGE_MAX,
-    PushFeed, Pushes, Rotation, SendAck, SendMessage, ServerPush,
+    ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, ClientResume, PAGE_MAX,
+    PushFeed, Pushes, ReconnectingClient, SendAck, SendMessage, ServerPush,
 };
 
 /// Pushes that may wait for one client: far more than come.
@@ -27,45 +27,38 @@ const COMPLAINTS_MAX: usize = 3;
 
 /// How a stay ended.
 enum Left {
-    Lost,
-    Told,
+    For(Cause),
     Dismissed,
 }
 
 type PendingSend = Pin<Box<dyn Future<Output = Result<(SendAck, Instant), ClientError>> + Send>>;
 
 /// One client.
-pub(super) struct Resident {
+pub(super) struct DrillClient {
     role: DrillRole,
     orders: watch::Receiver<Orders>,
     board: Arc<ClientBoard>,
-    way: Rotation,
+    client: ReconnectingClient,
     marches: u64,
-    cursor: Option<String>,
-    /// What the last node said, if it sent this client away.
-    goodbye: Option<Goodbye>,
     hearing: Hearing,
     outbox: Option<Outbox>,
     absences: Vec<Absence>,
     complaints: Vec<String>,
 }
 
-impl Resident {
+impl DrillClient {
     pub(super) fn new(role: DrillRole, orders: watch::Receiver<Orders>, board: Arc<ClientBoard>) -> Self {
-        let (way, marches) = {
-            let orders = orders.borrow();
-            (orders.way_of(role.user), orders.marches)
-        };
+        let now = orders.borrow().clone();
+        let mut client = ReconnectingClient::new(&now.nodes, role.user, &role.token, role.policy);
+        client.rotation = now.way_of(role.user);
         Self {
             hearing: Hearing::after(role.room_starts_after),
-            outbox: role.schedule.map(|schedule| Outbox::new(schedule, role.give_up_after)),
+            outbox: role.schedule.map(|schedule| Outbox::new(schedule, role.policy.give_up_after)),
             role,
             orders,
             board,
-            way,
-            marches,
-            cursor: None,
-            goodbye: None,
+            client,
+            marches: now.marches,
             absences: Vec::new(),
             complaints: Vec::new(),
         }
@@ -74,9 +67,8 @@ impl Resident {
     /// Lives until it is dismissed or cannot come back.
     pub(super) async fn live(mut self) -> ClientDiary {
         self.obey();
-        let mut left = None;
-        while let Some((connection, mut feed)) = self.come_in(left).await {
-            let how = self.stay(&connection, &mut feed).await;
+        while let Some((connection, mut feed)) = self.come_in().await {
+            let left = self.stay(&connection, &mut feed).await;
             self.board.set_place(self.role.user, None);
             let noticed = Instant::now();
             // What came before the end counts, and the cursor may cover it.
@@ -84,15 +76,13 @@ impl Resident {
             while let Some((at, push)) = feed.next().await {
                 self.hear(at, push);
             }
-            self.cursor = connection.cursor();
-            self.goodbye = connection.goodbye();
-            let cause = match how {
-                Left::Dismissed => break,
-                Left::Lost => Cause::Lost,
-                Left::Told => Cause::Told,
-            };
+            self.client.keep_cursor(&connection);
+            let Left::For(cause) = left else { break };
             self.absences.push(Absence::begins(cause, noticed));
-            left = Some(cause);
+            match cause {
+                Cause::Lost => self.client.move_on(connection.goodbye(), 0).await,
+                Cause::Told => tokio::time::sleep(MARCH.mul_f64(rand::random())).await,
+            }
         }
         self.board.set_talks(self.role.user, false);
         let (acks, given_up) = self.outbox.map(Outbox::close).unwrap_or_default();
@@ -101,26 +91,8 @@ impl Resident {
     }
 
     /// Connects somewhere and catches up; `None` when it is dismissed or has tried for too long.
-    async fn come_in(&mut self, left: Option<Cause>) -> Option<(ClientConnection, PushFeed)> {
-        let deadline = Instant::now() + self.role.give_up_after;
-        // Everybody leaves at the same moment; not everybody may come back at the same.
-        match left {
-            Some(Cause::Lost) => {
-                let wait = match self.goodbye.take() {
-                    Some(goodbye) => {
-                        self.way.go_to(self.way.turn(), &goodbye.nodes);
-                        goodbye.reconnect_after
-                    }
-                    None => {
-                        self.way.go_on(self.way.turn());
-                        Duration::ZERO
-                    }
-                };
-                tokio::time::sleep(wait + self.role.backoff.random_delay(0)).await;
-            }
-            Some(Cause::Told) => tokio::time::sleep(MARCH.mul_f64(rand::random())).await,
-            None => {}
-        }
+    async fn come_in(&mut self) -> Option<(ClientConnection, PushFeed)> {
+        let deadline = self.role.policy.deadline();
         for attempt in 0.. {
             if let Some(Left::Dismissed) = self.obey() {
                 return None;
@@ -132,26 +104,17 @@ impl Resident {
                 Ok(inside) => return Some(inside),
                 Err(error) => error,
             };
-            if !error.is_temporary() || Instant::now() >= deadline {
+            if let Err(error) = self.client.back_off(&error, attempt, deadline).await {
                 self.complain(format!("cannot come in: {error}"));
                 return None;
             }
-            if error.blames_node() {
-                self.way.go_on(self.way.turn());
-            }
-            let wait = error.retry_after().unwrap_or_default();
-            tokio::time::sleep(wait + self.role.backoff.random_delay(attempt)).await;
         }
         None
     }
 
     async fn try_come_in(&mut self) -> Result<(ClientConnection, PushFeed), ClientError> {
-        let (limit, pushes) = (self.role.command_timeout, Pushes::Kept { max: FEED_MAX });
         self.hearing.reconnected();
-        let turn = self.way.turn();
-        let url = self.way.address(turn);
-        let coming = ClientConnection::resume(url, &self.role.token, self.cursor.as_deref(), pushes, limit);
-        let (connection, mut feed, welcome) = coming.await?;
+        let (connection, mut feed, welcome) = self.client.connect(Pushes::Kept { max: FEED_MAX }).await?;
         let connected = Instant::now();
         if matches!(welcome.resume, Some(ClientResume::Limited | ClientResume::Reset)) {
             // Before the feed: what is pushed already lies behind what is to be read.
@@ -165,7 +128,7 @@ impl Resident {
             absence.resume = welcome.resume;
             absence.level = Some(if absence.is_resync() { Instant::now() } else { connected });
         }
-        self.board.set_place(self.role.user, Some(self.way.index(turn)));
+        self.board.set_place(self.role.user, Some(self.client.node_index()));
         Ok((connection, feed))
     }
 
@@ -173,7 +136,7 @@ impl Resident {
     async fn catch_up(&mut self, connection: &ClientConnection) -> Result<(), ClientError> {
         loop {
             let page = ClientPage::After(self.hearing.known());
-            let limit = self.role.command_timeout;
+            let limit = self.role.policy.command_timeout;
             let page = connection.history(&self.role.room, page, PAGE_MAX, limit).await?;
             for event in &page.events {
                 if self.hearing.read(event.seq) {
@@ -198,7 +161,7 @@ impl Resident {
                     Some((at, push)) => self.hear(at, push),
                     None => {
                         self.troubled(Duration::ZERO);
-                        return Left::Lost;
+                        return Left::For(Cause::Lost);
                     }
                 },
                 answered = async { Some(answer.as_mut()?.await) }, if answer.is_some() => {
@@ -222,8 +185,8 @@ impl Resident {
     fn obey(&mut self) -> Option<Left> {
         let orders = self.orders.borrow_and_update();
         let goes = std::mem::replace(&mut self.marches, orders.marches) != orders.marches;
-        if goes || *self.way.nodes() != orders.nodes {
-            self.way = orders.way_of(self.role.user);
+        if goes || *self.client.rotation.nodes() != orders.nodes {
+            self.client.rotation = orders.way_of(self.role.user);
         }
         if let Some(outbox) = &mut self.outbox {
             if let Some(since) = orders.talk_since {
@@ -234,7 +197,7 @@ impl Resident {
             }
             self.board.set_talks(self.role.user, !outbox.is_done());
         }
-        if orders.dismissed { Some(Left::Dismissed) } else { goes.then_some(Left::Told) }
+        if orders.dismissed { Some(Left::Dismissed) } else { goes.then_some(Left::For(Cause::Told)) }
     }
 
     async fn send(&mut self, connection: &ClientConnection) -> Option<PendingSend> {
@@ -244,7 +207,7 @@ impl Resident {
         let cid = format!("{}-{number}", self.role.user);
         let message = SendMessage { room: &self.role.room, cid: &cid, text: &text, after: None };
         let begun = connection.begin_send(message).await;
-        let limit = self.role.command_timeout;
+        let limit = self.role.policy.command_timeout;
         Some(Box::pin(async move { begun?.wait_timed(limit).await }))
     }
 
@@ -257,7 +220,7 @@ impl Resident {
             }
             Err(ClientError::Disconnected(_)) => self.troubled(Duration::ZERO),
             Err(error) if error.is_temporary() => {
-                let jitter = self.role.backoff.random_delay(0);
+                let jitter = self.role.policy.backoff.random_delay(0);
                 self.troubled(error.retry_after().unwrap_or_default() + jitter);
             }
             Err(error) => {

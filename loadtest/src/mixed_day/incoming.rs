@@ -8,8 +8,8 @@ use tokio::sync::watch;
 
 use crate::chat::Payload;
 use crate::client::{
-    Backoff, ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, Follower, PAGE_MAX,
-    PushFeed, PushedEvent, Pushes, ServerPush,
+    ClientConnection, ClientError, ClientEvent, ClientEventKind, ClientPage, Follower, PAGE_MAX, PushFeed,
+    PushedEvent, Pushes, ReconnectingClient, ServerPush,
 };
 use crate::scenario::{Hall, PartReporter};
 
@@ -34,8 +34,7 @@ pub(super) type LiveConnection = watch::Sender<Option<Arc<ClientConnection>>>;
 pub(super) struct Mail {
     /// Number of the person.
     pub(super) user: usize,
-    pub(super) url: String,
-    pub(super) token: String,
+    pub(super) client: ReconnectingClient,
     pub(super) rooms: Vec<Hall>,
     pub(super) line: LiveConnection,
     /// The newest message of others in each room.
@@ -50,9 +49,11 @@ impl Mail {
         self.newest.lock().unwrap_or_else(PoisonError::into_inner).get(room).copied()
     }
 
-    /// The first connection.
+    /// One attempt to connect.
     pub(super) async fn open(&self) -> Result<PushFeed, ClientError> {
-        self.dial(None).await
+        let (connection, feed, _) = self.client.connect(Pushes::Kept { max: FEED_MAX }).await?;
+        self.line.send_replace(Some(Arc::new(connection)));
+        Ok(feed)
     }
 
     /// Listens until `ends` is told and everything up to there was taken.
@@ -189,31 +190,20 @@ impl Mail {
         tell: &PartReporter,
     ) -> Result<PushFeed, ClientError> {
         let last = self.line.send_replace(None);
-        let cursor = match last {
-            Some(connection) => {
-                connection.hang_up();
-                // What came before the end counts, and the cursor may cover it.
-                while let Some((_, push)) = feed.next().await {
-                    self.take(push, follower, tell);
-                }
-                connection.cursor()
+        if let Some(connection) = &last {
+            connection.hang_up();
+            // What came before the end counts, and the cursor may cover it.
+            while let Some((_, push)) = feed.next().await {
+                self.take(push, follower, tell);
             }
-            None => None,
-        };
-        tell.count(LOST, 1);
-        let mut attempt = 0;
-        loop {
-            tokio::time::sleep(Backoff::default().random_delay(attempt)).await;
-            match self.dial(cursor.as_deref()).await {
-                Err(error) if error.is_temporary() => attempt += 1,
-                Err(error) => return Err(error),
-                Ok(feed) => {
-                    // Whatever the cursor did not cover shows by where the logs end.
-                    self.look_at_rooms(follower).await?;
-                    return Ok(feed);
-                }
-            }
+            self.client.keep_cursor(connection);
         }
+        tell.count(LOST, 1);
+        self.client.move_on(last.and_then(|connection| connection.goodbye()), 0).await;
+        let feed = self.client.retry(self.client.policy.deadline(), || self.open()).await?;
+        // Whatever the cursor did not cover shows by where the logs end.
+        self.look_at_rooms(follower).await?;
+        Ok(feed)
     }
 
     async fn look_at_rooms(&self, follower: &mut Follower) -> Result<(), ClientError> {
@@ -225,13 +215,5 @@ impl Mail {
             follower.head(&hall.room, last_seq);
         }
         Ok(())
-    }
-
-    async fn dial(&self, cursor: Option<&str>) -> Result<PushFeed, ClientError> {
-        let pushes = Pushes::Kept { max: FEED_MAX };
-        let (connection, feed, _) =
-            ClientConnection::resume(&self.url, &self.token, cursor, pushes, self.limit).await?;
-        self.line.send_replace(Some(Arc::new(connection)));
-        Ok(feed)
     }
 }

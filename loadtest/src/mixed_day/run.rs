@@ -13,7 +13,7 @@ use super::incoming::Mail;
 use super::person::{DayPerson, Office};
 use super::report::findings;
 use crate::accounts::patiently;
-use crate::client::{ClientRoomKind, NewRoomOptions};
+use crate::client::{ClientRoomKind, NewRoomOptions, ReconnectingClient};
 use crate::flag_values::seconds;
 use crate::scenario::{Crowd, Hall, Part, PartReporter, Record, Setting};
 
@@ -74,8 +74,7 @@ pub async fn run(args: &MixedDayArgs, setting: &Setting) -> anyhow::Result<Recor
         let rooms = [teams.get(user / team), pairs.get(user / 2), Some(&company)];
         let mail = Mail {
             user,
-            url: setting.nodes.home(user).to_owned(),
-            token: session.token.clone(),
+            client: ReconnectingClient::of_node(setting.nodes.home(user), &session.token, setting.limit),
             rooms: rooms.into_iter().flatten().cloned().collect(),
             line: watch::channel(None).0,
             newest: Mutex::default(),

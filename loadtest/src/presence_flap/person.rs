@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use tokio::time::Instant as Moment;
 
-use crate::client::{Backoff, ClientConnection, ClientError, PushFeed, Pushes, ServerPush};
+use crate::client::{ClientConnection, ClientError, PushFeed, Pushes, ReconnectingClient, ServerPush};
 use crate::scenario::PartReporter;
 
 /// News of presence that were heard, frames and bytes that they, and whatever else, came in.
@@ -60,13 +60,11 @@ pub(super) struct Company {
     pub(super) period: Duration,
     /// How long somebody who goes is away.
     pub(super) away: Duration,
-    pub(super) limit: Duration,
 }
 
 /// One person.
 pub(super) struct PresencePerson {
-    pub(super) url: String,
-    pub(super) token: String,
+    pub(super) client: ReconnectingClient,
     pub(super) habit: Habit,
     /// Its place among all, from 0 to 1: acts are spread evenly.
     pub(super) share: f64,
@@ -75,7 +73,8 @@ pub(super) struct PresencePerson {
 
 impl PresencePerson {
     pub(super) async fn live(&self, mut tell: PartReporter) -> anyhow::Result<()> {
-        let (mut connection, mut feed) = self.connect().await?;
+        let connect = || self.client.connect(Pushes::Kept { max: FEED_MAX });
+        let (mut connection, mut feed, _) = connect().await?;
         let company = &self.company;
         let start = tell.in_place().await?;
         let flap = start + company.calm;
@@ -92,7 +91,7 @@ impl PresencePerson {
                 _ => tell.count(BLINKED, 1),
             }
             let asked = Instant::now();
-            (connection, feed) = self.come_back().await?;
+            (connection, feed, _) = self.client.retry(self.client.policy.deadline(), connect).await?;
             tell.done(BACK, asked);
             act = Some(at + company.period);
         }
@@ -144,26 +143,6 @@ impl PresencePerson {
             told = heard;
             if ended {
                 return Ok(());
-            }
-        }
-    }
-
-    async fn connect(&self) -> Result<(ClientConnection, PushFeed), ClientError> {
-        let pushes = Pushes::Kept { max: FEED_MAX };
-        let (connection, feed, _) =
-            ClientConnection::connect(&self.url, &self.token, pushes, self.company.limit).await?;
-        Ok((connection, feed))
-    }
-
-    async fn come_back(&self) -> Result<(ClientConnection, PushFeed), ClientError> {
-        let mut attempt = 0;
-        loop {
-            match self.connect().await {
-                Err(error) if error.is_temporary() => {
-                    tokio::time::sleep(Backoff::default().random_delay(attempt)).await;
-                    attempt += 1;
-                }
-                other => return other,
             }
         }
     }

@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::person::{Company, Habit, PresencePerson};
 use super::report::findings;
+use crate::client::ReconnectingClient;
 use crate::flag_values::{rate, seconds};
 use crate::scenario::{Part, Record, Setting};
 
@@ -49,14 +50,12 @@ pub async fn run(args: &PresenceFlapArgs, setting: &Setting) -> anyhow::Result<R
         after: args.away + Duration::from_secs(2),
         period,
         away: args.away,
-        limit: setting.limit,
     });
     let mut parts: Vec<Part> = Vec::new();
     for user in 0..people {
         let session = crowd.session(user)?;
         let person = PresencePerson {
-            url: setting.nodes.home(user).to_owned(),
-            token: session.token.clone(),
+            client: ReconnectingClient::of_node(setting.nodes.home(user), &session.token, setting.limit),
             habit: Habit::of(user),
             share: user as f64 / people as f64,
             company: Arc::clone(&company),

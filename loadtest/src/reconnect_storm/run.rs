@@ -5,12 +5,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use clap::Args;
-use futures_util::{StreamExt, TryStreamExt};
+use futures_util::{StreamExt, TryFutureExt, TryStreamExt};
 
 use crate::accounts::patiently;
 use crate::client::{
-    Backoff, ClientConnection, ClientError, ClientPage, ClientResume, PushFeed, Pushes, SendMessage,
-    ServerPush,
+    ClientConnection, ClientPage, ClientResume, PushFeed, Pushes, ReconnectingClient, SendMessage,
+    ServerPush, Welcome,
 };
 use crate::flag_values::seconds;
 use crate::goal::Goal;
@@ -53,8 +53,7 @@ pub struct ReconnectStormArgs {
 
 /// One who is cut off.
 struct ReturningClient {
-    url: String,
-    token: String,
+    client: ReconnectingClient,
     hall: Hall,
     calm: Duration,
     jitter: Duration,
@@ -73,8 +72,7 @@ pub async fn run(args: &ReconnectStormArgs, setting: &Setting) -> anyhow::Result
         for user in group {
             let session = crowd.session(user)?;
             let client = ReturningClient {
-                url: setting.nodes.home(user).to_owned(),
-                token: session.token.clone(),
+                client: ReconnectingClient::of_node(setting.nodes.home(user), &session.token, setting.limit),
                 hall: hall.clone(),
                 calm: args.beside.calm,
                 jitter: args.jitter,
@@ -117,14 +115,13 @@ async fn say(
 impl ReturningClient {
     async fn live(&self, mut tell: PartReporter) -> anyhow::Result<()> {
         let pushes = Pushes::Places { max: FEED_MAX };
-        let (connection, mut feed, _) =
-            ClientConnection::connect(&self.url, &self.token, pushes, self.limit).await?;
+        let (connection, mut feed, _) = self.client.connect(pushes).await?;
         let cut = tell.in_place().await? + self.calm;
         tokio::select! {
             () = tokio::time::sleep_until(cut.into()) => {}
             reason = connection.wait_closed() => bail!("a connection was lost before the storm: {reason}"),
         }
-        let cursor = connection.cursor();
+        self.client.keep_cursor(&connection);
         connection.cut().await;
         // Some hear the message of the storm just before they are cut off.
         let mut level = false;
@@ -132,7 +129,10 @@ impl ReturningClient {
             level |= self.is_news(&push);
         }
         tokio::time::sleep(self.jitter.mul_f64(rand::random::<f64>())).await;
-        let (connection, feed, resume) = self.come_back(cursor.as_deref(), cut, &tell).await?;
+        let connect =
+            || self.client.connect(pushes).inspect_err(|error| tell.failed(BACK, REFUSED, cut, error));
+        let (connection, feed, Welcome { resume, .. }) =
+            self.client.retry(self.client.policy.deadline(), connect).await?;
         tell.done(BACK, cut);
         tell.count(BACK, 1);
         if resume != Some(ClientResume::Ok) {
@@ -144,28 +144,6 @@ impl ReturningClient {
         tell.done(LEVEL, cut);
         tell.count(LEVEL, 1);
         Ok(())
-    }
-
-    async fn come_back(
-        &self,
-        cursor: Option<&str>,
-        cut: Instant,
-        tell: &PartReporter,
-    ) -> Result<(ClientConnection, PushFeed, Option<ClientResume>), ClientError> {
-        let mut attempt = 0;
-        loop {
-            let pushes = Pushes::Places { max: FEED_MAX };
-            match ClientConnection::resume(&self.url, &self.token, cursor, pushes, self.limit).await {
-                Ok((connection, feed, welcome)) => return Ok((connection, feed, welcome.resume)),
-                Err(error) if error.is_temporary() => {
-                    tell.failed(BACK, REFUSED, cut, &error);
-                    let wait = error.retry_after().unwrap_or_default();
-                    tokio::time::sleep(wait + Backoff::default().random_delay(attempt)).await;
-                    attempt += 1;
-                }
-                Err(error) => return Err(error),
-            }
-        }
     }
 
     /// Whether it shows the message. Whose cursor is older than the room is told of the room as it is now.

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use super::nick_client::Performer;
-use crate::client::{ClientError, Steady};
+use crate::client::{ClientError, ReconnectingClient};
 use crate::goose_attack::{AttackOptions, Sample, finish, record, run};
 use crate::latency::Latencies;
 
@@ -19,7 +19,7 @@ const SLICE: Duration = Duration::from_secs(1);
 /// One nick.
 pub(super) struct Seat {
     /// Its connection.
-    pub(super) steady: Arc<Steady>,
+    pub(super) client: Arc<ReconnectingClient>,
     /// Its performers, one per room.
     pub(super) performers: Vec<Performer>,
     /// What they did.
@@ -72,15 +72,15 @@ async fn take_seat(user: &mut GooseUser, seats: &Seats) -> TransactionResult {
     let seat = seats.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
     let Some(seat) = seat else { return Ok(()) };
     let started = Instant::now();
-    let connected = seat.steady.connection(started + seat.steady.policy().give_up_after).await;
+    let connected = seat.client.connection(started + seat.client.policy.give_up_after).await;
     let failure =
         connected.err().map(|error| (error.refusal().map_or(0, |refusal| refusal.code), error.to_string()));
     // Also without a connection: the performers then answer their cues with the reason.
     for performer in seat.performers {
         tokio::spawn(performer.play());
     }
-    let steady = Arc::clone(&seat.steady);
-    let keeper = Keeper(tokio::spawn(async move { steady.keep().await }));
+    let client = Arc::clone(&seat.client);
+    let keeper = Keeper(tokio::spawn(async move { client.keep().await }));
     let samples = Arc::new(tokio::sync::Mutex::new(seat.samples));
     user.set_session_data(WatchedNick { samples, _keeper: Arc::new(keeper) });
     record(user, &Sample { operation: "connect", took: started.elapsed(), failure }).await

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tokio::sync::{mpsc, oneshot};
 
 use super::script::Deed;
-use crate::client::{ClientError, LaneSend, SendAck, SendLane, SendMessage, Steady};
+use crate::client::{ClientError, LaneSend, ReconnectingClient, SendAck, SendLane, SendMessage};
 use crate::goose_attack::Sample;
 
 /// What a conductor asks for.
@@ -25,7 +25,7 @@ pub(super) struct Cue {
 /// A place on stage: everything one nick needs in one room.
 pub(super) struct Performer {
     /// The nick's connection.
-    pub(super) steady: Arc<Steady>,
+    pub(super) client: Arc<ReconnectingClient>,
     /// The room.
     pub(super) room: String,
     /// Sends that may be under way.
@@ -67,7 +67,7 @@ impl Performer {
     /// A join or a leave. When an earlier attempt was not answered, being where one wanted to be counts.
     async fn go(&self, operation: &'static str, done: oneshot::Sender<Result<Option<SendAck>, ClientError>>) {
         let started = Instant::now();
-        let (answer, attempts) = self.steady.call::<Value>(operation, &json!({ "room": self.room })).await;
+        let (answer, attempts) = self.client.call::<Value>(operation, &json!({ "room": self.room })).await;
         let result = match answer {
             Ok(_) => Ok(None),
             Err(error) if attempts > 1 && happened_before(operation, &error) => Ok(None),
@@ -118,12 +118,12 @@ impl Performer {
     }
 
     fn new_deadline(&self) -> Instant {
-        Instant::now() + self.steady.policy().give_up_after
+        self.client.policy.deadline()
     }
 
     /// Puts one send in line; its place in the order is taken when this returns.
     async fn begin(&self, send: LaneSend, deadline: Instant) -> impl Future<Output = LaneAnswer> + use<> {
-        let begun = match self.steady.connection(deadline).await {
+        let begun = match self.client.connection(deadline).await {
             Ok(connection) => {
                 let message = SendMessage {
                     room: &self.room,
@@ -135,7 +135,7 @@ impl Performer {
             }
             Err(error) => Err(error),
         };
-        let limit = self.steady.policy().command_timeout;
+        let limit = self.client.policy.command_timeout;
         async move {
             let answer = match begun {
                 Ok(pending) => pending.wait(limit).await,
@@ -162,9 +162,9 @@ impl Performer {
             Err(error) => {
                 // Those behind the first unanswered one go out again together with it, after its pause.
                 if lane.is_first(&send.cid) || !error.is_temporary() {
-                    self.steady.pause(&error, send.earlier_attempts, deadline).await?;
+                    self.client.pause(&error, send.earlier_attempts, deadline).await?;
                 }
-                self.steady.count_retry();
+                self.client.count_retry();
                 lane.troubled(&send.cid);
                 Ok(())
             }

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use crate::accounts::patiently;
 use crate::client::{
-    ClientError, ClientEvent, ClientHistoryPage, ClientPage, HttpClient, PAGE_MAX, Steady, history_fields,
-    read_log_backwards, read_log_forwards,
+    ClientError, ClientEvent, ClientHistoryPage, ClientPage, HttpClient, PAGE_MAX, ReconnectingClient,
+    history_fields, read_log_backwards, read_log_forwards,
 };
 
 /// A room's log as read in each way, oldest event first.
@@ -24,7 +24,7 @@ pub(super) struct Reads {
 impl Reads {
     /// Joins the room and reads it in all ways.
     pub(super) async fn of_room(
-        reader: &Steady,
+        reader: &ReconnectingClient,
         http: &HttpClient,
         room: &str,
         patience: Duration,
@@ -46,12 +46,19 @@ impl Reads {
 }
 
 /// One page over WebSocket.
-async fn history(reader: &Steady, room: &str, page: ClientPage) -> Result<ClientHistoryPage, ClientError> {
+async fn history(
+    reader: &ReconnectingClient,
+    room: &str,
+    page: ClientPage,
+) -> Result<ClientHistoryPage, ClientError> {
     let fields = history_fields(Some(room), page, PAGE_MAX);
     reader.call("history", &fields).await.0
 }
 
 /// The whole log from the newest page back, without joining the room.
-pub(super) async fn read_as_member(reader: &Steady, room: &str) -> Result<Vec<ClientEvent>, ClientError> {
+pub(super) async fn read_as_member(
+    reader: &ReconnectingClient,
+    room: &str,
+) -> Result<Vec<ClientEvent>, ClientError> {
     read_log_backwards(|page| history(reader, room, page)).await
 }

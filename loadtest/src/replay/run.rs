@@ -20,7 +20,7 @@ use super::read_back::{Reads, read_as_member};
 use super::resumed_steps::steps_done;
 use super::script::{Cast, Script};
 use super::setup::{ReplayStage, StagePlan};
-use crate::client::{Backoff, HttpClient, NodeUrls, Restarts, RetryPolicy, Steady};
+use crate::client::{Backoff, HttpClient, NodeUrls, ReconnectingClient, Restarts, RetryPolicy};
 use crate::goose_attack::AttackOptions;
 use crate::irc::ChannelLog;
 use crate::latency::LatencySummary;
@@ -74,8 +74,8 @@ impl ReplayOptions {
     }
 
     /// The user of that number.
-    fn steady(&self, number: usize, token: &str) -> Arc<Steady> {
-        Arc::new(Steady::new(&self.nodes, number, token, self.policy()))
+    fn client(&self, number: usize, token: &str) -> Arc<ReconnectingClient> {
+        Arc::new(ReconnectingClient::new(&self.nodes, number, token, self.policy()))
     }
 }
 
@@ -118,7 +118,7 @@ struct Play<'a> {
 /// What came of playing.
 struct PlayedLogs {
     runs: Vec<FileRun>,
-    nicks: Vec<Arc<Steady>>,
+    nicks: Vec<Arc<ReconnectingClient>>,
     tally: Arc<Tally>,
     took: Duration,
     send: LatencySummary,
@@ -132,7 +132,7 @@ impl Play<'_> {
 
     /// Which steps each room holds already.
     async fn done_before(&self) -> anyhow::Result<Vec<Vec<bool>>> {
-        let host = self.options.steady(0, &self.stage.host.token);
+        let host = self.options.client(0, &self.stage.host.token);
         let mut all = Vec::new();
         for (script, room) in self.scripts.iter().zip(&self.stage.rooms) {
             let events = read_as_member(&host, &room.room)
@@ -193,7 +193,7 @@ impl Play<'_> {
         &self,
         done_before: &[Vec<bool>],
         tally: &Arc<Tally>,
-    ) -> (Vec<Conductor>, Vec<Seat>, Vec<Arc<Steady>>) {
+    ) -> (Vec<Conductor>, Vec<Seat>, Vec<Arc<ReconnectingClient>>) {
         let mut seats: HashMap<usize, (Seat, mpsc::Sender<_>)> = HashMap::new();
         let mut conductors = Vec::new();
         for ((script, room), done) in self.scripts.iter().zip(&self.stage.rooms).zip(done_before) {
@@ -205,12 +205,12 @@ impl Play<'_> {
                 let Some(session) = self.stage.users.get(step.nick) else { continue };
                 let (seat, samples) = seats.entry(step.nick).or_insert_with(|| {
                     let (sender, samples) = mpsc::channel(SAMPLES_MAX);
-                    let steady = self.options.steady(step.nick, &session.token);
-                    (Seat { steady, performers: Vec::new(), samples }, sender)
+                    let client = self.options.client(step.nick, &session.token);
+                    (Seat { client, performers: Vec::new(), samples }, sender)
                 });
                 let (cue, cues) = mpsc::channel::<Cue>(CUES_MAX);
                 seat.performers.push(Performer {
-                    steady: Arc::clone(&seat.steady),
+                    client: Arc::clone(&seat.client),
                     room: room.room.clone(),
                     window: self.options.pipeline.unwrap_or(1),
                     cues,
@@ -228,7 +228,7 @@ impl Play<'_> {
             });
         }
         let seats: Vec<Seat> = seats.into_values().map(|(seat, _)| seat).collect();
-        let nicks = seats.iter().map(|seat| Arc::clone(&seat.steady)).collect();
+        let nicks = seats.iter().map(|seat| Arc::clone(&seat.client)).collect();
         (conductors, seats, nicks)
     }
 
@@ -240,7 +240,7 @@ impl Play<'_> {
     ) -> anyhow::Result<ReplayReport> {
         eprintln!("reading {} rooms back", self.scripts.len());
         let mut files = Vec::new();
-        let reader = self.options.steady(0, &self.stage.reader.token);
+        let reader = self.options.client(0, &self.stage.reader.token);
         // What is read over HTTP comes from another node than what is read over WebSocket.
         let http = http.numbered(1).with_token(&self.stage.reader.token);
         for (((script, room), done), run) in
@@ -248,7 +248,7 @@ impl Play<'_> {
         {
             files.push(self.judge(&reader, &http, script, &room.room, done, run).await);
         }
-        let counts: Vec<_> = played.nicks.iter().map(|steady| steady.counts()).collect();
+        let counts: Vec<_> = played.nicks.iter().map(|client| client.counts()).collect();
         let steps = played.tally.done.load(Ordering::Relaxed);
         let seconds = played.took.as_secs_f64();
         Ok(ReplayReport {
@@ -270,7 +270,7 @@ impl Play<'_> {
 
     async fn judge(
         &self,
-        reader: &Steady,
+        reader: &ReconnectingClient,
         http: &HttpClient,
         script: &Script,
         room: &str,

@@ -9,11 +9,11 @@ use tokio::sync::watch;
 use super::parts::PartReporter;
 use crate::client::{
     Backoff, ClientConnection, ClientError, ClientPage, Follower, PAGE_MAX, PushFeed, PushedEvent, Pushes,
-    ServerPush, history_fields,
+    ReconnectingClient, ServerPush, history_fields,
 };
 
-/// Pushes that may wait while a page is read.
-const FEED_MAX: usize = 50_000;
+/// So many pushes may wait while a page is read.
+const PUSHES: Pushes = Pushes::Places { max: 50_000 };
 /// How often counts go to the board.
 const TELL_EVERY: Duration = Duration::from_millis(500);
 
@@ -54,6 +54,7 @@ struct Taken {
 #[derive(Debug)]
 pub(crate) struct Reader {
     subscription: Subscription,
+    client: ReconnectingClient,
     connection: ClientConnection,
     feed: PushFeed,
     follower: Follower,
@@ -66,11 +67,12 @@ pub(crate) struct Reader {
 impl Reader {
     /// Connects.
     pub(crate) async fn connect(subscription: Subscription) -> Result<Self, ClientError> {
-        let (connection, feed) = dial(&subscription).await?;
+        let client = ReconnectingClient::of_node(&subscription.url, &subscription.token, subscription.limit);
+        let (connection, feed, _) = client.connect(PUSHES).await?;
         let mut follower = Follower::default();
         follower.begin(&subscription.room, subscription.through);
-        let told = Instant::now();
-        Ok(Self { subscription, connection, feed, follower, read_at: None, taken: Taken::default(), told })
+        let (taken, told) = (Taken::default(), Instant::now());
+        Ok(Self { subscription, client, connection, feed, follower, read_at: None, taken, told })
     }
 
     /// Through where everything was taken.
@@ -185,26 +187,14 @@ impl Reader {
     /// After a connection was lost: a new one, and whatever was missed is wanted.
     async fn come_back(&mut self) -> Result<(), ClientError> {
         let room = self.subscription.room.clone();
-        let (mut attempt, mut asked) = (0, Duration::ZERO);
-        let last_seq = loop {
-            tokio::time::sleep(asked + Backoff::default().random_delay(attempt)).await;
-            let back = async {
-                let (connection, feed) = dial(&self.subscription).await?;
-                let last_seq = connection.room(&room, self.subscription.limit).await?.last_seq;
-                Ok::<_, ClientError>((connection, feed, last_seq))
-            };
-            match back.await {
-                Ok((connection, feed, last_seq)) => {
-                    (self.connection, self.feed) = (connection, feed);
-                    break last_seq;
-                }
-                Err(error) if error.is_temporary() || matches!(error, ClientError::Disconnected(_)) => {
-                    asked = error.retry_after().unwrap_or_default();
-                }
-                Err(error) => return Err(error),
-            }
-            attempt += 1;
+        self.client.move_on(self.connection.goodbye(), 0).await;
+        let connect = || async {
+            let (connection, feed, _) = self.client.connect(PUSHES).await?;
+            Ok((connection.room(&room, self.subscription.limit).await?.last_seq, connection, feed))
         };
+        let last_seq;
+        (last_seq, self.connection, self.feed) =
+            self.client.retry(self.client.policy.deadline(), connect).await?;
         self.follower.read(&room, false);
         self.follower.shed(&room, "none", 0);
         self.follower.head(&room, last_seq);
@@ -222,12 +212,4 @@ impl Reader {
         }
         self.told = Instant::now();
     }
-}
-
-async fn dial(subscription: &Subscription) -> Result<(ClientConnection, PushFeed), ClientError> {
-    let Subscription { url, token, limit, .. } = subscription;
-    let pushes = Pushes::Places { max: FEED_MAX };
-    ClientConnection::connect(url, token, pushes, *limit)
-        .await
-        .map(|(connection, feed, _)| (connection, feed))
 }

@@ -15,8 +15,8 @@ use tokio::sync::watch;
 use tokio::time::{Interval, MissedTickBehavior};
 
 use super::WorkloadClient;
-use super::failover_client::{COMMAND_LIMIT, Roamer};
 use super::phase::WorkloadStage;
+use super::recorder::{COMMAND_LIMIT, Recorder};
 use crate::record::{Ears, Moment, RoomIndex, Seen, Told};
 
 /// How long a node that cannot ask the leaders is left alone.
@@ -28,7 +28,7 @@ const PROBE_EVERY: Duration = Duration::from_secs(1);
 
 /// Somebody who listens.
 pub(super) struct WorkloadReader {
-    roamer: Roamer,
+    recorder: Recorder,
     rooms: Vec<String>,
     /// The newest seq that it has, by room.
     known: Vec<u64>,
@@ -48,24 +48,24 @@ struct ReaderAnswer {
 type ReaderAnswers = FuturesUnordered<Pin<Box<dyn Future<Output = ReaderAnswer> + Send>>>;
 
 impl WorkloadReader {
-    pub(super) fn new(roamer: Roamer, rooms: Vec<String>, stage: watch::Receiver<WorkloadStage>) -> Self {
+    pub(super) fn new(recorder: Recorder, rooms: Vec<String>, stage: watch::Receiver<WorkloadStage>) -> Self {
         let mut probe = tokio::time::interval(PROBE_EVERY);
         probe.set_missed_tick_behavior(MissedTickBehavior::Skip);
-        Self { roamer, known: vec![0; rooms.len()], rooms, heard: 0, probe, probed: 0, stage }
+        Self { recorder, known: vec![0; rooms.len()], rooms, heard: 0, probe, probed: 0, stage }
     }
 
     /// Listens until everything was heard, or it is too late for that.
     pub(super) async fn run(mut self) -> WorkloadClient {
         while !self.is_done() {
-            if let Some((connection, feed)) = self.roamer.connect(Ears::Open).await
+            if let Some((connection, feed)) = self.recorder.connect(Ears::Open).await
                 && let Err(error) = self.listen(connection, feed).await
             {
-                self.roamer.judge(&error);
-                self.roamer.leave(error.to_string()).await;
+                self.recorder.judge(&error);
+                self.recorder.leave(error.to_string()).await;
             }
         }
         let unheard = self.unheard();
-        let (record, mut complaints) = self.roamer.into_record();
+        let (record, mut complaints) = self.recorder.into_record();
         complaints.extend(unheard);
         WorkloadClient { record, unanswered: Vec::new(), complaints }
     }
@@ -78,8 +78,8 @@ impl WorkloadReader {
         let sentence = |(room, (known, seq)): (&String, (&u64, &u64))| {
             format!(
                 "{} by way of {} has room {room} up to seq {known} only; seq {seq} was acknowledged",
-                self.roamer.person.user,
-                self.roamer.node()
+                self.recorder.person.user,
+                self.recorder.node()
             )
         };
         behind.map(sentence).collect()
@@ -104,7 +104,7 @@ impl WorkloadReader {
         for room in 0..self.rooms.len() {
             self.read_up(&connection, room).await?;
         }
-        self.roamer.is_served();
+        self.recorder.is_served();
         // Listening goes on while an answer is on its way: a slow answer is no reason to be behind.
         let mut answers = ReaderAnswers::new();
         while !self.is_done() {
@@ -135,12 +135,12 @@ impl WorkloadReader {
     /// Reads what it missed in a room.
     async fn read_up(&mut self, connection: &ClientConnection, room: usize) -> Result<(), ClientError> {
         loop {
-            let (begin, page) = (self.roamer.clock.now(), ClientPage::After(self.known[room]));
+            let (begin, page) = (self.recorder.clock.now(), ClientPage::After(self.known[room]));
             let found = connection.history(&self.rooms[room], page, PAGE_MAX, COMMAND_LIMIT).await?;
             let events: Vec<Seen> = found.events.iter().map(Seen::from).collect();
             if found.stale {
                 let told = Told::PagedStale { room: RoomIndex(room), events };
-                self.roamer.note(begin, self.roamer.clock.now(), told);
+                self.recorder.note(begin, self.recorder.clock.now(), told);
                 tokio::time::sleep(STALE_AGAIN_AFTER).await;
                 continue;
             }
@@ -149,7 +149,7 @@ impl WorkloadReader {
             }
             let more = found.more;
             let told = Told::Paged { room: RoomIndex(room), page, events, more };
-            self.roamer.note(begin, self.roamer.clock.now(), told);
+            self.recorder.note(begin, self.recorder.clock.now(), told);
             if !more {
                 return Ok(());
             }
@@ -159,8 +159,8 @@ impl WorkloadReader {
     /// Notes an event down. Answers its room when it is time to move the marker there.
     fn hear(&mut self, at: Instant, event: &ClientEvent) -> Option<usize> {
         let room = self.rooms.iter().position(|room| *room == event.room)?;
-        let at = self.roamer.clock.at(at);
-        self.roamer.note(at, at, Told::Heard { room: RoomIndex(room), event: Seen::from(event) });
+        let at = self.recorder.clock.at(at);
+        self.recorder.note(at, at, Told::Heard { room: RoomIndex(room), event: Seen::from(event) });
         self.known[room] = event.seq.max(self.known[room]);
         self.heard += 1;
         self.heard.is_multiple_of(MARK_EVERY).then_some(room)
@@ -175,7 +175,7 @@ impl WorkloadReader {
         room: usize,
         answers: &mut ReaderAnswers,
     ) -> Result<(), ClientError> {
-        let begin = self.roamer.clock.now();
+        let begin = self.recorder.clock.now();
         let reply = connection.begin(operation, &fields).await?;
         answers.push(Box::pin(answered(room, begin, reply)));
         Ok(())
@@ -192,7 +192,7 @@ impl WorkloadReader {
             ClientError::Protocol(format!("a member has no read marker in {}", self.rooms[answer.room]))
         })?;
         let told = Told::Marker { room: RoomIndex(answer.room), read_seq };
-        self.roamer.note(answer.begin, self.roamer.clock.at(at), told);
+        self.recorder.note(answer.begin, self.recorder.clock.at(at), told);
         Ok(())
     }
 }

@@ -17,8 +17,8 @@ use serde_json::json;
 use tokio::sync::watch;
 use tokio::time::{Interval, MissedTickBehavior};
 
-use super::failover_client::{COMMAND_LIMIT, Roamer, is_no_good, outcome_of};
 use super::phase::WorkloadStage;
+use super::recorder::{COMMAND_LIMIT, Recorder, is_no_good, outcome_of};
 use super::{Chat, WorkloadClient};
 use crate::record::{Attempt, Ears, Moment, RoomIndex, Seen, SendOutcome, TextHash, Told};
 
@@ -29,7 +29,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 
 /// Somebody who writes.
 pub(super) struct Writer {
-    roamer: Roamer,
+    recorder: Recorder,
     room: RoomIndex,
     room_id: String,
     lane: SendLane<String>,
@@ -52,7 +52,7 @@ type WriterAnswers = FuturesUnordered<Pin<Box<dyn Future<Output = WriterAnswer> 
 
 impl Writer {
     pub(super) fn new(
-        roamer: Roamer,
+        recorder: Recorder,
         (room, room_id): (RoomIndex, String),
         chat: Chat,
         stage: watch::Receiver<WorkloadStage>,
@@ -61,7 +61,7 @@ impl Writer {
         let mut beat = tokio::time::interval(Duration::from_secs(1) / chat.sends_per_second.max(1));
         beat.set_missed_tick_behavior(MissedTickBehavior::Skip);
         Self {
-            roamer,
+            recorder,
             room,
             room_id,
             lane: SendLane::new(chat.window),
@@ -78,19 +78,22 @@ impl Writer {
     /// Writes until it is told to end and everything is answered, or it is too late for that.
     pub(super) async fn run(mut self) -> WorkloadClient {
         while !self.is_done() {
-            if let Some((connection, _)) = self.roamer.connect(Ears::Shut).await
+            if let Some((connection, _)) = self.recorder.connect(Ears::Shut).await
                 && let Some(why) = self.talk(connection).await
             {
                 self.last_trouble = Some(why.clone());
-                self.roamer.leave(why).await;
+                self.recorder.leave(why).await;
             }
         }
         let trouble = self.last_trouble.as_deref().unwrap_or("nothing");
         let unanswered = self.lane.give_up().into_iter().map(|cid| {
-            format!("{} in room {}: cid {cid}; heard last: {trouble}", self.roamer.person.user, self.room_id)
+            format!(
+                "{} in room {}: cid {cid}; heard last: {trouble}",
+                self.recorder.person.user, self.room_id
+            )
         });
         let unanswered = unanswered.collect();
-        let (record, complaints) = self.roamer.into_record();
+        let (record, complaints) = self.recorder.into_record();
         WorkloadClient { record, unanswered, complaints }
     }
 
@@ -130,7 +133,7 @@ impl Writer {
     /// A new message, if there is to be one and the window allows it.
     fn say(&mut self) {
         if matches!(*self.stage.borrow(), WorkloadStage::Talking) && self.lane.has_space() {
-            let cid = format!("{}-{}", self.roamer.person.user, self.said);
+            let cid = format!("{}-{}", self.recorder.person.user, self.said);
             let text = format!("{cid} 안녕 {}", "마당".repeat(usize::try_from(self.said % 50).unwrap_or(0)));
             self.lane.push(cid.clone(), text, cid);
             self.said += 1;
@@ -152,7 +155,7 @@ impl Writer {
                 text: &send.text,
                 after: send.after.as_deref(),
             };
-            let begin = self.roamer.clock.now();
+            let begin = self.recorder.clock.now();
             match connection.begin_send(message).await {
                 Ok(reply) => answers.push(Box::pin(sent(send, begin, reply))),
                 Err(error) => {
@@ -166,7 +169,7 @@ impl Writer {
 
     /// Asks for the newest page, on which the client's own messages must be.
     async fn look(&self, connection: &ClientConnection, answers: &mut WriterAnswers) -> Option<String> {
-        let begin = self.roamer.clock.now();
+        let begin = self.recorder.clock.now();
         match connection.begin("history", &json!({ "room": self.room_id, "limit": 200 })).await {
             Ok(reply) => {
                 answers.push(Box::pin(looked(begin, reply)));
@@ -206,18 +209,18 @@ impl Writer {
                         self.lane.answered(&send.cid);
                         self.acked += 1;
                         self.everybodys_acked.fetch_add(1, Ordering::Relaxed);
-                        self.roamer.is_served();
-                        (SendOutcome::Acked { seq: ack.seq, dup: ack.dup }, self.roamer.clock.at(at), None)
+                        self.recorder.is_served();
+                        (SendOutcome::Acked { seq: ack.seq, dup: ack.dup }, self.recorder.clock.at(at), None)
                     }
                     Err(error) => {
                         self.lane.troubled(&send.cid);
-                        self.roamer.judge(&error);
-                        (outcome_of(&error), self.roamer.clock.now(), Some(error))
+                        self.recorder.judge(&error);
+                        (outcome_of(&error), self.recorder.clock.now(), Some(error))
                     }
                 };
                 let text = TextHash::of(&send.text);
                 let attempt = Attempt { room: self.room, cid: send.cid, text, after: send.after, outcome };
-                self.roamer.note(begin, end, Told::Sent(attempt));
+                self.recorder.note(begin, end, Told::Sent(attempt));
                 error
             }
             WriterAnswer::Looked { begin, result: Ok((page, at)) } => {
@@ -226,11 +229,11 @@ impl Writer {
                     true => Told::PagedStale { room, events },
                     false => Told::Paged { room, page: ClientPage::Newest, events, more: page.more },
                 };
-                self.roamer.note(begin, self.roamer.clock.at(at), told);
+                self.recorder.note(begin, self.recorder.clock.at(at), told);
                 None
             }
             WriterAnswer::Looked { result: Err(error), .. } => {
-                self.roamer.judge(&error);
+                self.recorder.judge(&error);
                 Some(error)
             }
         }

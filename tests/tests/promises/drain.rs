@@ -4,9 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use madang_loadtest::client::{
-    Backoff, ClientConnection, Goodbye, HttpClient, NodeUrls, PushFeed, Pushes, Restarts, RetryPolicy, Steady,
-};
+use madang_loadtest::client::{ClientConnection, Goodbye, HttpClient, PushFeed, Pushes, RetryPolicy};
 use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::people::{LIMIT, PASSWORD, Person};
@@ -133,19 +131,13 @@ async fn clients_are_told_at_once_where_they_can_go() {
 async fn a_client_goes_where_it_is_sent() {
     let mut cluster = three().await;
     let urls = cluster.urls();
-    let nodes: NodeUrls = urls.join(",").parse().unwrap();
     let minji = Person::sign_up(&urls[0], "minji").await;
-    let policy = RetryPolicy {
-        command_timeout: LIMIT,
-        give_up_after: LIMIT,
-        restarts: Restarts::Tolerated,
-        backoff: Backoff::default(),
-    };
-    let steady = Steady::new(&nodes, 0, &minji.token, policy);
-    let before = steady.connection(Instant::now() + LIMIT).await.unwrap();
-    assert_eq!(steady.address(), urls[0]);
+    let policy = RetryPolicy { give_up_after: LIMIT, ..RetryPolicy::patient(LIMIT) };
+    let client = minji.client(&urls, 0, policy);
+    let before = client.connection(Instant::now() + LIMIT).await.unwrap();
+    assert_eq!(client.address(), urls[0]);
     assert!(cluster.node_mut(0).stop().await.success());
     let sent_to = before.goodbye().expect("a drain push").nodes;
-    steady.connection(Instant::now() + LIMIT).await.unwrap();
-    assert_eq!((steady.address(), steady.counts().reconnects), (sent_to[0].as_str(), 1));
+    client.connection(Instant::now() + LIMIT).await.unwrap();
+    assert_eq!((client.address(), client.counts().reconnects), (sent_to[0].as_str(), 1));
 }

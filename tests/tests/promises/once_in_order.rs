@@ -20,10 +20,9 @@ async fn pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order() {
     for number in 0..CLIENTS {
         let person = Person::sign_up(&node.url, &format!("client{number}")).await;
         person.http(&node.url).join(&room).await.unwrap();
-        pipelines.push(Pipeline::new(person, &room, SENDS));
+        pipelines.push(Pipeline::new(person, &node.url, &room, SENDS));
     }
     let address = node.address().to_owned();
-    let url = node.url.clone();
     let kills = tokio::spawn(async move {
         for _ in 0..3 {
             tokio::time::sleep(Duration::from_millis(400)).await;
@@ -33,13 +32,12 @@ async fn pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order() {
         (node, dir)
     });
     let sending = pipelines.into_iter().enumerate().map(|(number, mut pipeline)| {
-        let url = url.clone();
         tokio::spawn(async move {
             let mut round = 0;
             while !pipeline.is_done() {
                 assert!(round < 2_000, "{} gets nowhere", pipeline.person.user);
                 // Every client cuts its connection after another number of answers.
-                pipeline.burst(&url, 3 + (number * 7 + round * 5) % 11).await;
+                pipeline.burst(3 + (number * 7 + round * 5) % 11).await;
                 round += 1;
                 tokio::time::sleep(Duration::from_millis(30)).await;
             }

@@ -20,12 +20,11 @@ async fn acked_messages_lost(settings: &[(&str, &str)]) -> Option<(usize, usize)
     assert!(status.success(), "{status}");
     let node = Node::start(&data, settings).await;
 
-    let url = node.url.clone();
-    let mut pipeline = Pipeline::new(host.clone(), &room, 200_000);
+    let mut pipeline = Pipeline::new(host.clone(), &node.url, &room, 200_000);
     let sending = tokio::spawn(async move {
         let end = Instant::now() + Duration::from_secs(2);
         while Instant::now() < end {
-            pipeline.burst(&url, 200).await;
+            pipeline.burst(200).await;
         }
         pipeline.acked()
     });

@@ -5,9 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use madang_loadtest::accounts::patiently;
-use madang_loadtest::client::{
-    Backoff, ClientConnection, HttpClient, NodeUrls, PushFeed, Restarts, RetryPolicy, ServerPush, Steady,
-};
+use madang_loadtest::client::{ClientConnection, HttpClient, PushFeed, RetryPolicy, ServerPush};
 use madang_test_support::wait_for;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
@@ -108,16 +106,10 @@ async fn who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_
 
 /// People whose clients come back wherever they are sent.
 fn keep_connected(cluster: &TestCluster, people: &[Person]) -> JoinSet<()> {
-    let nodes: NodeUrls = cluster.urls().join(",").parse().expect("addresses");
-    let policy = RetryPolicy {
-        command_timeout: LIMIT,
-        give_up_after: WHOLE_WITHIN,
-        restarts: Restarts::Tolerated,
-        backoff: Backoff::default(),
-    };
+    let policy = RetryPolicy { give_up_after: WHOLE_WITHIN, ..RetryPolicy::patient(LIMIT) };
     let mut clients = JoinSet::new();
     for (number, person) in people.iter().enumerate() {
-        let client = Steady::new(&nodes, number, &person.token, policy);
+        let client = person.client(&cluster.urls(), number, policy);
         clients.spawn(async move {
             let error = client.keep().await;
             panic!("a client gave up: {error}");

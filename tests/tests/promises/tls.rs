@@ -4,9 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use madang_loadtest::client::{
-    Backoff, ClientConnection, NodeUrls, Pushes, Restarts, RetryPolicy, Steady, http_builder, trust,
-};
+use madang_loadtest::client::{ClientConnection, Pushes, RetryPolicy, http_builder, trust};
 use madang_tests::authority::Authority;
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
@@ -53,19 +51,13 @@ async fn a_ring_under_tls_names_itself_so_and_its_clients_follow() {
     }
 
     // A client goes where it is sent.
-    let policy = RetryPolicy {
-        command_timeout: LIMIT,
-        give_up_after: LIMIT,
-        restarts: Restarts::Tolerated,
-        backoff: Backoff::default(),
-    };
-    let nodes: NodeUrls = urls.join(",").parse().unwrap();
-    let steady = Steady::new(&nodes, 0, &minji.token, policy);
-    let before = steady.connection(Instant::now() + LIMIT).await.unwrap();
-    assert_eq!(steady.address(), urls[0]);
+    let policy = RetryPolicy { give_up_after: LIMIT, ..RetryPolicy::patient(LIMIT) };
+    let client = minji.client(&urls, 0, policy);
+    let before = client.connection(Instant::now() + LIMIT).await.unwrap();
+    assert_eq!(client.address(), urls[0]);
     assert!(cluster.node_mut(0).stop().await.success());
     let sent_to = before.goodbye().expect("a drain push").nodes;
     assert_eq!(sent_to.iter().collect::<BTreeSet<_>>(), urls[1..].iter().collect());
-    steady.connection(Instant::now() + LIMIT).await.unwrap();
-    assert_eq!((steady.address(), steady.counts().reconnects), (sent_to[0].as_str(), 1));
+    client.connection(Instant::now() + LIMIT).await.unwrap();
+    assert_eq!((client.address(), client.counts().reconnects), (sent_to[0].as_str(), 1));
 }

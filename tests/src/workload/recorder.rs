@@ -1,8 +1,10 @@
-//! A client that goes to the next node after an error and records everything it is told.
+//! Records everything that one client of the workload is told, and on which node.
 
 use std::time::Duration;
 
-use madang_loadtest::client::{Backoff, ClientConnection, ClientError, PushFeed, Pushes};
+use madang_loadtest::client::{
+    Backoff, ClientConnection, ClientError, PushFeed, Pushes, ReconnectingClient, RetryPolicy,
+};
 
 use crate::people::Person;
 use crate::record::{ClientRecord, Ears, Moment, NodeIndex, RecordClock, RecordEntry, SendOutcome, Told};
@@ -14,34 +16,28 @@ const PUSHES_MAX: usize = 100_000;
 /// Odd answers that are kept; a client that gets one gets many.
 const COMPLAINTS_MAX: usize = 5;
 
-/// One user's way through the nodes.
-pub(super) struct Roamer {
+/// One user's client and its record.
+pub(super) struct Recorder {
     pub(super) person: Person,
     pub(super) clock: RecordClock,
     pub(super) complaints: Vec<String>,
-    urls: Vec<String>,
-    at: usize,
+    client: ReconnectingClient,
     failures: u32,
     entries: Vec<RecordEntry>,
 }
 
-impl Roamer {
+impl Recorder {
     /// Begins at the node of that number, counted around.
     pub(super) fn new(urls: &[String], begin: usize, person: Person, clock: RecordClock) -> Self {
-        Self {
-            person,
-            clock,
-            complaints: Vec::new(),
-            urls: urls.to_vec(),
-            at: begin % urls.len(),
-            failures: 0,
-            entries: Vec::new(),
-        }
+        let backoff = Backoff { base: Duration::from_millis(100), cap: Duration::from_secs(1) };
+        let policy = RetryPolicy { backoff, ..RetryPolicy::patient(COMMAND_LIMIT) };
+        let client = person.client(urls, begin % urls.len(), policy);
+        Self { person, clock, complaints: Vec::new(), client, failures: 0, entries: Vec::new() }
     }
 
     /// Where it is.
     pub(super) fn node(&self) -> NodeIndex {
-        NodeIndex(self.at)
+        NodeIndex(self.client.node_index())
     }
 
     /// Connects to the node it is at; otherwise waits a little and goes to the next.
@@ -51,8 +47,7 @@ impl Roamer {
             Ears::Shut => Pushes::Ignored,
         };
         let begin = self.clock.now();
-        let url = &self.urls[self.at];
-        match ClientConnection::connect(url, &self.person.token, pushes, COMMAND_LIMIT).await {
+        match self.client.connect(pushes).await {
             Ok((connection, feed, _)) => {
                 self.note(begin, self.clock.now(), Told::Connected(ears));
                 Some((connection, feed))
@@ -100,10 +95,8 @@ impl Roamer {
     }
 
     async fn move_on(&mut self) {
-        let backoff = Backoff { base: Duration::from_millis(100), cap: Duration::from_secs(1) };
-        tokio::time::sleep(backoff.random_delay(self.failures)).await;
+        self.client.move_on(None, self.failures).await;
         self.failures = self.failures.saturating_add(1);
-        self.at = (self.at + 1) % self.urls.len();
     }
 }
 
