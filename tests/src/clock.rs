@@ -5,6 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use madang_test_support::skip;
 use tempfile::TempDir;
 
 /// Where Debian puts the library, below a folder for the machine's kind.
@@ -17,15 +18,17 @@ pub struct NodeClock {
 }
 
 impl NodeClock {
-    /// One that is so many seconds ahead.
-    pub fn ahead(seconds: u32) -> Self {
+    /// One that is so many seconds ahead. `None` without libfaketime: the test is skipped.
+    pub fn ahead(seconds: u32) -> Option<Self> {
         let folders = fs::read_dir("/usr/lib").expect("/usr/lib");
         let mut libraries = folders.filter_map(|folder| Some(folder.ok()?.path().join(LIBRARY)));
-        let library = libraries.find(|library| library.exists());
-        let library = library.expect("libfaketime is missing: `deploy/setup.sh test` installs it");
+        let Some(library) = libraries.find(|library| library.exists()) else {
+            skip("libfaketime, which `deploy/setup.sh test` installs");
+            return None;
+        };
         let clock = Self { home: tempfile::tempdir().expect("a temporary directory"), library };
         clock.set_ahead(seconds);
-        clock
+        Some(clock)
     }
 
     /// Sets it. Nodes see it within a second or two.

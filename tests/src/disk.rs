@@ -5,6 +5,8 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use madang_test_support::skip;
+
 use crate::command::run;
 use crate::leftover;
 
@@ -18,8 +20,13 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// Makes and mounts a disk of `mib` MiB; `None`, with the reason on stderr, where that is not allowed.
+    /// Makes and mounts a disk of `mib` MiB; `None` where that is not allowed: the test is skipped.
     pub fn new(mib: u32) -> Option<Self> {
+        Self::try_new(mib).map_err(skip).ok()
+    }
+
+    /// As [`Disk::new`], for a test that goes on without it. Errors: what is missing.
+    pub fn try_new(mib: u32) -> Result<Self, String> {
         sweep();
         let home = tempfile::Builder::new().prefix(&leftover::name(PREFIX, "")).tempdir();
         let home = home.expect("a temporary directory");
@@ -30,8 +37,8 @@ impl Disk {
         let disk = Self { image, mount, _home: home };
         let made = run("mkfs.ext4", &["-q", "-F", "-m", "0", &disk.image.to_string_lossy()]);
         match made.and_then(|_| disk.plug_in()) {
-            Ok(()) => Some(disk),
-            Err(why) => skip(&why),
+            Ok(()) => Ok(disk),
+            Err(why) => Err(format!("root and loop devices ({why})")),
         }
     }
 
@@ -106,9 +113,4 @@ fn sweep() {
             let _ = fs::remove_dir(home);
         }
     }
-}
-
-fn skip(why: &str) -> Option<Disk> {
-    eprintln!("SKIPPED: no disk of our own to test with (needs root and loop devices): {why}");
-    None
 }

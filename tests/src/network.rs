@@ -9,6 +9,7 @@ mod namespace;
 use std::net::Ipv4Addr;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use madang_test_support::skip;
 use namespace::Namespace;
 
 use crate::command::{is_root, run};
@@ -38,16 +39,18 @@ pub struct Network {
 }
 
 impl Network {
-    /// So many hosts; `None`, with the reason on stderr, where that is not allowed.
+    /// So many hosts; `None` where that is not allowed: the test is skipped.
     pub fn new(hosts: usize) -> Option<Self> {
+        Self::try_new(hosts).map_err(skip).ok()
+    }
+
+    /// As [`Network::new`], for a test that goes on without it. Errors: what is missing.
+    pub fn try_new(hosts: usize) -> Result<Self, String> {
         if !is_root() {
-            return skip("we are not root");
+            return Err("root, for network namespaces".to_owned());
         }
         namespace::sweep();
-        match Self::build(hosts) {
-            Ok(network) => Some(network),
-            Err(why) => skip(&why),
-        }
+        Self::build(hosts).map_err(|why| format!("network namespaces and iproute2 ({why})"))
     }
 
     /// How many hosts there are.
@@ -178,9 +181,4 @@ fn free_subnet(wish: u32) -> Result<u8, String> {
         }
     }
     Err("all 256 subnets of 198.18.0.0/16 are in use".to_owned())
-}
-
-fn skip(why: &str) -> Option<Network> {
-    eprintln!("SKIPPED: no network of our own to test with (needs root and network namespaces): {why}");
-    None
 }

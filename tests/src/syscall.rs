@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use madang_test_support::wait_for;
+use madang_test_support::{skip, wait_for};
 
 /// A process whose system calls fail or drag for as long as this lives.
 pub struct Failing {
@@ -14,19 +14,33 @@ pub struct Failing {
 }
 
 impl Failing {
-    /// From now on every `call` of the process fails with `error`, such as `EIO`. `None`, with the reason on
-    /// stderr, where that is not possible.
+    /// From now on every `call` of the process fails with `error`, such as `EIO`. `None` where that is not possible:
+    /// the test is skipped.
     pub async fn start(pid: u32, call: &str, error: &str) -> Option<Self> {
+        Self::try_start(pid, call, error).await.map_err(skip).ok()
+    }
+
+    /// As [`Failing::start`]. Errors: what is missing.
+    pub async fn try_start(pid: u32, call: &str, error: &str) -> Result<Self, String> {
         Self::attach(pid, call, &format!("error={error}")).await
     }
 
-    /// From now on every `call` of the process takes this much longer. `None`, with the reason on stderr,
-    /// where that is not possible.
-    pub async fn drag(pid: u32, call: &str, delay: Duration) -> Option<Self> {
+    /// From now on every `call` of the process takes this much longer. Errors: what is missing.
+    pub async fn try_drag(pid: u32, call: &str, delay: Duration) -> Result<Self, String> {
         Self::attach(pid, call, &format!("delay_enter={}", delay.as_micros())).await
     }
 
-    async fn attach(pid: u32, call: &str, instead: &str) -> Option<Self> {
+    /// Tries it on a process that does nothing: for a test that needs it in the middle of a schedule. Errors: what is
+    /// missing.
+    pub async fn probe() -> Result<(), String> {
+        let mut idle = Command::new("cat").stdin(Stdio::piped()).spawn().expect("cat starts");
+        let attached = Self::try_start(idle.id(), "fdatasync", "EIO").await.map(drop);
+        // Closes its input, which ends it.
+        idle.wait().expect("cat ends");
+        attached
+    }
+
+    async fn attach(pid: u32, call: &str, instead: &str) -> Result<Self, String> {
         let home = tempfile::tempdir().expect("a temporary directory");
         let said = home.path().join("said");
         let spawned = Command::new("strace")
@@ -36,21 +50,17 @@ impl Failing {
             .stdin(Stdio::null())
             .stderr(File::create(&said).expect("a file for strace's messages"))
             .spawn();
-        let strace = match spawned {
-            Ok(strace) => strace,
-            Err(error) => return skip(&error.to_string()),
-        };
+        let strace = spawned.map_err(|error| format!("strace ({error})"))?;
         let mut failing = Self { strace, home };
         let attached = wait_for("strace is attached", Duration::from_secs(30), || {
-            let said = fs::read_to_string(&said).unwrap_or_default();
             let ended = failing.strace.try_wait().expect("strace can be waited for").is_some();
-            let attached = said.contains("attached");
-            async move { (ended || attached).then_some(if ended { Err(said) } else { Ok(()) }) }
+            let said = fs::read_to_string(&said).unwrap_or_default();
+            // It ends with the process, which may be the moment after it has attached.
+            let outcome = if said.contains("attached") { Some(Ok(())) } else { ended.then_some(Err(said)) };
+            async move { outcome }
         });
-        match attached.await {
-            Ok(()) => Some(failing),
-            Err(said) => skip(said.trim()),
-        }
+        attached.await.map_err(|said| format!("the right to trace ({})", said.trim()))?;
+        Ok(failing)
     }
 
     /// How many calls have failed or dragged so far.
@@ -67,9 +77,4 @@ impl Drop for Failing {
         let _ = self.strace.kill();
         let _ = self.strace.wait();
     }
-}
-
-fn skip(why: &str) -> Option<Failing> {
-    eprintln!("SKIPPED: system calls cannot be made to fail (needs strace and the right to trace): {why}");
-    None
 }

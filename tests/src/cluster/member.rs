@@ -258,22 +258,17 @@ impl ClusterMember {
         self.own_disk().plug_in_again();
     }
 
-    /// From now on every fsync fails.
-    pub async fn fail_fsync(&mut self) -> Attached {
-        self.strace = match &self.state {
-            MemberState::Running(node) => Failing::start(node.pid(), "fdatasync", "EIO").await,
-            MemberState::Down | MemberState::Paused(_) => None,
-        };
-        Attached::of(&self.strace)
+    /// From now on every fsync fails. Panics where [`Failing::probe`] finds something missing.
+    pub async fn fail_fsync(&mut self) {
+        let MemberState::Running(node) = &self.state else { return };
+        self.strace = Some(Failing::try_start(node.pid(), "fdatasync", "EIO").await.expect("fsync fails"));
     }
 
-    /// From now on every fsync takes this much longer, until [`ClusterMember::heal`].
-    pub async fn slow_fsync(&mut self, delay: Duration) -> Attached {
-        self.strace = match &self.state {
-            MemberState::Running(node) => Failing::drag(node.pid(), "fdatasync", delay).await,
-            MemberState::Down | MemberState::Paused(_) => None,
-        };
-        Attached::of(&self.strace)
+    /// From now on every fsync takes this much longer, until [`ClusterMember::heal`]. Panics as
+    /// [`ClusterMember::fail_fsync`].
+    pub async fn slow_fsync(&mut self, delay: Duration) {
+        let MemberState::Running(node) = &self.state else { return };
+        self.strace = Some(Failing::try_drag(node.pid(), "fdatasync", delay).await.expect("fsync is slow"));
     }
 
     /// Leaves so many bytes free on its disk, until [`ClusterMember::heal`].
@@ -348,20 +343,5 @@ impl ClusterMember {
     fn kill_quietly(&mut self) {
         self.state = MemberState::Down;
         self.strace = None;
-    }
-}
-
-/// Whether system calls could be tampered with.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Attached {
-    /// They are, from now on.
-    Yes,
-    /// Not possible here; the reason was told.
-    No,
-}
-
-impl Attached {
-    fn of(strace: &Option<Failing>) -> Self {
-        if strace.is_some() { Self::Yes } else { Self::No }
     }
 }

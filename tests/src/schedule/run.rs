@@ -92,7 +92,7 @@ async fn strike_node(kind: Kind, node: usize, lasts_ms: u64, cluster: &mut TestC
         Kind::Isolate => network(cluster).isolate(node),
         Kind::SlowLink => network(cluster).slow(node, KILOBITS_PER_SECOND),
         Kind::Flap => flap(network(cluster), node, Duration::from_millis(lasts_ms)).await,
-        Kind::SlowFsync => drop(member.slow_fsync(FSYNC_DELAY).await),
+        Kind::SlowFsync => member.slow_fsync(FSYNC_DELAY).await,
         Kind::FailFsync => {
             member.fail_fsync().await;
             expect_end(member.wait_end(END_WITHIN).await, kind);

@@ -103,7 +103,7 @@ async fn keep_order(owner: &SignedIn<'_>, jun: &SignedIn<'_>, room: &str, round:
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_whose_clocks_differ_by_minutes_behave_as_if_they_did_not() {
-    let clock = NodeClock::ahead(AHEAD_S);
+    let Some(clock) = NodeClock::ahead(AHEAD_S) else { return };
     let mut cluster = TestCluster::prepare(3, Ground::default());
     for (name, value) in clock.settings() {
         cluster.node_mut(1).set(name, &value);
@@ -139,7 +139,7 @@ async fn nodes_whose_clocks_differ_by_minutes_behave_as_if_they_did_not() {
 #[tokio::test(flavor = "multi_thread")]
 async fn one_wrong_time_does_not_outlive_its_cause() {
     let dir = tempfile::tempdir().unwrap();
-    let clock = NodeClock::ahead(2 * 60 * 60);
+    let Some(clock) = NodeClock::ahead(2 * 60 * 60) else { return };
     let settings = clock.settings();
     let settings: Vec<(&str, &str)> = settings.iter().map(|(name, value)| (*name, value.as_str())).collect();
     let node = Node::start(dir.path(), &settings).await;

@@ -73,10 +73,7 @@ async fn sends_that_are_not_recognised_when_they_are_tried_again_are_found() {
 /// The power fails everywhere at once.
 #[tokio::test(flavor = "multi_thread")]
 async fn answers_before_the_fsync_are_found_when_the_power_fails() {
-    let disks: Vec<Disk> = (0..NODES).map_while(|_| Disk::new(DISK_MIB)).collect();
-    if disks.len() < NODES {
-        return; // It was said why.
-    }
+    let Some(disks) = (0..NODES).map(|_| Disk::new(DISK_MIB)).collect() else { return };
     // What people set up is on the disks after a start in good order; only the messages since then are in
     // doubt. No checkpoint meanwhile: it syncs rows, and then the log that they come from is missing.
     let mut cluster = TestCluster::form(NODES, Ground { disks, ..Ground::default() }).await;

@@ -6,17 +6,20 @@
 //! with the seed `MADANG_FAULT_SEED` (2), on rings of `MADANG_FAULT_SHARDS` shards (6).
 //! `MADANG_FAULT_SCHEDULE` runs that very schedule instead. That broken promises would be noticed is shown
 //! in `control.rs`.
+//!
+//! Where some kinds of faults are not possible, the others are run, and the test can fail but counts as skipped.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use madang_loadtest::meters::counted;
+use madang_test_support::skip;
 use madang_tests::checker::{self, Verdict};
 use madang_tests::cluster::{Ground, TestCluster};
-use madang_tests::command;
 use madang_tests::disk::Disk;
 use madang_tests::network::Network;
 use madang_tests::schedule::{Kind, Schedule, Terms, generate, run};
+use madang_tests::syscall::Failing;
 use madang_tests::workload::{Chat, Workload, read_back};
 
 const NODES: usize = 3;
@@ -33,22 +36,18 @@ fn setting(name: &str, default: u64) -> u64 {
     }
 }
 
-/// The best ground that this machine allows, and what can happen on it.
-fn ground() -> (Ground, Vec<Kind>) {
-    let network = Network::new(NODES);
-    let disks: Vec<Disk> = (0..NODES).map_while(|_| Disk::new(DISK_MIB)).collect();
-    let has_disks = disks.len() == NODES;
-    let has_strace = command::run("strace", &["-V"]).is_ok();
+/// The best ground that this machine allows, and what can happen on it. Adds to `missing` what the rest would need.
+async fn ground(missing: &mut BTreeSet<String>) -> (Ground, Vec<Kind>) {
+    let network = Network::try_new(NODES).map_err(|what| missing.insert(what)).ok();
+    let disks: Result<Vec<Disk>, String> = (0..NODES).map(|_| Disk::try_new(DISK_MIB)).collect();
+    let disks = disks.map_err(|what| missing.insert(what)).unwrap_or_default();
+    let has_strace = Failing::probe().await.map_err(|what| missing.insert(what)).is_ok();
     let mut kinds = Kind::ALL.to_vec();
     kinds.retain(|kind| {
         (network.is_some() || !kind.needs_network())
-            && (has_disks || !kind.needs_disks())
+            && (!disks.is_empty() || !kind.needs_disks())
             && (has_strace || !kind.needs_strace())
     });
-    if kinds.len() < Kind::ALL.len() {
-        eprintln!("only {} of {} kinds of faults are possible here", kinds.len(), Kind::ALL.len());
-    }
-    let disks = if has_disks { disks } else { Vec::new() };
     // Purging the log behind checkpoints, as it happens to a node that runs for long.
     let mut settings = vec![("MADANG_RAFT__CHECKPOINT_MS".to_owned(), "2000".to_owned())];
     // Whatever happens to them, replicas write the same.
@@ -131,19 +130,22 @@ impl std::fmt::Display for Summary {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_schedule_of_faults_costs_anybody_a_message() {
-    let mut summary = Summary::default();
+    let (mut summary, mut missing) = (Summary::default(), BTreeSet::new());
     if let Ok(text) = std::env::var("MADANG_FAULT_SCHEDULE") {
-        summary.run("replayed", text.parse().unwrap(), ground().0, 0).await;
+        summary.run("replayed", text.parse().unwrap(), ground(&mut missing).await.0, 0).await;
     } else {
         let seconds = setting("MADANG_FAULT_SECONDS", 12);
         let acked_min = ACKS_PER_SECOND_MIN * usize::try_from(seconds).unwrap();
         let first = setting("MADANG_FAULT_SEED", 2);
         for seed in first..first + setting("MADANG_FAULT_SCHEDULES", 1) {
-            let (ground, kinds) = ground();
+            let (ground, kinds) = ground(&mut missing).await;
             let schedule = generate(seed, &Terms { nodes: NODES, lasts_ms: seconds * 1_000, kinds });
             summary.run(&format!("seed{seed}"), schedule, ground, acked_min).await;
         }
     }
     eprintln!("{summary}");
     assert!(summary.failed.is_empty(), "{}", summary.failed.join("\n\n"));
+    if !missing.is_empty() {
+        skip(Vec::from_iter(missing).join("; "));
+    }
 }

@@ -4,6 +4,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use madang_test_support::skip;
+use madang_tests::command::is_root;
 use tempfile::TempDir;
 
 fn run(command: &mut Command) -> (bool, String) {
@@ -14,10 +16,8 @@ fn run(command: &mut Command) -> (bool, String) {
 
 #[test]
 fn the_debian_package_serves_survives_an_upgrade_and_leaves_only_the_data() {
-    let is_root = run(Command::new("id").arg("-u")).1.trim() == "0";
-    if !is_root || !Path::new("/usr/bin/systemd-nspawn").exists() {
-        eprintln!("skipped: it needs root and Debian's systemd-container");
-        return;
+    if !is_root() || !Path::new("/usr/bin/systemd-nspawn").exists() {
+        return skip("root and systemd-nspawn, of Debian's systemd-container");
     }
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/debian");
     let folder = TempDir::new().unwrap();

@@ -4,10 +4,12 @@
 
 use std::time::Duration;
 
+use madang_test_support::skip;
 use madang_tests::checker::{Verdict, Violation, check};
 use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::disk::Disk;
 use madang_tests::schedule::{Schedule, run};
+use madang_tests::syscall::Failing;
 use madang_tests::workload::{Chat, Workload, read_back};
 
 /// After healing every send must be answered within this.
@@ -29,6 +31,9 @@ async fn chat_through(schedule: &str, mut cluster: TestCluster) -> Verdict {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_chat_through_kills_a_freeze_and_torn_logs_keeps_every_promise() {
+    if let Err(missing) = Failing::probe().await {
+        return skip(missing);
+    }
     let schedule = "at 500 for 0 kill 1; at 2500 for 800 pause 1; at 4500 for 200 tear-tail 1; \
                     at 6500 for 1500 slow-fsync 1";
     let verdict = chat_through(schedule, TestCluster::on_loopback(1).await).await;
@@ -44,6 +49,9 @@ async fn on_a_disk(settings: &[(&str, &str)]) -> Option<TestCluster> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_chat_through_power_cuts_and_a_full_disk_keeps_every_promise() {
+    if let Err(missing) = Failing::probe().await {
+        return skip(missing);
+    }
     let Some(cluster) = on_a_disk(&[]).await else { return };
     let schedule = "at 500 for 0 power-cut 1; at 2500 for 0 fill-disk 1; at 4500 for 0 fail-fsync 1; \
                     at 6500 for 0 power-cut 1";
