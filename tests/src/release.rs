@@ -1,6 +1,10 @@
-//! Finds the programs of older releases for the tests of upgrades; `deploy/release-before.sh` builds them.
+//! The programs of older releases for the tests of upgrades. `deploy/release-before.sh` builds each when a test first
+//! needs it.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use madang_test_support::skip;
 
 /// The release from which every later one must be reached, and the last one that knows format 1 only.
 pub const FIRST: &str = "f1c2bb5";
@@ -10,6 +14,29 @@ pub const FORMAT_2: &str = "e02de00";
 pub const FORMAT_3: &str = "3acf3aa";
 /// The release that brought format 4.
 pub const FORMAT_4: &str = "ddc13a2";
+/// The release before this one. It writes format 5.
+pub const PREVIOUS: &str = "34bbc988";
+
+/// The script's exit code when the repository lacks the commit.
+const NO_SUCH_COMMIT: i32 = 3;
+
+/// How the variables begin that cargo, nextest and make set for a test. Build scripts watch some of them, so that shared
+/// dependencies would be compiled again, and make's job server is not open here. What a person has set stays, such as
+/// `CARGO_TARGET_DIR`.
+const OF_THE_RUNNER: [&str; 12] = [
+    "CARGO_BIN_",
+    "CARGO_CRATE_",
+    "CARGO_MAKEFLAGS",
+    "CARGO_MANIFEST_",
+    "CARGO_PKG_",
+    "CARGO_PRIMARY_PACKAGE",
+    "CARGO_TARGET_TMPDIR",
+    "MAKEFLAGS",
+    "MFLAGS",
+    "NEXTEST",
+    "OUT_DIR",
+    "__NEXTEST",
+];
 
 /// The programs of an older release.
 #[derive(Clone, Debug)]
@@ -21,17 +48,24 @@ pub struct Release {
 }
 
 impl Release {
-    /// Finds them. `None`, with a word on standard error: they were not built, since this copy of the repository does
-    /// not hold that release.
+    /// Finds them, or builds them, which takes minutes. `None` if this copy of the repository does not hold that
+    /// commit: the test is skipped. Panics if the build fails.
     pub fn find(commit: &str) -> Option<Self> {
-        let cache = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
-        let cache = cache.or_else(|| Some(PathBuf::from(std::env::var_os("HOME")?).join(".cache")))?;
-        let folder = cache.join("madang/releases").join(commit);
-        let found = Self { madang: folder.join("madang"), loadtest: folder.join("madang-loadtest") };
-        if found.madang.exists() && found.loadtest.exists() {
-            return Some(found);
+        let mut script =
+            Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/release-before.sh"));
+        for (name, _) in std::env::vars_os() {
+            if OF_THE_RUNNER.iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
+                script.env_remove(name);
+            }
         }
-        eprintln!("not tested: {} is missing; deploy/release-before.sh {commit} builds it", folder.display());
-        None
+        let ran = script.arg(commit).output().expect("deploy/release-before.sh starts");
+        if ran.status.code() == Some(NO_SUCH_COMMIT) {
+            skip(format!("commit {commit}, which `git fetch --unshallow` gets"));
+            return None;
+        }
+        assert!(ran.status.success(), "{commit} is not built: {}", String::from_utf8_lossy(&ran.stderr));
+        let printed = String::from_utf8_lossy(&ran.stdout);
+        let folder = Path::new(printed.lines().last().expect("the folder of the programs"));
+        Some(Self { madang: folder.join("madang"), loadtest: folder.join("madang-loadtest") })
     }
 }

@@ -13,6 +13,7 @@ mod import;
 mod integrity;
 mod network;
 mod notifications;
+mod older_releases;
 mod once_in_order;
 mod package;
 mod placement;
