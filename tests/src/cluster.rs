@@ -17,6 +17,7 @@ pub use report::{ClusterReport, GroupReport, NodeReport};
 use madang_test_support::wait_for;
 
 use crate::disk::Disk;
+use crate::logs;
 use crate::network::{End, Network};
 
 /// How long a cluster may take to form, or to be whole again after everything is healed.
@@ -48,11 +49,10 @@ pub struct Ground {
     pub settings: Vec<(String, String)>,
 }
 
-/// Running nodes. Dropping it kills them all and removes what they wrote; after a failure their logs stay.
+/// Running nodes. Dropping it kills them all and removes what they wrote; their logs stay if the test fails.
 pub struct TestCluster {
     members: Vec<ClusterMember>,
     network: Option<Network>,
-    logs: Option<TempDir>,
     _home: TempDir,
 }
 
@@ -83,8 +83,8 @@ impl TestCluster {
             .chain(ground.settings)
             .collect();
         let home = tempfile::Builder::new().prefix("madang-ring-").tempdir().expect("a temporary directory");
-        let logs = tempfile::Builder::new().prefix("madang-ring-logs-").tempdir();
-        let logs = logs.expect("a temporary directory");
+        let logs = logs::next_name("cluster");
+        std::fs::create_dir(&logs).expect("a folder for logs");
         let mut disks = ground.disks.into_iter();
         let members: Vec<ClusterMember> = addresses
             .into_iter()
@@ -97,13 +97,13 @@ impl TestCluster {
                     seeds: &seeds,
                     settings: &settings,
                     home: home.path(),
-                    logs: logs.path(),
+                    logs: &logs,
                     disk: disks.next(),
                 }
                 .member()
             })
             .collect();
-        Self { members, network: ground.network, logs: Some(logs), _home: home }
+        Self { members, network: ground.network, _home: home }
     }
 
     /// How many nodes there are, running or not.
@@ -255,14 +255,4 @@ fn on_hosts(network: &Network, nodes: usize) -> Vec<LocalAddress> {
 
 fn seeds_of(addresses: &[LocalAddress]) -> Vec<String> {
     addresses.iter().map(|address| address.peer.to_string()).collect()
-}
-
-impl Drop for TestCluster {
-    fn drop(&mut self) {
-        if std::thread::panicking()
-            && let Some(logs) = self.logs.take()
-        {
-            eprintln!("the nodes' logs are in {}", logs.keep().display());
-        }
-    }
 }

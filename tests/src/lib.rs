@@ -15,6 +15,7 @@ pub mod damage;
 pub mod device;
 pub mod disk;
 pub mod leftover;
+mod logs;
 pub mod network;
 pub mod node;
 pub mod people;

@@ -1,11 +1,12 @@
 //! Starts real nodes for tests. An error of [`LocalNode`] fails the test.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 use std::time::Duration;
 
 use madang_loadtest::local::{Launch, LocalNode};
+
+use crate::logs;
 
 /// How long a node may take to be ready.
 const READY_WITHIN: Duration = Duration::from_secs(90);
@@ -14,7 +15,7 @@ const READY_WITHIN: Duration = Duration::from_secs(90);
 pub const NO_RATE_LIMITS: [(&str, &str); 2] =
     [("MADANG_LIMITS__SENDS_PER_SECOND", "1000000"), ("MADANG_LIMITS__SENDS_BURST", "1000000")];
 
-/// A node that was started. Dropping it kills it, and removes its own log unless the test has failed.
+/// A node that was started. Dropping it kills it. Its log stays if the test fails, also later.
 pub struct Node {
     local: LocalNode,
     /// Where it answers, such as `http://127.0.0.1:40123`.
@@ -120,21 +121,9 @@ impl Node {
     }
 }
 
-impl Drop for Node {
-    fn drop(&mut self) {
-        if !std::thread::panicking() {
-            self.local.remove_own_log();
-        }
-    }
-}
-
-/// How the binary under test is started on `data_dir`. Its log and ready file have names of their own in the folder for
-/// temporary files.
+/// How the binary under test is started on `data_dir`, with a new log among those of the running test.
 pub fn launch(data_dir: &Path) -> Launch {
-    let mut hasher = DefaultHasher::new();
-    (data_dir, std::process::id()).hash(&mut hasher);
-    let files = std::env::temp_dir().join(format!("madang-test-{}", hasher.finish()));
-    Launch::new(&binary(), data_dir, &files)
+    Launch::new(&binary(), data_dir, &logs::next_name("node"))
 }
 
 /// The binary under test: beside the test's own, or where `MADANG_BIN` says.

@@ -10,7 +10,7 @@ use madang_test_support::wait_for;
 use super::report::is_ready;
 use crate::damage;
 use crate::disk::Disk;
-use crate::node::{Node, binary, launch};
+use crate::node::{Node, binary};
 use crate::syscall::Failing;
 
 /// What a [`ClusterMember`] is made of.
@@ -37,7 +37,9 @@ impl Birth<'_> {
         ClusterMember {
             state: MemberState::Down,
             strace: None,
-            launch: launch(&data_dir).with(settings).on_host(self.host),
+            launch: Launch::new(&binary(), &data_dir, &self.logs.join(&name))
+                .with(settings)
+                .on_host(self.host),
             address: self.address,
             seeds: self.seeds.to_owned(),
             data_dir,

@@ -10,8 +10,10 @@
 //! Where some kinds of faults are not possible, the others are run, and the test can fail but counts as skipped.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::AssertUnwindSafe;
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use madang_loadtest::meters::counted;
 use madang_test_support::skip;
 use madang_tests::checker::{self, Verdict};
@@ -96,20 +98,23 @@ impl Summary {
         for episode in &schedule.episodes {
             *self.struck.entry(episode.fault.kind().to_string()).or_default() += 1;
         }
-        let failed = match tokio::spawn(judge(name.to_owned(), schedule.clone(), ground)).await {
-            Ok((verdict, mut wrong)) => {
-                self.acked.push(verdict.acked);
-                self.violations += verdict.total;
-                if verdict.acked < acked_min {
-                    wrong.push(format!(
-                        "not much of a test: {} acks are fewer than {acked_min}",
-                        verdict.acked
-                    ));
+        let failed =
+            match AssertUnwindSafe(judge(name.to_owned(), schedule.clone(), ground)).catch_unwind().await {
+                Ok((verdict, mut wrong)) => {
+                    self.acked.push(verdict.acked);
+                    self.violations += verdict.total;
+                    if verdict.acked < acked_min {
+                        wrong.push(format!(
+                            "not much of a test: {} acks are fewer than {acked_min}",
+                            verdict.acked
+                        ));
+                    }
+                    wrong.join("\n")
                 }
-                wrong.join("\n")
-            }
-            Err(panic) => panic.to_string(),
-        };
+                Err(panic) => {
+                    panic.downcast::<String>().map_or_else(|_| "a panic, see above".to_owned(), |said| *said)
+                }
+            };
         if !failed.is_empty() {
             eprintln!("{name} FAILED: {failed}");
             self.failed.push(format!("{name}: MADANG_FAULT_SCHEDULE='{schedule}'\n{failed}"));

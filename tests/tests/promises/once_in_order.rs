@@ -23,14 +23,6 @@ async fn pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order() {
         pipelines.push(Pipeline::new(person, &node.url, &room, SENDS));
     }
     let address = node.address().to_owned();
-    let kills = tokio::spawn(async move {
-        for _ in 0..3 {
-            tokio::time::sleep(Duration::from_millis(400)).await;
-            node.kill();
-            node = Node::start_at(dir.path(), &address, &[]).await;
-        }
-        (node, dir)
-    });
     let sending = pipelines.into_iter().enumerate().map(|(number, mut pipeline)| {
         tokio::spawn(async move {
             let mut round = 0;
@@ -45,7 +37,11 @@ async fn pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order() {
         })
     });
     let sending: Vec<_> = sending.collect();
-    let (node, dir) = kills.await.unwrap();
+    for _ in 0..3 {
+        tokio::time::sleep(Duration::from_millis(400)).await;
+        node.kill();
+        node = Node::start_at(dir.path(), &address, &[]).await;
+    }
     let mut acked = BTreeMap::new();
     for pipeline in sending {
         acked.extend(pipeline.await.unwrap().acked());
