@@ -8,7 +8,7 @@ mod report;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_loadtest::local::{LocalAddress, free_addresses};
+use madang_loadtest::local::LocalAddress;
 use tempfile::TempDir;
 
 pub use member::ClusterMember;
@@ -16,6 +16,7 @@ pub use report::{ClusterReport, GroupReport, NodeReport};
 
 use madang_test_support::wait_for;
 
+use crate::address::own_addresses;
 use crate::disk::Disk;
 use crate::logs;
 use crate::network::{End, Network};
@@ -74,7 +75,7 @@ impl TestCluster {
     pub fn prepare(nodes: usize, ground: Ground) -> Self {
         let addresses = match &ground.network {
             Some(network) => on_hosts(network, nodes),
-            None => free_addresses(nodes).expect("addresses on loopback"),
+            None => own_addresses(nodes),
         };
         let seeds = seeds_of(&addresses);
         let settings: Vec<(String, String)> = SETTINGS
@@ -156,7 +157,7 @@ impl TestCluster {
     pub async fn restart_elsewhere(&mut self) {
         assert!(self.network.is_none(), "hosts keep their addresses");
         self.stop_all().await;
-        let addresses = free_addresses(self.len()).expect("addresses on loopback");
+        let addresses = own_addresses(self.len());
         let seeds = seeds_of(&addresses);
         for (member, address) in self.members.iter_mut().zip(addresses) {
             member.move_to(address, &seeds);

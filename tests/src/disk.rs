@@ -4,13 +4,16 @@
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use madang_test_support::skip;
+use madang_test_support::{block_for, skip};
 
 use crate::command::run;
 use crate::leftover;
 
 const PREFIX: &str = "madang-disk-";
+/// How long others may hold on to a disk that was unmounted.
+const FREE_WITHIN: Duration = Duration::from_secs(30);
 
 /// A mounted image. Dropping it unmounts.
 pub struct Disk {
@@ -59,6 +62,12 @@ impl Disk {
     /// Plugs it in again: mounts what is on the image.
     pub fn plug_in_again(&self) {
         run("umount", &[&self.mount.to_string_lossy()]).expect("unmounted");
+        // `ip -n` and `unshare` of other tests copy all mounts. While a copy lasts, `mount` would bring back the file
+        // system that was shut down.
+        block_for("the loop device is free", FREE_WITHIN, || {
+            let devices = run("losetup", &["-j", &self.image.to_string_lossy()]).expect("losetup runs");
+            devices.is_empty().then_some(())
+        });
         self.plug_in().expect("mounted again");
     }
 

@@ -7,6 +7,7 @@
 //! [`checker`] compares the [`record`] of what they were told with the logs. The promises themselves are in
 //! `tests/`, one file each.
 
+pub mod address;
 pub mod authority;
 pub mod clock;
 pub mod cluster;

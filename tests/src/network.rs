@@ -115,16 +115,11 @@ impl Network {
     fn build(hosts: usize) -> Result<Self, String> {
         static BUILT: AtomicU32 = AtomicU32::new(0);
         let number = BUILT.fetch_add(1, Ordering::Relaxed);
-        let subnet = free_subnet(std::process::id().wrapping_add(number))?;
         let hub = Namespace::new(&format!("{number}-hub"))?;
         hub.ip("link add yard type bridge")?;
         hub.ip("link set yard up")?;
-        let mut network = Self {
-            hosts: Vec::new(),
-            cable: format!("mdt{}n{number}", std::process::id()),
-            subnet,
-            _hub: hub,
-        };
+        let subnet = claim_subnet(&hub, std::process::id().wrapping_add(number))?;
+        let mut network = Self { hosts: Vec::new(), cable: cable(subnet), subnet, _hub: hub };
         network.plug_in_clients()?;
         for host in 0..hosts {
             let namespace = Namespace::new(&format!("{number}-host{host}"))?;
@@ -144,7 +139,6 @@ impl Network {
 
     fn plug_in_clients(&self) -> Result<(), String> {
         let (hub, cable) = (&self._hub, &self.cable);
-        run("ip", &["link", "add", cable, "type", "veth", "peer", "name", "clients", "netns", hub.name()])?;
         hub.ip("link set clients master yard up")?;
         run("ip", &["addr", "add", &format!("{}/24", self.address(End::Clients)), "dev", cable])?;
         run("ip", &["link", "set", cable, "up"]).map(drop)
@@ -170,14 +164,25 @@ fn address(subnet: u8, end: End) -> Ipv4Addr {
     Ipv4Addr::new(198, 18, subnet, last)
 }
 
-/// A subnet that no other test on this machine uses; `wish` decides where the search begins.
-fn free_subnet(wish: u32) -> Result<u8, String> {
+fn cable(subnet: u8) -> String {
+    format!("madang{subnet}")
+}
+
+/// Takes a subnet that no other test on this machine uses, by laying the cable of its name to `hub`: of two tests that
+/// try at once, the system refuses one. `wish` decides where the search begins.
+fn claim_subnet(hub: &Namespace, wish: u32) -> Result<u8, String> {
     let [first, ..] = wish.to_le_bytes();
     for step in 0..=u8::MAX {
         let subnet = first.wrapping_add(step);
         let network = format!("198.18.{subnet}.0/24");
-        if run("ip", &["-o", "addr", "show", "to", &network])?.trim().is_empty() {
-            return Ok(subnet);
+        if !run("ip", &["-o", "addr", "show", "to", &network])?.trim().is_empty() {
+            continue;
+        }
+        let words = format!("link add {} type veth peer name clients netns {}", cable(subnet), hub.name());
+        match run("ip", &words.split(' ').collect::<Vec<_>>()) {
+            Ok(_) => return Ok(subnet),
+            Err(said) if said.contains("File exists") => {}
+            Err(said) => return Err(said),
         }
     }
     Err("all 256 subnets of 198.18.0.0/16 are in use".to_owned())

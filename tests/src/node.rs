@@ -28,7 +28,8 @@ impl Node {
         Self::start_at(data_dir, "127.0.0.1:0", settings).await
     }
 
-    /// As [`Node::start`], at a given address: where it was before, so that clients find it again.
+    /// As [`Node::start`], at a given address, so that clients find it again after a restart:
+    /// one from [`crate::address::own_address`].
     pub async fn start_at(data_dir: &Path, listen: &str, settings: &[(&str, &str)]) -> Self {
         let mut node = Self::launch(launch(data_dir).http(listen).with(settings.iter().copied()));
         node.ready(READY_WITHIN).await;

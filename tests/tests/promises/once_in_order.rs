@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use madang_tests::address::own_address;
 use madang_tests::node::Node;
 use madang_tests::people::{Person, Pipeline, messages, read_backwards, read_forwards};
 
@@ -13,7 +14,8 @@ const SENDS: usize = 50;
 #[tokio::test(flavor = "multi_thread")]
 async fn pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order() {
     let dir = tempfile::tempdir().unwrap();
-    let mut node = Node::start(dir.path(), &[]).await;
+    let address = own_address().http.to_string();
+    let mut node = Node::start_at(dir.path(), &address, &[]).await;
     let host = Person::sign_up(&node.url, "host").await;
     let room = host.open_room(&node.url, "storm").await;
     let mut pipelines = Vec::new();
@@ -22,7 +24,6 @@ async fn pipelined_sends_through_cuts_and_kills_are_logged_once_and_in_order() {
         person.http(&node.url).join(&room).await.unwrap();
         pipelines.push(Pipeline::new(person, &node.url, &room, SENDS));
     }
-    let address = node.address().to_owned();
     let sending = pipelines.into_iter().enumerate().map(|(number, mut pipeline)| {
         tokio::spawn(async move {
             let mut round = 0;

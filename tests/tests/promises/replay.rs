@@ -12,6 +12,7 @@ use madang_loadtest::client::{NodeUrls, Restarts};
 use madang_loadtest::goose_attack::{AttackOptions, Tables};
 use madang_loadtest::replay;
 use madang_loadtest::replay::{ReplayOptions, ReplayReport};
+use madang_tests::address::own_address;
 use madang_tests::cluster::{TestCluster, WHOLE_WITHIN};
 use madang_tests::node::Node;
 use tempfile::TempDir;
@@ -27,8 +28,8 @@ const RING_SPEED: f64 = 60.0;
 async fn a_replay_through_kills_reads_back_line_by_line() {
     let logs = logs();
     let data = tempfile::tempdir().unwrap();
-    let mut node = Node::start(data.path(), &[]).await;
-    let address = node.address().to_owned();
+    let address = own_address().http.to_string();
+    let mut node = Node::start_at(data.path(), &address, &[]).await;
     let options = replay_of(logs.path(), NodeUrls::one(&node.url), "kills");
     let kills = async {
         for _ in 0..KILLS {
