@@ -6,6 +6,27 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Crates from the bottom up: one may use only those before it.
+const CRATES: [&str; 17] = [
+    "tests/support",
+    "storage/text",
+    "storage/model",
+    "storage/media",
+    "storage/search",
+    "storage/bucket",
+    "cluster/rules",
+    "cluster/link",
+    "node/protocol",
+    "storage",
+    "cluster",
+    "actors",
+    "actors/service",
+    "node",
+    "loadtest",
+    "tests",
+    "tests/fuzz",
+];
+
+/// The folders of the server's crates.
 const LAYERS: [&str; 4] = ["storage", "cluster", "actors", "node"];
 
 /// A big library, and the only places that may name it.
@@ -104,15 +125,32 @@ fn check(broken: Vec<String>) {
 #[test]
 fn crates_name_only_crates_below_them() {
     let mut broken = Vec::new();
-    for (height, layer) in LAYERS.iter().enumerate() {
-        let manifest = fs::read_to_string(root().join(layer).join("Cargo.toml")).unwrap();
-        for above in LAYERS.iter().skip(height + 1).chain(&["loadtest", "fuzz", "tests"]) {
-            if manifest.lines().any(|line| line.starts_with(&format!("madang-{above}."))) {
-                broken.push(format!("{layer}/Cargo.toml uses madang-{above}, which stands above it"));
+    let workspace = fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let manifest = |folder: &str| fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
+    let members = workspace.split_once("members = [").unwrap().1.split_once(']').unwrap().0;
+    for member in members.split('"').skip(1).step_by(2) {
+        if !CRATES.contains(&member) && member != "cluster/base2histogram" {
+            broken.push(format!("{member} has no place in CRATES"));
+        }
+    }
+    for (height, folder) in CRATES.iter().enumerate() {
+        for above in CRATES.iter().skip(height + 1) {
+            let name = manifest(above).split('"').nth(1).unwrap().to_owned();
+            if manifest(folder).lines().any(|line| line.split(['.', ' ']).next() == Some(&name)) {
+                broken.push(format!("{folder}/Cargo.toml uses {name}, which stands above it"));
             }
         }
     }
     check(broken);
+}
+
+#[test]
+fn in_the_node_only_the_page_the_start_and_the_commands_name_http() {
+    let above = ["http", "web", "serve", "cli"];
+    let mut below = files("node/src", ".rs");
+    below.retain(|(path, _)| !above.contains(&path.split(['/', '.']).nth(2).unwrap()));
+    below.retain(|(_, text)| text.lines().any(|line| names(line, "crate::http")));
+    check(below.into_iter().map(|(path, _)| format!("{path} uses http, which stands above it")).collect());
 }
 
 #[test]
@@ -148,7 +186,8 @@ fn is_test(path: &str) -> bool {
 #[test]
 fn a_type_name_has_one_meaning() {
     let mut places: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for crate_dir in LAYERS.iter().chain(&["loadtest"]) {
+    let apart = ["storage/media", "storage/search", "storage/bucket"];
+    for crate_dir in CRATES.iter().filter(|folder| !folder.starts_with("tests") && !apart.contains(folder)) {
         for (path, text) in files(&format!("{crate_dir}/src"), ".rs") {
             for line in text.lines().filter(|_| !is_test(&path)) {
                 let mut words = line.split([' ', '(', '<', '{', ';']).filter(|word| !word.is_empty());
@@ -220,7 +259,7 @@ fn files_hold_one_concept() {
 fn every_path_a_document_names_exists() {
     let mut broken = Vec::new();
     let mut documents = files("docs", ".md");
-    for name in ["README.md", "ARCHITECTURE.md"] {
+    for name in ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md"] {
         documents.push((name.to_owned(), fs::read_to_string(root().join(name)).unwrap()));
     }
     for (document, text) in documents {
