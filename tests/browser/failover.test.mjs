@@ -53,6 +53,10 @@ test('an upload whose node is killed goes on at another, and pictures are shown 
   await page.locator('.attachment').nth(1).waitFor();
   await haru.say('from node to node');
   await until('a part has arrived', () => asked.filter((method) => method === 'PATCH').length > 1);
+  const unanswered = [];
+  page.on('requestfailed', (request) => {
+    if (request.failure().errorText === 'net::ERR_EMPTY_RESPONSE') unanswered.push(new URL(request.url()).origin);
+  });
   await nodes.kill(0);
   await line.send('Network.emulateNetworkConditions', { ...speed, uploadThroughput: -1 });
   await haru.rowOf('from node to node').waitFor({ timeout: 60_000 });
@@ -64,5 +68,9 @@ test('an upload whose node is killed goes on at another, and pictures are shown 
   await tomas.post(`rooms/${room}/messages`, { cid: 'a', text: 'the tools', content: { type: 'image', file: name } });
   const shown = haru.rowOf('the tools').locator('.picture img');
   await until('the picture is there', () => shown.evaluate((image) => image.complete && image.naturalWidth));
-  assert.deepEqual(haru.problems, []);
+  // The node may die after it has read a request and before it answers. The browser logs that too.
+  const expected = unanswered
+    .filter((origin) => origin === nodes.urls[0])
+    .map(() => 'Failed to load resource: net::ERR_EMPTY_RESPONSE');
+  assert.deepEqual(haru.problems, expected);
 });
