@@ -73,7 +73,7 @@ test('when the connected one of three nodes dies, the client goes on at another'
   const cluster = await startNodes(3);
   t.after(() => cluster.stop());
   // Before that it cannot lose a node.
-  await until(async () => (await (await fetch(`${cluster.urls[0]}/v1/cluster`)).json()).healthy);
+  await cluster.isWhole();
   const { room, clients } = await together(t, cluster.urls[0], ['minji', 'jun']);
   const [minji, jun] = clients;
   const heard = listen(jun, room);
