@@ -1,6 +1,7 @@
 // `node:test` for tests that start nodes or browsers. A test that meets `Missing` goes to `skip`, and one that fails
 // leaves logs and traces.
 
+import { rmSync } from 'node:fs';
 import * as runner from 'node:test';
 import { saveFailure, withRecordings } from './failures.mjs';
 import { Missing, skip } from './skip.mjs';
@@ -55,7 +56,11 @@ export function test(name, run) {
 // The runner ends a file that exceeds `--test-timeout`, and drops what it prints after that. So this saves just before.
 const limitMs = Number(process.execArgv.join(' ').match(/--test-timeout[= ](\d+)/)?.[1]);
 if (limitMs) {
-  const save = async () => console.error(`“${running}” hangs\nlogs and traces: ${await saveFailure(running)}`);
+  const save = async () => {
+    const folder = await saveFailure(running);
+    console.error(`time runs out in “${running}”\nlogs and traces: ${folder}`);
+    process.on('exit', (code) => code === 0 && rmSync(folder, { recursive: true, force: true }));
+  };
   setTimeout(() => void save(), limitMs * SAVE_AT - performance.now()).unref();
 }
 // Through `exit`, whose handlers end nodes and browsers.
