@@ -7,6 +7,7 @@ import { needs } from './skip.mjs';
 
 const { CHROMIUM = '/usr/bin/chromium', MADANG_PAGE, MADANG_TRACE } = process.env;
 
+const DISABLE = '--disable-features=';
 const DISABLED_FEATURES = [
   // Each context is a window, which would load two pages for its address bar and start a renderer in advance.
   'WebUIOmniboxPopup',
@@ -38,7 +39,6 @@ const FLAGS = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-sync',
-  `--disable-features=${DISABLED_FEATURES.join(',')}`,
 ];
 
 /** Actions and the console are always traced. The DOM at each action and the network cost too much for that. */
@@ -64,11 +64,12 @@ async function playwright() {
   return (await import('playwright-core')).chromium;
 }
 
-const optionsWith = (more) => ({
-  executablePath: CHROMIUM,
-  headless: true,
-  args: [...FLAGS, ...more],
-});
+/** Features that `more` disables join the others, in the last flag. */
+function optionsWith(more) {
+  const disabled = more.filter((flag) => flag.startsWith(DISABLE)).map((flag) => flag.slice(DISABLE.length));
+  const args = [...FLAGS, ...more, DISABLE + [...DISABLED_FEATURES, ...disabled].join(',')];
+  return { executablePath: CHROMIUM, headless: true, args };
+}
 
 let contexts = 0;
 
