@@ -283,7 +283,8 @@ export class SharedConnection implements ClientConnection {
   }
 
   #welcomed({ welcome, at, cursor, holding, shed }: Extract<Broadcast, { welcome: string }>): void {
-    if (welcome !== this.#tab || at.term < this.#term) return;
+    // A tab that has said `hello` twice is welcomed twice.
+    if (welcome !== this.#tab || at.term < this.#term || at.term === this.#place?.term) return;
     this.#term = at.term;
     this.#place = at;
     this.#cursor = cursor ?? this.#cursor;

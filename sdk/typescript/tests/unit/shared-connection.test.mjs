@@ -6,7 +6,7 @@ import { Client } from '../../dist/esm/index.js';
 import { SharedConnection } from '../../dist/esm/tabs/shared-connection.js';
 import { until } from '../people.mjs';
 import { useFakeLocks } from './fake-locks.mjs';
-import { fakeSockets } from './fake-socket.mjs';
+import { fakeSockets, turns } from './fake-socket.mjs';
 
 /** Opens tabs with fake sockets. `heard` has the pushes of a tab, `resumes` how it came online each time. */
 function tabs(t, options = {}) {
@@ -169,4 +169,16 @@ test('an address that the browser refuses ends the connection', async (t) => {
   assert.equal(tries, 1);
   const client = new Client('http://a:1', { WebSocket: Refusing });
   await assert.rejects(client.connect({ user: 'minji', token: 'token-1' }), { message: 'not from https' });
+});
+
+test('a tab that says hello twice comes online once', async (t) => {
+  const { open, last } = tabs(t);
+  const [, other] = [open(), open()];
+  // The holder is online before it hears of the other tab.
+  await turns();
+  await last().welcome();
+  await until(() => other.resumes.length > 0);
+  last().say({ typing: 1 });
+  await until(() => other.heard.length === 1);
+  assert.deepEqual(other.resumes, ['new']);
 });
