@@ -31,12 +31,16 @@ impl NodeClock {
         Some(clock)
     }
 
+    /// One that shows this time now, in seconds since the epoch, and runs on. `None` as for [`NodeClock::ahead`].
+    pub fn at(time_s: u64) -> Option<Self> {
+        let clock = Self::ahead(0)?;
+        clock.set_off(i128::from(time_s) - i128::from(now_ms() / 1_000));
+        Some(clock)
+    }
+
     /// Sets it. Nodes see it within a second or two.
     pub fn set_ahead(&self, seconds: u32) {
-        // Renamed, so that nobody reads half of it.
-        let next = self.home.path().join("next");
-        fs::write(&next, format!("+{seconds}\n")).expect("a file for the clock");
-        fs::rename(next, self.file()).expect("a file for the clock");
+        self.set_off(seconds.into());
     }
 
     /// The environment variables that give a node this clock.
@@ -48,6 +52,13 @@ impl NodeClock {
             ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),
             ("NO_FAKE_STAT", "1".to_owned()),
         ]
+    }
+
+    fn set_off(&self, seconds: i128) {
+        // Renamed, so that nobody reads half of it.
+        let next = self.home.path().join("next");
+        fs::write(&next, format!("{seconds:+}\n")).expect("a file for the clock");
+        fs::rename(next, self.file()).expect("a file for the clock");
     }
 
     fn file(&self) -> PathBuf {

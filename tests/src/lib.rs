@@ -3,9 +3,9 @@
 //! [`node`] starts and kills real nodes, [`cluster`] several of them, on hosts of a [`network`] whose links can be
 //! cut. [`disk`] loses its power or runs full, [`syscall`] makes system calls fail, [`damage`] damages files,
 //! [`clock`] gives a node a wrong time, [`authority`] signs certificates, [`release`] has the programs of older
-//! releases. [`people`] are clients. A [`workload`] lets many of them chat while a [`schedule`] of faults runs; the
-//! [`checker`] compares the [`record`] of what they were told with the logs. The promises themselves are in
-//! `tests/`, one file each.
+//! releases, [`frozen`] their data folders. [`people`] are clients. A [`workload`] lets many of them chat while a
+//! [`schedule`] of faults runs; the [`checker`] compares the [`record`] of what they were told with the logs. The
+//! promises themselves are in `tests/promises/`, one file each.
 
 pub mod address;
 pub mod authority;
@@ -15,6 +15,7 @@ pub mod command;
 pub mod damage;
 pub mod device;
 pub mod disk;
+pub mod frozen;
 pub mod leftover;
 mod logs;
 pub mod network;

@@ -8,6 +8,7 @@ mod control;
 mod day;
 mod drain;
 mod fault;
+mod frozen;
 mod full_disk;
 mod import;
 mod integrity;

@@ -1,0 +1,72 @@
+//! What people are shown of the day. Refusals count too: who may not read something is told the same later.
+
+use madang_tests::frozen::Exchange;
+use madang_tests::people::PASSWORD;
+use serde_json::{Value, json};
+
+use crate::day::NEW_PASSWORD;
+use crate::visit::Visit;
+
+const PEOPLE: &str = "minji jun haru sol";
+
+/// From which format on, who asks, and for which paths.
+const READS: [(u64, &str, &str); 10] = [
+    (1, PEOPLE, "/v1/me /v1/me/sessions /v1/me/unread /v1/me/mentions /v1/me/contacts /v1/me/blocks /v1/me/privacy
+                 /v1/me/invitations /v1/rooms /v1/open-rooms /v1/open-rooms?search=über /v1/rooms/{yard}"),
+    (1, "minji haru", "/v1/rooms/{yard}/messages?limit=100 /v1/rooms/{yard}/pins /v1/rooms/{yard}/receipts"),
+    (1, "minji", "/v1/rooms/{yard}/members /v1/rooms/{yard}/bans /v1/rooms/{yard}/links /v1/links/{link}
+                  /v1/rooms/{yard}/messages/{am}/edits /v1/rooms/{yard}/messages/{pm}/edits
+                  /v1/rooms/{yard}/messages/{am}/reactions /v1/rooms/{yard}/messages/{pm}/reactions
+                  /v1/rooms/{yard}/messages/{am}/thread /v1/rooms/{yard}/messages/{pm}/thread
+                  /v1/rooms/{group}/messages /v1/rooms/{group}/members /v1/rooms/{direct}/messages
+                  /v1/rooms/{old}/messages /v1/rooms/{old}/members /v1/rooms/{doomed} /v1/rooms/{blocked}
+                  /v1/users?prefix=준 /v1/users?prefix=하 /v1/users/bada
+                  /v1/staff /v1/reports /v1/reports?state=resolved /v1/suspensions /v1/audit"),
+    (1, "bada", "/v1/me"),
+    (3, "jun", "/v1/rooms/{yard}/files/{picture} /v1/rooms/{yard}/files/{picture}?size=small
+                /v1/rooms/{yard}/files/{picture}?size=large /v1/rooms/{yard}/files/{note}
+                /v1/rooms/{yard}/files/{waiting} /v1/search?text=찌개 /v1/search?has=file"),
+    (3, "sol", "/v1/rooms/{yard}/files/{note}"),
+    (4, PEOPLE, "/v1/me/inbox /v1/me/notifications"),
+    (4, "minji", "/v1/me/bots /v1/me/bots/ci/tokens /v1/rooms/{yard}/webhooks /v1/rooms/{group}/webhooks
+                  /v1/sign-up/invitations /v1/accounts /v1/accounts/jun /v1/all-rooms /v1/tunables /v1/users/nari
+                  /v1/rooms/{imported}/messages /v1/rooms/{imported}/members"),
+    (4, "ci yuna nari", "/v1/me /v1/rooms"),
+    (4, "anybody", "{portrait} /v1/sign-up?invitation={invitation}"),
+];
+
+pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {
+    let mut all = Vec::new();
+    for (_, people, paths) in READS.iter().filter(|(format, ..)| *format <= visit.format) {
+        for who in people.split_whitespace() {
+            for path in paths.split_whitespace() {
+                all.extend(visit.exchange(who, &format!("GET {path}"), Value::Null).await);
+            }
+        }
+    }
+    all.extend(visit.exchange("logged out", "GET /v1/me", Value::Null).await);
+    all.extend(
+        visit.exchange("jun", "POST /v1/presence", json!({ "users": ["minji", "haru", "sol"] })).await,
+    );
+    all
+}
+
+/// The first is that of an admin who may speak in the room.
+pub(crate) async fn logins(visit: &Visit) -> Vec<Exchange> {
+    let mut all = Vec::new();
+    for (user, password) in
+        [("minji", PASSWORD), ("jun", NEW_PASSWORD), ("jun", PASSWORD), ("bada", PASSWORD)]
+    {
+        let login = json!({ "user": user, "password": password });
+        let mut login = visit.exchange("anybody", "POST /v1/login", login).await.unwrap();
+        // Each login has its own session.
+        login
+            .answer
+            .body
+            .as_object_mut()
+            .unwrap()
+            .retain(|name, _| ["user", "code"].contains(&name.as_str()));
+        all.push(login);
+    }
+    all
+}

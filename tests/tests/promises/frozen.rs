@@ -1,0 +1,146 @@
+//! Promise: a data folder of any format opens, shows what its own release showed, and goes on. The folders are in
+//! `tests/frozen`. Each is opened with the clock at the moment when it was frozen, so nothing in it ever expires.
+
+use std::fs;
+use std::time::{Duration, Instant};
+
+use madang_loadtest::local::SECRET;
+use madang_tests::frozen::{Exchange, FrozenHost, KILLED, Question, STOPPED, Testimony, archive, unpack};
+use madang_tests::node::binary;
+use madang_tests::people::LIMIT;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+/// An unpacked archive, and today's program for it.
+struct Thawed {
+    home: TempDir,
+    said: Testimony,
+    host: FrozenHost,
+}
+
+fn thaw(format: u64) -> Option<Thawed> {
+    let (home, said) = unpack(format)?;
+    assert_eq!(said.format, format);
+    let mut host = FrozenHost::new(&binary(), said.frozen_at_s)?;
+    // Without `safety.private_hosts`: the receivers that the folder names are gone, and nobody is called in their place.
+    host.allow_outsiders(home.path());
+    Some(Thawed { home, said, host })
+}
+
+async fn differences<'a>(url: &str, exchanges: impl IntoIterator<Item = &'a Exchange>) -> Vec<String> {
+    let mut found = Vec::new();
+    for exchange in exchanges {
+        found.extend(exchange.differences(url).await);
+    }
+    found
+}
+
+/// How what the node shows differs from what the older release showed.
+async fn shown_otherwise(url: &str, said: &Testimony) -> Vec<String> {
+    let (searches, reads): (Vec<_>, Vec<_>) =
+        said.reads.iter().partition(|read| read.question.path.starts_with("/v1/search"));
+    let found = differences(url, reads).await;
+    if !found.is_empty() {
+        return found;
+    }
+    // All other reads are current. The index of a search follows the log in the background.
+    let end = Instant::now() + LIMIT;
+    loop {
+        let found = differences(url, searches.iter().copied()).await;
+        if found.is_empty() || Instant::now() > end {
+            return found;
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
+#[track_caller]
+fn assert_none(when: &str, differences: &[String]) {
+    assert!(differences.is_empty(), "{when}:\n{}", differences.join("\n"));
+}
+
+async fn get(url: &str, token: &str, path: &str) -> Value {
+    let (token, path) = (Some(token.to_owned()), path.to_owned());
+    let question = Question { who: String::new(), token, method: "GET".to_owned(), path, body: Value::Null };
+    let answer = question.ask(url).await;
+    assert_eq!(answer.status, 200, "{question:?}: {answer:?}");
+    answer.body
+}
+
+/// Old passwords hold, old sends are recognised, and a new one follows them.
+async fn goes_on(url: &str, said: &Testimony) {
+    assert_none("logins", &differences(url, &said.logins).await);
+    let mut repeats = said.sends.clone();
+    for repeat in &mut repeats {
+        repeat.answer.status = 200;
+        repeat.answer.body["dup"] = json!(true);
+    }
+    assert_none("repeated sends", &differences(url, &repeats).await);
+
+    let room = format!("/v1/rooms/{}", said.room);
+    let shown = said.reads.iter().find(|read| read.question.path == room).expect("the room was read");
+    let last_seq = shown.answer.body["last_seq"].as_u64().unwrap();
+    let session = said.logins[0].question.ask(url).await.body;
+    let token = session["token"].as_str().unwrap();
+    let send = Question {
+        who: session["user"].to_string(),
+        token: Some(token.to_owned()),
+        method: "POST".to_owned(),
+        path: format!("{room}/messages"),
+        body: json!({ "cid": "thawed", "text": "다시 안녕" }),
+    };
+    let sent = send.ask(url).await;
+    assert_eq!((sent.status, &sent.body["seq"]), (201, &json!(last_seq + 1)), "{sent:?}");
+    let page = get(url, token, &format!("{room}/messages?after={last_seq}")).await;
+    assert_eq!(page["events"][0]["text"], "다시 안녕", "{page}");
+    // Before format 4 no answer had what an operator has tuned.
+    assert_eq!(get(url, token, "/v1/tunables").await["tunables"]["joins.per_s"], 77);
+}
+
+async fn opens_and_goes_on(format: u64) {
+    let Some(Thawed { home, said, host }) = thaw(format) else { return };
+    let node = host.start(&home.path().join(STOPPED)).await;
+    assert_none("after a stop", &shown_otherwise(&node.url, &said).await);
+    node.kill();
+
+    let data = home.path().join(KILLED);
+    let node = host.start(&data).await;
+    assert_none("after a kill", &shown_otherwise(&node.url, &said).await);
+    let formats = get(&node.url, SECRET, "/v1/cluster").await["format"].take();
+    assert_eq!(formats["version"], format, "{formats}");
+    // Today's own can be frozen only from a commit that has it.
+    let before = formats["newest"].as_u64().unwrap() - 1;
+    assert!(archive(before).exists(), "format {before} is not frozen: see tests/frozen/README.md");
+
+    host.operate(&["upgrade", "--finish"]);
+    assert!(node.stop().await.success());
+    let node = host.start(&data).await;
+    assert_none("after the upgrade", &shown_otherwise(&node.url, &said).await);
+    goes_on(&node.url, &said).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_4_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(4).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_5_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(5).await;
+}
+
+/// The control. It also shows that the tests above replay a log.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_that_lacks_the_end_of_its_log_is_found() {
+    let Some(Thawed { home, said, host }) = thaw(4) else { return };
+    let data = home.path().join(KILLED);
+    for path in fs::read_dir(data.join("log")).unwrap().map(|entry| entry.unwrap().path()) {
+        if path.extension().is_some_and(|ending| ending == "log") {
+            let bytes = fs::read(&path).unwrap();
+            fs::write(&path, &bytes[..bytes.len() / 2]).unwrap();
+        }
+    }
+    let node = host.start(&data).await;
+    let found = shown_otherwise(&node.url, &said).await;
+    assert!(found.iter().any(|line| line.contains(".body.last_seq: was")), "{found:#?}");
+}
