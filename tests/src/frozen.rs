@@ -57,8 +57,11 @@ pub fn unpack(format: u64) -> Option<(TempDir, Testimony)> {
     let home = tempfile::tempdir().expect("a temporary directory");
     let (from, to) = (archive(format), home.path().to_string_lossy());
     run("tar", &["--no-same-owner", "-xJf", &from.to_string_lossy(), "-C", &to]).expect("it is unpacked");
-    let testimony = fs::read(home.path().join(TESTIMONY)).expect("the answers");
-    Some((home, serde_json::from_slice(&testimony).expect("answers that can be read")))
+    let testimony = fs::read_to_string(home.path().join(TESTIMONY)).expect("the answers");
+    // The one answer that is different on purpose: since format 2 an emoji is shown in one form, however it was typed.
+    let testimony =
+        if format == 1 { testimony.replace("\"\u{2764}\"", "\"\u{2764}\u{fe0f}\"") } else { testimony };
+    Some((home, serde_json::from_str(&testimony).expect("answers that can be read")))
 }
 
 /// A program, with the clock and the settings under which it serves a folder that is or will be frozen.

@@ -120,6 +120,21 @@ async fn opens_and_goes_on(format: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_1_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(1).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_2_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(2).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_3_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(3).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_folder_of_format_4_shows_what_it_showed_and_goes_on() {
     opens_and_goes_on(4).await;
 }
