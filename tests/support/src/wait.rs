@@ -19,18 +19,20 @@ pub async fn wait_until(what: &str, limit: Duration, mut holds: impl FnMut() -> 
     .await;
 }
 
-/// Waits until `found` returns a value. It is called every five milliseconds.
+/// Waits until `found` returns a value. It is called every five milliseconds at first. Later the pause is a twentieth of
+/// the time so far, up to 100 ms, so that the questions do not take the cores from the nodes that are waited for.
 pub async fn wait_for<T, F: Future<Output = Option<T>>>(
     what: &str,
     limit: Duration,
     mut found: impl FnMut() -> F,
 ) -> T {
+    let began = Instant::now();
     within(what, limit, async {
         loop {
             if let Some(value) = found().await {
                 return value;
             }
-            sleep(Duration::from_millis(5)).await;
+            sleep((began.elapsed() / 20).clamp(Duration::from_millis(5), Duration::from_millis(100))).await;
         }
     })
     .await
