@@ -14,8 +14,6 @@ cd "$(dirname "$0")/.."
 
 # Rust tests in modules of these names belong to `release`.
 release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs::)
-# The release whose programs `rust` needs.
-previous_release=34bbc988
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -52,10 +50,11 @@ build_programs() {
   node deploy/bundle-page.mjs > /dev/null && cargo build --locked --workspace --bins --test tidy
 }
 
-# Older releases are built before the tests: beside them they would take the cores that nodes need.
+# Older releases are built before the tests: beside them they would take the cores that nodes need. Takes a
+# pattern for their names in tests/src/release.rs.
 build_releases() {
   local release
-  for release; do
+  for release in $(sed -nE "s/^pub const $1: &str = \"(.*)\";/\1/p" tests/src/release.rs); do
     # 3: this clone lacks it, and its tests say so.
     deploy/release-before.sh "$release" > /dev/null || [ $? = 3 ] || return 1
   done
@@ -78,14 +77,15 @@ for part; do
       step "SDK" node_tests sdk/typescript test:unit
       ;;
     rust)
-      step "previous release" build_releases $previous_release
+      step "previous release" build_releases PREVIOUS
       # shellcheck disable=SC2046 # Each word is an argument.
       step "Rust" cargo_tests -- $(printf -- '--skip %s ' "${release_modules[@]}")
       ;;
     browser) step "browser" node_tests tests/browser test ;;
     sdk) step "SDK" node_tests sdk/typescript test ;;
     release)
-      step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
+      step "older releases" build_releases '\w+'
+      RUST_TEST_THREADS=1 step "Rust, for a release" cargo_tests -- "${release_modules[@]}"
       step "browser, for a release" node_tests tests/browser test:release
       step "fault schedules" new_fault_schedules
       ;;
