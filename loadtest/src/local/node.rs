@@ -182,14 +182,6 @@ impl LocalNode {
         lines.into_iter().rev().collect::<Vec<_>>().join("\n")
     }
 
-    /// Removes its log, unless that goes to a file of somebody else ([`Launch::logging_to`]).
-    pub fn remove_own_log(&self) {
-        if self.launch.log == self.launch.ready_file.with_extension("log") {
-            // It may never have been started.
-            let _ = std::fs::remove_file(&self.launch.log);
-        }
-    }
-
     fn signal(&self, signal: Signal) -> anyhow::Result<()> {
         let pid = self.pid().and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?));
         let pid = pid.with_context(|| format!("the node at {} does not run", self.url()))?;
