@@ -18,6 +18,9 @@ use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::replication::write_sums::{SumsByEntries, SumsComparison, compare};
 use crate::router::ClusterRouter;
 
+/// Reading the whole program would slow down the start. Until then other nodes cannot compare themselves with this one.
+const IDENTIFY_AFTER: Duration = Duration::from_secs(5);
+
 /// The hash of the running program. Replicas are compared only with those of the same one: another may rightly write
 /// something else.
 static PROGRAM: OnceLock<String> = OnceLock::new();
@@ -42,15 +45,21 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>,
         (groups, Duration::from_millis(router.groups.options().compare_every_ms))
     });
     let Some((groups, every)) = plan.filter(|(_, every)| !every.is_zero()) else { return };
+    if stop
+        .run_until_cancelled(tokio::time::sleep(IDENTIFY_AFTER.min(every / u32::from(groups))))
+        .await
+        .is_none()
+    {
+        return;
+    }
+    if let Err(error) = tokio::task::spawn_blocking(identify).await.map_err(io::Error::other).flatten() {
+        tracing::warn!(%error, "replicas are not compared: this program cannot read its own file");
+        return;
+    }
     for group in (0..groups).cycle() {
         tokio::select! {
             () = stop.cancelled() => return,
             () = tokio::time::sleep(every / u32::from(groups)) => {}
-        }
-        // Not at the start, which reading the whole program would slow down.
-        if let Err(error) = tokio::task::spawn_blocking(identify).await.map_err(io::Error::other).flatten() {
-            tracing::warn!(%error, "replicas are not compared: this program cannot read its own file");
-            return;
         }
         let Some(router) = router.upgrade() else { return };
         match look(&router, group).await {
