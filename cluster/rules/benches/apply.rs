@@ -1,7 +1,7 @@
 //! Measures what it costs to apply a message: the shard's state machine over rows in memory, without raft and
 //! disk.
 //!
-//! `cargo bench -p madang-cluster --bench apply`
+//! `cargo bench -p madang-rules --bench apply`
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing)]
 #![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]

@@ -1,5 +1,5 @@
 //! Removes messages that are too old, or too many. Regularly the leader of a shard looks at the oldest event of each
-//! room, and proposes steps as long as it is due. What is due the state machine decides (`rules/room/expiry.rs`).
+//! room, and proposes steps as long as it is due. What is due the state machine decides (`cluster/rules/src/room/expiry.rs`).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};

@@ -1,5 +1,5 @@
 //! Corrects timestamps after the clock was set back. The shard's leader finds rows with times in the future
-//! and proposes their keys. The state machine computes the correction (`rules/time.rs`).
+//! and proposes their keys. The state machine computes the correction (`cluster/rules/src/time.rs`).
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Requests and responses of uploaded files. The bytes themselves go over HTTP: see `api/http/files.rs`.
+//! Requests and responses of uploaded files. The bytes themselves go over HTTP: see `node/src/http/files.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The handlers of files. Uploads and downloads come from `api/http/files.rs`, since their bytes are no JSON.
+//! The handlers of files. Uploads and downloads come from `node/src/http/files.rs`, since their bytes are no JSON.
 
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{FileKind, FileRow};

@@ -1,4 +1,4 @@
-//! The caller's own messages, for the export of `api/http/export.rs`.
+//! The caller's own messages, for the export of `node/src/http/export.rs`.
 
 use madang_protocol::messages::Event;
 use madang_protocol::{ApiError, Operation};

@@ -1,4 +1,4 @@
-//! The handler of the previews of web pages. Their pictures come from `api/http/web_pictures.rs`.
+//! The handler of the previews of web pages. Their pictures come from `node/src/http/web_pictures.rs`.
 
 use madang_protocol::web_previews::{GetWebPreview, WebPageCard, WebPreview};
 use madang_service::auth::WebPictureAddress;

@@ -1,7 +1,7 @@
 //! Lets a release write a data folder and packs it into `tests/frozen`, with what that release answered:
 //!
 //! ```text
-//! deploy/with-env.sh cargo run --workspace --example freeze -- COMMIT
+//! deploy/with-env.sh cargo run -p madang-tests --example freeze -- COMMIT
 //! ```
 //!
 //! `day` is what people do, `reads` what they are shown afterwards, `visit` how both ask.
