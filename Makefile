@@ -37,6 +37,8 @@ build: ## the release binaries: madang and madang-loadtest
 dist: PROFILE = dist
 dist: build ## the same optimised across crates, for packages, images and published figures; slow
 
+# Never a debug build, which has switches that break promises.
+install: PROFILE = $(or $(filter dist,$(MADANG_PROFILE)),release)
 install: build ## put madang and madang-loadtest into cargo's bin folder, which rustup has on the PATH
 	@$(ENV) bash -c 'bin="$${CARGO_HOME:-$$HOME/.cargo}/bin" && mkdir -p "$$bin" && \
 	  install -m 755 "$$CARGO_TARGET_DIR/$(PROFILE)/madang" "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$bin" && \
@@ -57,6 +59,7 @@ test-release: ## also older releases, the Debian package, proxies, S3, ACME, Fir
 	@$(TESTS) rust browser sdk release
 
 test-rust test-browser test-sdk:
+	@deploy/setup.sh test
 	@$(TESTS) $(@:test-%=%)
 
 fault: ## random schedules of faults against three nodes (MADANG_FAULT_SCHEDULES=100, _SECONDS=30, _SHARDS=16)

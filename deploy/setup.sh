@@ -60,7 +60,7 @@ from_conda_forge() {
 
 for_tests() {
   build
-  install chromium fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 python3 strace xz-utils libfaketime
+  install chromium fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps python3 strace xz-utils libfaketime
   node_packages
 }
 

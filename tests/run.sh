@@ -36,7 +36,7 @@ cargo_tests() {
   if cargo nextest --version > /dev/null 2>&1; then
     cargo nextest run --config-file tests/nextest.toml --locked --workspace --no-fail-fast "$@"
   else
-    cargo test --locked --workspace --no-fail-fast "$@"
+    RUST_TEST_THREADS=${RUST_TEST_THREADS:-2} cargo test --locked --workspace --no-fail-fast "$@"
   fi
 }
 

@@ -1,5 +1,5 @@
 //! Carries out requests: translates the client API's types to calls of the service, and the results back.
-//! Each operation has one handler; the table in [`madang_protocol::operation`](madang_protocol::operation) names it.
+//! Each operation has one handler; the table in [`madang_protocol::operation`] names it.
 //!
 //! HTTP requests come through [`Dispatch`] with a token. A WebSocket session has checked its token when it
 //! connected, and calls [`Operations::run`]. Deliberately absent: decisions. Everything but translation
