@@ -100,7 +100,8 @@ impl ShownRoom {
         if seq <= self.heard_seq {
             return;
         }
-        assert_eq!(seq, self.heard_seq + 1, "a hole in the log: {event}");
+        // Pushes begin behind the join, not behind the invitation, and may come before `room_added` tells of the join.
+        assert!(seq == self.heard_seq + 1 || !self.is_joined(), "a hole behind {}: {event}", self.heard_seq);
         self.heard_seq = seq;
         self.last_event_ms = number(event, "at_ms");
         self.head["last_seq"] = json!(seq);
