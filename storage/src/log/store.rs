@@ -4,6 +4,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use madang_model::{GroupId, StorageError, record};
@@ -30,6 +31,8 @@ use crate::rocks::failure;
 const FORMAT_VERSION: u8 = 5;
 /// A smaller memtable stays in memory, so that a quiet node does not write a tiny file each minute.
 const FLUSHED_BYTES_MIN: u64 = 2 << 20;
+/// After this time the heap is trimmed although a flush still runs: under load the next one may have begun.
+const FREED_WITHIN: Duration = Duration::from_secs(1);
 
 /// The durable raft log of all groups of a node. Clones share one store. When the last clone is dropped, the
 /// queue is drained and the writer thread ends.
@@ -244,6 +247,13 @@ impl LogStore {
         let bytes = db.property_int_value(properties::CUR_SIZE_ALL_MEM_TABLES).map_err(failed)?;
         if bytes.is_some_and(|bytes| bytes >= FLUSHED_BYTES_MIN) {
             db.flush().map_err(failed)?;
+            // RocksDB answers once the file is in place, and its thread frees the memtable after that.
+            let began = Instant::now();
+            while db.property_int_value(properties::NUM_RUNNING_FLUSHES).map_err(failed)? > Some(0)
+                && began.elapsed() < FREED_WITHIN
+            {
+                thread::sleep(Duration::from_millis(1));
+            }
             rocks::trim_heap();
         }
         Ok(())
