@@ -4,12 +4,14 @@
 //! its rows and goes on (`node_backups`). So an effect on another shard is in the outbox, or it was applied there: it is
 //! never lost between two shards, and no shard has an effect of a decision that the backup lacks. The marked rows are a
 //! snapshot of RocksDB, which a thread keeps (`cut`). They are read in parts that end at fixed keys (`parts`), so
-//! that the next backup finds most of them unchanged. `row_check` finds rows that cannot be right.
+//! that the next backup finds most of them unchanged. Sessions are left out (`kept_rows`). `row_check` finds rows that
+//! cannot be right.
 //!
 //! Never here: where parts are kept, and the bytes of uploaded files.
 
 pub(crate) mod begin;
 mod cut;
+pub(crate) mod kept_rows;
 pub(crate) mod node_backups;
 pub(crate) mod parts;
 pub(crate) mod row_check;

@@ -305,6 +305,7 @@ impl Cluster {
             format_version: self.format_version(),
             disk_check_age_s: self.parts.disk_checks.age_s(),
             replica_check_age_s: self.parts.replica_checks.age_s(),
+            backed_up_s: self.parts.router.meta.now().backed_up_ms.unwrap_or(0) / 1_000,
             damaged: self.parts.router.groups.state().damage().is_some(),
             ..metrics
         }

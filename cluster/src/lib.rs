@@ -38,8 +38,9 @@ pub mod replication;
 mod router;
 mod start;
 
+pub use backup::begin::too_old_for_backups;
 pub use backup::parts::{BackupRow, unpack_part};
-pub use backup::row_check::{BackupCheck, stored_files};
+pub use backup::row_check::{BackupCheck, meta_row, stored_files};
 pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
 pub use operators::client::Operator;

@@ -14,6 +14,7 @@ mod cluster_key;
 mod heat;
 mod joins;
 mod node;
+mod origin;
 mod placement;
 mod retention;
 mod row;
@@ -30,6 +31,7 @@ use madang_model::row::table;
 pub use cluster_key::ClusterKey;
 pub use heat::HeatLimits;
 pub use joins::JoinLimits;
+pub use origin::ClusterOrigin;
 pub use retention::RetentionLimits;
 pub use row::{META_KEY, MetaRow, NodeRow, NodeState, Tunables};
 pub use shared_certificate::SharedCertificate;
@@ -90,6 +92,7 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::SwitchFormat { to } => switch_format(&mut row, *to)?,
         MetaOp::SetKey { key } => drop(row.key.get_or_insert_with(|| key.clone())),
         MetaOp::SetCertificate { certificate } => set_certificate(&mut row, certificate)?,
+        MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
     if row != before {
         row.version += 1;
@@ -121,6 +124,8 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         key: None,
         certificate: None,
         tuned: Vec::new(),
+        backed_up_ms: None,
+        origin: None,
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -140,7 +145,8 @@ pub fn restored(
     let row = form(None, &MetaOp::Form { cluster_id, shards, replication, node }, at_ms)?;
     let (tunables, key, tuned) = (before.tunables.clone(), before.key.clone(), before.tuned.clone());
     let certificate = before.certificate.clone();
-    Ok(MetaRow { machine_version: format, tunables, key, certificate, tuned, ..row })
+    let origin = Some(before.first_cluster());
+    Ok(MetaRow { machine_version: format, tunables, key, certificate, tuned, origin, ..row })
 }
 
 fn tune(row: &mut MetaRow, tunables: &Tunables) -> Result<(), MetaRefusal> {

@@ -1,10 +1,14 @@
-//! Marks one moment in all groups of the cluster.
+//! Marks one moment in all groups of the cluster, and notes that a backup is complete.
+//!
+//! Marking writes to no log and no row, so it works in every format: only the nodes' releases must know the requests.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::{join_all, try_join_all};
+use madang_rules::command::{MetaOp, Outcome};
+use madang_rules::meta::MetaRow;
 
 use super::node_backups::NodeBackups;
 use crate::error::ClusterError;
@@ -14,8 +18,8 @@ use crate::replication::group_handle::GroupHandle;
 use crate::replication::known_leader::Leader;
 use crate::router::ClusterRouter;
 
-/// The first format in which nodes can be asked for backups.
-const SINCE_FORMAT: u32 = 4;
+/// The first version of the protocol in which nodes can be asked for backups.
+const SINCE_PROTOCOL: u32 = 4;
 /// How often it is tried: leaders may change meanwhile.
 const TRIES: u32 = 8;
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
@@ -26,9 +30,12 @@ pub(crate) async fn begin(
     backups: &Arc<NodeBackups>,
     by: u64,
 ) -> Result<BackupCut, ClusterError> {
-    if router.meta.format_version() < SINCE_FORMAT {
-        let why = "backups need the upgrade to be finished: `madang upgrade` says what it waits for";
-        return Err(ClusterError::Misfit(why.to_owned()));
+    // A node that is off leads nothing, so it is not asked.
+    let (row, linked) = (router.meta.now(), router.peers.linked());
+    if let Some((id, node)) =
+        row.alive().find(|(id, node)| node.protocol < SINCE_PROTOCOL && linked.contains(id))
+    {
+        return Err(too_old_for_backups(&format!("node {id} at {}", node.peer), Some(node.protocol)));
     }
     let mut tries = 1;
     loop {
@@ -41,6 +48,28 @@ pub(crate) async fn begin(
         tries += 1;
         tokio::time::sleep(TRY_AGAIN_AFTER).await;
     }
+}
+
+/// The error for a node whose release cannot take part in a backup. `protocol` is that release's, if it is known.
+pub fn too_old_for_backups(node: &str, protocol: Option<u32>) -> ClusterError {
+    let release = match protocol {
+        Some(1) => " (0.1.0)".to_owned(),
+        Some(protocol) => format!(" (of format {protocol})"),
+        None => String::new(),
+    };
+    ClusterError::Misfit(format!(
+        "{node} runs an older release{release}, which cannot make this backup. Restart it with this release; the \
+         upgrade need not be finished. To keep a copy before that, stop all nodes and copy all their data folders"
+    ))
+}
+
+/// Notes in META that a complete backup has just ended.
+pub(crate) async fn note_end(router: &ClusterRouter) -> Result<Outcome, ClusterError> {
+    if router.meta.format_version() < MetaRow::BACKED_UP_SINCE_FORMAT {
+        let why = "backups are noted once the upgrade of this cluster is finished: see `madang upgrade`";
+        return Err(ClusterError::Misfit(why.to_owned()));
+    }
+    router.propose_meta(MetaOp::NoteBackup).await
 }
 
 async fn mark(

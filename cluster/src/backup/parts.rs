@@ -11,6 +11,7 @@ use madang_rules::slots::hash;
 use madang_storage::{Direction, KeyRange, ScanLimit, StateView, prefix_end};
 use sha2::{Digest, Sha256};
 
+use super::kept_rows::kept;
 use crate::peers::backup::BackupPart;
 use crate::replication::raft::GroupState;
 
@@ -52,8 +53,13 @@ pub(super) fn read(
             // It changes with every entry, and the restored group gets its own.
             return ControlFlow::Continue(());
         }
+        // A row that cannot be read goes in as it is: the rest is worth a backup, and `verify` names it.
+        let value = Bytes::copy_from_slice(value);
+        let Some(value) = kept(key, value.clone()).unwrap_or(Some(value)) else {
+            return ControlFlow::Continue(());
+        };
         let bytes = key.len() + value.len();
-        rows.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
+        rows.push((Bytes::copy_from_slice(key), value));
         part_bytes += bytes;
         if !ends_part(key, bytes) && part_bytes < PART_BYTES_MAX {
             return ControlFlow::Continue(());

@@ -1,4 +1,4 @@
-//! Finds rows of a backup that cannot be right, and the files that rows name.
+//! Finds rows of a backup that cannot be right, META's row, and the files that rows name.
 
 use std::collections::BTreeMap;
 
@@ -81,6 +81,13 @@ impl BackupCheck {
         };
         wrong.map(sentence).collect()
     }
+}
+
+/// META's state, from the rows of its group.
+pub fn meta_row(rows: &[BackupRow]) -> Result<MetaRow, StorageError> {
+    let is_meta = |(key, _): &&BackupRow| key.split_first() == Some((&table::SHARD, META_KEY));
+    let missing = || StorageError::Corrupt { what: "the backup has no row of META".to_owned() };
+    MetaRow::decode(&rows.iter().find(is_meta).ok_or_else(missing)?.1)
 }
 
 /// The uploaded files that rows name.

@@ -75,6 +75,8 @@ mod tests {
             key: None,
             certificate: None,
             tuned: Vec::new(),
+            backed_up_ms: None,
+            origin: None,
         }
     }
 

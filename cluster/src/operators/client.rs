@@ -11,6 +11,7 @@ use madang_link::{LinkClientOptions, ask};
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{NodeState, Tunables};
 
+use crate::backup::begin::too_old_for_backups;
 use crate::error::ClusterError;
 use crate::peers::backup::{BackupAnswer, BackupCut, BackupPart, BackupRequest};
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
@@ -81,8 +82,14 @@ impl Operator {
     /// Marks one moment in the whole cluster, as of which it is backed up. `by` is a random number for the place that
     /// the backup is for: if an earlier one for the same place was cut short, this one takes over.
     pub async fn begin_backup(&self, by: u64) -> Result<BackupCut, ClusterError> {
+        // What older releases answer: before format 4, and before format 6 during an upgrade.
+        let is_older =
+            |why: &str| why.contains("unknown variant") || why.starts_with("backups need the upgrade");
         match self.ask(&OperatorRequest::BeginBackup { by }).await? {
             OperatorAnswer::BackupBegun(cut) => Ok(cut),
+            OperatorAnswer::Failed(why) if is_older(&why) => {
+                Err(too_old_for_backups(&format!("the node at {}", self.address), None))
+            }
             other => Err(misfit(other)),
         }
     }
@@ -127,6 +134,11 @@ impl Operator {
     /// Says that all rows have arrived, or are not needed.
     pub async fn end_backup(&self, cut: &BackupCut) -> Result<(), ClusterError> {
         self.tell_all(cut, &BackupRequest::End { cut: cut.id }).await
+    }
+
+    /// Says that a backup is complete, for `madang status` and the metrics. The node needs format 6 to read this.
+    pub async fn note_backup(&self) -> Result<(), ClusterError> {
+        self.decide(MetaOp::NoteBackup).await
     }
 
     async fn tell_all(&self, cut: &BackupCut, request: &BackupRequest) -> Result<(), ClusterError> {

@@ -23,6 +23,7 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::Who => OperatorAnswer::Member(parts.membership.view()),
         OperatorRequest::Join { cluster_id, node } => join(parts, cluster_id, node).await,
         OperatorRequest::Meta(MetaOp::Tune { tunables }) => decided(parts.router.tune(None, tunables).await),
+        OperatorRequest::Meta(MetaOp::NoteBackup) => decided(begin::note_end(&parts.router).await),
         OperatorRequest::Meta(op) if is_for_operators(&op) => match held_back(&parts.router, &op) {
             Some(refusal) => OperatorAnswer::Decided(Err(refusal.into())),
             None => decided(parts.router.propose_meta(op).await),

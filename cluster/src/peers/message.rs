@@ -60,7 +60,7 @@ pub(crate) enum PeerRequest {
     /// To any node from version 2 of the protocol on: what does your clock show?
     #[serde(rename = "9")]
     Clock,
-    /// To a node that leads groups: take part in a backup. From format 4 on.
+    /// To a node that leads groups: take part in a backup. From version 4 of the protocol on, in any format.
     #[serde(rename = "120")]
     Backup(BackupRequest),
     /// To a node with a replica: what has it written?

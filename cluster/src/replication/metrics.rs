@@ -37,6 +37,8 @@ pub struct ClusterMetrics {
     pub disk_check_age_s: u64,
     /// How long ago the replica was compared with the others that waits longest for it, in seconds.
     pub replica_check_age_s: u64,
+    /// When the last complete backup ended, in seconds since the epoch; 0: there was none.
+    pub backed_up_s: u64,
     /// Whether rows on the disk are damaged.
     pub damaged: bool,
 }

@@ -15,8 +15,10 @@ use madang_rules::meta::{self, META_KEY, MetaRow};
 use madang_storage::{Direction, KeyRange, LogStore, ScanLimit, StateBatch, StateStore};
 use tokio::sync::oneshot;
 
-use super::restored_rows::{restored, restored_target};
+use super::restored_rows::restored_target;
+use crate::backup::kept_rows::kept;
 use crate::backup::parts::BackupRow;
+use crate::backup::row_check::meta_row;
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::membership::meta_follower::remember;
@@ -45,9 +47,7 @@ impl Restore {
             let why = "the folder has the data of a node: a backup is restored into an empty one";
             return Err(ClusterError::Misfit(why.to_owned()));
         }
-        let is_meta = |(key, _): &&BackupRow| key.split_first() == Some((&table::SHARD, META_KEY));
-        let missing = || StorageError::Corrupt { what: "the backup has no row of META".to_owned() };
-        let before = MetaRow::decode(&meta.iter().find(is_meta).ok_or_else(missing)?.1)?;
+        let before = meta_row(meta)?;
         let (format, reads) = (before.format_version(), PROTOCOL_VERSION);
         if format > reads {
             let why = format!(
@@ -112,7 +112,7 @@ pub struct RestoredShard<'r> {
 impl RestoredShard<'_> {
     /// Writes rows of the backup.
     pub fn write(&self, rows: Vec<BackupRow>) -> Result<(), ClusterError> {
-        let rows = rows.into_iter().filter_map(|(key, value)| match restored(&key, value) {
+        let rows = rows.into_iter().filter_map(|(key, value)| match kept(&key, value) {
             Ok(value) => value.map(|value| Ok((key, value))),
             Err(error) => Some(Err(error)),
         });

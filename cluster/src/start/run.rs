@@ -235,6 +235,8 @@ fn unheard(identity: &Identity) -> MetaRow {
         key: None,
         certificate: None,
         tuned: Vec::new(),
+        backed_up_ms: None,
+        origin: None,
     }
 }
 

@@ -145,6 +145,12 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
         help: "Time since the replica that waits longest for it was compared with the others",
         read: MetricSource::Gauge(|cluster| cluster.replica_check_age_s),
     },
+    MetricRow {
+        name: "last_backup_timestamp",
+        unit: Some(Unit::Seconds),
+        help: "When the last complete backup of the cluster ended, since the epoch; 0: there was none",
+        read: MetricSource::Gauge(|cluster| cluster.backed_up_s),
+    },
     gauge("rows_damaged", "1 if rows on the disk are damaged", |cluster| u64::from(cluster.damaged)),
     gauge("raft_groups_led", "Raft groups that this node leads", |cluster| number(cluster.groups_led)),
 ];

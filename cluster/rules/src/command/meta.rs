@@ -109,6 +109,9 @@ pub enum MetaOp {
         /// The node's id.
         node: u64,
     },
+    /// A complete backup has just ended. A repeat notes its own time. From format 6 on.
+    #[serde(rename = "18")]
+    NoteBackup,
 }
 
 /// What a node reports about itself.

@@ -11,7 +11,8 @@ use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{
-    ClusterKey, HeatLimits, JoinLimits, RetentionLimits, SharedCertificate, ShedLimits, TuningChange,
+    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, RetentionLimits, SharedCertificate, ShedLimits,
+    TuningChange,
 };
 use crate::command::serde_id;
 use crate::replica_id::ReplicaId;
@@ -53,13 +54,25 @@ pub struct MetaRow {
     /// The newest changes of the settings, oldest first. From format 4 on.
     #[serde(default)]
     pub tuned: Vec<TuningChange>,
+    /// When the last complete backup ended, milliseconds since the epoch; `None`: there was none. From format 6 on.
+    #[serde(default)]
+    pub backed_up_ms: Option<u64>,
+    /// The id of the first cluster in a line of restores that led to this one; `None`: it is the first. From format 6 on.
+    #[serde(default)]
+    pub origin: Option<ClusterOrigin>,
 }
 
 /// The row is an array, so a field at its end is left out only together with all that follow. The derived form
 /// would leave out each on its own.
 impl Serialize for MetaRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let is_set = [self.key.is_some(), self.certificate.is_some(), !self.tuned.is_empty()];
+        let is_set = [
+            self.key.is_some(),
+            self.certificate.is_some(),
+            !self.tuned.is_empty(),
+            self.backed_up_ms.is_some(),
+            self.origin.is_some(),
+        ];
         let later_fields = is_set.iter().rposition(|is_set| *is_set).map_or(0, |last| last + 1);
         let mut row = serializer.serialize_struct("MetaRow", 10 + later_fields)?;
         row.serialize_field("cluster_id", &ClusterIdBytes(self.cluster_id))?;
@@ -80,6 +93,12 @@ impl Serialize for MetaRow {
         }
         if later_fields > 2 {
             row.serialize_field("tuned", &self.tuned)?;
+        }
+        if later_fields > 3 {
+            row.serialize_field("backed_up_ms", &self.backed_up_ms)?;
+        }
+        if later_fields > 4 {
+            row.serialize_field("origin", &self.origin)?;
         }
         row.end()
     }
@@ -203,6 +222,8 @@ impl MetaRow {
     pub const TUNED_SINCE_FORMAT: u32 = 4;
     /// The first format in which nodes report damaged rows.
     pub const DAMAGE_SINCE_FORMAT: u32 = 5;
+    /// The first format with [`MetaRow::backed_up_ms`].
+    pub const BACKED_UP_SINCE_FORMAT: u32 = 6;
 
     /// The newest format in which rows, log entries and messages may be written: every node reads it. It
     /// never goes back.

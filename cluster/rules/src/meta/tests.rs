@@ -1,5 +1,6 @@
 //! META by script: the life cycle of nodes with refusals and repeats, and golden bytes.
 
+mod backups;
 mod folders;
 mod shared;
 

@@ -1,0 +1,54 @@
+//! What META knows about backups: when the last one was made, and from which cluster this one was restored.
+
+use madang_model::row::Row;
+
+use super::Meta;
+use crate::command::{MetaOp, NewNode};
+use crate::meta::{ClusterKey, MetaRow, restored};
+
+fn restore(before: &MetaRow, id: u8) -> MetaRow {
+    let (peer, http, zone) = (String::new(), String::new(), String::new());
+    let node = NewNode { incarnation: 1, peer, http, zone, weight: 100, protocol: 6, stamp: None };
+    restored(before, ([id; 16], 6), node, 1).unwrap()
+}
+
+#[test]
+fn the_last_backup_is_noted_also_after_one_by_a_clock_that_was_ahead() {
+    let mut meta = Meta::formed();
+    assert_eq!(meta.row().backed_up_ms, None);
+    for now_ms in [9_000, 2_000] {
+        meta.now_ms = now_ms;
+        meta.run(MetaOp::NoteBackup).unwrap();
+        assert_eq!(meta.row().backed_up_ms, Some(meta.now_ms));
+    }
+    assert_eq!(restore(&meta.row(), 20).backed_up_ms, None, "a new cluster has made none");
+}
+
+#[test]
+fn restored_clusters_have_the_origin_of_the_first_and_others_do_not() {
+    let first = Meta::formed().row();
+    let (child, sibling) = (restore(&first, 20), restore(&first, 21));
+    let family = [restore(&child, 22), child, sibling, first.clone()];
+    let other = MetaRow { cluster_id: [30; 16], ..first };
+    for one in &family {
+        assert!(family.iter().all(|another| one.has_origin_of(another)));
+        assert!(!one.has_origin_of(&other) && !restore(&other, 31).has_origin_of(one));
+    }
+    let with =
+        |id, key| MetaRow { cluster_id: [id; 16], key: Some(ClusterKey::new([key; 32])), ..other.clone() };
+    assert!(with(1, 1).has_origin_of(&with(2, 1)), "restored before format 6");
+    assert!(!with(1, 1).has_origin_of(&with(2, 2)));
+}
+
+#[test]
+fn the_last_backup_and_the_origin_keep_their_bytes() {
+    let hex = |row: &MetaRow| -> String {
+        assert_eq!(&MetaRow::decode(&row.encode().unwrap()).unwrap(), row);
+        row.encode().unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
+    };
+    let plain = MetaRow { cluster_id: [7; 16], ..Meta::formed().row() };
+    let rest = hex(&plain).strip_prefix("9a").expect("an array of ten fields").to_owned();
+    assert_eq!(hex(&MetaRow { backed_up_ms: Some(5), ..plain.clone() }), format!("9e{rest}c0c09005"));
+    let origin = restore(&plain, 20).origin;
+    assert_eq!(hex(&MetaRow { origin, ..plain }), format!("9f{rest}c0c090c0c410{}", "07".repeat(16)));
+}

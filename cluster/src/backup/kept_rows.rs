@@ -1,0 +1,60 @@
+//! What a backup and a restored cluster keep of a row: nobody is logged in, and what waited to be sent to devices is not
+//! sent, since it may have been. Effects between shards stay.
+
+use bytes::Bytes;
+use madang_model::StorageError;
+use madang_model::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, table};
+
+/// The value that is kept of a row; `None`: nothing. The tokens of bots are sessions too. `key` begins with the table.
+pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
+    let row = match key.first().copied() {
+        Some(table::SESSION | table::PUSH_QUEUE) => return Ok(None),
+        Some(table::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
+        Some(table::NOTIFICATION_SETTINGS) => {
+            let row = NotificationSettingsRow::decode(&value)?;
+            NotificationSettingsRow { devices: Vec::new(), ..row }.encode()?
+        }
+        Some(table::PUSH_DUE) => PushDueRow { due_ms: 0, ..PushDueRow::decode(&value)? }.encode()?,
+        _ => return Ok(Some(value)),
+    };
+    Ok(Some(row.into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::id::SessionId;
+    use madang_model::row::{AccountState, PushAddress, PushDevice, PushLanguage};
+
+    use super::*;
+
+    /// The row in the new cluster.
+    fn after<R: Row>(table: u8, row: &R) -> R {
+        let row = kept(&[table, b'k'], row.encode().unwrap().into()).unwrap();
+        R::decode(&row.expect("it stays")).unwrap()
+    }
+
+    #[test]
+    fn nobody_is_logged_in_and_nothing_old_is_sent() {
+        let session = SessionId([1; 16]);
+        let user = UserRow {
+            display_name: "Minji".into(),
+            password_hash: "x".into(),
+            created_ms: 1,
+            sessions: vec![session],
+            state: AccountState::Open,
+            picture: None,
+        };
+        assert_eq!(after(table::USER, &user), UserRow { sessions: vec![], ..user.clone() });
+        let device = PushDevice { session, address: PushAddress::Page, language: PushLanguage::Korean };
+        let settings =
+            NotificationSettingsRow { devices: vec![device], ..NotificationSettingsRow::default() };
+        assert_eq!(after(table::NOTIFICATION_SETTINGS, &settings), NotificationSettingsRow::default());
+        let due = PushDueRow { due_ms: 5, seq: 6 };
+        assert_eq!(after(table::PUSH_DUE, &due), PushDueRow { due_ms: 0, seq: 6 });
+        for gone in [table::SESSION, table::PUSH_QUEUE] {
+            assert_eq!(kept(&[gone], Bytes::new()).unwrap(), None);
+        }
+        let other = Bytes::from_static(b"anything");
+        assert_eq!(kept(&[table::OUTBOX], other.clone()).unwrap(), Some(other));
+    }
+}
