@@ -45,6 +45,8 @@ pub(crate) fn options(files: &Files) -> Result<Option<BucketOptions>, NodeError>
     Ok(Some(BucketOptions {
         endpoint: files.s3_endpoint.clone(),
         bucket: files.s3_bucket.clone(),
+        bucket_in_host: files.s3_bucket_in_host,
+        checksums: files.s3_checksums,
         region: files.s3_region.clone(),
         access_key: files.s3_access_key.clone(),
         secret_key,

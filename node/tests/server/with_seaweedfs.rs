@@ -133,6 +133,8 @@ impl Seaweed {
         BucketOptions {
             endpoint: format!("http://{}:{}", self.host, self.ports[6]),
             bucket: BUCKET.to_owned(),
+            bucket_in_host: false,
+            checksums: false,
             region: "us-east-1".to_owned(),
             access_key: ACCESS_KEY.to_owned(),
             secret_key: SECRET_KEY.to_owned(),

@@ -1,12 +1,13 @@
 //! Reading, listing and removing objects.
 
 use std::fmt;
+use std::future::ready;
 use std::ops::Range;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::stream::{BoxStream, StreamExt};
-use object_store::aws::{AmazonS3, AmazonS3Builder};
+use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::path::Path;
 use object_store::{
     BackoffConfig, ClientOptions, Error, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt, RetryConfig,
@@ -18,6 +19,9 @@ use crate::{BucketError, BucketOptions, BucketUpload};
 pub const TRIED_FOR: Duration = Duration::from_secs(10);
 /// How often it is tried again meanwhile.
 const RETRIES_MAX: usize = 3;
+/// The same for commands that nobody waits for: a store that is busy for some seconds must not end a backup.
+const PATIENT_FOR: Duration = Duration::from_secs(60);
+const PATIENT_RETRIES_MAX: usize = 20;
 /// How long the store may take to accept a connection.
 const CONNECTED_WITHIN: Duration = Duration::from_secs(3);
 /// How long the store may be silent: while it takes one part of an upload, or before the next bytes of a file.
@@ -47,6 +51,15 @@ pub type BucketRead = BoxStream<'static, Result<Bytes, BucketError>>;
 impl Bucket {
     /// Contacts nobody yet.
     pub fn new(options: &BucketOptions) -> Result<Self, BucketError> {
+        Self::with_retry(options, retry(Duration::from_millis(100), RETRIES_MAX, TRIED_FOR))
+    }
+
+    /// As [`Bucket::new`], but each request is tried for a minute.
+    pub fn patient(options: &BucketOptions) -> Result<Self, BucketError> {
+        Self::with_retry(options, retry(Duration::from_millis(500), PATIENT_RETRIES_MAX, PATIENT_FOR))
+    }
+
+    fn with_retry(options: &BucketOptions, retry: RetryConfig) -> Result<Self, BucketError> {
         let wrong = |why: String| BucketError::Options { why };
         if let Some(error) = BucketOptions::endpoint_error(&options.endpoint) {
             return Err(wrong(format!("the endpoint {error}")));
@@ -61,13 +74,13 @@ impl Bucket {
             .with_read_timeout(SILENCE_MAX)
             // A large file to a slow client takes hours.
             .with_timeout_disabled();
-        let retry = RetryConfig {
-            backoff: BackoffConfig { init_backoff: Duration::from_millis(100), ..BackoffConfig::default() },
-            max_retries: RETRIES_MAX,
-            retry_timeout: TRIED_FOR,
-        };
-        let store = AmazonS3Builder::new()
-            .with_endpoint(options.endpoint.trim_end_matches('/'))
+        let mut builder = AmazonS3Builder::new();
+        if options.sends_checksums() {
+            builder = builder.with_checksum_algorithm(Checksum::SHA256);
+        }
+        let store = builder
+            .with_endpoint(options.address().map_err(wrong)?)
+            .with_virtual_hosted_style_request(options.bucket_in_host)
             .with_bucket_name(&options.bucket)
             .with_region(&options.region)
             .with_access_key_id(&options.access_key)
@@ -112,15 +125,20 @@ impl Bucket {
         if_found(self.store.delete(&self.path(name)).await).map(|_| ())
     }
 
-    /// All objects. What is not named like a file is left out.
+    /// All objects that [`Bucket::find`] finds by their names. A store also lists those of folders inside this one:
+    /// they are left out.
     pub fn list(&self) -> BoxStream<'static, Result<BucketObject, BucketError>> {
+        let folder = self.folder.clone();
+        let own = move |found: ObjectMeta| {
+            let location = found.location.clone();
+            object(found).filter(|object| path_in(&folder, &object.name) == location)
+        };
         let listed = self.store.list(Some(&self.folder));
-        listed.filter_map(async |found| found.map(object).map_err(BucketError::from).transpose()).boxed()
+        listed.filter_map(move |found| ready(found.map(&own).map_err(BucketError::from).transpose())).boxed()
     }
 
-    /// As on a node's disk, so that the objects can be copied there.
     fn path(&self, name: &str) -> Path {
-        self.folder.clone().join(name.get(..2).unwrap_or_default()).join(name)
+        path_in(&self.folder, name)
     }
 }
 
@@ -128,6 +146,19 @@ impl fmt::Debug for Bucket {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Bucket").field("folder", &self.folder).finish_non_exhaustive()
     }
+}
+
+fn retry(init_backoff: Duration, max_retries: usize, retry_timeout: Duration) -> RetryConfig {
+    RetryConfig {
+        backoff: BackoffConfig { init_backoff, ..BackoffConfig::default() },
+        max_retries,
+        retry_timeout,
+    }
+}
+
+/// As on a node's disk, so that the objects can be copied there.
+fn path_in(folder: &Path, name: &str) -> Path {
+    folder.clone().join(name.get(..2).unwrap_or_default()).join(name)
 }
 
 fn object(found: ObjectMeta) -> Option<BucketObject> {
@@ -145,7 +176,44 @@ fn if_found<T>(result: Result<T, Error>) -> Result<Option<T>, BucketError> {
 
 #[cfg(test)]
 mod tests {
+    use object_store::signer::Signer;
+
     use super::*;
+
+    fn options(endpoint: &str) -> BucketOptions {
+        let [bucket, region, access_key, secret_key, folder] =
+            ["chat", "r", "a", "s", "f"].map(str::to_owned);
+        let (endpoint, bucket_in_host, checksums) = (endpoint.to_owned(), false, false);
+        BucketOptions { endpoint, bucket, bucket_in_host, checksums, region, access_key, secret_key, folder }
+    }
+
+    #[tokio::test]
+    async fn the_bucket_is_named_in_the_path_or_in_the_host() {
+        for (bucket_in_host, expected) in [
+            (false, "https://s3.example.org:9000/chat/f/ab/abcd?"),
+            (true, "https://chat.s3.example.org:9000/f/ab/abcd?"),
+        ] {
+            let options = BucketOptions { bucket_in_host, ..options("https://s3.example.org:9000/") };
+            let bucket = Bucket::new(&options).unwrap();
+            // Signing contacts nobody.
+            let url = bucket.store.signed_url("GET".parse().unwrap(), &bucket.path("abcd"), TRIED_FOR).await;
+            assert!(url.as_ref().unwrap().as_str().starts_with(expected), "{url:?}");
+        }
+        let numbers = BucketOptions { bucket_in_host: true, ..options("http://127.0.0.1:9000") };
+        assert!(Bucket::new(&numbers).unwrap_err().to_string().contains("needs a host name"));
+    }
+
+    #[test]
+    fn aws_gets_checksums_and_other_stores_when_asked() {
+        for (endpoint, expected) in [
+            ("https://s3.eu-central-1.amazonaws.com", true),
+            ("https://s3.cn-north-1.amazonaws.com.cn/", true),
+            ("https://s3.example.org", false),
+        ] {
+            assert_eq!(options(endpoint).sends_checksums(), expected, "{endpoint}");
+            assert!(BucketOptions { checksums: true, ..options(endpoint) }.sends_checksums());
+        }
+    }
 
     #[test]
     fn an_object_has_the_same_time_in_a_listing_and_by_itself() {

@@ -11,6 +11,10 @@ pub struct BucketOptions {
     pub endpoint: String,
     /// The name of the bucket.
     pub bucket: String,
+    /// Whether requests name the bucket before the host, and not in the path.
+    pub bucket_in_host: bool,
+    /// Whether uploads carry their SHA-256 also to other stores than AWS.
+    pub checksums: bool,
     /// The region for which requests are signed.
     pub region: String,
     /// The public part of the key.
@@ -35,6 +39,31 @@ impl BucketOptions {
             return Some("must be the scheme, the host and the port only: the bucket and the key are settings of their own".to_owned());
         }
         None
+    }
+
+    /// The address to which requests go. Errors: a sentence.
+    pub(crate) fn address(&self) -> Result<String, String> {
+        let endpoint = self.endpoint.trim_end_matches('/');
+        if !self.bucket_in_host {
+            return Ok(endpoint.to_owned());
+        }
+        let named = Url::parse(endpoint).ok().and_then(|mut url| {
+            let host = format!("{}.{}", self.bucket, url.domain()?);
+            url.set_host(Some(&host)).ok()?;
+            Some(url.origin().ascii_serialization())
+        });
+        named.ok_or_else(|| {
+            format!(
+                "the bucket {} cannot stand before the host of {endpoint}: that needs a host name",
+                self.bucket
+            )
+        })
+    }
+
+    /// Buckets with Object Lock demand a checksum with each upload. AWS always takes one, but some stores refuse it.
+    pub(crate) fn sends_checksums(&self) -> bool {
+        let is_aws = |host: &str| host.trim_end_matches(".cn").ends_with(".amazonaws.com");
+        self.checksums || Url::parse(&self.endpoint).is_ok_and(|url| url.domain().is_some_and(is_aws))
     }
 
     /// Whether files would cross a network unencrypted.

@@ -23,6 +23,10 @@ section! {
         s3_endpoint: String = String::new(), ValueShape::Text("address"), Restart;
         /// The bucket. It must exist, and should be for madang alone. Each cluster has a folder of its own there.
         s3_bucket: String = String::new(), ValueShape::Text("name"), Restart;
+        /// Name the bucket before the host (bucket.host), not in the path. Alibaba OSS demands that.
+        s3_bucket_in_host: bool = false, ValueShape::Flag, Restart;
+        /// Send a checksum with each upload, as buckets with Object Lock demand. AWS always gets one.
+        s3_checksums: bool = false, ValueShape::Flag, Restart;
         /// The region for which requests are signed. Stores without regions take any.
         s3_region: String = "us-east-1".to_owned(), ValueShape::Text("name"), Restart;
         /// The access key id. The key may list, read, write and delete objects of the bucket.
