@@ -130,3 +130,62 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 20Gi }
+---
+# A backup every night, into an S3-compatible store. Write your store below, make its secret, and remove `suspend`:
+#
+#   kubectl create secret generic madang-backup --from-literal=access-key=… --from-literal=secret-key=…
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: madang-backup
+  labels: { app: madang }
+spec:
+  suspend: true
+  schedule: "17 3 * * *"
+  # A store has no locks.
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      # Each try goes on where the one before has stopped.
+      backoffLimit: 3
+      template:
+        metadata:
+          # Not the label of the nodes: the services would send clients here.
+          labels: { app: madang-backup }
+        spec:
+          restartPolicy: Never
+          enableServiceLinks: false
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 7300
+            runAsGroup: 7300
+            fsGroup: 7300
+            seccompProfile: { type: RuntimeDefault }
+          containers:
+            - name: backup
+              image: madang:0.2.0
+              args: [backup, "s3://chat-backups/madang", --keep, "14"]
+              env:
+                - name: MADANG_PEER__SEEDS
+                  value: madang-0.madang-nodes:7400,madang-1.madang-nodes:7400,madang-2.madang-nodes:7400
+                - { name: MADANG_PEER__SECRET_FILE, value: /etc/madang/secret }
+                - { name: MADANG_FILES__S3_ENDPOINT, value: "https://s3.eu-central-1.amazonaws.com" }
+                - { name: MADANG_FILES__S3_REGION, value: eu-central-1 }
+                - { name: MADANG_FILES__S3_BUCKET, value: chat-backups }
+                - name: MADANG_FILES__S3_ACCESS_KEY
+                  valueFrom: { secretKeyRef: { name: madang-backup, key: access-key } }
+                - name: MADANG_FILES__S3_SECRET_KEY
+                  valueFrom: { secretKeyRef: { name: madang-backup, key: secret-key } }
+              resources:
+                requests: { cpu: 200m, memory: 256Mi }
+                limits: { memory: 1Gi }
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: { drop: [ALL] }
+              volumeMounts:
+                - { name: secret, mountPath: /etc/madang, readOnly: true }
+          volumes:
+            - name: secret
+              secret: { secretName: madang-secret, defaultMode: 0440 }

@@ -37,7 +37,7 @@ fn image_environment() -> BTreeMap<String, String> {
 fn pod_environment(container: &Value) -> BTreeMap<String, String> {
     let mut all = image_environment();
     for variable in container["env"].as_array().unwrap() {
-        // The only one without a value is the pod's name.
+        // Without a value are the pod's name, and keys, for which any text does.
         let value = variable["value"].as_str().unwrap_or("madang-0").replace("$(POD_NAME)", "madang-0");
         all.insert(variable["name"].as_str().unwrap().to_owned(), value);
     }
@@ -117,6 +117,20 @@ fn the_manifest_fits_the_settings_that_the_program_makes_of_it() {
     assert!(read("container/Dockerfile").contains("\nUSER 7300:7300\n"));
     assert_eq!(pod["securityContext"]["runAsUser"], 7300);
     assert_eq!(pod["securityContext"]["fsGroup"], 7300);
+}
+
+#[test]
+fn the_job_for_backups_reaches_the_nodes_and_is_not_taken_for_one() {
+    let objects = manifest();
+    let node = &objects["StatefulSet madang"]["spec"]["template"]["spec"]["containers"][0];
+    let pod = &objects["CronJob madang-backup"]["spec"]["jobTemplate"]["spec"]["template"];
+    let job = &pod["spec"]["containers"][0];
+    let (of_node, of_job) = (settings(&pod_environment(node)), settings(&pod_environment(job)));
+    for name in ["seeds", "secret_file"] {
+        assert_eq!(of_job["peer"][name], of_node["peer"][name]);
+    }
+    assert_eq!((&job["image"], &job["volumeMounts"][0]), (&node["image"], &node["volumeMounts"][1]));
+    assert_ne!(pod["metadata"]["labels"], objects["Service madang"]["spec"]["selector"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
