@@ -76,6 +76,11 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} cannot use the store of files" }
+      - alert: MadangBackupOld
+        expr: abs(time() - max(madang_last_backup_timestamp_seconds > 0)) > 2 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations: { summary: "the last complete backup is {{ $value | humanizeDuration }} old" }
       - alert: MadangPushFails
         expr: increase(madang_notifications_given_up_total[1h]) > 10
         labels: { severity: warning }

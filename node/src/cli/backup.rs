@@ -2,13 +2,17 @@
 //!
 //! A backup is a manifest (`manifest`) and the objects that it names: parts of rows, and uploaded files. Objects are
 //! named by the hash of their bytes, so backups in one folder share what has not changed. `target` is where they are
-//! (`folder`, `bucket`), `progress` says how far a command is, `create`, `verify` and `restore` are the commands.
+//! (`folder`, `bucket`), `catalog` which backups it has and in which order, `lineage` whose they are. `progress` says
+//! how far a command is; `create`, `verify` and `restore` are the commands. Only `prune` removes backups and objects.
 
 mod bucket;
+mod catalog;
 mod create;
 mod folder;
+mod lineage;
 mod manifest;
 mod progress;
+mod prune;
 mod restore;
 mod target;
 mod verify;

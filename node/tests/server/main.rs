@@ -5,6 +5,7 @@
 #![recursion_limit = "256"]
 
 mod accounts;
+mod backup;
 mod bad_input;
 mod bots;
 mod client;

@@ -33,13 +33,13 @@ const PICTURE: &[u8] = b"not really a picture, but a file all the same";
 type Acked = BTreeMap<String, Vec<(String, u64)>>;
 
 /// The program with these arguments. Answers whether it was content, and what it said.
-fn run(arguments: &[&str]) -> (bool, String) {
+pub(crate) fn run(arguments: &[&str]) -> (bool, String) {
     let ran = Command::new(binary()).args(arguments).output().expect("the program");
     let said = [ran.stdout, ran.stderr].concat();
     (ran.status.success(), String::from_utf8_lossy(&said).into_owned())
 }
 
-fn restore(backup: &str, data_dir: &Path) {
+pub(crate) fn restore(backup: &str, data_dir: &Path) {
     let (done, said) = run(&["restore", backup, "--data-dir", data_dir.to_str().unwrap()]);
     assert!(done, "{said}");
 }

@@ -1,6 +1,7 @@
 //! The promises, each in a file of its own, against real processes. One program, since each costs a link.
 
 mod backup;
+mod backup_in_upgrade;
 mod checker;
 mod clock;
 mod container;

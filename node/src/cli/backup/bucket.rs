@@ -1,38 +1,20 @@
-//! Backups in an S3-compatible store. Objects pass through a folder for temporary files, since their hash is known only
-//! after the last byte.
+//! Backups in an S3-compatible store. Nothing passes through a disk.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Read;
-use std::path::PathBuf;
+use std::pin::pin;
 
 use anyhow::{Context, bail};
-use bytes::Bytes;
-use futures_util::TryStreamExt;
+use bytes::{Bytes, BytesMut};
+use futures_util::{Stream, TryStreamExt};
 use madang_bucket::{Bucket, BucketOptions};
 use madang_model::row::FileHash;
 use sha2::{Digest, Sha256};
-
-use super::folder::{BackupFolder, NewObject};
-use super::manifest::BackupManifest;
 
 /// Backups in a folder of a bucket.
 pub(super) struct BackupBucket {
     bucket: Bucket,
     /// What a place in the store is called, such as `s3://backups/madang`.
     name: String,
-    scratch: ScratchFolder,
-}
-
-/// A folder that is removed at the end.
-struct ScratchFolder {
-    path: PathBuf,
-    folder: BackupFolder,
-}
-
-impl Drop for ScratchFolder {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.path);
-    }
 }
 
 impl BackupBucket {
@@ -45,10 +27,7 @@ impl BackupBucket {
             }
             _ => bail!("{name} has no folder: s3://BUCKET/FOLDER is wanted"),
         };
-        let bucket = Bucket::new(&BucketOptions { bucket, folder, ..options })?;
-        let path = std::env::temp_dir().join(format!("madang-backup-{:016x}", rand::random::<u64>()));
-        let folder = BackupFolder::create(&path)?.0;
-        Ok(Self { bucket, name, scratch: ScratchFolder { path, folder } })
+        Ok(Self { bucket: Bucket::patient(&BucketOptions { bucket, folder, ..options })?, name })
     }
 
     /// Stands for the place, as the number of a folder does.
@@ -57,54 +36,46 @@ impl BackupBucket {
         hash.first_chunk().map_or(0, |bytes| u64::from_be_bytes(*bytes))
     }
 
-    /// All objects and their sizes, and the names of all backups.
+    /// All objects and their sizes, and the names of everything else.
     pub(super) async fn list(&self) -> anyhow::Result<(BTreeMap<FileHash, u64>, BTreeSet<String>)> {
-        let (mut objects, mut backups) = (BTreeMap::new(), BTreeSet::new());
+        let (mut objects, mut others) = (BTreeMap::new(), BTreeSet::new());
         let mut listed = self.bucket.list();
         while let Some(found) = listed.try_next().await? {
-            if BackupManifest::is_name(&found.name) {
-                backups.insert(found.name);
-            } else if let Some(hash) = FileHash::parse(&found.name) {
+            if let Some(hash) = FileHash::parse(&found.name) {
                 objects.insert(hash, found.bytes);
+            } else {
+                others.insert(found.name);
             }
         }
-        Ok((objects, backups))
+        Ok((objects, others))
     }
 
-    /// Begins an object whose bytes come one after the other.
-    pub(super) fn begin(&self) -> anyhow::Result<NewObject> {
-        self.scratch.folder.begin()
-    }
-
-    /// Stores an object. Errors: its bytes have another hash.
-    pub(super) async fn finish(&self, object: NewObject, name: &FileHash) -> anyhow::Result<()> {
-        let bytes = object.bytes();
-        let path = object.close(name)?;
-        let mut file = std::fs::File::open(&path)?;
-        let stored = self.upload(&name.to_string(), bytes, &mut file).await;
-        std::fs::remove_file(&path)?;
-        stored
-    }
-
-    /// Stores bytes under a name.
-    pub(super) async fn store(&self, name: &str, bytes: &[u8]) -> anyhow::Result<()> {
-        self.upload(name, bytes.len() as u64, &mut &*bytes).await
-    }
-
-    async fn upload(&self, name: &str, bytes: u64, from: &mut impl Read) -> anyhow::Result<()> {
+    /// Stores pieces of so many bytes together under a name. After an error, also of the pieces, the store has what it
+    /// had.
+    pub(super) async fn store(
+        &self,
+        name: &str,
+        bytes: u64,
+        pieces: impl Stream<Item = anyhow::Result<Bytes>>,
+    ) -> anyhow::Result<()> {
         let mut upload = self.bucket.upload(name, bytes);
-        let mut left = bytes;
-        while left > 0 {
-            let size = left.min(upload.part_bytes());
-            let mut part = vec![0; usize::try_from(size)?];
-            from.read_exact(&mut part)?;
-            if let Err(error) = upload.write(Bytes::from(part)).await {
-                upload.give_up().await;
-                return Err(error).with_context(|| format!("cannot store {name} in {}", self.name));
+        let part_bytes = usize::try_from(upload.part_bytes())?;
+        let stored = async {
+            let (mut pieces, mut waiting) = (pin!(pieces), BytesMut::new());
+            while let Some(piece) = pieces.try_next().await? {
+                waiting.extend_from_slice(&piece);
+                while waiting.len() > part_bytes {
+                    upload.write(waiting.split_to(part_bytes).freeze()).await?;
+                }
             }
-            left -= size;
+            upload.write(waiting.freeze()).await?;
+            anyhow::Ok(upload.finish().await?)
+        };
+        let stored = stored.await;
+        if stored.is_err() {
+            upload.give_up().await;
         }
-        upload.finish().await.with_context(|| format!("cannot store {name} in {}", self.name))
+        stored.with_context(|| format!("cannot store {name} in {}", self.name))
     }
 
     /// Reads an object piece by piece; `None`: it is not there.

@@ -3,18 +3,25 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use anyhow::Context;
 use bytes::Bytes;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use indicatif::HumanBytes;
-use madang_cluster::{BackupCut, BackupPart, Operator, stored_files, unpack_part};
+use madang_cluster::{
+    BackupCut, BackupPart, Operator, meta_row, stored_files, too_old_for_backups, unpack_part,
+};
 use madang_model::id::ShardId;
 use madang_model::row::{FileHash, StoredFile, table};
+use madang_rules::meta::MetaRow;
 use madang_service::files::read_stored;
 
+use super::catalog::{BackupCatalog, begun_note, damaged_note};
+use super::lineage::BackupLineage;
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
+use super::prune::prune;
 use super::target::BackupTarget;
-use crate::cli::operator::contact::ContactFlags;
+use crate::cli::operator::contact::{ContactError, ContactFlags};
 use crate::cli::operator::{patiently, stopped, wait};
 use crate::cli::output::{CommandEnd, note, print};
 
@@ -30,7 +37,7 @@ pub(in crate::cli) struct BackupArgs {
     #[arg(value_name = "FOLDER")]
     place: String,
 
-    /// Then remove all backups in the folder but the newest N [default: all stay]
+    /// Then remove all backups of this cluster in the folder but the newest N [default: all stay]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     keep: Option<u16>,
 
@@ -43,38 +50,50 @@ pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
     let (target, lock) = BackupTarget::create(&args.place, &args.contact.config()?)?;
     let mut contact = args.contact.open()?;
     wait(async {
-        let node = contact.node().await?;
-        let known = target.objects().await?;
-        let cut = patiently(async || node.begin_backup(lock.number).await).await.map_err(stopped)?;
-        let mut backup = RunningBackup {
-            target: &target,
-            node: &node,
-            known,
-            manifest: BackupManifest::new(&cut),
-            written: 0,
-            kept: Instant::now(),
+        let node = contact.node().await.map_err(name_first_release)?;
+        let (catalog, mut known) = (target.catalog().await?, target.objects().await?);
+        for damaged in catalog.damaged() {
+            known.remove(&damaged);
+        }
+        let cut = patiently(async || node.begin_backup(lock.number).await).await?;
+        let (name, manifest) = (catalog.next_name(cut.at_ms), BackupManifest::new(&cut));
+        let mut backup =
+            RunningBackup { target: &target, node: &node, known, manifest, written: 0, kept: Instant::now() };
+        let copied = async {
+            let lineage = backup.begin(&cut, &catalog, &name).await?;
+            anyhow::Ok((lineage, backup.rows(&cut).await?))
         };
-        let copied = backup.rows(&cut).await;
-        let ended = node.end_backup(&cut).await;
-        let files = copied?;
-        if let Err(error) = ended {
+        let copied = copied.await;
+        if let Err(error) = node.end_backup(&cut).await {
             tracing::debug!(%error, "the nodes keep the rows for some minutes");
         }
+        let (mut lineage, files) = copied?;
         backup.files(files).await?;
-        let name = target.add(&backup.manifest).await?;
+        backup.end(&catalog, &name).await?;
         print(&backup.summary(&name))?;
         if let Some(keep) = args.keep {
-            let removed = target.prune(usize::from(keep)).await?;
+            let removed = prune(&target, &mut lineage, &name, usize::from(keep)).await;
+            let removed = removed.with_context(|| format!("{name} is made, but older backups stay"))?;
             note(&format!("{removed} older backups were removed\n"));
         }
         Ok(if backup.manifest.missing.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
     })
 }
 
+/// Only release 0.1.0 does not know the request by which a node is found.
+fn name_first_release(error: ContactError) -> anyhow::Error {
+    match error {
+        ContactError::Unavailable { address, why } if why.contains("unknown variant") => {
+            too_old_for_backups(&format!("the node at {address}"), Some(1)).into()
+        }
+        other => other.into(),
+    }
+}
+
 struct RunningBackup<'b> {
     target: &'b BackupTarget,
     node: &'b Operator,
-    /// The objects that are there.
+    /// The objects that are there, and not known to be damaged.
     known: BTreeMap<FileHash, u64>,
     manifest: BackupManifest,
     /// How many bytes were new.
@@ -86,6 +105,51 @@ struct RunningBackup<'b> {
 type NamedInBackup = BTreeMap<FileHash, (u64, ShardId)>;
 
 impl RunningBackup<'_> {
+    /// Refuses the place of another cluster, and notes in any other that this backup was begun.
+    async fn begin(
+        &self,
+        cut: &BackupCut,
+        catalog: &BackupCatalog,
+        name: &str,
+    ) -> anyhow::Result<BackupLineage> {
+        let (node, mut rows) = (self.node, Vec::new());
+        for part in
+            patiently(async || node.backup_parts(cut, 0, Bytes::new()).await).await.map_err(stopped)?
+        {
+            let packed = patiently(async || node.backup_part(cut, 0, &part).await).await.map_err(stopped)?;
+            rows.extend(unpack_part(&packed)?);
+        }
+        let mut lineage = BackupLineage::new(cut.cluster.clone(), meta_row(&rows)?);
+        lineage.check(self.target, catalog).await?;
+        self.target.note(&begun_note(name)).await?;
+        self.forget(catalog.begun().filter(|earlier| *earlier != name).map(begun_note)).await;
+        Ok(lineage)
+    }
+
+    /// Makes the backup count, in the place and, if no file is missing, in the cluster.
+    async fn end(&self, catalog: &BackupCatalog, name: &str) -> anyhow::Result<()> {
+        self.target.add(name, &self.manifest).await?;
+        let objects = self.manifest.objects();
+        let replaced = catalog.damaged().filter(|object| objects.contains_key(object));
+        self.forget(replaced.map(|object| damaged_note(&object)).chain([begun_note(name)])).await;
+        if self.manifest.missing.is_empty()
+            && self.manifest.format >= MetaRow::BACKED_UP_SINCE_FORMAT
+            && let Err(error) = patiently(async || self.node.note_backup().await).await
+        {
+            note(&format!("the backup is complete, but `madang status` may not show it: {error}\n"));
+        }
+        Ok(())
+    }
+
+    /// Removes notes that are out of date. They do no harm, and the key to a store may lack the right to remove.
+    async fn forget(&self, notes: impl Iterator<Item = String>) {
+        for name in notes {
+            if self.target.remove(&name).await.is_err() {
+                return;
+            }
+        }
+    }
+
     /// Copies the rows of all groups. Answers the files that they name.
     async fn rows(&mut self, cut: &BackupCut) -> anyhow::Result<NamedInBackup> {
         let mut files = NamedInBackup::new();
@@ -128,7 +192,8 @@ impl RunningBackup<'_> {
         let stored = stream::iter(new.clone()).map(|part| async move {
             let bytes =
                 patiently(async || node.backup_part(cut, group, part).await).await.map_err(stopped)?;
-            target.store(part.name, bytes).await
+            let object = BackupObject { sha256: part.name, bytes: part.bytes, rows: None };
+            target.store(object, stream::iter([Ok(Bytes::from(bytes))])).await
         });
         stored.buffer_unordered(OBJECTS_AT_ONCE).try_collect::<()>().await?;
         for part in new {
@@ -145,7 +210,7 @@ impl RunningBackup<'_> {
             let last = part.last_key.first().copied().unwrap_or(u8::MAX);
             if [table::FILE, table::PICTURE].iter().any(|table| (first..=last).contains(table)) {
                 let object = BackupObject { sha256: part.name, bytes: part.bytes, rows: None };
-                found.extend(stored_files(&unpack_part(&self.target.read(&object).await?)?)?);
+                found.extend(stored_files(&self.target.rows(&[object]).await?)?);
             }
             first = last;
         }
@@ -201,9 +266,13 @@ enum CopiedFile {
     /// It is there already.
     Known,
     New,
-    /// No node has it, for this reason.
-    Missing(String),
+    Missing(FileNotGiven),
 }
+
+/// No node has given a file, for this reason.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct FileNotGiven(String);
 
 async fn copy_file(
     node: &Operator,
@@ -211,15 +280,18 @@ async fn copy_file(
     shard: ShardId,
     stored: StoredFile,
 ) -> anyhow::Result<CopiedFile> {
-    let mut object = target.begin()?;
-    while object.bytes() < stored.bytes {
-        let at = object.bytes();
-        match patiently(async || read_stored(node, shard, stored, at).await).await {
-            Ok(bytes) if !bytes.is_empty() => object.write(&bytes)?,
-            Ok(_) => return Ok(CopiedFile::Missing("it is shorter than it should be".to_owned())),
-            Err(error) => return Ok(CopiedFile::Missing(error.to_string())),
+    let pieces = stream::try_unfold(0, |at| async move {
+        if at >= stored.bytes {
+            return anyhow::Ok(None);
         }
+        match patiently(async || read_stored(node, shard, stored, at).await).await {
+            Ok(bytes) if !bytes.is_empty() => Ok(Some((bytes.clone(), at + bytes.len() as u64))),
+            Ok(_) => Err(FileNotGiven("it is shorter than it should be".to_owned()).into()),
+            Err(error) => Err(FileNotGiven(error.to_string()).into()),
+        }
+    });
+    match target.store(BackupObject { sha256: stored.hash, bytes: stored.bytes, rows: None }, pieces).await {
+        Ok(()) => Ok(CopiedFile::New),
+        Err(error) => error.downcast().map(CopiedFile::Missing),
     }
-    target.finish(object, stored.hash).await?;
-    Ok(CopiedFile::New)
 }

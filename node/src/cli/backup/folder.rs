@@ -1,28 +1,30 @@
 //! The folder with the backups. An object gets its name only when it is complete and on stable storage, so whatever has
-//! a name can be used again.
+//! a name can be used again. Only the user who makes the backups can read them, whatever the mode of the folder.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File, TryLockError};
-use std::io::{self, Read, Write};
+use std::fs::{self, DirBuilder, File, OpenOptions, Permissions, TryLockError};
+use std::io::{self, ErrorKind, Read, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
+use std::pin::pin;
 
 use anyhow::{Context, bail};
+use bytes::Bytes;
+use futures_util::{Stream, TryStreamExt};
 use madang_model::row::FileHash;
-use sha2::{Digest, Sha256};
 
-use super::manifest::BackupManifest;
+use crate::cli::output::note;
 
 const OBJECTS: &str = "objects";
 const SCRATCH: &str = "incomplete";
 /// Locked by the backup that runs. Holds the folder's number.
 const LOCK: &str = "lock";
-/// The ending of objects that were found to be damaged.
-const DAMAGED: &str = "damaged";
+const FOLDER_MODE: u32 = 0o700;
+const FILE_MODE: u32 = 0o600;
 /// How much is read at once, in bytes.
 const READ_AT_ONCE: usize = 256 * 1024;
 
 /// A folder with backups on a disk.
-#[derive(Debug, Clone)]
 pub(super) struct BackupFolder {
     root: PathBuf,
 }
@@ -34,37 +36,44 @@ pub(super) struct FolderLock {
     _file: File,
 }
 
-/// An object that is being written.
-pub(super) struct NewObject {
-    file: File,
-    path: PathBuf,
-    hash: Sha256,
-    bytes: u64,
-}
-
 impl BackupFolder {
     /// A folder that has backups. Errors: it has none.
     pub(super) fn open(root: &Path) -> anyhow::Result<Self> {
-        if !root.join(OBJECTS).is_dir() {
-            bail!("{} has no backup: `madang backup FOLDER` makes one", root.display());
+        let name = root.display();
+        match fs::read_dir(root.join(OBJECTS)).map_err(|error| (error.kind(), error)) {
+            Ok(_) => Ok(Self { root: root.to_owned() }),
+            Err((ErrorKind::NotFound | ErrorKind::NotADirectory, _)) => {
+                bail!("{name} has no backup: `madang backup FOLDER` makes one")
+            }
+            Err((ErrorKind::PermissionDenied, _)) => {
+                bail!(
+                    "only the user who made the backups in {name} may read them: `chown -R` gives them to another"
+                )
+            }
+            Err((_, error)) => Err(error).with_context(|| format!("cannot read {name}")),
         }
-        Ok(Self { root: root.to_owned() })
     }
 
-    /// A folder for backups, created if missing. Other users cannot read it. Only one backup at a time runs into it,
-    /// until the answered lock is dropped.
+    /// A folder for backups, created if missing. Only one backup at a time runs into it, until the answered lock is
+    /// dropped.
     pub(super) fn create(root: &Path) -> anyhow::Result<(Self, FolderLock)> {
-        let is_new = !root.exists();
-        for folder in [root.to_owned(), root.join(OBJECTS), root.join(SCRATCH)] {
+        // One that is there may be a mount point, or have other things: it stays as it is.
+        let new = (!root.exists()).then(|| root.to_owned());
+        for folder in new.into_iter().chain([root.join(OBJECTS), root.join(SCRATCH)]) {
             fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
-        }
-        if is_new {
-            use std::os::unix::fs::PermissionsExt;
             // Some file systems have no permissions.
-            let _ = fs::set_permissions(root, fs::Permissions::from_mode(0o700));
+            let _ = fs::set_permissions(&folder, Permissions::from_mode(FOLDER_MODE));
+        }
+        let is_open =
+            |folder: &Path| fs::metadata(folder).is_ok_and(|found| found.permissions().mode() & 0o077 != 0);
+        if is_open(root) && is_open(&root.join(OBJECTS)) {
+            note(&format!(
+                "other users may read the backups: the mode of {}/{OBJECTS} cannot be set\n",
+                root.display()
+            ));
         }
         let path = root.join(LOCK);
-        let lock = File::options().read(true).write(true).create(true).truncate(false).open(&path);
+        let lock = private_file().read(true).open(&path);
         let mut lock = lock.with_context(|| format!("cannot open {}", path.display()))?;
         match lock.try_lock() {
             Err(TryLockError::WouldBlock) => bail!("another backup into {} is running", root.display()),
@@ -90,8 +99,12 @@ impl BackupFolder {
         let mut found = BTreeMap::new();
         for folder in self.names(&self.root.join(OBJECTS))? {
             let folder = self.root.join(OBJECTS).join(folder);
+            if !folder.is_dir() {
+                continue;
+            }
             for name in self.names(&folder)? {
-                if let Some(hash) = FileHash::parse(&name) {
+                let is_here = |hash: &FileHash| self.path_of(hash) == folder.join(&name);
+                if let Some(hash) = FileHash::parse(&name).filter(is_here) {
                     found.insert(hash, fs::metadata(folder.join(name))?.len());
                 }
             }
@@ -99,10 +112,9 @@ impl BackupFolder {
         Ok(found)
     }
 
-    /// The names of all backups, oldest first.
-    pub(super) fn backups(&self) -> anyhow::Result<BTreeSet<String>> {
-        let names = self.names(&self.root)?;
-        Ok(names.into_iter().filter(|name| BackupManifest::is_name(name)).collect())
+    /// The names of everything beside the objects.
+    pub(super) fn others(&self) -> anyhow::Result<BTreeSet<String>> {
+        Ok(self.names(&self.root)?.into_iter().collect())
     }
 
     /// What is in the manifest of a backup.
@@ -112,17 +124,42 @@ impl BackupFolder {
     }
 
     /// Stores the manifest of a backup.
-    pub(super) fn write_manifest(&self, name: &str, json: &[u8]) -> anyhow::Result<()> {
-        let mut object = self.begin()?;
-        object.write(json)?;
-        object.keep_as(&self.root.join(name))
+    pub(super) async fn store_manifest(
+        &self,
+        name: &str,
+        json: impl Stream<Item = anyhow::Result<Bytes>>,
+    ) -> anyhow::Result<()> {
+        self.store(self.root.join(name), json).await
     }
 
-    pub(super) fn remove_manifest(&self, name: &str) -> anyhow::Result<()> {
-        fs::remove_file(self.root.join(name)).with_context(|| format!("cannot remove {name}"))
+    /// Stores an object, also in the place of a damaged one. After an error, also of the pieces, that one stays.
+    pub(super) async fn store_object(
+        &self,
+        name: &FileHash,
+        pieces: impl Stream<Item = anyhow::Result<Bytes>>,
+    ) -> anyhow::Result<()> {
+        let path = self.path_of(name);
+        let folder = path.parent().unwrap_or(&self.root);
+        let created = DirBuilder::new().recursive(true).mode(FOLDER_MODE).create(folder);
+        created.with_context(|| format!("cannot create {}", folder.display()))?;
+        self.store(path, pieces).await
     }
 
-    pub(super) fn remove(&self, name: &FileHash) -> anyhow::Result<()> {
+    /// Creates an empty file.
+    pub(super) fn note(&self, name: &str) -> anyhow::Result<()> {
+        let path = self.root.join(name);
+        private_file().open(&path).map(drop).with_context(|| format!("cannot create {}", path.display()))
+    }
+
+    /// Removes a manifest or a note.
+    pub(super) fn remove(&self, name: &str) -> anyhow::Result<()> {
+        fs::remove_file(self.root.join(name)).with_context(|| format!("cannot remove {name}"))?;
+        // Before any object goes: a manifest that returns after a power cut would lack them.
+        sync_folder(&self.root);
+        Ok(())
+    }
+
+    pub(super) fn remove_object(&self, name: &FileHash) -> anyhow::Result<()> {
         fs::remove_file(self.path_of(name)).with_context(|| format!("cannot remove {name}"))
     }
 
@@ -131,59 +168,46 @@ impl BackupFolder {
         self.root.display().to_string()
     }
 
-    /// Stores the bytes under their hash.
-    pub(super) fn store(&self, name: &FileHash, bytes: &[u8]) -> anyhow::Result<()> {
-        let mut object = self.begin()?;
-        object.write(bytes)?;
-        self.finish(object, name)
-    }
-
-    /// Begins an object whose bytes come one after the other.
-    pub(super) fn begin(&self) -> anyhow::Result<NewObject> {
-        let path = self.root.join(SCRATCH).join(format!("{:016x}", rand::random::<u64>()));
-        let file = File::create(&path).with_context(|| format!("cannot create {}", path.display()))?;
-        Ok(NewObject { file, path, hash: Sha256::new(), bytes: 0 })
-    }
-
-    /// Names an object. Errors: its bytes have another hash.
-    pub(super) fn finish(&self, object: NewObject, name: &FileHash) -> anyhow::Result<()> {
-        object.check(name)?;
-        let path = self.path_of(name);
-        let folder = path.parent().unwrap_or(&self.root);
-        fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
-        object.keep_as(&path)
-    }
-
-    /// Reads an object piece by piece. Errors: it is missing or damaged, which shows after the last piece.
+    /// Reads an object piece by piece; `None`: it is not there.
     pub(super) fn read_pieces(
         &self,
         name: &FileHash,
         mut take: impl FnMut(&[u8]) -> io::Result<()>,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Option<()>> {
         let path = self.path_of(name);
-        let failed = || format!("cannot read {}", path.display());
-        let mut file = File::open(&path).with_context(failed)?;
-        let (mut hash, mut buffer) = (Sha256::new(), vec![0; READ_AT_ONCE]);
+        let failed = || path.display().to_string();
+        let mut file = match File::open(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+            opened => opened.with_context(failed)?,
+        };
+        let mut buffer = vec![0; READ_AT_ONCE];
         loop {
             let read = file.read(&mut buffer).with_context(failed)?;
-            let piece = buffer.get(..read).unwrap_or_default();
-            if piece.is_empty() {
-                break;
+            if read == 0 {
+                return Ok(Some(()));
             }
-            hash.update(piece);
-            take(piece)?;
+            take(buffer.get(..read).unwrap_or_default())?;
         }
-        let found = FileHash(hash.finalize().into());
-        if found != *name {
-            bail!("{} is damaged: its bytes have the hash {found}", path.display());
-        }
-        Ok(())
     }
 
-    /// Puts a damaged object aside, so that the next backup stores it again. Returns whether that was possible.
-    pub(super) fn put_aside(&self, name: &FileHash) -> bool {
-        let path = self.path_of(name);
-        path.exists() && fs::rename(&path, path.with_extension(DAMAGED)).is_ok()
+    async fn store(
+        &self,
+        path: PathBuf,
+        pieces: impl Stream<Item = anyhow::Result<Bytes>>,
+    ) -> anyhow::Result<()> {
+        let scratch = self.root.join(SCRATCH).join(format!("{:016x}", rand::random::<u64>()));
+        let failed = || format!("cannot write {}", scratch.display());
+        let (mut file, mut pieces) = (private_file().open(&scratch).with_context(failed)?, pin!(pieces));
+        while let Some(piece) = pieces.try_next().await? {
+            file.write_all(&piece).with_context(failed)?;
+        }
+        let keep = move || {
+            let kept = file.sync_all().and_then(|()| fs::rename(&scratch, &path));
+            kept.with_context(|| format!("cannot store {}", path.display()))?;
+            sync_folder(path.parent().unwrap_or(&path));
+            Ok(())
+        };
+        tokio::task::spawn_blocking(keep).await?
     }
 
     fn path_of(&self, name: &FileHash) -> PathBuf {
@@ -202,40 +226,14 @@ impl BackupFolder {
     }
 }
 
-impl NewObject {
-    pub(super) fn write(&mut self, bytes: &[u8]) -> anyhow::Result<()> {
-        self.hash.update(bytes);
-        self.bytes += bytes.len() as u64;
-        self.file.write_all(bytes).with_context(|| format!("cannot write {}", self.path.display()))
-    }
+/// Opens a file for writing, and creates it if missing.
+fn private_file() -> OpenOptions {
+    let mut options = File::options();
+    options.write(true).create(true).truncate(false).mode(FILE_MODE);
+    options
+}
 
-    /// How much has been written.
-    pub(super) fn bytes(&self) -> u64 {
-        self.bytes
-    }
-
-    /// Errors: its bytes have another hash than this.
-    fn check(&self, name: &FileHash) -> anyhow::Result<()> {
-        let found = FileHash(self.hash.clone().finalize().into());
-        if found != *name {
-            let _ = fs::remove_file(&self.path);
-            bail!("{name} arrived with other bytes, whose hash is {found}");
-        }
-        Ok(())
-    }
-
-    /// Leaves it where it is. Errors: its bytes have another hash than this.
-    pub(super) fn close(self, name: &FileHash) -> anyhow::Result<PathBuf> {
-        self.check(name)?;
-        Ok(self.path)
-    }
-
-    fn keep_as(self, path: &Path) -> anyhow::Result<()> {
-        let kept = self.file.sync_all().and_then(|()| fs::rename(&self.path, path));
-        kept.with_context(|| format!("cannot store {}", path.display()))?;
-        let folder = path.parent().map(File::open).transpose()?;
-        // Some file systems cannot do this, and need not.
-        let _ = folder.map(|folder| folder.sync_all());
-        Ok(())
-    }
+fn sync_folder(folder: &Path) {
+    // Some file systems cannot do this, and need not.
+    let _ = File::open(folder).and_then(|folder| folder.sync_all());
 }

@@ -7,12 +7,8 @@ use madang_cluster::BackupCut;
 use madang_model::row::FileHash;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::cli::operator::user::date;
-
 /// The version of the manifest itself.
 const VERSION: u32 = 1;
-const BEGIN: &str = "backup-";
-const END: &str = ".json";
 
 /// One backup: the list of its objects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,18 +70,6 @@ impl BackupManifest {
         Ok(manifest)
     }
 
-    /// Its name in the folder. Names sort by time.
-    pub(super) fn name(&self) -> String {
-        let s = self.at_ms / 1_000;
-        let (date, hour, minute, second) = (date(self.at_ms), s / 3_600 % 24, s / 60 % 60, s % 60);
-        format!("{BEGIN}{date}T{hour:02}-{minute:02}-{second:02}Z{END}")
-    }
-
-    /// Whether an object with this name is a manifest.
-    pub(super) fn is_name(name: &str) -> bool {
-        name.starts_with(BEGIN) && name.ends_with(END)
-    }
-
     /// All objects that it needs, once each, with their sizes.
     pub(super) fn objects(&self) -> BTreeMap<FileHash, u64> {
         let all = self.groups.iter().flatten().chain(&self.files);
@@ -124,7 +108,6 @@ mod tests {
         );
         assert_eq!(serde_json::to_string(&manifest).unwrap(), json);
         assert_eq!(BackupManifest::parse("m", json.as_bytes()).unwrap(), manifest);
-        assert_eq!(manifest.name(), "backup-2025-12-23T07-05-05Z.json");
         let later = json.replace(r#""version":1"#, r#""version":2"#);
         assert!(
             BackupManifest::parse("m", later.as_bytes())

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::Context;
-use madang_cluster::{BackupRow, Restore, unpack_part};
+use madang_cluster::{Restore, unpack_part};
 use madang_storage::FileStore;
 
 use super::manifest::{BackupManifest, BackupObject};
@@ -22,7 +22,7 @@ pub(in crate::cli) fn restore(chosen: ChosenBackup) -> anyhow::Result<CommandEnd
         let (name, manifest) = target.manifest(chosen.at.as_deref()).await?;
         let (log, state) = open_stores(&config).await?;
         let (meta, shards) = manifest.groups.split_first().context("the backup has no groups")?;
-        let meta = read_rows(&target, meta).await?;
+        let meta = target.rows(meta).await?;
         let restore = Restore::begin(log, state, &meta).await?;
         let mut progress = BackupProgress::begin("restored", manifest.objects().values().sum());
         let mut written = 0;
@@ -44,14 +44,6 @@ pub(in crate::cli) fn restore(chosen: ChosenBackup) -> anyhow::Result<CommandEnd
         print(&report(&name, &manifest, &config.node.data_dir))
     })?;
     Ok(CommandEnd::Done)
-}
-
-async fn read_rows(target: &BackupTarget, parts: &[BackupObject]) -> anyhow::Result<Vec<BackupRow>> {
-    let mut rows = Vec::new();
-    for part in parts {
-        rows.extend(unpack_part(&target.read(part).await?)?);
-    }
-    Ok(rows)
 }
 
 /// Puts the uploaded files onto the node's disk. It spreads them, or moves them to the store of the settings.

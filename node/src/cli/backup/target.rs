@@ -1,16 +1,21 @@
 //! Where backups are: in a folder, or in an S3-compatible store.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
+use bytes::Bytes;
+use futures_util::{Stream, TryStreamExt, stream};
+use madang_cluster::{BackupRow, unpack_part};
 use madang_model::row::FileHash;
 use sha2::{Digest, Sha256};
 
 use super::bucket::BackupBucket;
-use super::folder::{BackupFolder, FolderLock, NewObject};
+use super::catalog::BackupCatalog;
+use super::folder::{BackupFolder, FolderLock};
 use super::manifest::{BackupManifest, BackupObject};
+use crate::cli::output::note;
 use crate::cli::settings::SettingFlags;
 use crate::config::Config;
 use crate::serve::bucket_options;
@@ -46,6 +51,19 @@ pub(super) struct TargetLock {
     _folder: Option<FolderLock>,
 }
 
+/// Why the bytes of an object were not had.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum BackupObjectError {
+    #[error("{place} lacks {name}")]
+    Missing { place: String, name: FileHash },
+    /// All bytes were read.
+    #[error("{name} in {place} is damaged: its bytes have the hash {found}")]
+    Damaged { place: String, name: FileHash, found: FileHash },
+    /// This says nothing about the object.
+    #[error("{name} could not be read: {why:#}")]
+    Unread { name: FileHash, why: anyhow::Error },
+}
+
 impl BackupTarget {
     /// A place that has backups.
     pub(super) fn open(place: &str, config: &Config) -> anyhow::Result<Self> {
@@ -74,157 +92,161 @@ impl BackupTarget {
         }
     }
 
-    /// The names of all backups, oldest first.
-    async fn backups(&self) -> anyhow::Result<BTreeSet<String>> {
-        match self {
-            Self::Folder(folder) => folder.backups(),
-            Self::Bucket(bucket) => Ok(bucket.list().await?.1),
-        }
+    /// Its manifests and notes.
+    pub(super) async fn catalog(&self) -> anyhow::Result<BackupCatalog> {
+        Ok(BackupCatalog(match self {
+            Self::Folder(folder) => folder.others()?,
+            Self::Bucket(bucket) => bucket.list().await?.1,
+        }))
     }
 
-    /// The newest backup whose name has this text; `None`: the newest of all.
+    /// The newest backup whose name has this text; `None`: the newest of all. Says so if a later one did not end.
     pub(super) async fn manifest(&self, wanted: Option<&str>) -> anyhow::Result<(String, BackupManifest)> {
-        let backups = self.backups().await?;
-        let is_wanted = |name: &&String| wanted.is_none_or(|wanted| name.contains(wanted));
-        let Some(name) = backups.iter().rfind(is_wanted) else {
+        let catalog = self.catalog().await?;
+        if let Some(name) = catalog.unfinished() {
+            note(&format!(
+                "the last backup, {name}, broke off or is still running: `madang backup` goes on with it\n"
+            ));
+        }
+        let backups = catalog.backups();
+        let Some(name) = backups.iter().find(|name| wanted.is_none_or(|wanted| name.contains(wanted))) else {
             let wanted = wanted.map(|wanted| format!(" `{wanted}`")).unwrap_or_default();
-            let all: Vec<&str> = backups.iter().map(String::as_str).collect();
-            let all = if all.is_empty() { String::new() } else { format!("; it has {}", all.join(", ")) };
+            let all =
+                if backups.is_empty() { String::new() } else { format!("; it has {}", backups.join(", ")) };
             bail!("{} has no complete backup{wanted}{all}", self.name());
         };
-        let json = match self {
-            Self::Folder(folder) => folder.read_manifest(name)?,
-            Self::Bucket(bucket) => {
-                let (bytes, mut json) = (bucket.size(name).await?.unwrap_or(0), Vec::new());
-                let read = bucket.read_pieces(name, bytes, |piece| {
-                    json.extend_from_slice(piece);
-                    Ok(())
-                });
-                read.await?.with_context(|| format!("{name} is gone"))?;
-                json
-            }
+        if let Some(other) = catalog.dated_after(name).filter(|_| wanted.is_none()) {
+            note(&format!(
+                "{other}, of an older release, has a later date: if that is right, `--at` takes it\n"
+            ));
+        }
+        Ok(((*name).to_owned(), BackupManifest::parse(name, &self.read_manifest(name).await?)?))
+    }
+
+    /// What is in the manifest of a backup.
+    pub(super) async fn read_manifest(&self, name: &str) -> anyhow::Result<Vec<u8>> {
+        let bucket = match self {
+            Self::Folder(folder) => return folder.read_manifest(name),
+            Self::Bucket(bucket) => bucket,
         };
-        Ok((name.clone(), BackupManifest::parse(name, &json)?))
+        let gone = || format!("{name} is gone");
+        let (bytes, mut json) = (bucket.size(name).await?.with_context(gone)?, Vec::new());
+        bucket
+            .read_pieces(name, bytes, |piece| io::Write::write_all(&mut json, piece))
+            .await?
+            .with_context(gone)?;
+        Ok(json)
     }
 
-    /// Completes a backup: from now on it counts. Answers its name.
-    pub(super) async fn add(&self, manifest: &BackupManifest) -> anyhow::Result<String> {
-        let (name, json) = (manifest.name(), serde_json::to_vec(manifest)?);
+    /// Completes a backup: from now on it counts.
+    pub(super) async fn add(&self, name: &str, manifest: &BackupManifest) -> anyhow::Result<()> {
+        let json = Bytes::from(serde_json::to_vec(manifest)?);
+        let (bytes, json) = (json.len() as u64, stream::iter([Ok(json)]));
         match self {
-            Self::Folder(folder) => folder.write_manifest(&name, &json)?,
-            Self::Bucket(bucket) => bucket.store(&name, &json).await?,
+            Self::Folder(folder) => folder.store_manifest(name, json).await,
+            Self::Bucket(bucket) => bucket.store(name, bytes, json).await,
         }
-        Ok(name)
     }
 
-    /// Removes all backups but the newest `keep`, and the objects that only they need. Answers the number of backups.
-    pub(super) async fn prune(&self, keep: usize) -> anyhow::Result<usize> {
-        let backups = self.backups().await?;
-        let (mut needed, mut removed) = (BTreeSet::new(), 0);
-        for name in backups.iter().rev().take(keep) {
-            needed.extend(self.manifest(Some(name)).await?.1.objects().into_keys());
-        }
-        // The backups first: none may lack an object.
-        for name in backups.iter().rev().skip(keep) {
-            match self {
-                Self::Folder(folder) => folder.remove_manifest(name)?,
-                Self::Bucket(bucket) => bucket.remove(name).await?,
-            }
-            removed += 1;
-        }
-        for name in self.objects().await?.into_keys().filter(|name| !needed.contains(name)) {
-            match self {
-                Self::Folder(folder) => folder.remove(&name)?,
-                Self::Bucket(bucket) => bucket.remove(&name.to_string()).await?,
-            }
-        }
-        Ok(removed)
-    }
-
-    /// Stores the bytes under their hash.
-    pub(super) async fn store(&self, name: FileHash, bytes: Vec<u8>) -> anyhow::Result<()> {
+    /// Leaves a note with this name.
+    pub(super) async fn note(&self, name: &str) -> anyhow::Result<()> {
         match self {
-            Self::Folder(folder) => {
-                let folder = folder.clone();
-                tokio::task::spawn_blocking(move || folder.store(&name, &bytes)).await?
-            }
-            Self::Bucket(bucket) => {
-                let found = FileHash(Sha256::digest(&bytes).into());
-                if found != name {
-                    bail!("{name} arrived with other bytes, whose hash is {found}");
-                }
-                bucket.store(&name.to_string(), &bytes).await
-            }
+            Self::Folder(folder) => folder.note(name),
+            Self::Bucket(bucket) => bucket.store(name, 0, stream::empty()).await,
         }
     }
 
-    /// Begins an object whose bytes come one after the other.
-    pub(super) fn begin(&self) -> anyhow::Result<NewObject> {
+    /// Removes a manifest or a note.
+    pub(super) async fn remove(&self, name: &str) -> anyhow::Result<()> {
         match self {
-            Self::Folder(folder) => folder.begin(),
-            Self::Bucket(bucket) => bucket.begin(),
+            Self::Folder(folder) => folder.remove(name),
+            Self::Bucket(bucket) => bucket.remove(name).await,
         }
     }
 
-    /// Stores such an object. Errors: its bytes have another hash.
-    pub(super) async fn finish(&self, object: NewObject, name: FileHash) -> anyhow::Result<()> {
+    pub(super) async fn remove_object(&self, name: &FileHash) -> anyhow::Result<()> {
         match self {
-            Self::Folder(folder) => {
-                let folder = folder.clone();
-                tokio::task::spawn_blocking(move || folder.finish(object, &name)).await?
-            }
-            Self::Bucket(bucket) => bucket.finish(object, &name).await,
+            Self::Folder(folder) => folder.remove_object(name),
+            Self::Bucket(bucket) => bucket.remove(&name.to_string()).await,
         }
     }
 
-    /// The bytes of an object. Errors: it is missing or damaged.
-    pub(super) async fn read(&self, object: &BackupObject) -> anyhow::Result<Vec<u8>> {
+    /// Stores an object whose bytes come one after the other. Errors: also those of the pieces, and another hash.
+    pub(super) async fn store(
+        &self,
+        object: BackupObject,
+        pieces: impl Stream<Item = anyhow::Result<Bytes>>,
+    ) -> anyhow::Result<()> {
+        let pieces = with_hash(object.sha256, pieces);
+        match self {
+            Self::Folder(folder) => folder.store_object(&object.sha256, pieces).await,
+            Self::Bucket(bucket) => bucket.store(&object.sha256.to_string(), object.bytes, pieces).await,
+        }
+    }
+
+    /// The rows in these parts.
+    pub(super) async fn rows(&self, parts: &[BackupObject]) -> anyhow::Result<Vec<BackupRow>> {
+        let mut rows = Vec::new();
+        for part in parts {
+            rows.extend(unpack_part(&self.read(part).await?)?);
+        }
+        Ok(rows)
+    }
+
+    /// The bytes of an object.
+    pub(super) async fn read(&self, object: &BackupObject) -> Result<Vec<u8>, BackupObjectError> {
         let mut bytes = Vec::new();
-        let read = self.read_pieces(object, |piece| {
-            bytes.extend_from_slice(piece);
-            Ok(())
-        });
-        read.await?;
+        self.read_pieces(object, |piece| io::Write::write_all(&mut bytes, piece)).await?;
         Ok(bytes)
     }
 
-    /// Reads an object piece by piece. Errors: it is missing or damaged, which shows after the last piece.
+    /// Reads an object piece by piece. Damage shows after the last piece.
     pub(super) async fn read_pieces(
         &self,
         object: &BackupObject,
         mut take: impl FnMut(&[u8]) -> io::Result<()>,
-    ) -> anyhow::Result<()> {
-        let bucket = match self {
-            Self::Folder(folder) => return folder.read_pieces(&object.sha256, take),
-            Self::Bucket(bucket) => bucket,
-        };
-        let (name, mut hash) = (object.sha256.to_string(), Sha256::new());
-        let read = bucket.read_pieces(&name, object.bytes, |piece| {
+    ) -> Result<(), BackupObjectError> {
+        let (name, mut hash) = (object.sha256, Sha256::new());
+        let take = |piece: &[u8]| {
             hash.update(piece);
             take(piece)
-        });
-        read.await?.with_context(|| format!("{} lacks {name}", bucket.name()))?;
+        };
+        let read = match self {
+            Self::Folder(folder) => folder.read_pieces(&name, take),
+            Self::Bucket(bucket) => bucket.read_pieces(&name.to_string(), object.bytes, take).await,
+        };
         let found = FileHash(hash.finalize().into());
-        if found != object.sha256 {
-            bail!("{name} in {} is damaged: its bytes have the hash {found}", bucket.name());
-        }
-        Ok(())
-    }
-
-    /// Takes a damaged object away, so that the next backup stores it again. Returns whether that was possible.
-    pub(super) async fn put_aside(&self, name: &FileHash) -> bool {
-        match self {
-            Self::Folder(folder) => folder.put_aside(name),
-            Self::Bucket(bucket) => bucket.remove(&name.to_string()).await.is_ok(),
+        match read {
+            Ok(Some(())) if found == name => Ok(()),
+            Ok(Some(())) => Err(BackupObjectError::Damaged { place: self.name(), name, found }),
+            Ok(None) => Err(BackupObjectError::Missing { place: self.name(), name }),
+            Err(why) => Err(BackupObjectError::Unread { name, why }),
         }
     }
 
-    fn name(&self) -> String {
+    /// What the place is called.
+    pub(super) fn name(&self) -> String {
         match self {
             Self::Folder(folder) => folder.name(),
             Self::Bucket(bucket) => bucket.name().to_owned(),
         }
     }
+}
+
+/// The same pieces, and an error after them if they have another hash.
+fn with_hash(
+    name: FileHash,
+    pieces: impl Stream<Item = anyhow::Result<Bytes>>,
+) -> impl Stream<Item = anyhow::Result<Bytes>> {
+    stream::try_unfold((Box::pin(pieces), Sha256::new()), move |(mut pieces, mut hash)| async move {
+        let Some(piece) = pieces.try_next().await? else {
+            let found = FileHash(hash.finalize().into());
+            ensure!(found == name, "{name} arrived with other bytes, whose hash is {found}");
+            return Ok(None);
+        };
+        hash.update(&piece);
+        Ok(Some((piece, (pieces, hash))))
+    })
 }
 
 fn in_bucket(place: &str, config: &Config) -> anyhow::Result<Box<BackupBucket>> {

@@ -1,17 +1,24 @@
 //! `madang verify`: reads a whole backup and says what is wrong with it. Needs no cluster.
+//!
+//! It removes and renames nothing. For an object that was read whole and has another hash it leaves a note, by which
+//! the next backup knows to store it again.
 
 use std::collections::BTreeSet;
 
 use madang_cluster::{BackupCheck, unpack_part};
 use madang_model::row::FileHash;
 
+use super::catalog::damaged_note;
 use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
-use super::target::{BackupTarget, ChosenBackup};
+use super::target::{BackupObjectError, BackupTarget, ChosenBackup};
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, print};
 
-/// Exits with 1 if something is wrong.
+/// After so many objects in a row that could not be read, the rest is not tried: each may take a minute.
+const UNREAD_IN_A_ROW_MAX: usize = 5;
+
+/// Exits with 1 if something is wrong, or could not be read.
 pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd> {
     let target = BackupTarget::open(&chosen.place, &chosen.settings.layers()?.load()?.config)?;
     wait(async {
@@ -22,17 +29,19 @@ pub(in crate::cli) fn verify(chosen: ChosenBackup) -> anyhow::Result<CommandEnd>
             seen: BTreeSet::new(),
             read: 0,
             wrong: Vec::new(),
+            unread: Vec::new(),
+            unread_in_a_row: 0,
         };
         for (group, parts) in manifest.groups.iter().enumerate() {
             check.group(group, parts).await;
         }
         for file in &manifest.files {
-            check.file(file).await;
+            check.object(file, |_| ()).await;
         }
-        let wrong = std::mem::take(&mut check.wrong);
-        drop(check);
-        print(&report(&name, &manifest, &wrong))?;
-        Ok(if wrong.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
+        let ObjectCheck { progress, wrong, unread, .. } = check;
+        drop(progress);
+        print(&report(&name, &manifest, &wrong, &unread))?;
+        Ok(if wrong.is_empty() && unread.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
     })
 }
 
@@ -43,64 +52,89 @@ struct ObjectCheck<'f> {
     seen: BTreeSet<FileHash>,
     read: u64,
     wrong: Vec<String>,
+    /// Why objects could not be read.
+    unread: Vec<String>,
+    unread_in_a_row: usize,
 }
 
 impl ObjectCheck<'_> {
     async fn group(&mut self, group: usize, parts: &[BackupObject]) {
-        let (mut rows, before) = (BackupCheck::default(), self.wrong.len());
+        let (mut rows, mut is_whole) = (BackupCheck::default(), true);
         for part in parts {
-            if let Err(error) = self.part(part, &mut rows).await {
-                self.damaged(&part.sha256, &error).await;
+            let mut packed = Vec::new();
+            if !self.object(part, |piece| packed.extend_from_slice(piece)).await {
+                is_whole = false;
+            } else if let Err(error) = check_part(part, &packed, &mut rows) {
+                self.wrong.push(format!("part {}: {error:#}", part.sha256));
+                is_whole = false;
             }
         }
         // With a part missing, nothing would agree.
-        if self.wrong.len() == before {
+        if is_whole {
             self.wrong.extend(rows.finish().into_iter().map(|why| format!("group {group}: {why}")));
         }
     }
 
-    async fn part(&mut self, part: &BackupObject, check: &mut BackupCheck) -> anyhow::Result<()> {
-        let packed = self.target.read(part).await?;
-        self.count(part);
-        let rows = unpack_part(&packed)?;
-        if part.rows.is_some_and(|expected| expected != rows.len() as u64) {
-            anyhow::bail!("part {} has {} rows instead of {:?}", part.sha256, rows.len(), part.rows);
+    /// Reads an object. Answers whether its bytes are right.
+    async fn object(&mut self, object: &BackupObject, mut take: impl FnMut(&[u8])) -> bool {
+        if self.unread_in_a_row >= UNREAD_IN_A_ROW_MAX {
+            return false;
         }
-        Ok(rows.iter().try_for_each(|row| check.row(row))?)
-    }
-
-    async fn file(&mut self, file: &BackupObject) {
-        let read = self.target.read_pieces(file, |_| Ok(())).await;
-        self.count(file);
-        if let Err(error) = read {
-            self.damaged(&file.sha256, &error).await;
+        let read = self.target.read_pieces(object, |piece| {
+            take(piece);
+            Ok(())
+        });
+        let read = read.await;
+        let unread_before = std::mem::take(&mut self.unread_in_a_row);
+        match &read {
+            Ok(()) => {}
+            Err(error @ BackupObjectError::Missing { .. }) => self.wrong.push(error.to_string()),
+            Err(error @ BackupObjectError::Damaged { name, .. }) => {
+                self.wrong.push(match self.target.note(&damaged_note(name)).await {
+                    Ok(()) => error.to_string(),
+                    Err(why) => {
+                        format!("{error}; no backup replaces it until `verify` can note that: {why:#}")
+                    }
+                });
+            }
+            Err(error @ BackupObjectError::Unread { .. }) => {
+                self.unread_in_a_row = unread_before + 1;
+                let is_last = self.unread_in_a_row == UNREAD_IN_A_ROW_MAX;
+                self.unread.push(format!("{error}{}", if is_last { "; the rest was not tried" } else { "" }));
+            }
         }
-    }
-
-    async fn damaged(&mut self, name: &FileHash, error: &anyhow::Error) {
-        let aside = if self.target.put_aside(name).await { "; put aside" } else { "" };
-        self.wrong.push(format!("{error:#}{aside}"));
-    }
-
-    fn count(&mut self, object: &BackupObject) {
         if self.seen.insert(object.sha256) {
             self.read += object.bytes;
             self.progress.add(object.bytes, self.read);
         }
+        read.is_ok()
     }
 }
 
-fn report(name: &str, manifest: &BackupManifest, wrong: &[String]) -> String {
+fn check_part(part: &BackupObject, packed: &[u8], check: &mut BackupCheck) -> anyhow::Result<()> {
+    let rows = unpack_part(packed)?;
+    if let Some(expected) = part.rows.filter(|expected| *expected != rows.len() as u64) {
+        anyhow::bail!("it has {} rows instead of {expected}", rows.len());
+    }
+    Ok(rows.iter().try_for_each(|row| check.row(row))?)
+}
+
+fn report(name: &str, manifest: &BackupManifest, wrong: &[String], unread: &[String]) -> String {
     let (rows, files) = (manifest.rows(), manifest.files.len());
     let missing =
         manifest.missing.iter().map(|file| format!("the file {} was missing in the cluster", file.sha256));
-    let lines: Vec<String> = wrong.iter().cloned().chain(missing).collect();
-    let list: String = lines.iter().map(|line| format!("  {line}\n")).collect();
-    if wrong.is_empty() {
-        format!("{name} is good: {rows} rows and {files} files\n{list}")
-    } else {
+    let lines = wrong.iter().chain(unread).cloned().chain(missing);
+    let list: String = lines.map(|line| format!("  {line}\n")).collect();
+    if !wrong.is_empty() {
         format!(
             "{name} is DAMAGED:\n{list}The next `madang backup` into this folder stores again what the cluster still has\n"
         )
+    } else if !unread.is_empty() {
+        format!(
+            "{name} is NOT VERIFIED:\n{list}Nothing was changed; try again. If a disk cannot read an object any more, \
+             move that one away: the next backup stores it again\n"
+        )
+    } else {
+        format!("{name} is good: {rows} rows and {files} files\n{list}")
     }
 }

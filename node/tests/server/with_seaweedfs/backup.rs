@@ -40,8 +40,6 @@ async fn backups_in_a_store_have_the_files_that_are_there() {
     let back_up = || run(&store, &["backup", PLACE, "--keep", "1", "--node", &peer]);
     let first = tokio::task::block_in_place(back_up);
     assert!(first.contains("1 files"), "{first}");
-    // A second backup has a name of its own, and removes the first.
-    tokio::time::sleep(std::time::Duration::from_millis(1_100)).await;
     let second = tokio::task::block_in_place(back_up);
     assert!(second.contains("1 older backups were removed"), "{second}");
     let objects: Vec<BucketObject> = store.bucket("backups/night").list().try_collect().await.unwrap();

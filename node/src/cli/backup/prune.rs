@@ -1,0 +1,55 @@
+//! `madang backup --keep`: the only place that removes backups and objects.
+//!
+//! A backup goes if it is known to be of this lineage, and enough of those have higher numbers. An object goes if every
+//! manifest was read, and none that stays names it. The backup that was just made always stays.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Context, ensure};
+use madang_model::row::FileHash;
+
+use super::catalog::damaged_note;
+use super::lineage::BackupLineage;
+use super::manifest::BackupManifest;
+use super::target::BackupTarget;
+use crate::cli::output::note;
+
+/// Removes all backups but `newest` and the `keep - 1` before it, and the objects that only they need. Answers the
+/// number of backups.
+pub(super) async fn prune(
+    target: &BackupTarget,
+    lineage: &mut BackupLineage,
+    newest: &str,
+    keep: usize,
+) -> anyhow::Result<usize> {
+    let catalog = target.catalog().await?;
+    let backups = catalog.backups();
+    ensure!(backups.first() == Some(&newest), "{} does not list it as its newest backup", target.name());
+    let (mut needed, mut kept, mut old) = (BTreeSet::<FileHash>::new(), 0, Vec::new());
+    for name in backups {
+        let backup = BackupManifest::parse(name, &target.read_manifest(name).await?)
+            .with_context(|| format!("remove {name} yourself if it is of no use"))?;
+        match lineage.has(target, &backup).await {
+            Ok(true) if kept >= keep => {
+                old.push(name);
+                continue;
+            }
+            Ok(true) => kept += 1,
+            Ok(false) => note(&format!("{name} stays: it is of another cluster\n")),
+            Err(error) => note(&format!("{name} stays: it may be of another cluster: {error:#}\n")),
+        }
+        // Of a file that the cluster has lost, a damaged copy is the best that there is.
+        needed.extend(backup.objects().into_keys().chain(backup.missing.iter().map(|file| file.sha256)));
+    }
+    // The backups first: none may lack an object.
+    for name in &old {
+        target.remove(name).await?;
+    }
+    for object in target.objects().await?.into_keys().filter(|object| !needed.contains(object)) {
+        target.remove_object(&object).await?;
+    }
+    for object in catalog.damaged().filter(|object| !needed.contains(object)) {
+        target.remove(&damaged_note(&object)).await?;
+    }
+    Ok(old.len())
+}
