@@ -28,6 +28,8 @@ pub mod sweep;
 pub mod time;
 
 #[cfg(test)]
+mod pinned_tests;
+#[cfg(test)]
 mod replay_tests;
 #[cfg(any(test, feature = "test-support"))]
 pub mod strategies;

@@ -16,6 +16,8 @@ mod applied;
 mod entry;
 mod entry_cache;
 mod feed_source;
+#[cfg(test)]
+mod frozen_tests;
 mod group;
 mod group_state;
 mod group_status;

@@ -112,7 +112,7 @@ impl Emoji {
     /// Parses `text`.
     pub fn parse(text: &str) -> Result<Self, IdError> {
         let fits = (1..=EMOJI_BYTES_MAX).contains(&text.len());
-        if fits && !text.chars().any(|c| c.is_control() || c.is_whitespace()) {
+        if fits && !text.chars().any(is_space_or_control) {
             Ok(Self(text.into()))
         } else {
             Err(IdError::Emoji)
@@ -123,6 +123,12 @@ impl Emoji {
     pub fn as_str(&self) -> &str {
         &self.0
     }
+}
+
+/// Spelled out: every release must read the emojis in older logs, whatever tables its compiler has.
+fn is_space_or_control(c: char) -> bool {
+    matches!(c, '\0'..=' ' | '\u{7f}'..='\u{a0}' | '\u{1680}' | '\u{2000}'..='\u{200a}')
+        || matches!(c, '\u{2028}' | '\u{2029}' | '\u{202f}' | '\u{205f}' | '\u{3000}')
 }
 
 /// A room: 128 bits, written as 26 characters of Crockford base32.
@@ -278,6 +284,14 @@ mod tests {
         }
         for bad in ["", "@", "min ji", "Ｍinji", "@@minji"] {
             assert_eq!(UserId::typed(bad), Err(IdError::User), "{bad}");
+        }
+    }
+
+    /// If a new compiler fails this, its tables have changed, and ours must not follow.
+    #[test]
+    fn emojis_lack_the_same_characters_as_in_earlier_releases() {
+        for c in '\0'..=char::MAX {
+            assert_eq!(is_space_or_control(c), c.is_control() || c.is_whitespace(), "{c:?}");
         }
     }
 
