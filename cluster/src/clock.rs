@@ -7,46 +7,124 @@
 //! the node's steady clock counts on.
 //!
 //! If the agreed time was wrong nevertheless, the timestamps written meanwhile are corrected
-//! (`leader_tasks/time_correction.rs`).
+//! (`leader_tasks/time_correction.rs`). What is removed cannot be corrected, so removal goes by a time that the nodes
+//! count themselves (`clock/counted.rs`, pure). It is in no raft log, and so needs no format.
 //!
 //! Deliberately absent: order. The order of a room's events comes from `seq` alone, whatever their times are.
 
 mod agreement;
+mod counted;
+#[cfg(test)]
+mod counted_tests;
 
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::collections::BTreeMap;
+use std::time::{SystemTime, UNIX_EPOCH};
 
-use parking_lot::RwLock;
+use madang_model::GroupId;
+use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_storage::{LogStore, StateStore};
+use parking_lot::{Mutex, RwLock};
+use rustix::time::{ClockId, Timespec, clock_gettime};
 
 pub(crate) use agreement::{ClockAgreement, ClockNews, ClockReading};
+pub(crate) use counted::{ClockMoment, ClockVotes, SLACK_MS, Timekeeper};
+
+use crate::peers::clocks::{ClockReport, CountedTime};
+use crate::peers::message::{decode, encode};
+use crate::replication::group_handle::GroupResources;
+use crate::replication::identity::Beginning;
+use crate::replication::raft::GroupState;
+
+/// The name under which the log stores the counted time.
+const COUNTED: &str = "counted time";
 
 /// The cluster's time, as this node computes it.
 pub(crate) struct ClusterClock {
-    began: Instant,
-    /// What the other nodes' clocks showed when this node's steady clock was at zero, sorted.
-    others: RwLock<Vec<u64>>,
+    began_ms: u64,
+    compared: RwLock<ComparedClocks>,
+    keeper: Mutex<Timekeeper>,
+    log: LogStore,
+}
+
+/// The result of a comparison. Each time is what it was when this node's steady clock was at zero.
+#[derive(Default)]
+pub(crate) struct ComparedClocks {
+    /// The other nodes' clocks, sorted.
+    pub(crate) others: Vec<u64>,
+    /// The counted time.
+    pub(crate) counted: Option<u64>,
+    /// The nodes whose clocks are wrong, and by how much each is ahead.
+    pub(crate) wrong: BTreeMap<u64, i64>,
 }
 
 impl ClusterClock {
-    pub(crate) fn new() -> Self {
-        Self { began: Instant::now(), others: RwLock::default() }
+    /// Goes on with the time that this node has counted. If an older release or a restore wrote its folder, the count
+    /// begins at the newest command in its rows.
+    pub(crate) fn open(resources: &GroupResources, shards: u16, beginning: Beginning) -> Self {
+        let stored = resources.log.read_meta(COUNTED).ok().flatten().and_then(|bytes| decode(&bytes).ok());
+        let counted = match beginning {
+            Beginning::Formed => Some(CountedTime::beginning(wall_ms())),
+            Beginning::Joined => None,
+            Beginning::Resumed => stored.or_else(|| {
+                let now_ms = (1..=shards).filter_map(|group| newest_ms(&resources.state, group)).max()?;
+                Some(CountedTime { now_ms, ..CountedTime::default() })
+            }),
+        };
+        let keeper = Mutex::new(Timekeeper::new(counted));
+        Self { began_ms: since_boot_ms(), compared: RwLock::default(), keeper, log: resources.log.clone() }
     }
 
     /// The cluster's time, in milliseconds since the epoch.
     pub(crate) fn now_ms(&self) -> u64 {
-        let steady_ms = self.steady_ms();
-        let own = wall_ms().saturating_sub(steady_ms);
-        agreement::agreed(&self.others.read(), own).saturating_add(steady_ms)
+        self.moment().clock_ms
     }
 
-    /// Sets what the other nodes' clocks showed when this node's steady clock was at zero, sorted.
-    pub(crate) fn set_others(&self, others: Vec<u64>) {
-        *self.others.write() = others;
+    /// The cluster's time, for a command. If it is too early, that is stored before the command is.
+    pub(crate) fn stamp_ms(&self) -> u64 {
+        self.keep(|keeper, at| {
+            keeper.on_reading(at);
+            at.clock_ms
+        })
+    }
+
+    /// Reads or changes the counted time.
+    pub(crate) fn keep<T>(&self, work: impl FnOnce(&mut Timekeeper, ClockMoment) -> T) -> T {
+        let mut keeper = self.keeper.lock();
+        let answer = work(&mut keeper, self.moment());
+        if let Some(bytes) = keeper.take_unstored().and_then(|counted| encode(counted).ok()) {
+            // A log that cannot be written stops the node.
+            self.log.put_meta(COUNTED, bytes, Box::new(drop));
+        }
+        answer
+    }
+
+    /// The time that has surely come. Whatever is removed for good because of its age goes by it.
+    pub(crate) fn sure(&self) -> CountedTime {
+        self.keep(|keeper, at| keeper.sure(at))
+    }
+
+    /// Which clocks are wrong, and whether retention is paused.
+    pub(crate) fn report(&self) -> ClockReport {
+        let (now_ms, pause) = self.keep(|keeper, at| (at.clock_ms, keeper.pause(at)));
+        ClockReport { now_ms, wrong: self.compared.read().wrong.clone(), pause }
+    }
+
+    /// Sets the result of a comparison.
+    pub(crate) fn set_compared(&self, compared: ComparedClocks) {
+        *self.compared.write() = compared;
     }
 
     /// This node's steady clock: milliseconds since this value was created. It runs on evenly when the node's
-    /// wall clock is set.
+    /// wall clock is set, and while the machine is suspended.
     pub(crate) fn steady_ms(&self) -> u64 {
-        u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
+        since_boot_ms().saturating_sub(self.began_ms)
+    }
+
+    fn moment(&self) -> ClockMoment {
+        let (steady_ms, compared) = (self.steady_ms(), self.compared.read());
+        let own = wall_ms().saturating_sub(steady_ms);
+        let clock_ms = agreement::agreed(&compared.others, own, compared.counted).saturating_add(steady_ms);
+        ClockMoment { steady_ms, clock_ms }
     }
 }
 
@@ -54,4 +132,15 @@ impl ClusterClock {
 pub(crate) fn wall_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
+}
+
+fn since_boot_ms() -> u64 {
+    let Timespec { tv_sec, tv_nsec } = clock_gettime(ClockId::Boottime);
+    tv_sec.unsigned_abs().saturating_mul(1_000).saturating_add(tv_nsec.unsigned_abs() / 1_000_000)
+}
+
+/// The time of the newest command in the rows of a group on this node, if they have one and can be read.
+fn newest_ms(store: &StateStore, group: u16) -> Option<u64> {
+    let rows = GroupState::open(store.clone(), GroupId(group)).ok()?;
+    Some(rows.load::<ShardCounters>(COUNTERS_KEY).ok()??.time?.newest_ms())
 }

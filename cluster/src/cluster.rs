@@ -27,6 +27,7 @@ use crate::membership::format_version;
 use crate::node_parts::NodeParts;
 use crate::operators::overview::overview;
 use crate::options::ClusterOptions;
+use crate::peers::clocks::ClockReport;
 use crate::peers::message::{ClientLoad, FormatView};
 use crate::peers::overview::Overview;
 use crate::peers::service::{PeerService, ServiceId};
@@ -83,6 +84,22 @@ impl Cluster {
     /// whether something has expired.
     pub fn now_ms(&self) -> u64 {
         self.parts.router.clock.now_ms()
+    }
+
+    /// A time that has come even if the clocks are wrong. Whatever is removed for good because its time is over goes
+    /// by this. It can be hours behind [`Self::now_ms`] after a stop, and further while retention is paused.
+    pub fn sure_ms(&self) -> u64 {
+        self.parts.router.clock.sure().now_ms
+    }
+
+    /// Which clocks are wrong, and whether retention is paused.
+    pub fn clocks(&self) -> ClockReport {
+        self.parts.router.clock.report()
+    }
+
+    /// By how much the cluster's time differs from the time that the nodes have counted, in milliseconds.
+    pub fn clock_jump_ms(&self) -> u64 {
+        self.parts.router.clock.keep(|keeper, at| keeper.ahead_ms(at)).map_or(0, i64::unsigned_abs)
     }
 
     /// Maps rooms and users to shards.

@@ -46,6 +46,7 @@ pub use error::ClusterError;
 pub use operators::client::Operator;
 pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
 pub use peers::backup::{BackupCut, BackupPart};
+pub use peers::clocks::{ClockReport, ClocksBefore, ExpiryCount, RetentionPause};
 #[doc(hidden)]
 pub use peers::fuzz::peer_messages;
 pub use peers::message::{ClientLoad, FormatView};

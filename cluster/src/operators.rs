@@ -1,5 +1,6 @@
 //! Requests of operators to a running cluster: the client for their command lines, and the node's answers.
 
 pub(crate) mod client;
+mod clocks;
 pub(crate) mod overview;
 pub(crate) mod requests;

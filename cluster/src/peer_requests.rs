@@ -12,6 +12,7 @@ use madang_rules::command::Command;
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
 use crate::integrity::replica_check;
+use crate::leader_tasks::expiry_count;
 use crate::membership::leader_news;
 use crate::node_parts::NodeParts;
 use crate::operators::requests;
@@ -196,6 +197,13 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         }
         PeerRequest::Limits => Ok(PeerAnswer::Limits(PeerSettings::of(parts.router.groups.options()))),
         PeerRequest::Clock => Ok(PeerAnswer::Clock { shows_ms: wall_ms() }),
+        PeerRequest::CountedTime => {
+            let counted = parts.router.clock.keep(|keeper, _| keeper.told());
+            Ok(PeerAnswer::CountedTime { shows_ms: wall_ms(), counted })
+        }
+        PeerRequest::CountExpiring { default, time } => {
+            Ok(PeerAnswer::Expiring(expiry_count::of_this_node(&parts.router, default, time).await))
+        }
         PeerRequest::Backup(request) => {
             parts.backups.answer(&parts.router, request).await.map(PeerAnswer::Backup)
         }

@@ -2,6 +2,7 @@
 
 pub(crate) mod backup;
 pub(crate) mod client_load;
+pub(crate) mod clocks;
 pub(crate) mod fuzz;
 pub(crate) mod group_statuses;
 pub(crate) mod message;

@@ -47,7 +47,7 @@ impl ClusterRouter {
 
     /// Stamps a command with the current time.
     pub(crate) fn stamped(&self, op: Op) -> Command {
-        let at_ms = self.clock.now_ms();
+        let at_ms = self.clock.stamp_ms();
         if self.meta.format_version() >= 2 {
             Command::by_cluster(at_ms, op)
         } else {

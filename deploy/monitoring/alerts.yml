@@ -44,6 +44,16 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} is {{ $value }} entries behind" }
+      - alert: MadangClockWrong
+        expr: madang_clock_error_seconds > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: "the clock of {{ $labels.instance }} is wrong by {{ $value | humanizeDuration }}" }
+      - alert: MadangRetentionPaused
+        expr: madang_retention_paused > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} removes no old messages, since it does not trust the clocks" }
       - alert: MadangLinksBreak
         expr: increase(madang_link_reconnects_total[15m]) > 10
         labels: { severity: warning }

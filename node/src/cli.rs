@@ -70,6 +70,8 @@ enum CliCommand {
     Remove(operator::remove::RemoveArgs),
     /// Show or change the settings of the running cluster: `madang tune shed.typing=500`.
     Tune(operator::tune::TuneArgs),
+    /// Show wrong clocks, and whether retention is paused; `--agree`: the clocks are right, let it go on.
+    Clock(operator::clock::ClockArgs),
     /// Show which nodes an upgrade still waits for; `--finish`: complete it, which makes a downgrade
     /// impossible.
     Upgrade(operator::upgrade::UpgradeArgs),
@@ -126,6 +128,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Leave(args) => operator::node_steps::run(args, NodeStep::Leave),
         CliCommand::Remove(args) => operator::remove::run(args),
         CliCommand::Tune(args) => operator::tune::run(args),
+        CliCommand::Clock(args) => operator::clock::run(args),
         CliCommand::Upgrade(args) => operator::upgrade::run(args),
         CliCommand::Backup(args) => backup::back_up(args),
         CliCommand::Verify(args) => backup::verify(args),

@@ -43,6 +43,11 @@ impl NodeClock {
         self.set_off(seconds.into());
     }
 
+    /// Like [`NodeClock::set_ahead`].
+    pub fn set_behind(&self, seconds: u32) {
+        self.set_off(-i128::from(seconds));
+    }
+
     /// The environment variables that give a node this clock.
     pub fn settings(&self) -> [(&'static str, String); 5] {
         [

@@ -60,6 +60,11 @@ pub(super) enum ClockStep {
 }
 
 impl ShardClock {
+    /// The time of the newest command.
+    pub fn newest_ms(&self) -> u64 {
+        self.newest_ms
+    }
+
     /// Advances the clock to a command's time.
     pub(super) fn advance(&mut self, now_ms: u64) -> ClockStep {
         let newest_ms = self.newest_ms;

@@ -6,6 +6,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use super::counted::{SLACK_MS, difference};
+
 /// The years 2020 to 2200. A clock that shows another time was never set: machines without a battery start in
 /// 1970.
 const SET: Range<u64> = 1_577_836_800_000..7_258_118_400_000;
@@ -81,42 +83,64 @@ impl ClockAgreement {
         others
     }
 
+    /// The nodes whose clocks are wrong, and by how much each is ahead, as of the last [`Self::look`].
+    pub(crate) fn wrong(&self) -> BTreeMap<u64, i64> {
+        self.astray.clone()
+    }
+
+    /// The nodes whose clocks show the agreed time, exactly enough for retention. `own` is the clock of `me`.
+    pub(crate) fn agreeing(&self, me: u64, own: u64, counted: Option<u64>) -> impl Iterator<Item = u64> {
+        let offsets = self.offsets(me, own, counted).into_iter();
+        offsets.filter(|(_, ahead_ms)| ahead_ms.unsigned_abs() <= SLACK_MS).map(|(node, _)| node)
+    }
+
     /// The clocks that have become wrong or right since the last call. `own` is the clock of `me`.
-    pub(crate) fn look(&mut self, me: u64, own: u64) -> Vec<ClockNews> {
-        let agreed = agreed(&self.others(), own);
-        let clocks = self.clocks.iter().map(|(node, known)| (*node, known.zero_ms)).chain([(me, own)]);
+    pub(crate) fn look(&mut self, me: u64, own: u64, counted: Option<u64>) -> Vec<ClockNews> {
         let mut news = Vec::new();
-        for (node, zero_ms) in clocks {
-            let off_ms = zero_ms.abs_diff(agreed);
-            match self.astray.get(&node) {
+        for (node, ahead_ms) in self.offsets(me, own, counted) {
+            let off_ms = ahead_ms.unsigned_abs();
+            match self.astray.get_mut(&node) {
                 Some(_) if off_ms < RIGHT_MS => {
                     self.astray.remove(&node);
                     news.push(ClockNews::Right { node });
                 }
+                Some(known_ms) => *known_ms = ahead_ms,
                 None if off_ms > ASTRAY_MS => {
-                    let off = i64::try_from(off_ms).unwrap_or(i64::MAX);
-                    let ahead_ms = if zero_ms > agreed { off } else { -off };
                     self.astray.insert(node, ahead_ms);
                     news.push(ClockNews::Astray { node, ahead_ms });
                 }
-                Some(_) | None => {}
+                None => {}
             }
         }
         news
     }
-}
 
-/// The median of all clocks: `others`, sorted, and this node's `own`. With an even number it is halfway
-/// between the two in the middle, so that every node computes the same time. If `own` was never set, it
-/// counts only on a node that is alone.
-pub(crate) fn agreed(others: &[u64], own: u64) -> u64 {
-    match others.split_first() {
-        Some((first, rest)) if !SET.contains(&own) => middle(rest, *first),
-        _ => middle(others, own),
+    /// By how much each known clock is ahead of the agreed time.
+    fn offsets(&self, me: u64, own: u64, counted: Option<u64>) -> Vec<(u64, i64)> {
+        let agreed = agreed(&self.others(), own, counted);
+        let clocks = self.clocks.iter().map(|(node, known)| (*node, known.zero_ms)).chain([(me, own)]);
+        clocks.map(|(node, zero_ms)| (node, difference(zero_ms, agreed))).collect()
     }
 }
 
-fn middle(others: &[u64], own: u64) -> u64 {
+/// The median of all clocks: `others`, sorted, and this node's `own`. With an even number it is halfway
+/// between the two in the middle, so that every node computes the same time; but if one of these two is wrong, it is
+/// the one that is nearer to the `counted` time. If `own` was never set, it counts only on a node that is alone.
+pub(crate) fn agreed(others: &[u64], own: u64, counted: Option<u64>) -> u64 {
+    let (low, high) = match others.split_first() {
+        Some((first, rest)) if !SET.contains(&own) => middle(rest, *first),
+        _ => middle(others, own),
+    };
+    let half_way = low + (high - low) / 2;
+    match counted.filter(|_| high - low > 2 * ASTRAY_MS) {
+        Some(counted) if counted <= half_way => low,
+        Some(_) => high,
+        None => half_way,
+    }
+}
+
+/// The two clocks in the middle; with an odd number, one clock twice.
+fn middle(others: &[u64], own: u64) -> (u64, u64) {
     let place = others.partition_point(|other| *other < own);
     let at = |index: usize| match index {
         _ if index < place => others.get(index).copied(),
@@ -124,8 +148,7 @@ fn middle(others: &[u64], own: u64) -> u64 {
         _ => None,
     };
     let (low, high) = (others.len() / 2, others.len().div_ceil(2));
-    let (low, high) = (at(low).unwrap_or(own), at(high).unwrap_or(own));
-    low + (high - low) / 2
+    (at(low).unwrap_or(own), at(high).unwrap_or(own))
 }
 
 #[cfg(test)]
@@ -153,7 +176,7 @@ mod tests {
     #[test]
     fn a_node_alone_goes_by_its_own_clock() {
         for own in [0, 7, NOW, u64::MAX] {
-            assert_eq!(agreed(&[], own), own);
+            assert_eq!(agreed(&[], own, None), own);
         }
     }
 
@@ -163,21 +186,33 @@ mod tests {
         for own in 0..3 {
             let mut others = clocks.to_vec();
             let own = others.remove(own);
-            assert_eq!(agreed(&hearing(&others).others(), own), NOW + 3);
+            assert_eq!(agreed(&hearing(&others).others(), own, None), NOW + 3);
         }
     }
 
     #[test]
-    fn two_nodes_meet_half_way() {
+    fn two_nodes_that_have_counted_nothing_meet_half_way() {
         let (one, other) = (NOW, NOW + 5 * MINUTE);
-        assert_eq!(agreed(&hearing(&[other]).others(), one), NOW + 150_000);
-        assert_eq!(agreed(&hearing(&[one]).others(), other), NOW + 150_000);
+        assert_eq!(agreed(&hearing(&[other]).others(), one, None), NOW + 150_000);
+        assert_eq!(agreed(&hearing(&[one]).others(), other, None), NOW + 150_000);
+    }
+
+    #[test]
+    fn of_two_clocks_the_one_counts_that_is_nearer_to_the_counted_time() {
+        let (year, counted) = (525_600 * MINUTE, Some(NOW - 9 * MINUTE));
+        for wrong in [NOW + year, NOW - year] {
+            assert_eq!((agreed(&[wrong], NOW, counted), agreed(&[NOW], wrong, counted)), (NOW, NOW));
+            let mut agreement = hearing(&[wrong]);
+            agreement.look(1, NOW, counted);
+            assert_eq!(agreement.wrong(), [(2, difference(wrong, NOW))].into());
+            assert_eq!(agreement.agreeing(1, NOW, counted).collect::<Vec<_>>(), [1]);
+        }
     }
 
     #[test]
     fn a_clock_that_was_never_set_does_not_count() {
-        assert_eq!(agreed(&hearing(&[NOW]).others(), 1_000), NOW, "this node's own");
-        assert_eq!(agreed(&hearing(&[1_000, u64::MAX]).others(), NOW), NOW, "another's");
+        assert_eq!(agreed(&hearing(&[NOW]).others(), 1_000, None), NOW, "this node's own");
+        assert_eq!(agreed(&hearing(&[1_000, u64::MAX]).others(), NOW, None), NOW, "another's");
     }
 
     #[test]
@@ -194,11 +229,14 @@ mod tests {
     #[test]
     fn a_clock_astray_is_worth_one_word_and_another_when_it_is_right() {
         let mut agreement = hearing(&[NOW, NOW + 5 * MINUTE]);
-        assert_eq!(agreement.look(1, NOW), [ClockNews::Astray { node: 3, ahead_ms: 300_000 }]);
-        assert_eq!(agreement.look(1, NOW), []);
-        assert_eq!(agreement.look(1, NOW - MINUTE), [ClockNews::Astray { node: 1, ahead_ms: -60_000 }]);
+        assert_eq!(agreement.look(1, NOW, None), [ClockNews::Astray { node: 3, ahead_ms: 300_000 }]);
+        assert_eq!(agreement.look(1, NOW, None), []);
+        assert_eq!(agreement.look(1, NOW - MINUTE, None), [ClockNews::Astray { node: 1, ahead_ms: -60_000 }]);
         agreement.hear(3, said(NOW + 10));
-        assert_eq!(agreement.look(1, NOW), [ClockNews::Right { node: 3 }, ClockNews::Right { node: 1 }]);
+        assert_eq!(
+            agreement.look(1, NOW, None),
+            [ClockNews::Right { node: 3 }, ClockNews::Right { node: 1 }]
+        );
     }
 
     #[test]
@@ -224,7 +262,7 @@ mod tests {
                 .map(|me| {
                     let mut others = clocks.clone();
                     let own = others.remove(me);
-                    agreed(&hearing(&others).others(), own)
+                    agreed(&hearing(&others).others(), own, None)
                 })
                 .collect();
             prop_assert!(found.iter().all(|time| *time == found[0]), "{clocks:?}: {found:?}");
@@ -238,11 +276,11 @@ mod tests {
             let mut agreement = ClockAgreement::default();
             for (node, [shows_ms, asked_ms, heard_ms]) in answers {
                 agreement.hear(node, ClockReading { shows_ms, asked_ms, heard_ms });
-                agreement.look(9, own);
+                agreement.look(9, own, None);
                 agreement.tidy(heard_ms, |node| node != 3);
             }
             let others = agreement.others();
-            let time = agreed(&others, own);
+            let time = agreed(&others, own, None);
             prop_assert!(others.is_empty() || SET.contains(&time));
         }
     }

@@ -1,19 +1,23 @@
 //! Removes messages that are too old, or too many. Regularly the leader of a shard looks at the oldest event of each
 //! room, and proposes steps as long as it is due. What is due the state machine decides (`cluster/rules/src/room/expiry.rs`).
+//!
+//! A step is stamped with the time that has surely come (`cluster/src/clock/counted.rs`), not with the cluster's. So the
+//! state machine removes nothing by a wrong clock, in any format.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_model::id::{RoomId, ShardId};
-use madang_model::row::{DefaultRetention, ExpiredLog, Retention, RoomRetention};
-use madang_rules::command::{Op, Reply, SweepOp};
+use madang_model::row::{DefaultRetention, EventRow, ExpiredLog, Retention, RoomRetention, RoomRow};
+use madang_rules::command::{Command, Op, Reply, SweepOp};
 use madang_rules::meta::RetentionLimits;
-use madang_rules::room::expiry::has_expired;
+use madang_rules::room::expiry::{EVENTS_PER_STEP, has_expired, is_due};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::error::ClusterError;
+use crate::peers::clocks::CountedTime;
 use crate::reads::reader::LocalReader;
 use crate::router::ClusterRouter;
 
@@ -35,7 +39,7 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
             () = tokio::time::sleep(LOOK_EVERY) => {}
         }
         let Some(router) = router.upgrade() else { return };
-        if router.meta.format_version() < RetentionLimits::SINCE_FORMAT {
+        if router.meta.format_version() < RetentionLimits::SINCE_FORMAT || time(&router).is_none() {
             continue;
         }
         for shard in router.groups.slots().all() {
@@ -55,6 +59,21 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
             }
         }
     }
+}
+
+/// The time by which messages are removed; `None`: retention is paused.
+fn time(router: &ClusterRouter) -> Option<CountedTime> {
+    router.clock.keep(|keeper, at| keeper.for_retention(at))
+}
+
+/// Whether an event is due by the time when it was really written.
+pub(super) fn is_surely_due(
+    head: &RoomRow,
+    event: &EventRow,
+    default: DefaultRetention,
+    time: &CountedTime,
+) -> bool {
+    is_due(head, event, default, event.at_ms.saturating_add(time.age_ms(event.at_ms)))
 }
 
 /// A shard that this node leads.
@@ -85,16 +104,17 @@ impl ExpiringShard<'_> {
     /// Removes all that is due in a room. Answers how many events.
     async fn clear(&self, room: RoomId) -> Result<u64, ClusterError> {
         let (mut first, mut before) = (None, None);
-        while let Some((default, expired)) = self.due(&room)? {
+        while let Some((step, expired)) = self.due(&room)? {
             // A step that changed nothing will not do so the next time.
             if before.replace(expired) == Some(expired) {
                 break;
             }
             first.get_or_insert(expired.through);
             let begun = Instant::now();
-            let step = Op::Sweep(SweepOp::Expire { room, default });
+            // Only to this node's replica: another leader would stamp it anew.
+            let answer = self.router.groups.shard(self.shard)?.here()?.batcher.ask(step);
             // The next step waits for the effects of this one, so that others in the outbox do not wait for many.
-            if let Ok(Reply::Done { outbox }) = self.router.propose(self.shard, step).await?
+            if let Ok(Reply::Done { outbox }) = self.router.answered(answer).await?
                 && let Some(last) = outbox.iter().max()
             {
                 self.router.settle(self.shard, *last).await;
@@ -105,8 +125,8 @@ impl ExpiringShard<'_> {
         Ok(self.rows()?.room(&room)?.map_or(0, |head| head.retention.expired.through.saturating_sub(first)))
     }
 
-    /// The operator's limits, and what was removed so far, if there is something to remove in the room.
-    fn due(&self, room: &RoomId) -> Result<Option<(DefaultRetention, ExpiredLog)>, ClusterError> {
+    /// The next step, and what was removed so far, if there is something to do in the room.
+    fn due(&self, room: &RoomId) -> Result<Option<(Command, ExpiredLog)>, ClusterError> {
         let default = self.router.meta.now().tunables.retention.in_rooms();
         let rows = self.rows()?;
         let Some(head) = rows.room(room)?.filter(|_| self.is_mine()) else { return Ok(None) };
@@ -114,9 +134,15 @@ impl ExpiringShard<'_> {
         if default.in_room(own) == Retention::default() && expired.told == expired.through {
             return Ok(None);
         }
-        let oldest = rows.event_row(room, expired.through + 1)?;
-        let now_ms = self.router.clock.now_ms();
-        Ok(oldest.filter(|oldest| has_expired(&head, oldest, default, now_ms)).map(|_| (default, expired)))
+        let Some(oldest) = rows.event_row(room, expired.through + 1)? else { return Ok(None) };
+        let at_ms = match time(self.router) {
+            Some(time) if !takes_early(&rows, (room, &head), default, &time)? => time.now_ms,
+            // Nothing is due at this time: such a step only tells the room what went before.
+            _ => 0,
+        };
+        // The shard's own clock follows only the cluster's stamps.
+        let step = Command::by_node(at_ms, Op::Sweep(SweepOp::Expire { room: *room, default }));
+        Ok(has_expired(&head, &oldest, default, at_ms).then_some((step, expired)))
     }
 
     fn is_mine(&self) -> bool {
@@ -128,4 +154,23 @@ impl ExpiringShard<'_> {
         let group = self.router.groups.shard(self.shard)?.here()?.group;
         Ok(LocalReader::new(Arc::clone(group.state())))
     }
+}
+
+/// Whether the next step would take an event that only looks old, since the clocks were behind when it was written.
+fn takes_early(
+    rows: &LocalReader,
+    (room, head): (&RoomId, &RoomRow),
+    default: DefaultRetention,
+    time: &CountedTime,
+) -> Result<bool, ClusterError> {
+    if time.early.is_empty() {
+        return Ok(false);
+    }
+    for seq in (head.retention.expired.through + 1..).take(EVENTS_PER_STEP) {
+        match rows.event_row(room, seq)? {
+            Some(event) if is_surely_due(head, &event, default, time) => {}
+            event => return Ok(event.is_some_and(|event| is_due(head, &event, default, time.now_ms))),
+        }
+    }
+    Ok(false)
 }

@@ -89,9 +89,9 @@ impl Sweeper<'_> {
 
     /// Removes the oldest files that have waited for too long for a message.
     async fn waiting_files(&self) -> Result<SweepLeft, ClusterError> {
-        let now_ms = self.router.clock.now_ms();
+        let time = self.router.clock.sure();
         let waiting = self.rows()?.waiting_files(SweepOp::FILES_MAX)?;
-        let is_due = |at_ms: u64| now_ms.saturating_sub(at_ms) >= WAITING_FILE_MS;
+        let is_due = |at_ms: u64| time.age_ms(at_ms) >= WAITING_FILE_MS;
         let Some((_, room, _)) = waiting.first().copied().filter(|(at_ms, ..)| is_due(*at_ms)) else {
             return Ok(SweepLeft::Nothing);
         };

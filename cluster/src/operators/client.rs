@@ -8,12 +8,14 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_link::{LinkClientOptions, ask};
+use madang_model::row::DefaultRetention;
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{NodeState, Tunables};
 
 use crate::backup::begin::too_old_for_backups;
 use crate::error::ClusterError;
 use crate::peers::backup::{BackupAnswer, BackupCut, BackupPart, BackupRequest};
+use crate::peers::clocks::{ClockReport, ClocksBefore, ExpiryCount};
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
@@ -55,6 +57,39 @@ impl Operator {
     /// Changes the settings that can be tuned at runtime.
     pub async fn tune(&self, tunables: Tunables) -> Result<(), ClusterError> {
         self.decide(MetaOp::Tune { tunables }).await
+    }
+
+    /// Which clocks are wrong, and whether retention is paused.
+    pub async fn clocks(&self) -> Result<ClockReport, ClusterError> {
+        self.ask_for_clocks(&OperatorRequest::Clocks).await
+    }
+
+    /// Says that the clocks are right. Nothing happens unless they are still `ahead_ms` ahead of the counted time.
+    pub async fn agree_to_clocks(
+        &self,
+        ahead_ms: i64,
+        before: ClocksBefore,
+    ) -> Result<ClockReport, ClusterError> {
+        self.ask_for_clocks(&OperatorRequest::AgreeToClocks { ahead_ms, before }).await
+    }
+
+    async fn ask_for_clocks(&self, request: &OperatorRequest) -> Result<ClockReport, ClusterError> {
+        match self.ask(request).await? {
+            OperatorAnswer::Clocks(report) => Ok(report),
+            other => Err(misfit(other)),
+        }
+    }
+
+    /// How many messages retention would remove with these limits, and after this agreement to a jump of the clocks.
+    pub async fn count_expiring(
+        &self,
+        default: DefaultRetention,
+        agreed: Option<ClocksBefore>,
+    ) -> Result<ExpiryCount, ClusterError> {
+        match self.ask(&OperatorRequest::CountExpiring { default, agreed }).await? {
+            OperatorAnswer::Expiring(count) => Ok(count),
+            other => Err(misfit(other)),
+        }
     }
 
     /// The format that the cluster writes, and what delays the switch to the newest one.

@@ -4,6 +4,7 @@
 use bytes::Bytes;
 use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 
+use super::clocks;
 use super::overview::overview;
 use crate::backup::begin;
 use crate::error::ClusterError;
@@ -47,6 +48,11 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
             let refused = Err(MetaRefusal::OldCopy { node }.into());
             OperatorAnswer::Decided(if is_old { refused } else { Ok(Reply::Done { outbox: Vec::new() }) })
         }
+        OperatorRequest::Clocks => OperatorAnswer::Clocks(parts.router.clock.report()),
+        OperatorRequest::CountExpiring { default, agreed } => {
+            clocks::count(&parts.router, default, agreed).await
+        }
+        OperatorRequest::AgreeToClocks { ahead_ms, before } => clocks::agree(&parts.router, ahead_ms, before),
         OperatorRequest::FormatHere => OperatorAnswer::Format(format_version::view_here(&parts.membership)),
     }
 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use madang_model::folder_stamp::FolderStamp;
+use madang_model::row::DefaultRetention;
 use madang_rules::command::{Command, MetaOp, NewNode, Outcome, serde_id};
 use madang_rules::event::ShardEvent;
 use madang_rules::replica_id::ReplicaId;
@@ -12,6 +13,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::backup::{BackupAnswer, BackupCut, BackupRequest};
+use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
 use super::overview::Overview;
 use super::settings::PeerSettings;
 use crate::error::ClusterError;
@@ -66,6 +68,12 @@ pub(crate) enum PeerRequest {
     /// To a node with a replica: what has it written?
     #[serde(rename = "121")]
     WriteSums { group: u16, program: String },
+    /// To any node from version 6 of the protocol on: what does your clock show, and what time have you counted?
+    #[serde(rename = "128")]
+    CountedTime,
+    /// To any node: how many messages would retention remove in the shards that you lead? Older releases refuse it.
+    #[serde(rename = "129")]
+    CountExpiring { default: DefaultRetention, time: CountedTime },
 }
 
 /// The answer to a [`PeerRequest`]: the variant that belongs to the request, or a failure.
@@ -97,6 +105,12 @@ pub(crate) enum PeerAnswer {
     /// Empty if the node runs another program.
     #[serde(rename = "121")]
     WriteSums(SumsByEntries),
+    /// Like [`PeerAnswer::Clock`], with the counted time if the node has one.
+    #[serde(rename = "128")]
+    CountedTime { shows_ms: u64, counted: Option<CountedTime> },
+    /// By shard.
+    #[serde(rename = "129")]
+    Expiring(BTreeMap<u16, ExpiryCount>),
 }
 
 /// A message to other nodes that has no answer.
@@ -181,6 +195,15 @@ pub(crate) enum OperatorRequest {
     /// From a node that starts: is its folder, with this stamp, an old copy?
     #[serde(rename = "122")]
     CheckFolder { node: u64, stamp: Option<FolderStamp> },
+    /// Which clocks are wrong, and is retention paused?
+    #[serde(rename = "128")]
+    Clocks,
+    /// How many messages would retention remove with these limits, and after this agreement to a jump of the clocks?
+    #[serde(rename = "129")]
+    CountExpiring { default: DefaultRetention, agreed: Option<ClocksBefore> },
+    /// The clocks are right, if they are ahead of the counted time by so much.
+    #[serde(rename = "130")]
+    AgreeToClocks { ahead_ms: i64, before: ClocksBefore },
 }
 
 /// The answer to an [`OperatorRequest`].
@@ -216,6 +239,12 @@ pub(crate) enum OperatorAnswer {
     /// The answer of the node that has the rows.
     #[serde(rename = "121")]
     Backup(BackupAnswer),
+    /// What the node knows of the clocks.
+    #[serde(rename = "128")]
+    Clocks(ClockReport),
+    /// How many messages retention would remove.
+    #[serde(rename = "129")]
+    Expiring(ExpiryCount),
 }
 
 /// The format that the cluster writes, and what delays the switch to the newest one.

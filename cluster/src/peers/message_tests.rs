@@ -2,10 +2,14 @@
 
 use std::fmt::Debug;
 
+use madang_model::row::{DefaultRetention, Retention, Switch};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::message::{ClusterView, GroupStatus, PeerAnswer, PeerRequest, decode, encode};
+use super::clocks::{ClockReport, ClocksBefore, CountedTime, EarlyTimes, ExpiryCount, RetentionPause};
+use super::message::{
+    ClusterView, GroupStatus, OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, decode, encode,
+};
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = encode(value).unwrap();
@@ -19,6 +23,34 @@ fn a_status_names_damage_only_if_there_is_some() {
     let status = GroupStatus { group: 1, applied: 5, ..GroupStatus::default() };
     check(&status, "9701c29090c28005");
     check(&GroupStatus { damaged: true, ..status }, "9801c29090c28005c3");
+}
+
+#[test]
+fn what_is_said_about_clocks_never_changes() {
+    let early = vec![EarlyTimes { from_ms: 5, to_ms: 6, by_ms: 7, written_by_ms: 8 }];
+    let time = CountedTime { agreements: 1, now_ms: 2, since_ms: 3, doubted_from_ms: Some(4), early };
+    let stored = "9501020304919405060708";
+    check(&time, stored);
+    check(&PeerRequest::CountedTime, "a3313238");
+    let answer = PeerAnswer::CountedTime { shows_ms: 9, counted: Some(time.clone()) };
+    check(&answer, &format!("81a33132389209{stored}"));
+    let default = DefaultRetention { limits: Retention { days: 1, messages: 2 }, longer: Switch::Off };
+    let limits: String = encode(&default).unwrap().iter().map(|byte| format!("{byte:02x}")).collect();
+    check(&PeerRequest::CountExpiring { default, time }, &format!("81a331323992{limits}{stored}"));
+    let count = ExpiryCount { messages: 3, is_complete: true };
+    check(&PeerAnswer::Expiring([(1, count)].into()), "81a331323981019203c3");
+    check(&OperatorRequest::Clocks, "a3313238");
+    let request = OperatorRequest::CountExpiring { default, agreed: Some(ClocksBefore::Right) };
+    check(&request, &format!("81a331323992{limits}a131"));
+    check(
+        &OperatorRequest::AgreeToClocks { ahead_ms: -1, before: ClocksBefore::Behind },
+        "81a331333092ffa132",
+    );
+    check(&OperatorAnswer::Expiring(count), "81a33132399203c3");
+    let pause = Some(RetentionPause::ClocksJumped { ahead_ms: 4 });
+    let report = ClockReport { now_ms: 1, wrong: [(2, -3)].into(), pause };
+    check(&OperatorAnswer::Clocks(report), "81a331323893018102fd81a1329104");
+    check(&RetentionPause::ClocksDiffer { agreeing: 1, voters: 3 }, "81a131920103");
 }
 
 #[test]

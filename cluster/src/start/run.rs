@@ -115,12 +115,13 @@ fn assemble(
         options,
         counters: Arc::default(),
     };
+    let clock = ClusterClock::open(&resources, identity.shards, place.beginning);
     let router = Arc::new(ClusterRouter {
         identity,
         groups: Arc::new(Groups::new(resources, SlotMap::new(identity.shards))),
         peers: Arc::clone(&peers),
         meta: KnownMeta::new(row),
-        clock: ClusterClock::new(),
+        clock,
         stop: CancellationToken::new(),
     });
     NodeParts {

@@ -13,7 +13,7 @@ use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
 use madang_service::service::import::client::{ImportOutcome, change_room};
 
 use super::operator::user::date;
-use super::operator::{patiently, stopped, wait};
+use super::operator::{expiry, patiently, stopped, wait};
 use super::output::{CommandEnd, note, print};
 use crate::import::{ChatExport, ExportedMessage, ExportedRoom};
 pub(super) use args::ImportArgs;
@@ -36,6 +36,10 @@ pub(super) fn run(args: ImportArgs) -> anyhow::Result<CommandEnd> {
     let mut contact = args.contact.open()?;
     wait(async {
         let node = contact.node().await?;
+        let days = contact.overview().await?.tunables.retention.days;
+        if !expiry::is_accepted(too_old(&mut export, days)?, args.yes)? {
+            return Ok(CommandEnd::Unhealthy);
+        }
         let mut import = RunningImport { node, export, people, messages: 0, added: 0, rooms: 0 };
         let total = import.export.rooms().len();
         for index in 0..total {
@@ -62,6 +66,29 @@ fn describe(export: &mut ChatExport) -> anyhow::Result<CommandEnd> {
         print(&format!("{}: {} members, {count} messages{dates}\n", room.title, room.members.len()))?;
     }
     Ok(CommandEnd::Done)
+}
+
+/// Says how many messages of an export are older than retention allows, if any are. 0 days: it allows all.
+fn too_old(export: &mut ChatExport, days: u32) -> anyhow::Result<Option<String>> {
+    if days == 0 {
+        return Ok(None);
+    }
+    let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
+    let kept_ms = now_ms.saturating_sub(u64::from(days) * 24 * 3_600_000);
+    let (mut old, mut all) = (0, 0);
+    for (index, room) in export.rooms().to_vec().into_iter().enumerate() {
+        for part in 0..room.parts {
+            let messages = export.messages(index, part)?;
+            old += messages.iter().filter(|message| message.at_ms <= kept_ms).count();
+            all += messages.len();
+        }
+    }
+    Ok((old > 0).then(|| {
+        format!(
+            "{old} of {all} messages are older than retention.days={days}. Retention removes them for good, and no \
+             later import brings them back. `madang tune retention.days=0` before the import keeps them."
+        )
+    }))
 }
 
 struct RunningImport {

@@ -2,11 +2,13 @@
 //! nodes.
 //!
 //! [`contact`] finds a node that answers. [`status`], [`ring`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
-//! [`upgrade`] and [`user`] are the commands; [`tables`] and [`status_text`] format their output.
+//! [`clock`], [`upgrade`] and [`user`] are the commands; [`tables`] and [`status_text`] format their output.
 
+pub(super) mod clock;
 pub(super) mod contact;
 #[cfg(test)]
 mod example;
+pub(super) mod expiry;
 pub(super) mod node_steps;
 pub(super) mod remove;
 pub(super) mod ring;

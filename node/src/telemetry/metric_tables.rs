@@ -42,6 +42,8 @@ impl MeasuredParts {
         let Self { memory, log, cluster, actors, edge, tls, service } = self;
         registry.register_collector(MetricTable::new(MEMORY, move || memory.clone()));
         registry.register_collector(MetricTable::new(LOG, move || log.metrics()));
+        let clocks = cluster.clone();
+        registry.register_collector(MetricTable::new(CLOCKS, move || clocks.clone()));
         let links = cluster.clone();
         registry.register_collector(MetricTable::new(CLUSTER, move || cluster.metrics()));
         registry.register_collector(MetricTable::new(LINKS, move || links.link_meters()));
@@ -153,6 +155,30 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     },
     gauge("rows_damaged", "1 if rows on the disk are damaged", |cluster| u64::from(cluster.damaged)),
     gauge("raft_groups_led", "Raft groups that this node leads", |cluster| number(cluster.groups_led)),
+];
+
+const CLOCKS: &[MetricRow<Cluster>] = &[
+    MetricRow {
+        name: "clock_error",
+        unit: Some(Unit::Seconds),
+        help: "Distance of this node's clock from the others'; 0 while it is a few seconds at most",
+        read: MetricSource::Gauge(|cluster| {
+            cluster
+                .clocks()
+                .wrong
+                .get(&cluster.node_id())
+                .map_or(0, |ahead_ms| ahead_ms.unsigned_abs() / 1_000)
+        }),
+    },
+    MetricRow {
+        name: "clock_jump",
+        unit: Some(Unit::Seconds),
+        help: "Distance of the clocks from the time that the cluster has counted; above a day retention is paused",
+        read: MetricSource::Gauge(|cluster| cluster.clock_jump_ms() / 1_000),
+    },
+    gauge("retention_paused", "1 if the clocks have jumped, or too few of them agree", |cluster| {
+        u64::from(cluster.clocks().pause.is_some())
+    }),
 ];
 
 const LINKS: &[MetricRow<LinkMeters>] = &[

@@ -109,7 +109,8 @@ impl ClusterMember {
         program.wait().expect("it ends");
     }
 
-    fn operator(&self, arguments: &[&str]) -> Command {
+    /// The operator's program with these arguments, ready to ask this node.
+    pub fn operator(&self, arguments: &[&str]) -> Command {
         let mut program = Command::new(binary());
         program.args(arguments).args(["--node", &self.address.peer.to_string()]);
         program.envs(self.launch.peer_settings()).env("MADANG_PEER__SECRET", SECRET);

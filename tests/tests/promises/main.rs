@@ -2,6 +2,7 @@
 
 mod backup;
 mod backup_in_upgrade;
+mod careful_retention;
 mod checker;
 mod clock;
 mod container;

@@ -11,7 +11,7 @@ use crate::command_scope::{CommandScope, CommandStop};
 use crate::rows::{annotations_key, event_key, room_key, sent_key, thread_key};
 
 /// The most events that one step removes. A replica reads two rows for each.
-const EVENTS_PER_STEP: usize = 250;
+pub const EVENTS_PER_STEP: usize = 250;
 const DAY_MS: u64 = 24 * 3_600_000;
 /// What is younger stays, whatever the limits: clients may repeat it, or read on there.
 const ALWAYS_KEPT_MS: u64 = 3_600_000;
@@ -22,8 +22,8 @@ pub fn has_expired(head: &RoomRow, oldest: &EventRow, default: DefaultRetention,
     head.life != RoomLife::Deleted && (told < through || is_due(head, oldest, default, now_ms))
 }
 
-/// Whether the oldest event of a room is to be removed.
-fn is_due(head: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+/// Whether an event is to be removed once it is the oldest of its room.
+pub fn is_due(head: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
     let keep = default.in_room(head.retention.own);
     let age_ms = now_ms.saturating_sub(oldest.at_ms);
     let newer = head.messages.saturating_sub(oldest.messages);

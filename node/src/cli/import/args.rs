@@ -21,6 +21,10 @@ pub(in crate::cli) struct ImportArgs {
     #[arg(long)]
     pub(super) check: bool,
 
+    /// Do not ask for confirmation if retention would remove imported messages
+    #[arg(long)]
+    pub(super) yes: bool,
+
     /// Whose account somebody in the export has; for each person once. NAME is a user name or id in Slack, or a name in
     /// KakaoTalk
     #[arg(long = "user", value_name = "NAME=ACCOUNT", value_parser = person_and_account)]

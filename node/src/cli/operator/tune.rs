@@ -1,9 +1,9 @@
 //! `madang tune`: shows and changes the settings of the running cluster.
 
-use madang_rules::meta::TuneError;
+use madang_rules::meta::{Tunables, TuneError};
 
 use super::contact::ContactFlags;
-use super::{tables, wait};
+use super::{expiry, tables, wait};
 use crate::cli::output::{CommandEnd, print};
 use crate::config::ConfigError;
 use crate::tunables::{TunablesReport, change};
@@ -18,6 +18,10 @@ pub(in crate::cli) struct TuneArgs {
     #[arg(long)]
     json: bool,
 
+    /// Do not ask for confirmation if messages would be removed
+    #[arg(long)]
+    yes: bool,
+
     #[command(flatten)]
     contact: ContactFlags,
 }
@@ -29,12 +33,23 @@ fn pair(text: &str) -> Result<(String, u64), String> {
 }
 
 pub(in crate::cli) fn run(args: TuneArgs) -> anyhow::Result<CommandEnd> {
-    let TuneArgs { changes, json, contact } = args;
+    let TuneArgs { changes, json, yes, contact } = args;
     let mut contact = contact.open()?;
     wait(async {
-        let before = contact.overview().await?.tunables;
-        let now = change(&before, changes.iter().map(|(name, value)| (name.as_str(), *value)));
-        let now = now.map_err(|wrong: TuneError| ConfigError::Invalid(vec![wrong.to_string()]))?;
+        let changed = |before: &Tunables| {
+            let now = change(before, changes.iter().map(|(name, value)| (name.as_str(), *value)));
+            now.map_err(|wrong: TuneError| ConfigError::Invalid(vec![wrong.to_string()]))
+        };
+        let mut before = contact.overview().await?.tunables;
+        let limits = changed(&before)?.retention.in_rooms();
+        if limits != before.retention.in_rooms() {
+            if !expiry::is_accepted(expiry::warning(&mut contact, limits, None).await, yes)? {
+                return Ok(CommandEnd::Unhealthy);
+            }
+            // Somebody may have tuned something else while the question was open.
+            before = contact.overview().await?.tunables;
+        }
+        let now = changed(&before)?;
         if now != before {
             contact.tune(&now).await?;
         }

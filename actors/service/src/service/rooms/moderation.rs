@@ -201,7 +201,7 @@ impl Service {
         let (reader, mut after) = (readers.of_room(&room).await?, None);
         loop {
             let rows = reader.bans(&room, after.as_ref(), BANS_READ_AT_ONCE).await?;
-            let over = lapsed(&rows, self.now_ms());
+            let over = lapsed(&rows, self.0.cluster.sure_ms());
             for user in &over {
                 self.moderate(caller, room, ModerationOp::Unban(user.clone())).await?;
             }

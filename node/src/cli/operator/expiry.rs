@@ -1,0 +1,60 @@
+//! For commands after which retention removes messages: says how many, and asks.
+
+use std::io::IsTerminal;
+
+use madang_cluster::{ClocksBefore, ExpiryCount};
+use madang_model::row::DefaultRetention;
+
+use super::contact::OperatorContact;
+use super::remove::is_yes;
+use crate::cli::output::note;
+
+/// Says how many messages would go with these limits, and after this agreement to a jump of the clocks. `None`: none.
+pub(super) async fn warning(
+    contact: &mut OperatorContact,
+    limits: DefaultRetention,
+    agreed: Option<ClocksBefore>,
+) -> Option<String> {
+    // A node of an older release cannot count, and that must not stop a script.
+    let count = async { contact.node().await.ok()?.count_expiring(limits, agreed).await.ok() };
+    warning_text(count.await.unwrap_or_default())
+}
+
+fn warning_text(count: ExpiryCount) -> Option<String> {
+    let how_many = match (count.messages, count.is_complete) {
+        (0, true) => return None,
+        (0, false) => "Messages that could not be counted may".to_owned(),
+        (1, true) => "1 message would".to_owned(),
+        (messages, true) => format!("{messages} messages would"),
+        (messages, false) => format!("At least {messages} messages would"),
+    };
+    Some(format!("{how_many} be removed for good at the next look of retention."))
+}
+
+/// Shows the warning, if there is one, and asks whether to go on. Nobody is asked after `--yes`, or without a terminal.
+pub(in crate::cli) fn is_accepted(warning: Option<String>, yes: bool) -> anyhow::Result<bool> {
+    let Some(warning) = warning else { return Ok(true) };
+    note(&format!("{warning}\n"));
+    if yes || !std::io::stdin().is_terminal() || !std::io::stderr().is_terminal() {
+        return Ok(true);
+    }
+    note("Go on? [y/N] ");
+    let is_accepted = is_yes()?;
+    if !is_accepted {
+        note("Nothing was done.\n");
+    }
+    Ok(is_accepted)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_count_that_is_not_complete_is_never_taken_for_nothing() {
+        let said = |messages, is_complete| warning_text(ExpiryCount { messages, is_complete });
+        assert_eq!(said(0, true), None);
+        assert!(said(0, false).unwrap().contains("could not be counted"));
+        assert!(said(7, false).unwrap().starts_with("At least 7 messages"));
+    }
+}
