@@ -20,7 +20,7 @@ let seq;
 let profile;
 let context;
 let minji;
-let push;
+let deliver;
 
 before(async () => {
   node = await startNode();
@@ -38,17 +38,24 @@ before(async () => {
     registration = registrations.find(({ isDeleted }) => !isDeleted)?.registrationId ?? registration;
   });
   await cdp.send('ServiceWorker.enable');
-  push = (data) =>
+  deliver = (data) =>
     cdp.send('ServiceWorker.deliverPushMessage', { origin: node.url, registrationId: registration, data });
   await minji.goto(node.url);
   await minji.locator('input[name=user]').fill(id('minji'));
   await minji.locator('input[name=password]').fill(`password-${id('minji')}`);
   await minji.locator('form button[type=submit]').click();
   await minji.locator('.room-item').waitFor();
+  await minji.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
+  await until('the worker runs', () => context.serviceWorkers().length > 0);
+  await context.serviceWorkers()[0].evaluate(() => {
+    const show = self.registration.showNotification.bind(self.registration);
+    self.displayed = 0;
+    self.registration.showNotification = (...all) => show(...all).then(() => self.displayed++);
+  });
   // Until the page has stored whose session it is, the worker shows no content.
   for (let pushed = 1; ; pushed++) {
     await push(message('probe', '', { tag: `probe-${pushed}` }));
-    await until('each push is shown', async () => (await shown()).length === pushed);
+    assert.equal((await shown()).length, pushed);
     if ((await shown()).some(({ title }) => title === 'probe')) break;
   }
   await until('nothing is shown', async () => {
@@ -65,6 +72,18 @@ after(async () => {
   await node?.stop();
   if (profile) await rm(profile, { recursive: true, force: true });
 });
+
+const displayed = () => context.serviceWorkers()[0].evaluate(() => self.displayed);
+
+/**
+ * Delivers pushes at once, and waits until the worker has displayed them. Nobody may ask for the list meanwhile: Chromium
+ * then deletes for good what it has stored and not yet displayed.
+ */
+async function push(...all) {
+  const before = await displayed();
+  await Promise.all(all.map(deliver));
+  await until('the worker has displayed it', async () => (await displayed()) === before + all.length);
+}
 
 const shown = () =>
   minji.evaluate(async () =>
@@ -95,9 +114,8 @@ const message = (title, body, more = {}) =>
 
 test('a push is shown, and the next of the same kind replaces it', async () => {
   await push(message('민지', '밥 먹자'));
-  await push(message('민지', '**빨리** 와'));
-  await push(message('하루', '안녕', { tag: 'other' }));
-  await until('both are shown', async () => (await shown()).length === 2);
+  await push(message('민지', '**빨리** 와'), message('하루', '안녕', { tag: 'other' }));
+  assert.equal((await shown()).length, 2);
   const [first, second] = (await shown()).sort((a, b) => b.tag.localeCompare(a.tag));
   assert.deepEqual(first, { title: '민지', body: '빨리 와', tag: 'yard', address: `#${room}/${seq}` });
   assert.equal(second.title, '하루');
@@ -111,15 +129,8 @@ test('the browser offers to install the page', async () => {
 });
 
 test('a push that cannot be read still shows something', async () => {
-  let pushAt = 0;
-  await until('it is shown', async () => {
-    // Chromium gives up a push whose worker starts too slowly, and shows words of its own.
-    if (Date.now() >= pushAt) {
-      await push('not json');
-      pushAt = Date.now() + 4_000;
-    }
-    return (await shown()).some(({ body }) => body === '새 소식이 있어요.');
-  });
+  await push('not json');
+  assert.ok((await shown()).some(({ body }) => body === '새 소식이 있어요.'));
 });
 
 test('a click leads to the message in the open page', async () => {
@@ -158,6 +169,8 @@ test('after the log-out nothing is shown, and a late push says nothing about its
   await minji.locator('.auth').waitFor();
   await until('all are closed', async () => (await shown()).length === 0);
   await push(message('민지', 'secret'));
-  await until('it is shown', async () => (await shown()).length === 1);
-  assert.equal((await shown())[0].title, 'madang');
+  assert.deepEqual(
+    (await shown()).map(({ title }) => title),
+    ['madang'],
+  );
 });

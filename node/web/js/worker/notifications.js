@@ -9,8 +9,20 @@ const ICON = 'icon-192.png';
 /** What is shown if a push cannot be read, or is meant for a session that has ended. */
 const SOMETHING = { ko: '새 소식이 있어요.', en: 'There is something new.' };
 
-/** Handles one push. Its JSON is that of declarative web push, which Safari also shows without a worker. */
-export async function received({ data, notification }) {
+/** The push that is being handled. */
+let handled = Promise.resolve();
+
+/**
+ * Handles pushes one after the other. If the list of notifications is read while one is being shown, Chromium leaves that
+ * one out of all later lists: it could not be closed any more, not even at the log-out.
+ */
+export function received(event) {
+  handled = handled.catch(() => {}).then(() => show(event));
+  return handled;
+}
+
+/** Shows one push. Its JSON is that of declarative web push, which Safari also shows without a worker. */
+async function show({ data, notification }) {
   if (notification) {
     // Safari shows this one by itself, but ignores that it replaces another.
     await closeSame(notification.tag);
