@@ -3,7 +3,8 @@
 //! `row.rs` holds the state and the queries on it; `cluster_key.rs` is a secret for all nodes, and
 //! `shared_certificate.rs` their certificate for clients; `heat.rs`, `shed.rs` and `joins.rs` hold the limits for busy
 //! rooms, `retention.rs` those for old messages; `tunable.rs` has names and bounds of all tunable settings, `tuning.rs`
-//! who changed them; `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups. Like
+//! who changed them, `first_tunables.rs` their values in a new cluster;
+//! `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups. Like
 //! every state machine it is pure: the controller computes where a shard *should* be, META only accepts changes that
 //! still fit.
 //!
@@ -11,6 +12,7 @@
 //! every change and only then.
 
 mod cluster_key;
+mod first_tunables;
 mod heat;
 mod joins;
 mod node;
@@ -120,7 +122,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         nodes: Default::default(),
         replicas: Default::default(),
         placed_by: Default::default(),
-        tunables: Tunables::default(),
+        tunables: first_tunables::formed_by(node.protocol),
         key: None,
         certificate: None,
         tuned: Vec::new(),
@@ -179,6 +181,9 @@ fn switch_format(row: &mut MetaRow, to: u32) -> Result<(), MetaRefusal> {
     let nodes: Vec<u64> = row.reading_less_than(to).collect();
     if !nodes.is_empty() {
         return Err(MetaRefusal::HeldBack { to, nodes });
+    }
+    if row.machine_version < MetaRow::ALIGNED_SINCE_FORMAT && to >= MetaRow::ALIGNED_SINCE_FORMAT {
+        first_tunables::align(&mut row.tunables);
     }
     raise(row, to)
 }

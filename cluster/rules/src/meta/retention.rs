@@ -33,6 +33,7 @@ impl RetentionLimits {
     }
 }
 
+/// What a row or a command without these limits means, so it never changes.
 impl Default for RetentionLimits {
     fn default() -> Self {
         Self { days: 0, messages: 0, longer: 0, every_ms: 3_600_000 }

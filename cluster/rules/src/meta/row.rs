@@ -224,6 +224,8 @@ impl MetaRow {
     pub const DAMAGE_SINCE_FORMAT: u32 = 5;
     /// The first format with [`MetaRow::backed_up_ms`].
     pub const BACKED_UP_SINCE_FORMAT: u32 = 6;
+    /// The switch to this format makes the row equal on replicas whose releases had other defaults.
+    pub const ALIGNED_SINCE_FORMAT: u32 = 6;
 
     /// The newest format in which rows, log entries and messages may be written: every node reads it. It
     /// never goes back.

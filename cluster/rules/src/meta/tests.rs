@@ -2,6 +2,7 @@
 
 mod backups;
 mod folders;
+mod releases;
 mod shared;
 
 use madang_model::GroupId;

@@ -70,7 +70,8 @@ macro_rules! tunables {
     };
 }
 
-/// All tunable settings, in the order in which they are listed.
+/// All tunable settings, in the order in which they are listed. META applies `Tune` by their names, order and bounds, so
+/// these never change; a new setting comes last, with a new format.
 pub const TUNABLES: &[Tunable] = tunables! {
     "moves_at_once": moves_at_once, 0, 64, "shards that may get a new replica at the same time; 0: none is moved";
     "move_bytes_per_second": move_bytes_per_second, 1 << 20, 1 << 40, "bytes a second that a node may send for new replicas";

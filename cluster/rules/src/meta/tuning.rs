@@ -50,7 +50,7 @@ mod tests {
 
     fn formed() -> MetaRow {
         let (peer, http, zone) = (String::new(), String::new(), String::new());
-        let node = NewNode { incarnation: 1, peer, http, zone, weight: 100, protocol: 4, stamp: None };
+        let node = NewNode { incarnation: 1, peer, http, zone, weight: 100, protocol: 5, stamp: None };
         let form = MetaOp::Form { cluster_id: [7; 16], shards: 4, replication: 3, node };
         decide(None, &form, 1).unwrap().0
     }
