@@ -25,12 +25,14 @@ use tracing::Instrument;
 use crate::error::ClusterError;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
-use crate::operators::overview::overview;
+use crate::operators::overview::{missing_seeds, overview};
 use crate::options::ClusterOptions;
 use crate::peers::clocks::ClockReport;
+use crate::peers::group_statuses;
 use crate::peers::message::{ClientLoad, FormatView};
 use crate::peers::overview::Overview;
 use crate::peers::service::{PeerService, ServiceId};
+use crate::placement::controller::{Shortfalls, Standing};
 use crate::placement::drain::drain;
 use crate::reads::reader::{Freshness, LocalReader, ShardReader};
 use crate::replication::batcher::OnAnswer;
@@ -311,14 +313,33 @@ impl Cluster {
 
     /// The state of the cluster, gathered from all nodes that can be reached.
     pub fn overview(&self) -> BoxFuture<'_, Overview> {
-        overview(&self.parts.router).boxed()
+        overview(&self.parts).boxed()
+    }
+
+    /// Whether this node votes wherever it should, and has caught up there. Errors: what is still missing.
+    pub fn check_in_place(&self) -> BoxFuture<'_, Result<(), String>> {
+        let (router, me) = (&self.parts.router, self.node_id());
+        async move {
+            let told = group_statuses::of_all_nodes(&router.peers, &router.groups, me).await;
+            Standing::new(MetaRow::clone(&router.meta.now()), &told).check_in_place(me)
+        }
+        .boxed()
+    }
+
+    /// What the cluster lacks, if this node leads META.
+    pub fn shortfalls(&self) -> Shortfalls {
+        *self.parts.controller.shortfalls.lock()
     }
 
     /// The counters since the start, and the progress of the raft groups.
     pub fn metrics(&self) -> ClusterMetrics {
         let progress = self.parts.router.groups.replicas().map(|(_, replica)| replica.group.progress());
         let metrics = ClusterMetrics::new(&self.parts.router.groups.resources().counters, progress);
+        let groups = self.parts.router.groups.all().iter();
         ClusterMetrics {
+            groups_without_leader: groups.filter(|group| group.leader_now() == Leader::Unknown).count(),
+            nodes: self.parts.router.meta.now().alive().count(),
+            missing_seeds: missing_seeds(&self.parts.router).len(),
             format_version: self.format_version(),
             disk_check_age_s: self.parts.disk_checks.age_s(),
             replica_check_age_s: self.parts.replica_checks.age_s(),

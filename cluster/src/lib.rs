@@ -45,13 +45,16 @@ pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
 pub use operators::client::Operator;
 pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
+pub use peer_requests::NOT_A_MEMBER;
 pub use peers::backup::{BackupCut, BackupPart};
 pub use peers::clocks::{ClockReport, ClocksBefore, ExpiryCount, RetentionPause};
 #[doc(hidden)]
 pub use peers::fuzz::peer_messages;
+pub use peers::health::ClusterHealth;
 pub use peers::message::{ClientLoad, FormatView};
 pub use peers::overview::{GroupView, NodeView, Overview};
 pub use peers::service::{PeerService, ServiceId};
+pub use placement::controller::Shortfalls;
 pub use reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};
 pub use reads::reader::{
     AuditPosition, CalleeSettings, DirectoryEntry, FileEntry, Freshness, Name, ReportPosition, ShardReader,
@@ -61,4 +64,5 @@ pub use replication::batcher::{CommandAnswer, OnAnswer};
 pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;
 pub use replication::metrics::ClusterMetrics;
+pub use start::recovery::{RecoveredShard, Recovery};
 pub use start::restore::Restore;

@@ -9,6 +9,7 @@ use crate::integrity::replica_check::ReplicaChecks;
 use crate::membership::members::Membership;
 use crate::peers::client_load::ClientLoads;
 use crate::peers::service::Services;
+use crate::placement::controller::ControllerState;
 use crate::remote_reads::read_barrier::CurrentReads;
 use crate::remote_reads::remote_feed::RemoteFeeds;
 use crate::replication::identity::Beginning;
@@ -26,4 +27,5 @@ pub(crate) struct NodeParts {
     pub(crate) backups: Arc<NodeBackups>,
     pub(crate) disk_checks: Arc<DiskChecks>,
     pub(crate) replica_checks: Arc<ReplicaChecks>,
+    pub(crate) controller: Arc<ControllerState>,
 }

@@ -1,6 +1,9 @@
 //! The options of the cluster layer. The node fills them in from its configuration.
 
+use std::time::SystemTime;
+
 use std::time::Duration;
+use tokio::sync::watch;
 
 use madang_link::LinkOptions;
 use madang_rules::fault_switch::FaultSwitch;
@@ -82,6 +85,10 @@ pub struct PeerOptions {
     /// How long all nodes must have run this release before the cluster writes a newer format, which the
     /// previous release cannot read, in milliseconds; 0: an operator decides.
     pub format_switch_after_ms: u64,
+    /// When this node's folder was emptied last because its rows were damaged.
+    pub renewed_at: Option<SystemTime>,
+    /// Where a node with an empty folder says why it is not part of a cluster yet.
+    pub waits_for: watch::Sender<String>,
 }
 
 impl Default for PeerOptions {
@@ -95,6 +102,8 @@ impl Default for PeerOptions {
             zone: String::new(),
             weight: 100,
             format_switch_after_ms: 259_200_000,
+            renewed_at: None,
+            waits_for: watch::Sender::default(),
         }
     }
 }

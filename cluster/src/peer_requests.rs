@@ -8,6 +8,7 @@ use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_link::{Lane, RequestHandler};
 use madang_rules::command::Command;
+use tokio::sync::watch;
 
 use crate::clock::wall_ms;
 use crate::error::ClusterError;
@@ -16,6 +17,7 @@ use crate::leader_tasks::expiry_count;
 use crate::membership::leader_news;
 use crate::node_parts::NodeParts;
 use crate::operators::requests;
+use crate::options::PeerOptions;
 use crate::peers::group_statuses;
 use crate::peers::message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerFailure, PeerRequest, PeerTold, decode, encode, number,
@@ -23,21 +25,27 @@ use crate::peers::message::{
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
 use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
+use crate::placement::controller::{give_up, may_renew};
 use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::read_barrier::current_here;
 use crate::replication::known_leader::Leader;
 use crate::router::settle_here;
 
+/// How the answer to an operator begins while the node starts.
+pub const NOT_A_MEMBER: &str = "this node is not part of a cluster yet";
+
 /// Handles peers' requests. Until this node is part of a cluster, it only answers who it is.
 pub(crate) struct PeerRequests {
     advertise: OnceLock<String>,
     seeds: Vec<String>,
+    waits_for: watch::Receiver<String>,
     parts: OnceLock<Weak<NodeParts>>,
 }
 
 impl PeerRequests {
-    pub(crate) fn new(seeds: Vec<String>) -> Self {
-        Self { advertise: OnceLock::new(), seeds, parts: OnceLock::new() }
+    pub(crate) fn new(options: &PeerOptions) -> Self {
+        let (seeds, waits_for) = (options.seeds.clone(), options.waits_for.subscribe());
+        Self { advertise: OnceLock::new(), seeds, waits_for, parts: OnceLock::new() }
     }
 
     /// Sets the address where other nodes reach this one.
@@ -90,11 +98,15 @@ impl RequestHandler for PeerRequests {
         let advertise = self.advertise.get().cloned().unwrap_or_default();
         let fresh = OperatorAnswer::Fresh { advertise, seeds: self.seeds.clone() };
         let parts = self.parts();
+        let not_yet = match self.waits_for.borrow().as_str() {
+            "" => format!("{NOT_A_MEMBER}: it is starting"),
+            why => format!("{NOT_A_MEMBER}: {why}"),
+        };
         async move {
             let answer = match (decode(&question), parts) {
                 (Err(error), _) => OperatorAnswer::Failed(error.to_string()),
                 (Ok(OperatorRequest::Who), None) => fresh,
-                (Ok(_), None) => OperatorAnswer::Failed("this node is not part of a cluster yet".to_owned()),
+                (Ok(_), None) => OperatorAnswer::Failed(not_yet),
                 (Ok(request), Some(parts)) => requests::answer(&parts, request).await,
             };
             encode(&answer).unwrap_or_default()
@@ -210,6 +222,10 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         PeerRequest::WriteSums { group, program } => {
             replica_check::sums(&parts.router, group, &program).map(PeerAnswer::WriteSums)
         }
+        PeerRequest::GiveUp(op) => {
+            give_up::decide(&parts.router, &parts.controller, op).await.map(PeerAnswer::Proposed)
+        }
+        PeerRequest::MayRenew => Ok(PeerAnswer::MayRenew(may_renew(&parts.router))),
         PeerRequest::Feed { group, watch } => parts.feeds.answer(&parts.router, from, group, watch).await,
     }
 }

@@ -5,6 +5,7 @@ pub(crate) mod client_load;
 pub(crate) mod clocks;
 pub(crate) mod fuzz;
 pub(crate) mod group_statuses;
+pub(crate) mod health;
 pub(crate) mod message;
 #[cfg(test)]
 mod message_tests;

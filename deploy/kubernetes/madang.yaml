@@ -50,7 +50,7 @@ spec:
   replicas: 3
   # One after the other they would wait for each other for ever.
   podManagementPolicy: Parallel
-  # An update goes on once the node before has caught up.
+  # Time for leadership to come back before the next node stops.
   minReadySeconds: 10
   selector:
     matchLabels: { app: madang }
@@ -95,7 +95,7 @@ spec:
           ports:
             - { name: http, containerPort: 7300 }
             - { name: peer, containerPort: 7400 }
-          # The first start waits for the other nodes, a later one reads the log: up to an hour.
+          # A start reads the log: up to an hour.
           startupProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 5
@@ -105,8 +105,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Ready, and has caught up in all its groups since its start: only then may an update stop the next node.
           readinessProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: "/readyz?replicas", port: http }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2

@@ -13,6 +13,37 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} does not answer" }
+      - alert: MadangGroupsWithoutLeader
+        expr: madang_raft_groups_without_leader > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} knows no leader of {{ $value }} groups" }
+      - alert: MadangNoNodeToSpare
+        expr: max(madang_nodes_needed) > 0 and max(madang_nodes) > 1
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "the cluster stops if one of {{ $value }} nodes fails" }
+      - alert: MadangNoZoneToSpare
+        expr: max(madang_zones_needed) > 0
+        for: 1h
+        labels: { severity: info }
+        annotations: { summary: "the cluster stops if one of {{ $value }} zones fails" }
+      - alert: MadangReplicasMissing
+        expr: max(madang_replicas_missing) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations: { summary: "{{ $value }} replicas are missing" }
+      - alert: MadangSeedsMissing
+        expr: madang_seeds_missing > 0
+        for: 1h
+        labels: { severity: info }
+        annotations: { summary: "{{ $value }} seeds of {{ $labels.instance }} are no nodes of the cluster" }
+      - alert: MadangSendsSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (instance, le) (rate(madang_operation_duration_seconds_bucket{operation="send"}[10m]))) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: "a send takes {{ $value | humanizeDuration }} on {{ $labels.instance }}" }
       - alert: MadangCommandsFail
         expr: sum by (instance) (rate(madang_command_failures_total[5m])) > 0.1
         for: 5m

@@ -1,7 +1,7 @@
 //! The command line: parses arguments, runs the subcommand and returns the exit code.
 //!
-//! Exit codes: 0 done, 1 failed or unhealthy, 2 wrong arguments or settings, 74 the disk failed, 130 stopped by a second
-//! signal.
+//! Exit codes: 0 done, 1 failed or unhealthy, 2 wrong arguments or settings, 69 the node was removed, 74 the disk failed,
+//! 130 stopped by a second signal.
 
 mod backup;
 mod config;
@@ -10,8 +10,10 @@ mod exit;
 mod import;
 mod operator;
 pub mod output;
+mod recover;
 mod serve;
 mod settings;
+mod time_limit;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -23,7 +25,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::cli::output::{CommandEnd, print};
 use crate::config::ConfigError;
-use crate::serve::DiskFailed;
+use crate::serve::{DiskFailed, NodeRemoved};
 use crate::telemetry::bounded_write::run_with_timeout;
 use operator::node_steps::NodeStep;
 
@@ -34,6 +36,8 @@ const EXIT_DONE: i32 = 0;
 const EXIT_FAILED: i32 = 1;
 /// Wrong arguments or settings: the same code that clap uses.
 const EXIT_USAGE: i32 = 2;
+/// The cluster has removed the node: starting it again is of no use. `EX_UNAVAILABLE` in `sysexits.h`.
+const EXIT_REMOVED: i32 = 69;
 /// The disk did not store what was written: a service manager must not start the node again. `EX_IOERR` in `sysexits.h`.
 const EXIT_DISK_FAILED: i32 = 74;
 
@@ -81,6 +85,8 @@ enum CliCommand {
     Verify(backup::ChosenBackup),
     /// Write a backup into this node's empty data folder, to begin a new cluster with it.
     Restore(backup::ChosenBackup),
+    /// Begin a new cluster with the data folders of stopped nodes, when most nodes are gone for good.
+    Recover(recover::RecoverArgs),
     /// Bring the export of another chat program into the running cluster: Slack or KakaoTalk.
     Import(import::ImportArgs),
     /// List accounts, give new passwords, suspend users, appoint admins.
@@ -133,6 +139,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Backup(args) => backup::back_up(args),
         CliCommand::Verify(args) => backup::verify(args),
         CliCommand::Restore(args) => backup::restore(args),
+        CliCommand::Recover(args) => done(recover::run(args)),
         CliCommand::Import(args) => import::run(args),
         CliCommand::User(action) => operator::user::run(action),
         CliCommand::Config(action) => done(config::run(action)),
@@ -160,6 +167,7 @@ fn report(error: &anyhow::Error) -> i32 {
     match error {
         _ if error.is::<ConfigError>() => EXIT_USAGE,
         _ if error.is::<DiskFailed>() => EXIT_DISK_FAILED,
+        _ if error.is::<NodeRemoved>() => EXIT_REMOVED,
         _ => EXIT_FAILED,
     }
 }

@@ -23,6 +23,9 @@ pub use handler::{
 mod server;
 pub use server::{EdgeHandle, EdgeServer};
 
+mod waiting;
+pub use waiting::answer_while_waiting;
+
 mod connection;
 mod connection_limit;
 mod http_connection;

@@ -12,5 +12,5 @@ pub(crate) mod traces;
 
 pub use log::{LogFilter, LogGuard, start_logging};
 pub use metric_tables::MeasuredParts;
-pub use metrics::{HttpMetrics, Metrics};
+pub use metrics::{HttpMetrics, Metrics, OperationTimes};
 pub use readiness::{Finding, Readiness, Ready};

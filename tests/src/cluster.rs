@@ -5,6 +5,7 @@
 mod member;
 mod report;
 
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
@@ -54,7 +55,9 @@ pub struct Ground {
 pub struct TestCluster {
     members: Vec<ClusterMember>,
     network: Option<Network>,
-    _home: TempDir,
+    settings: Vec<(String, String)>,
+    logs: PathBuf,
+    home: TempDir,
 }
 
 impl TestCluster {
@@ -104,7 +107,35 @@ impl TestCluster {
                 .member()
             })
             .collect();
-        Self { members, network: ground.network, _home: home }
+        Self { members, network: ground.network, settings, logs, home }
+    }
+
+    /// One more node on loopback, not started, whose seeds are the others.
+    pub fn add_node(&mut self) -> &mut ClusterMember {
+        let seeds: Vec<String> = self.members.iter().map(ClusterMember::peer).collect();
+        let index = self.len();
+        let birth = member::Birth {
+            index,
+            address: own_addresses(1).remove(0),
+            host: None,
+            seeds: &seeds,
+            settings: &self.settings,
+            home: self.home.path(),
+            logs: &self.logs,
+            disk: None,
+        };
+        self.members.push(birth.member());
+        self.node_mut(index)
+    }
+
+    /// The id of a node, as the node `asked` knows it.
+    pub async fn id_of(&self, index: usize, asked: usize) -> Option<u64> {
+        let (url, report) = (self.node(index).url(), self.report_of(asked).await?);
+        report
+            .nodes
+            .iter()
+            .find(|node| !node.http.is_empty() && url.ends_with(&node.http))
+            .map(|node| node.node)
     }
 
     /// How many nodes there are, running or not.

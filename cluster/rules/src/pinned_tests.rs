@@ -17,7 +17,9 @@ fn sources() -> Vec<(PathBuf, String)> {
     let (mut paths, mut found) = (vec![root.join("src"), root.join("../../storage/model/src")], Vec::new());
     while let Some(path) = paths.pop() {
         let name = path.file_stem().unwrap().to_str().unwrap();
-        if name.contains("test") || ["meta", "strategies", "fault_switch", "pinned", "error", "reserved_names"].contains(&name) {
+        if name.contains("test")
+            || ["meta", "strategies", "fault_switch", "pinned", "error", "reserved_names"].contains(&name)
+        {
             continue;
         }
         if path.is_dir() {
@@ -41,7 +43,10 @@ fn no_limit_and_no_default_changes() {
             let is_constant = name.len() > 1 && name.bytes().all(|b| !b.is_ascii_lowercase() && b != b' ');
             // The name of a row is for messages to people.
             if is_constant && !rest.starts_with("&'static str") {
-                found.push(format!("{name} = {}", rest.split_once(" = ").unwrap().1.split(';').next().unwrap()));
+                found.push(format!(
+                    "{name} = {}",
+                    rest.split_once(" = ").unwrap().1.split(';').next().unwrap()
+                ));
             }
         }
         for rest in code.split("enum ").skip(1) {
@@ -60,14 +65,19 @@ fn no_limit_and_no_default_changes() {
 #[test]
 fn what_a_new_room_allows_never_changes() {
     use Role::{Admin, Member, Moderator, Owner};
-    let rights = [Right::Send, Right::Invite, Right::Pin, Right::Describe, Right::MentionRoom, Right::DeleteOthers];
+    let rights =
+        [Right::Send, Right::Invite, Right::Pin, Right::Describe, Right::MentionRoom, Right::DeleteOthers];
     for (kind, places, least) in [
         (RoomKind::Direct, 2, [Member, Owner, Member, Owner, Member, Owner]),
         (RoomKind::Group, 100, [Member, Member, Member, Admin, Member, Moderator]),
         (RoomKind::Open, 100_000, [Member, Admin, Moderator, Admin, Moderator, Moderator]),
     ] {
         let room = RoomRow::new(kind, String::new(), String::new(), 0);
-        assert_eq!((room.places_max, rights.map(|right| room.rights.least(right))), (places, least), "{kind:?}");
+        assert_eq!(
+            (room.places_max, rights.map(|right| room.rights.least(right))),
+            (places, least),
+            "{kind:?}"
+        );
         assert_eq!((room.slow_mode_s, room.features), (0, Features::default()));
     }
     assert_eq!(rmp_serde::to_vec(&Features::default()).unwrap(), [0], "nothing is off");
@@ -81,7 +91,10 @@ fn the_orders_that_decide_never_change() {
     };
     assert!([Role::Member, Role::Moderator, Role::Admin, Role::Owner].is_sorted());
     assert!([StaffRole::Moderator, StaffRole::Admin].is_sorted());
-    assert!([Message, Reaction, Thread, Everybody, Reply, Mention, Direct, Invitation, ContactRequest].is_sorted());
+    assert!(
+        [Message, Reaction, Thread, Everybody, Reply, Mention, Direct, Invitation, ContactRequest]
+            .is_sorted()
+    );
 }
 
 /// Texts are folded and normalised before they are logged, and the command carries the result.

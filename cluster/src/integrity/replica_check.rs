@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_rules::meta::MetaRow;
+use madang_rules::meta::{META_KEY, MetaRow};
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 use tokio_util::sync::CancellationToken;
@@ -56,13 +56,14 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>,
         tracing::warn!(%error, "replicas are not compared: this program cannot read its own file");
         return;
     }
+    let mut meta_from = None;
     for group in (0..groups).cycle() {
         tokio::select! {
             () = stop.cancelled() => return,
             () = tokio::time::sleep(every / u32::from(groups)) => {}
         }
         let Some(router) = router.upgrade() else { return };
-        match look(&router, group).await {
+        match look(&router, group, &mut meta_from).await {
             Ok(Some(SumsComparison::Equal)) => _ = checks.0.lock().insert(group, Instant::now()),
             Ok(Some(SumsComparison::Undecided)) | Err(_) => {
                 checks.0.lock().entry(group).or_insert_with(Instant::now);
@@ -100,8 +101,13 @@ fn identify() -> io::Result<()> {
     Ok(())
 }
 
-/// Compares one group. `None`: this node has no voter of it, or the only one.
-async fn look(router: &ClusterRouter, group: u16) -> Result<Option<SumsComparison>, ClusterError> {
+/// Compares one group. `None`: this node has no voter of it, or the only one. `meta_from`: the number of META's entries
+/// from which on its writes are compared; before the format that aligns its row, sound replicas may differ.
+async fn look(
+    router: &ClusterRouter,
+    group: u16,
+    meta_from: &mut Option<u64>,
+) -> Result<Option<SumsComparison>, ClusterError> {
     if router.meta.format_version() < MetaRow::DAMAGE_SINCE_FORMAT {
         return Ok(None);
     }
@@ -109,6 +115,14 @@ async fn look(router: &ClusterRouter, group: u16) -> Result<Option<SumsCompariso
     let voters = replica.group.members().voters;
     if voters.len() < 2 {
         return Ok(None);
+    }
+    let state = replica.group.state();
+    if group == 0 && meta_from.is_none() {
+        let format = state.load::<MetaRow>(META_KEY)?.map_or(0, |row| row.format_version());
+        if format < MetaRow::ALIGNED_SINCE_FORMAT {
+            return Ok(None);
+        }
+        *meta_from = state.write_sums().into_keys().next_back();
     }
     let program = PROGRAM.get().cloned().unwrap_or_default();
     let others = voters.iter().map(|voter| voter.node()).filter(|node| *node != router.identity.node);
@@ -121,7 +135,8 @@ async fn look(router: &ClusterRouter, group: u16) -> Result<Option<SumsCompariso
         _ => None,
     };
     let answers: Vec<SumsByEntries> = join_all(others.map(ask)).await.into_iter().flatten().collect();
-    Ok(Some(compare(&replica.group.state().write_sums(), &answers, voters.len())))
+    let own = state.write_sums().split_off(&meta_from.filter(|_| group == 0).unwrap_or(0));
+    Ok(Some(compare(&own, &answers, voters.len())))
 }
 
 /// What this node answers to another that compares itself; empty: it runs another program.

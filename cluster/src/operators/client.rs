@@ -38,7 +38,12 @@ impl Operator {
 
     /// The state of the cluster.
     pub async fn overview(&self) -> Result<Overview, ClusterError> {
-        match self.ask(&OperatorRequest::Overview).await? {
+        let answer = match self.ask(&OperatorRequest::OverviewWithHealth).await? {
+            // An older release does not know the request.
+            OperatorAnswer::Failed(_) => self.ask(&OperatorRequest::Overview).await?,
+            answer => answer,
+        };
+        match answer {
             OperatorAnswer::Overview(overview) => Ok(*overview),
             other => Err(misfit(other)),
         }

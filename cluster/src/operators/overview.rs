@@ -2,22 +2,26 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_rules::meta::NodeState;
+use madang_rules::meta::{MetaRow, NodeState};
 use madang_rules::replica_id::ReplicaId;
 
+use crate::node_parts::NodeParts;
 use crate::peers::group_statuses;
+use crate::peers::health::ClusterHealth;
 use crate::peers::message::GroupStatus;
 use crate::peers::overview::{GroupView, NodeView, Overview};
-use crate::placement::controller::targets;
+use crate::placement::controller::{Standing, spent_renewals, targets};
 use crate::replication::group_handle::GroupHandle;
 use crate::router::ClusterRouter;
 
 /// The state of the cluster, as far as its nodes can be reached.
-pub(crate) async fn overview(router: &ClusterRouter) -> Overview {
+pub(crate) async fn overview(parts: &NodeParts) -> Overview {
+    let router = &parts.router;
     let told = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node).await;
     let row = router.meta.now();
     let reachable: BTreeSet<u64> = told.keys().copied().collect();
     let wanted = targets(&row);
+    let health = health(parts, &Standing::new(MetaRow::clone(&row), &told)).await;
     let view = |handle: &GroupHandle| {
         let group = handle.id().0;
         group_view(group, &told, row.placed(group), &wanted)
@@ -47,7 +51,39 @@ pub(crate) async fn overview(router: &ClusterRouter) -> Overview {
         nodes: nodes.collect(),
         groups,
         tunables: row.tunables.clone(),
+        health: Some(health),
     }
+}
+
+async fn health(parts: &NodeParts, standing: &Standing) -> ClusterHealth {
+    let router = &parts.router;
+    let seeds = router.groups.options().peers.seeds.len() as u64;
+    let missing_seeds = missing_seeds(router);
+    ClusterHealth {
+        needed_nodes: standing.needed_nodes(),
+        needed_zones: standing.needed_zones(),
+        awaits_seeds: !missing_seeds.is_empty() && router.meta.now().next_node <= seeds,
+        missing_seeds,
+        unrenewed: spent_renewals(router, standing).await,
+        clocks: router.clock.report(),
+        backup_age_ms: router
+            .meta
+            .now()
+            .backed_up_ms
+            .map(|at_ms| router.clock.now_ms().saturating_sub(at_ms)),
+    }
+}
+
+/// The seeds of this node that are no nodes of the cluster. None while there are as many nodes as seeds: a seed may be
+/// another name of a node.
+pub(crate) fn missing_seeds(router: &ClusterRouter) -> Vec<String> {
+    let (row, seeds) = (router.meta.now(), &router.groups.options().peers.seeds);
+    let seeds: BTreeSet<String> = seeds.iter().map(|seed| seed.trim().to_ascii_lowercase()).collect();
+    if row.alive().count() >= seeds.len() {
+        return Vec::new();
+    }
+    let is_missing = |seed: &String| row.alive().all(|(_, node)| !node.peer.eq_ignore_ascii_case(seed));
+    seeds.into_iter().filter(is_missing).collect()
 }
 
 fn group_view(
@@ -56,22 +92,24 @@ fn group_view(
     placed: &[u64],
     wanted: &BTreeMap<u16, Vec<u64>>,
 ) -> GroupView {
-    let mut leading = told.iter().flat_map(|(node, all)| all.iter().map(move |status| (*node, status)));
-    let leading = leading.find(|(_, status)| status.group == group && status.leads);
+    let statuses = told.iter().flat_map(|(node, all)| all.iter().map(move |status| (*node, status)));
+    let statuses = statuses.filter(|(_, status)| status.group == group);
+    let leading = statuses.clone().find(|(_, status)| status.leads);
+    let nodes = |replicas: &BTreeSet<ReplicaId>| replicas.iter().map(|replica| replica.node()).collect();
     let name = group.checked_sub(1).map_or_else(|| "meta".to_owned(), |shard| shard.to_string());
     let Some((leader, status)) = leading else {
+        let newest = statuses.map(|(_, status)| status).max_by_key(|status| status.applied);
         return GroupView {
             group: name,
             leader: None,
             placed: placed.to_vec(),
-            voters: BTreeSet::new(),
+            voters: newest.map_or_else(BTreeSet::new, |status| nodes(&status.voters)),
             learners: BTreeSet::new(),
             behind: BTreeMap::new(),
             settled: false,
         };
     };
     let wanted: BTreeSet<u64> = wanted.get(&group).into_iter().flatten().copied().collect();
-    let nodes = |replicas: &BTreeSet<ReplicaId>| replicas.iter().map(|replica| replica.node()).collect();
     let voters: BTreeSet<u64> = nodes(&status.voters);
     GroupView {
         group: name,

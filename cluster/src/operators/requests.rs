@@ -1,6 +1,8 @@
 //! Answers requests of programs that have proven the secret but are not peers: nodes that want to join, and
 //! operators' command lines.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 
@@ -11,12 +13,17 @@ use crate::error::ClusterError;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
+use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
+use crate::placement::controller::give_up;
 use crate::router::ClusterRouter;
 
 /// The services above the cluster layer that operators may use.
 const FOR_OPERATORS: [ServiceId; 4] =
     [ServiceId::HEAT, ServiceId::ACCOUNTS, ServiceId::STORED_FILES, ServiceId::IMPORTS];
+
+/// How long a removal waits for the groups to have leaders again. Less than an operator's program waits for the answer.
+const REMOVED_WITHIN: Duration = Duration::from_secs(5);
 
 /// Answers such a request.
 pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> OperatorAnswer {
@@ -25,22 +32,28 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::Join { cluster_id, node } => join(parts, cluster_id, node).await,
         OperatorRequest::Meta(MetaOp::Tune { tunables }) => decided(parts.router.tune(None, tunables).await),
         OperatorRequest::Meta(MetaOp::NoteBackup) => decided(begin::note_end(&parts.router).await),
+        OperatorRequest::Meta(op @ MetaOp::Remove { .. }) => {
+            decided(give_up::propose(&parts.router, &parts.controller, op, REMOVED_WITHIN).await)
+        }
         OperatorRequest::Meta(op) if is_for_operators(&op) => match held_back(&parts.router, &op) {
             Some(refusal) => OperatorAnswer::Decided(Err(refusal.into())),
             None => decided(parts.router.propose_meta(op).await),
         },
         OperatorRequest::Meta(_) => OperatorAnswer::Failed("only nodes may ask that".to_owned()),
-        OperatorRequest::Overview => OperatorAnswer::Overview(Box::new(overview(&parts.router).await)),
+        OperatorRequest::Overview => {
+            OperatorAnswer::Overview(Box::new(Overview { health: None, ..overview(parts).await }))
+        }
+        OperatorRequest::OverviewWithHealth => OperatorAnswer::Overview(Box::new(overview(parts).await)),
         OperatorRequest::Service { service, payload } => ask_service(parts, service, payload).await,
         OperatorRequest::Format => OperatorAnswer::Format(format_version::view(&parts.membership).await),
         OperatorRequest::BeginBackup { by } => match begin::begin(&parts.router, &parts.backups, by).await {
             Ok(cut) => OperatorAnswer::BackupBegun(cut),
-            Err(error) => OperatorAnswer::Failed(error.to_string()),
+            Err(error) => failed(error),
         },
         OperatorRequest::Backup { node, request } => {
             match begin::ask(&parts.router, &parts.backups, node, request).await {
                 Ok(answer) => OperatorAnswer::Backup(answer),
-                Err(error) => OperatorAnswer::Failed(error.to_string()),
+                Err(error) => failed(error),
             }
         }
         OperatorRequest::CheckFolder { node, stamp } => {
@@ -60,7 +73,15 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
 fn decided(answer: Result<Outcome, ClusterError>) -> OperatorAnswer {
     match answer {
         Ok(outcome) => OperatorAnswer::Decided(outcome),
-        Err(error) => OperatorAnswer::Failed(error.to_string()),
+        Err(error) => failed(error),
+    }
+}
+
+/// The operator's program makes an `Unavailable` of it again.
+fn failed(error: ClusterError) -> OperatorAnswer {
+    match error {
+        ClusterError::Unavailable { why } => OperatorAnswer::Failed(why),
+        other => OperatorAnswer::Failed(other.to_string()),
     }
 }
 
@@ -95,7 +116,8 @@ async fn join(parts: &NodeParts, cluster_id: [u8; 16], node: NewNode) -> Operato
         return OperatorAnswer::Failed(why);
     }
     let (incarnation, peer) = (node.incarnation, node.peer.clone());
-    match parts.router.propose_meta(MetaOp::Join { node }).await {
+    // The newcomer asks again by itself.
+    match give_up::propose(&parts.router, &parts.controller, MetaOp::Join { node }, Duration::ZERO).await {
         Ok(Ok(Reply::Joined { node })) => {
             let mut known: ClusterView = parts.membership.view();
             known.peers.insert(node, (incarnation, peer));
@@ -103,7 +125,7 @@ async fn join(parts: &NodeParts, cluster_id: [u8; 16], node: NewNode) -> Operato
         }
         Ok(Ok(other)) => OperatorAnswer::Failed(format!("META answers {other:?}")),
         Ok(Err(refusal)) => OperatorAnswer::Failed(refusal.to_string()),
-        Err(error) => OperatorAnswer::Failed(error.to_string()),
+        Err(error) => failed(error),
     }
 }
 
@@ -119,5 +141,5 @@ fn is_address_taken(router: &ClusterRouter, newcomer: &NewNode) -> bool {
 }
 
 fn is_for_operators(op: &MetaOp) -> bool {
-    matches!(op, MetaOp::SetState { .. } | MetaOp::Remove { .. } | MetaOp::SwitchFormat { .. })
+    matches!(op, MetaOp::SetState { .. } | MetaOp::SwitchFormat { .. })
 }

@@ -74,6 +74,13 @@ pub(crate) enum PeerRequest {
     /// To any node: how many messages would retention remove in the shards that you lead? Older releases refuse it.
     #[serde(rename = "129")]
     CountExpiring { default: DefaultRetention, time: CountedTime },
+    /// To META's leader, from version 6 of the protocol on: carry out this `Remove` or `Join`, unless a group needs the
+    /// node that it gives up.
+    #[serde(rename = "122")]
+    GiveUp(MetaOp),
+    /// To a node with damaged rows, from version 6 of the protocol on: may you be renewed?
+    #[serde(rename = "123")]
+    MayRenew,
 }
 
 /// The answer to a [`PeerRequest`]: the variant that belongs to the request, or a failure.
@@ -111,6 +118,8 @@ pub(crate) enum PeerAnswer {
     /// By shard.
     #[serde(rename = "129")]
     Expiring(BTreeMap<u16, ExpiryCount>),
+    #[serde(rename = "123")]
+    MayRenew(bool),
 }
 
 /// A message to other nodes that has no answer.
@@ -204,6 +213,9 @@ pub(crate) enum OperatorRequest {
     /// The clocks are right, if they are ahead of the counted time by so much.
     #[serde(rename = "130")]
     AgreeToClocks { ahead_ms: i64, before: ClocksBefore },
+    /// Like [`OperatorRequest::Overview`], with [`Overview::health`], which older programs cannot read.
+    #[serde(rename = "123")]
+    OverviewWithHealth,
 }
 
 /// The answer to an [`OperatorRequest`].

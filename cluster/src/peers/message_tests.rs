@@ -76,3 +76,11 @@ fn the_comparison_of_replicas_never_changes() {
     let bytes = encode(&PeerAnswer::WriteSums([(3, 4)].into())).unwrap();
     assert_eq!(bytes.as_ref(), b"\x81\xa3121\x81\x03\x04");
 }
+
+#[test]
+fn the_questions_before_a_node_is_given_up_never_change() {
+    check(&PeerRequest::GiveUp(madang_rules::command::MetaOp::Remove { node: 2 }), "81a331323281a1359102");
+    check(&PeerRequest::MayRenew, "a3313233");
+    check(&PeerAnswer::MayRenew(true), "81a3313233c3");
+    check(&super::message::OperatorRequest::OverviewWithHealth, "a3313233");
+}

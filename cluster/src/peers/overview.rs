@@ -5,6 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use madang_rules::meta::{NodeState, Tunables};
 use serde::{Deserialize, Serialize};
 
+use super::health::ClusterHealth;
+
+/// From so many replicas on a group can spare one.
+const SPARING_REPLICAS: usize = 3;
+
 /// The state of the whole cluster, as one node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overview {
@@ -23,6 +28,9 @@ pub struct Overview {
     /// The current values of the settings that can be tuned at runtime.
     #[serde(default)]
     pub tunables: Tunables,
+    /// `None`: the node or the program that asks is of an older release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub health: Option<ClusterHealth>,
 }
 
 /// One node.
@@ -69,7 +77,7 @@ pub struct GroupView {
 
 impl Overview {
     /// What is wrong, in words; empty: all nodes are up and reachable, every group has a leader, and there
-    /// are enough replicas, all where META wants them.
+    /// are enough replicas, all where META wants them and up to date. Then any one node may be restarted.
     pub fn ailments(&self) -> Vec<String> {
         let mut found = Vec::new();
         for node in &self.nodes {
@@ -99,6 +107,20 @@ impl Overview {
                 found.push(format!("{name} is moving: voters {:?}, wanted {:?}", group.voters, group.placed));
             }
         }
+        let Some(health) = &self.health else { return found };
+        let can_spare = nodes.min(usize::from(self.replication)) >= SPARING_REPLICAS;
+        if found.is_empty() && can_spare {
+            let needed = health.needed_nodes.iter();
+            found.extend(
+                needed.map(|node| format!("node {node} cannot be spared until others have caught up")),
+            );
+        }
+        found.extend(health.ailments());
         found
+    }
+
+    /// What needs an operator soon although the cluster is healthy, in words.
+    pub fn warnings(&self) -> Vec<String> {
+        self.health.as_ref().map(ClusterHealth::warnings).unwrap_or_default()
     }
 }

@@ -1,12 +1,18 @@
 //! Moves replicas to where the ring wants them, by safe single steps, and spreads leaders over the nodes. Runs
-//! on every node and acts on META's leader. Reading order: `plan.rs` (what is the next step? pure), `absent_nodes.rs`
-//! (who is away for so long that others stand in for it? pure), `damaged_nodes.rs` (which node with damaged rows is
-//! renewed? pure), `run.rs` (asks all nodes how their groups stand, carries the steps out).
+//! on every node and acts on META's leader. Reading order: `majority.rs` (can the groups spare a node? pure), `plan.rs`
+//! (what is the next step? pure), `absent_nodes.rs` (who is away for so long that others stand in for it? pure),
+//! `damaged_nodes.rs` (which node with damaged rows is renewed? pure), `run.rs` (asks all nodes how their groups stand,
+//! carries the steps out), `give_up.rs` (removes and replaces nodes for operators).
 
 mod absent_nodes;
 mod damaged_nodes;
+pub(crate) mod give_up;
+mod majority;
 mod plan;
 mod run;
 
+pub(crate) use damaged_nodes::{may_renew, spent_renewals};
+pub(crate) use majority::Standing;
 pub(crate) use plan::targets;
-pub(crate) use run::run;
+pub use run::Shortfalls;
+pub(crate) use run::{ControllerState, run};

@@ -29,6 +29,12 @@ pub struct ClusterMetrics {
     pub groups: usize,
     /// Raft groups that this node leads now.
     pub groups_led: usize,
+    /// Raft groups of the cluster whose leader this node does not know now.
+    pub groups_without_leader: usize,
+    /// The nodes of the cluster now, running or not.
+    pub nodes: usize,
+    /// Seeds of this node that are no nodes of the cluster now.
+    pub missing_seeds: usize,
     /// Entries applied to the state since the cluster was formed.
     pub applied_entries: u64,
     /// Entries in the logs that are not applied to the state now.

@@ -7,7 +7,7 @@
 //! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
 //! node), `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
 //! members, progress), `lease.rs` (reads without asking the followers), `membership_change.rs`, `restored.rs`
-//! (begins with rows from a backup).
+//! (begins with rows from a backup), `stopped.rs` (reads a replica of a node that does not run).
 
 mod activity_cache;
 #[cfg(test)]
@@ -40,6 +40,7 @@ mod snapshot_transfer;
 #[cfg(test)]
 mod snapshot_transfer_tests;
 mod state_machine;
+mod stopped;
 #[cfg(test)]
 mod test_network;
 mod types;
@@ -51,3 +52,4 @@ pub(crate) use group_status::GroupProgress;
 pub(crate) use membership_change::MembershipChange;
 pub(crate) use network::{PeerTransport, RaftAnswer as TransportAnswer, RaftCall, TransportError};
 pub(crate) use restored::RestoredGroup;
+pub(crate) use stopped::StoppedReplica;

@@ -68,7 +68,7 @@ pub(crate) async fn run(
     state: StateStore,
 ) -> Result<Arc<NodeParts>, ClusterError> {
     let peers = &options.peers;
-    let requests = Arc::new(PeerRequests::new(peers.seeds.clone()));
+    let requests = Arc::new(PeerRequests::new(peers));
     let links = PeerLinks::listen(peers.link.clone(), Arc::clone(&requests) as _).await?;
     requests.stands_at(links.advertised());
     let place = match Identity::load(&log)? {
@@ -134,6 +134,7 @@ fn assemble(
         backups: Arc::default(),
         disk_checks: Arc::default(),
         replica_checks: Arc::default(),
+        controller: Arc::default(),
         router,
     }
 }
@@ -189,7 +190,7 @@ fn spawn_tasks(parts: &NodeParts) {
     tokio::spawn(introduction::run(Arc::downgrade(membership), stop()));
     tokio::spawn(old_copy::run(Arc::downgrade(membership), stop()));
     tokio::spawn(checkpoint::run(Arc::downgrade(&router.groups), stop()));
-    tokio::spawn(controller::run(Arc::downgrade(router), stop()));
+    tokio::spawn(controller::run(Arc::downgrade(router), Arc::clone(&parts.controller), stop()));
     tokio::spawn(retention::run(Arc::downgrade(router), stop()));
     tokio::spawn(disk_check::run(Arc::downgrade(router), Arc::clone(&parts.disk_checks), stop()));
     tokio::spawn(replica_check::run(Arc::downgrade(router), Arc::clone(&parts.replica_checks), stop()));
@@ -212,7 +213,8 @@ async fn form(membership: &Membership) -> Result<(), ClusterError> {
     let op = MetaOp::Form { cluster_id, shards, replication, node: membership.describe() };
     // The newest format is used at once: no older release has run in this cluster, so none can come back.
     let key = ClusterKey::new(rand::random());
-    for op in [op, MetaOp::SwitchFormat { to: PROTOCOL_VERSION }, MetaOp::SetKey { key }] {
+    let defaults = MetaOp::Tune { tunables: Tunables::default() };
+    for op in [op, MetaOp::SwitchFormat { to: PROTOCOL_VERSION }, MetaOp::SetKey { key }, defaults] {
         if let Err(refusal) = router.propose_meta(op).await? {
             return Err(ClusterError::Misfit(format!("the cluster cannot be formed: {refusal}")));
         }
@@ -257,6 +259,10 @@ async fn find_place(
         seeds: peers.seeds.clone(),
     };
     let mut said: Option<(String, tokio::time::Instant)> = None;
+    let mut wait = |why: String| {
+        say(&mut said, &why);
+        peers.waits_for.send_replace(why);
+    };
     loop {
         let probes = probe(links, &asker).await;
         match decide(&asker, &probes) {
@@ -276,10 +282,10 @@ async fn find_place(
                         let beginning = Beginning::Joined;
                         return Ok(FoundPlace { identity, beginning, row: None, known: Some(known) });
                     }
-                    Err(why) => say(&mut said, &format!("{through} does not take this node in yet: {why}")),
+                    Err(why) => wait(format!("{through} does not take this node in yet: {why}")),
                 }
             }
-            Decision::Wait { why } => say(&mut said, &why),
+            Decision::Wait { why } => wait(why),
             Decision::Refuse { why } => return Err(ClusterError::Misfit(why)),
         }
         tokio::time::sleep(LOOK_EVERY).await;

@@ -1,8 +1,10 @@
 //! `madang serve`: loads settings, starts logging, then runs the node.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use super::settings::{SettingFlags, non_empty_path, path};
+use super::time_limit::duration;
 use crate::config::{LiveConfig, LiveSource};
 use crate::serve::{Serve, serve};
 use crate::telemetry::{LogFilter, start_logging};
@@ -10,9 +12,10 @@ use crate::telemetry::{LogFilter, start_logging};
 /// What a service manager must know.
 const EXIT_CODES: &str = "\
 Exit codes:
-  0    stopped as asked, or removed from the cluster
+  0    stopped as asked, or left the cluster
   1    failed; start it again
   2    wrong arguments or settings
+  69   removed from the cluster. With an empty data folder it joins as a new node
   74   the disk did not store what was written. Do not start it again: the system's cache may
        show data that is not on the disk. Restart the machine and look at the disk first
   130  stopped at once by a second signal";
@@ -27,6 +30,11 @@ pub(super) struct ServeArgs {
     /// clients
     #[arg(long, value_name = "FILE", env = "MADANG_READY_FILE", value_parser = path())]
     ready_file: Option<PathBuf>,
+
+    /// Exit with 1 if the node has not started after this time, such as 10m: it may wait for other nodes [default: no
+    /// limit]
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    start_timeout: Option<Duration>,
 }
 
 pub(super) fn run(args: ServeArgs) -> anyhow::Result<()> {
@@ -38,7 +46,8 @@ pub(super) fn run(args: ServeArgs) -> anyhow::Result<()> {
     let (source, live) = LiveSource::new(layers, &loaded);
     let reread = live.clone();
     let on_hangup = Box::new(move || reload(&source, &reread, &log));
-    serve(Serve { config: live, settings, ready_file: non_empty_path(args.ready_file), on_hangup })
+    let (ready_file, start_timeout) = (non_empty_path(args.ready_file), args.start_timeout);
+    serve(Serve { config: live, settings, ready_file, start_timeout, on_hangup })
 }
 
 /// Handles SIGHUP: applies settings that can change at runtime. A wrong file changes nothing.

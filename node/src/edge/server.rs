@@ -184,7 +184,7 @@ fn upgrades(
     })
 }
 
-fn bind(addr: SocketAddr) -> io::Result<TcpListener> {
+pub(super) fn bind(addr: SocketAddr) -> io::Result<TcpListener> {
     let socket = Socket::new(Domain::for_address(addr), Type::STREAM, None)?;
     // A restarted node must not wait until its old connections time out.
     socket.set_reuse_address(true)?;

@@ -99,6 +99,8 @@ pub struct ClusterReport {
     pub healthy: bool,
     /// The problems found, as sentences.
     pub ailments: Vec<String>,
+    /// What needs an operator soon, also in a healthy cluster.
+    pub warnings: Vec<String>,
     /// The format that the cluster writes, and what prevents a switch to the newest one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<FormatView>,
@@ -111,7 +113,7 @@ impl ClusterReport {
     /// Makes a report and looks for problems in `overview`.
     pub fn new(overview: Overview, format: Option<FormatView>) -> Self {
         let ailments = overview.ailments();
-        Self { healthy: ailments.is_empty(), ailments, format, overview }
+        Self { healthy: ailments.is_empty(), ailments, warnings: overview.warnings(), format, overview }
     }
 }
 

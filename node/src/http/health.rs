@@ -29,11 +29,12 @@ async fn livez() -> HttpResponse {
 }
 
 /// Whether the node is ready for clients. Short for load balancers; `?verbose` lists every shard for people.
+/// `?replicas` is for rolling updates.
 async fn readyz(request: HttpRequest, state: web::Data<HttpState>) -> HttpResponse {
-    let ready = state.readiness.get();
-    let is_verbose =
-        form_urlencoded::parse(request.query_string().as_bytes()).any(|(name, _)| name == "verbose");
-    if is_verbose {
+    let has =
+        |flag: &str| form_urlencoded::parse(request.query_string().as_bytes()).any(|(name, _)| name == flag);
+    let ready = if has("replicas") { state.readiness.with_replicas() } else { state.readiness.get() };
+    if has("verbose") {
         return verbose(&ready, &state.readiness.findings());
     }
     if ready == Ready::Ready {

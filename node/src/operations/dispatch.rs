@@ -24,7 +24,7 @@ use crate::dispatch::{ClientCaller, Dispatch};
 use crate::identity::{DeviceTokens, Issuers};
 use crate::nodes::Directory;
 use crate::rate_limit::UserRateLimits;
-use crate::telemetry::traces;
+use crate::telemetry::{OperationTimes, traces};
 use crate::web_previews::WebPreviews;
 use crate::webhooks::WebhookPace;
 
@@ -62,6 +62,7 @@ pub struct Operations {
     pub(super) public_url: Arc<str>,
     pub(super) limits: Arc<ClientLimits>,
     pub(super) issuers: Issuers,
+    times: OperationTimes,
 }
 
 pub(super) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
@@ -79,6 +80,7 @@ impl Operations {
             public_url: parts.public_url.into(),
             limits: Arc::new(parts.limits),
             issuers: parts.issuers,
+            times: OperationTimes::default(),
         }
     }
 
@@ -89,12 +91,13 @@ impl Operations {
             .and_then(|()| self.paces.check(&caller, &request));
         match allowed {
             Ok(()) => {
-                let span = traces::of_operation(request.operation().name());
+                let name = request.operation().name();
+                let span = traces::of_operation(name);
                 if span.is_disabled() {
-                    return self.handle(caller, request);
+                    return self.times.measure(name, self.handle(caller, request)).boxed();
                 }
                 let response = span.in_scope(|| self.handle(caller, request));
-                traces::follow(span, response).boxed()
+                self.times.measure(name, traces::follow(span, response)).boxed()
             }
             Err(error) => ready(Err(error)).boxed(),
         }
@@ -136,6 +139,11 @@ impl Operations {
     /// The nodes that clients are sent to.
     pub fn directory(&self) -> &Directory {
         &self.directory
+    }
+
+    /// How long operations take.
+    pub fn times(&self) -> &OperationTimes {
+        &self.times
     }
 
     /// The service behind the operations.

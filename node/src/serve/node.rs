@@ -14,7 +14,6 @@ use madang_actors::hub::Hubs;
 use madang_bucket::{BucketError, BucketOptions};
 use madang_cluster::{Beginning, Cluster, ClusterError};
 use madang_model::StorageError;
-use madang_rules::meta::NodeState;
 use madang_search::{IndexOptions, SearchError, SearchIndex};
 use madang_service::auth::{PasswordError, Passwords};
 use madang_service::files::ClusterFiles;
@@ -27,15 +26,18 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::advertise::NoAdvertiseAddress;
+use super::departure::{self, Departure};
 use super::disk_watch::DiskWatch;
 use super::drain::ClientDrain;
 use super::open_files::SocketLimits;
 use super::secret::SecretForms;
-use super::{advertise, bucket, canary, certificate, options, renewal};
+use super::{advertise, bucket, canary, certificate, in_place, options, renewal};
 use crate::acme::AcmeError;
 use crate::config::{Config, LiveConfig, SecretText, setting_warnings};
 use crate::content_filter::{ContentFilter, WebhookError};
-use crate::edge::{EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, TlsError, WebSocketProtocol};
+use crate::edge::{
+    EdgeConfig, EdgeHandle, EdgeServer, SessionFactory, TlsError, WebSocketProtocol, answer_while_waiting,
+};
 use crate::http::state::HttpState;
 use crate::http::{ClusterAccess, LiveClusterSource, app};
 use crate::identity::{IdentitySettingsError, Issuers};
@@ -162,7 +164,12 @@ impl RunningNode {
         let secret = spellings.clone().choose_accepted(&config).await;
         let mut options = options::cluster(&config, secret.as_ref())?;
         renewal::find_others(&config.node.data_dir, &mut options.peers);
-        let cluster = Cluster::start(options, log.clone(), state).await?;
+        let waits =
+            answer_while_waiting(config.http.listen, tls.clone(), options.peers.waits_for.subscribe());
+        let cluster = tokio::select! {
+            cluster = Cluster::start(options, log.clone(), state) => cluster?,
+            never = waits => match never {},
+        };
         renewal::finish(&config.node.data_dir);
         let (readiness, mut beside) = (Readiness::starting(), BackgroundTasks::default());
         if let Some(tls) = &tls {
@@ -199,6 +206,7 @@ impl RunningNode {
         let service = operations.service().clone();
         let metrics = Metrics::new(|registry| {
             push.metrics().register(registry);
+            operations.times().register(registry);
             measured.register(registry);
         });
         let served = Served { operations, metrics, secret: spellings.plain };
@@ -244,14 +252,8 @@ impl RunningNode {
 
     /// Waits until the node is removed from the cluster, because it left or an operator removed it. From then
     /// on it takes part in nothing, and the process should end.
-    pub fn removed(&self) -> impl Future<Output = ()> + use<> {
-        let (me, mut meta) = (self.cluster.node_id(), self.cluster.meta());
-        async move {
-            let gone = meta.wait_for(|row| row.state_of(me) == Some(NodeState::Gone)).await;
-            if gone.is_err() {
-                std::future::pending().await
-            }
-        }
+    pub fn removed(&self) -> impl Future<Output = Departure> + use<> {
+        departure::wait(self.cluster.meta(), self.cluster.node_id())
     }
 
     /// Where the other nodes are, if this one was removed to begin anew with an empty folder.
@@ -302,6 +304,7 @@ impl BackgroundTasks {
     ) {
         let Self { stop, tasks } = self;
         tasks.spawn(canary::run(cluster.clone(), readiness.clone(), stop.clone()));
+        tasks.spawn(in_place::run(cluster.clone(), readiness.clone(), stop.clone()));
         tasks.spawn(drain::report_load(cluster.clone(), edge.clone(), stop.clone()));
         tasks.spawn(drain::follow(
             cluster.clone(),

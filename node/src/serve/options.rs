@@ -129,6 +129,7 @@ fn peers(config: &Config, secret: Option<&SecretText>) -> Result<PeerOptions, No
         zone: peer.zone.clone(),
         weight: peer.weight,
         format_switch_after_ms: peer.format_switch_after_ms,
+        ..PeerOptions::default()
     })
 }
 

@@ -8,6 +8,7 @@ use anyhow::{Context, anyhow, bail, ensure};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::banner::Banner;
+use super::departure::Departure;
 use super::disk_watch::DiskWatch;
 use super::node::{NodeError, RunningNode};
 use super::renewal;
@@ -23,6 +24,14 @@ const EXIT_INTERRUPTED: i32 = 130;
 /// How long to wait for a blocked reader of standard output before the banner is skipped.
 const BANNER_WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// The cluster has given this node up, although it had not asked to leave.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "this node was removed from the cluster, or another has taken its address. With an empty data folder it joins as a \
+     new node"
+)]
+pub struct NodeRemoved;
+
 /// The arguments of [`serve`].
 pub struct Serve {
     /// The settings.
@@ -31,6 +40,8 @@ pub struct Serve {
     pub settings: String,
     /// The file to write the node's addresses to once it is ready.
     pub ready_file: Option<PathBuf>,
+    /// How long the start may take.
+    pub start_timeout: Option<Duration>,
     /// Called on SIGHUP to reload the settings.
     pub on_hangup: Box<dyn Fn() + Send>,
 }
@@ -61,6 +72,9 @@ async fn run(serve: Serve) -> anyhow::Result<()> {
             Err(error) => Err(error.into()),
         },
         name = signals.end(&serve.on_hangup) => Err(anyhow!("{name} while starting")),
+        () = tokio::time::sleep(serve.start_timeout.unwrap_or_default()), if serve.start_timeout.is_some() => {
+            Err(anyhow!("the time of --start-timeout is over: the log says what the node waited for"))
+        }
     };
     // Whatever else went wrong may follow from it.
     let ended = disk.check().map_err(anyhow::Error::from).and(ended);
@@ -85,11 +99,15 @@ async fn run_node(
     tokio::pin!(removed, refused);
     let mut announced = false;
     let mut manager = ServiceManager::serving();
+    let mut departure = None;
     let why = loop {
         tokio::select! {
             name = signals.end(&serve.on_hangup) => break name,
             () = manager.watch() => {}
-            () = &mut removed => break "removed from the cluster: the data folder is of no use any more",
+            how = &mut removed => {
+                departure = Some(how);
+                break "removed from the cluster: the data folder is of no use any more";
+            }
             why = &mut refused => bail!(why),
             error = disk.failed() => {
                 node.readiness().set(Ready::Failing(error.to_string()));
@@ -115,6 +133,7 @@ async fn run_node(
         stopped = node.stop(grace) => {
             ensure!(others.is_none(), "rows on the disk were damaged: start the node again, and it begins anew");
             stopped.context("the last checkpoint")?;
+            ensure!(departure != Some(Departure::GivenUp), NodeRemoved);
             tracing::info!("stopped");
             Ok(())
         }

@@ -14,6 +14,8 @@ use madang_cluster::PeerOptions;
 const WANTED: &str = "renew";
 /// The same file once the folder is empty.
 const EMPTIED: &str = "join";
+/// Stays in the folder, to tell when it was emptied.
+const RENEWED: &str = "renewed";
 /// What is removed. Uploaded files stay: other nodes may still want them.
 const FOLDERS: [&str; 3] = ["log", "state", "search"];
 
@@ -38,6 +40,10 @@ pub(super) fn carry_out(data: &Path) -> io::Result<()> {
             _ => {}
         }
     }
+    fs::write(
+        data.join(RENEWED),
+        "This node was renewed. While this file is new, that does not happen again.\n",
+    )?;
     File::open(data)?.sync_all()?;
     fs::rename(data.join(WANTED), data.join(EMPTIED))?;
     File::open(data)?.sync_all()?;
@@ -47,8 +53,9 @@ pub(super) fn carry_out(data: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Adds the addresses of the other nodes, if the folder was emptied and the node has not joined since.
+/// Adds when the folder was emptied, and the addresses of the other nodes if the node has not joined since.
 pub(super) fn find_others(data: &Path, peers: &mut PeerOptions) {
+    peers.renewed_at = fs::metadata(data.join(RENEWED)).and_then(|file| file.modified()).ok();
     let Ok(others) = fs::read_to_string(data.join(EMPTIED)) else { return };
     peers.single = false;
     for other in others.lines().filter(|other| !other.is_empty()) {

@@ -4,7 +4,7 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use madang_actors::{ActorMeter, ActorMetrics};
-use madang_cluster::{Cluster, ClusterMetrics};
+use madang_cluster::{Cluster, ClusterMetrics, Shortfalls};
 use madang_link::LinkMeters;
 use madang_service::files::FileMetrics;
 use madang_service::notifications::NotificationMetrics;
@@ -44,7 +44,8 @@ impl MeasuredParts {
         registry.register_collector(MetricTable::new(LOG, move || log.metrics()));
         let clocks = cluster.clone();
         registry.register_collector(MetricTable::new(CLOCKS, move || clocks.clone()));
-        let links = cluster.clone();
+        let (links, controller) = (cluster.clone(), cluster.clone());
+        registry.register_collector(MetricTable::new(SHORTFALLS, move || controller.shortfalls()));
         registry.register_collector(MetricTable::new(CLUSTER, move || cluster.metrics()));
         registry.register_collector(MetricTable::new(LINKS, move || links.link_meters()));
         registry.register_collector(MetricTable::new(ACTORS, move || actors.read()));
@@ -155,6 +156,20 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     },
     gauge("rows_damaged", "1 if rows on the disk are damaged", |cluster| u64::from(cluster.damaged)),
     gauge("raft_groups_led", "Raft groups that this node leads", |cluster| number(cluster.groups_led)),
+    gauge("raft_groups_without_leader", "Raft groups whose leader this node does not know", |cluster| {
+        number(cluster.groups_without_leader)
+    }),
+    gauge("nodes", "Nodes of the cluster, running or not", |cluster| number(cluster.nodes)),
+    gauge("seeds_missing", "Seeds that are no nodes of the cluster", |cluster| number(cluster.missing_seeds)),
+];
+
+/// Only META's leader knows these. Other nodes say 0.
+const SHORTFALLS: &[MetricRow<Shortfalls>] = &[
+    gauge("replicas_missing", "Replicas of shards that are dead, far behind or not there yet", |all| {
+        number(all.missing_replicas)
+    }),
+    gauge("nodes_needed", "Nodes whose failure would stop a raft group", |all| number(all.needed_nodes)),
+    gauge("zones_needed", "Zones whose failure would stop a raft group", |all| number(all.needed_zones)),
 ];
 
 const CLOCKS: &[MetricRow<Cluster>] = &[

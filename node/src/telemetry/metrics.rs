@@ -1,7 +1,7 @@
 //! The registry of metrics, and the metrics of the HTTP API. There is no global registry, so several nodes can
 //! run in one process.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use prometheus_client::encoding::EncodeLabelSet;
 use prometheus_client::encoding::text::encode;
@@ -84,10 +84,7 @@ struct OperationLabel {
 impl HttpMetrics {
     fn register(registry: &mut Registry) -> Self {
         let requests = Family::<RequestLabel, Counter>::default();
-        let durations = Family::<OperationLabel, Histogram>::new_with_constructor(|| {
-            // Buckets from 0.25 ms to 4 s, and one above.
-            Histogram::new(exponential_buckets(0.000_25, 2.0, 15))
-        });
+        let durations = durations();
         registry.register("http_requests", "Operations asked for over HTTP", requests.clone());
         registry.register_with_unit(
             "http_request_duration",
@@ -103,6 +100,46 @@ impl HttpMetrics {
         self.requests.get_or_create(&RequestLabel { operation, status }).inc();
         self.durations.get_or_create(&OperationLabel { operation }).observe(took.as_secs_f64());
     }
+}
+
+/// How long operations of sessions take, by whichever door they come. Clones share the figures.
+#[derive(Debug, Clone)]
+pub struct OperationTimes(Family<OperationLabel, Histogram>);
+
+impl Default for OperationTimes {
+    fn default() -> Self {
+        Self(durations())
+    }
+}
+
+impl OperationTimes {
+    /// Adds the metric.
+    pub fn register(&self, registry: &mut Registry) {
+        let help = "From the start of an operation of a session to its result, by any door";
+        // Alarms ask for sends, also before the first one.
+        drop(self.0.get_or_create(&OperationLabel { operation: "send" }));
+        registry.register_with_unit("operation_duration", help, Unit::Seconds, self.0.clone());
+    }
+
+    /// Measures an operation that begins now.
+    pub fn measure<F: Future>(
+        &self,
+        operation: &'static str,
+        work: F,
+    ) -> impl Future<Output = F::Output> + use<F> {
+        let (histogram, began) =
+            (self.0.get_or_create(&OperationLabel { operation }).clone(), Instant::now());
+        async move {
+            let result = work.await;
+            histogram.observe(began.elapsed().as_secs_f64());
+            result
+        }
+    }
+}
+
+/// Buckets from 0.25 ms to 4 s, and one above.
+fn durations() -> Family<OperationLabel, Histogram> {
+    Family::new_with_constructor(|| Histogram::new(exponential_buckets(0.000_25, 2.0, 15)))
 }
 
 #[cfg(test)]

@@ -57,12 +57,31 @@ impl fmt::Display for Finding {
 pub struct Readiness {
     ready: watch::Sender<Ready>,
     findings: watch::Sender<Arc<[Finding]>>,
+    /// What the node lacks to be in its place.
+    missing_replicas: watch::Sender<Option<String>>,
 }
 
 impl Readiness {
     /// Starts with [`Ready::Starting`].
     pub fn starting() -> Self {
-        Self { ready: watch::Sender::new(Ready::Starting), findings: watch::Sender::new(Arc::new([])) }
+        Self {
+            ready: watch::Sender::new(Ready::Starting),
+            findings: watch::Sender::new(Arc::new([])),
+            missing_replicas: watch::Sender::new(Some(Ready::Starting.to_string())),
+        }
+    }
+
+    /// The readiness for a rolling update: the node is ready, and has taken its place in all its groups.
+    pub fn with_replicas(&self) -> Ready {
+        match (self.get(), self.missing_replicas.borrow().clone()) {
+            (Ready::Ready, Some(missing)) => Ready::Failing(missing),
+            (ready, _) => ready,
+        }
+    }
+
+    /// Stores what the node lacks to be in its place.
+    pub fn set_missing_replicas(&self, missing: Option<String>) {
+        self.missing_replicas.send_replace(missing);
     }
 
     /// The current readiness.

@@ -81,6 +81,11 @@ impl ClusterMember {
         format!("{scheme}://{}", self.address.http)
     }
 
+    /// Where other nodes find it.
+    pub fn peer(&self) -> String {
+        self.address.peer.to_string()
+    }
+
     /// Has an operator's program ask it for something, such as `drain`. Panics if it does not do it.
     pub fn operate(&self, arguments: &[&str]) {
         if let Err(said) = self.try_operate(arguments) {
@@ -98,6 +103,12 @@ impl ClusterMember {
         let asked = self.operator(arguments).output().expect("the operator's program");
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         if asked.status.success() { Ok(text(&asked.stdout)) } else { Err(text(&asked.stderr)) }
+    }
+
+    /// All that an operator's program says, however it ends.
+    pub fn output(&self, arguments: &[&str]) -> String {
+        let asked = self.operator(arguments).output().expect("the operator's program");
+        String::from_utf8_lossy(&[asked.stdout, asked.stderr].concat()).into_owned()
     }
 
     /// As [`ClusterMember::operate`], but kills the program after this time.

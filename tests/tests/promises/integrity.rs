@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use madang_test_support::ask_until;
 use madang_tests::checker;
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::workload::{Chat, Workload, read_back};
@@ -62,20 +63,13 @@ async fn a_node_with_an_old_copy_of_its_folder_is_refused_and_joins_without_it()
     assert!(verdict.is_clean(), "{verdict}");
 }
 
-/// The id of the node at the first address, as another one knows it.
-async fn id_of_first(cluster: &TestCluster) -> Option<u64> {
-    let url = cluster.node(0).url();
-    let report = cluster.report_of(1).await?;
-    report.nodes.iter().find(|node| !node.http.is_empty() && url.ends_with(&node.http)).map(|node| node.node)
-}
-
 #[tokio::test(flavor = "multi_thread")]
-async fn a_byte_that_changed_on_a_disk_is_found_and_healed_without_a_person() {
+async fn a_byte_that_changed_on_a_disk_is_found_and_healed_without_a_person_but_not_twice() {
     let settings = vec![("MADANG_STORAGE__CHECK_EVERY_MS".to_owned(), "1000".to_owned())];
     let mut cluster = TestCluster::form(3, Ground { settings, ..Ground::default() }).await;
     let chat = Workload::begin(&cluster.urls(), "rot", Chat::default()).await;
     chat.goes_on(200).await;
-    let before = id_of_first(&cluster).await.expect("it answers");
+    let before = cluster.id_of(0, 1).await.expect("it answers");
     assert!(cluster.node_mut(0).stop().await.success());
     let place = cluster.node(0).rot_rows().expect("rows on its disk");
     eprintln!("damaged {place}");
@@ -83,7 +77,7 @@ async fn a_byte_that_changed_on_a_disk_is_found_and_healed_without_a_person() {
     // It gives its rows up and ends. Started again, as a service manager does, it is a new node.
     cluster.start_all();
     let end = Instant::now() + 3 * WHOLE_WITHIN;
-    while id_of_first(&cluster).await.is_none_or(|id| id == before) {
+    while cluster.id_of(0, 1).await.is_none_or(|id| id == before) {
         cluster.restart_ended().iter().for_each(|said| eprintln!("{said}"));
         assert!(Instant::now() < end, "node {before} still has its damaged rows");
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -91,9 +85,23 @@ async fn a_byte_that_changed_on_a_disk_is_found_and_healed_without_a_person() {
     cluster.wait_whole(WHOLE_WITHIN).await;
     chat.goes_on(50).await;
 
+    // The disk does it again. The node stays, and the cluster says why.
+    let renewed = cluster.id_of(0, 1).await.expect("it answers");
+    assert!(cluster.node_mut(0).stop().await.success());
+    cluster.node(0).rot_rows().expect("rows on its disk");
+    cluster.start_all();
+    let said = format!("node {renewed} is damaged again and is not renewed");
+    ask_until("the status says so", WHOLE_WITHIN, async || {
+        cluster.node(1).output(&["status"]).contains(&said)
+    })
+    .await;
+    chat.goes_on(200).await;
+    assert_eq!((cluster.id_of(0, 1).await, cluster.restart_ended()), (Some(renewed), Vec::new()));
+    assert!(cluster.node(1).output(&["status"]).contains(&format!("node {renewed} is damaged\n")));
+
     let (host, rooms) = (chat.host.clone(), chat.rooms.clone());
     let settled = chat.settle(Duration::from_secs(30)).await;
     settled.assert_complete();
-    let verdict = checker::check(&settled.record, &read_back(&cluster.urls(), &host, &rooms).await);
+    let verdict = checker::check(&settled.record, &read_back(&cluster.urls()[1..], &host, &rooms).await);
     assert!(verdict.is_clean(), "{verdict}");
 }

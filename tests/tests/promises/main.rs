@@ -14,6 +14,7 @@ mod frozen;
 mod full_disk;
 mod import;
 mod integrity;
+mod majority;
 mod network;
 mod notifications;
 mod older_releases;

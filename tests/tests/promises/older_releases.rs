@@ -12,7 +12,7 @@ use madang_tests::release::{FIRST, FORMAT_2, FORMAT_3, FORMAT_4, Release};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::upgrade::{assert_nothing_lost, chat_on, roll};
+use crate::upgrade::{assert_nothing_lost, chat_on, replace_a_node_and_add_one, roll};
 
 /// Takes a cluster from an older release to the new one and back and forth while people talk. `format` is the newest that
 /// the older release reads.
@@ -31,7 +31,7 @@ async fn goes_there_and_back(release: &str, format: u32) {
         cluster.wait_whole(WHOLE_WITHIN).await;
     }
     let refused = cluster.node(0).try_operate(&["upgrade", "--finish"]).unwrap_err();
-    assert!(refused.contains("format 5 waits for node"), "{refused}");
+    assert!(refused.contains("format 6 waits for node"), "{refused}");
     cluster.node_mut(last).stop().await;
     cluster.node_mut(last).run_by(None);
     cluster.node_mut(last).start();
@@ -44,12 +44,13 @@ async fn goes_there_and_back(release: &str, format: u32) {
     node.stop().await;
     node.run_by(Some(&old.madang));
     let (_, said) = node.start_or_refuse(WHOLE_WITHIN).await.unwrap_err();
-    assert!(said.contains(&format!("format version 5; this build reads up to {format}")), "{said}");
+    assert!(said.contains(&format!("format version 6; this build reads up to {format}")), "{said}");
     node.run_by(None);
     node.start();
     cluster.wait_whole(WHOLE_WITHIN).await;
     chat.goes_on(50).await;
 
+    replace_a_node_and_add_one(&mut cluster, &chat).await;
     assert_nothing_lost(&cluster, chat).await;
 }
 

@@ -4,10 +4,13 @@
 use std::path::Path;
 use std::time::Duration;
 
+use madang_loadtest::meters::counted;
+use madang_test_support::ask_until;
 use madang_tests::checker;
-use madang_tests::cluster::{Ground, TestCluster, WHOLE_WITHIN};
+use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::release::{PREVIOUS, Release};
 use madang_tests::workload::{Chat, Workload, read_back};
+use serde_json::Value;
 
 /// After the last restart every send must be answered within this.
 const SETTLED_WITHIN: Duration = Duration::from_secs(30);
@@ -47,6 +50,42 @@ pub(crate) async fn assert_nothing_lost(cluster: &TestCluster, chat: Workload) {
     assert!(verdict.is_clean(), "{verdict}");
 }
 
+/// Replaces a node of a cluster whose upgrade is finished, and adds one. Both get the logs that the older release wrote.
+pub(crate) async fn replace_a_node_and_add_one(cluster: &mut TestCluster, chat: &Workload) {
+    let compare_often = |node: &mut ClusterMember| node.set("MADANG_STORAGE__COMPARE_EVERY_MS", "1000");
+    let replaced = cluster.node_mut(1);
+    replaced.kill();
+    replaced.wipe();
+    compare_often(replaced);
+    cluster.start_all();
+    cluster.wait_whole(WHOLE_WITHIN).await;
+    compare_often(cluster.add_node());
+    cluster.start_all();
+    cluster.wait_whole(WHOLE_WITHIN).await;
+    chat.goes_on(100).await;
+
+    let own_view = |node: usize| {
+        let told: Value = serde_json::from_str(&cluster.node(node).ask(&["status", "--json"]).ok()?).ok()?;
+        Some((told["version"].clone(), told["tunables"].clone()))
+    };
+    ask_until("all are healthy and have the same state of META", WHOLE_WITHIN, async || {
+        own_view(0)
+            .is_some_and(|first| (1..cluster.len()).all(|node| own_view(node).as_ref() == Some(&first)))
+    })
+    .await;
+    let urls = cluster.urls();
+    let count = async |node: usize, name| counted([urls[node].as_str()], name).await.unwrap();
+    for node in [1, 3] {
+        // A comparison that finds nothing equal lets the age grow.
+        ask_until("it is compared with the others", WHOLE_WITHIN, async || {
+            count(node, "madang_replica_check_age_seconds").await <= 2
+        })
+        .await;
+        assert_eq!(count(node, "madang_rows_damaged").await, 0);
+    }
+    assert_eq!(cluster.restart_ended(), Vec::<String>::new());
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_while_people_talk() {
     let Some(old) = Release::find(PREVIOUS) else { return };
@@ -56,5 +95,6 @@ async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_whi
     roll(&mut cluster, None, &chat).await;
     cluster.node(0).operate(&["upgrade", "--finish"]);
     chat.goes_on(100).await;
+    replace_a_node_and_add_one(&mut cluster, &chat).await;
     assert_nothing_lost(&cluster, chat).await;
 }

@@ -1,12 +1,44 @@
 //! Decides what becomes of a node whose rows are damaged. It leads nothing any more. When the others can spare it, it is
 //! renewed: it leaves the cluster, and joins again with an empty folder. Its shards share files, and a damaged file
-//! cannot be merged any more, so all its replicas are made anew. Pure.
+//! cannot be merged any more, so all its replicas are made anew. A node that is damaged again soon after stays as
+//! it is: its disk, its memory or the program is at fault, and it would be renewed for ever.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::time::{Duration, SystemTime};
 
 use madang_rules::meta::{MetaRow, NodeState};
 
-use super::plan::{LeaderReport, PlacementStep};
+use super::majority::Standing;
+use super::plan::PlacementStep;
+use crate::peers::message::{PeerAnswer, PeerRequest};
+use crate::router::ClusterRouter;
+
+/// The first version of the protocol with [`PeerRequest::MayRenew`].
+const ANSWERS_SINCE_PROTOCOL: u32 = 6;
+/// How long after a renewal a node is not renewed again.
+const RENEWS_AGAIN_AFTER: Duration = Duration::from_secs(30 * 86_400);
+
+/// Whether this node may be renewed.
+pub(crate) fn may_renew(router: &ClusterRouter) -> bool {
+    let age = |at: SystemTime| at.elapsed().unwrap_or_default();
+    router.groups.options().peers.renewed_at.is_none_or(|at| age(at) >= RENEWS_AGAIN_AFTER)
+}
+
+/// The damaged nodes that may not be renewed. A release that does not know the question renews its nodes.
+pub(crate) async fn spent_renewals(router: &ClusterRouter, standing: &Standing) -> BTreeSet<u64> {
+    let mut spent = BTreeSet::new();
+    for &node in &standing.damaged {
+        let may = if node == router.identity.node {
+            may_renew(router)
+        } else if standing.meta.nodes.get(&node).is_some_and(|row| row.protocol < ANSWERS_SINCE_PROTOCOL) {
+            true
+        } else {
+            matches!(router.peers.ask(node, PeerRequest::MayRenew).await, Ok(PeerAnswer::MayRenew(true)))
+        };
+        spent.extend((!may).then_some(node));
+    }
+    spent
+}
 
 /// META's state as the planner must see it: a damaged node counts as draining, so it keeps its replicas, and neither
 /// leads nor gets more.
@@ -17,43 +49,25 @@ pub(super) fn leading_nothing(meta: &MetaRow, damaged: &BTreeSet<u64>) -> MetaRo
     seen
 }
 
-/// The next damaged node to renew: one at a time, and only if every group keeps a majority without it, of sound
-/// replicas that are up to date.
-pub(super) fn renewal(
-    meta: &MetaRow,
-    reachable: &BTreeSet<u64>,
-    reports: &BTreeMap<u16, LeaderReport>,
-    damaged: &BTreeSet<u64>,
-) -> Option<PlacementStep> {
+/// The next damaged node to renew, but none of `spent`: one at a time, and only if every group can spare it.
+pub(super) fn renewal(standing: &Standing, spent: &BTreeSet<u64>) -> Option<PlacementStep> {
+    let Standing { meta, damaged, .. } = standing;
     let moves = |state| matches!(state, NodeState::Joining | NodeState::Leaving);
-    if damaged.is_empty() || meta.alive().any(|(_, node)| moves(node.state)) {
+    if meta.alive().any(|(_, node)| moves(node.state)) {
         return None;
     }
-    let is_current = |report: &LeaderReport, node: u64| {
-        let lacks = report.behind.get(&node).copied();
-        node == report.leader || lacks.is_some_and(|entries| entries <= meta.tunables.promote_lag_entries_max)
-    };
-    let spares = |report: &LeaderReport, node: u64| {
-        let others = report.voters.iter().copied().filter(|other| {
-            *other != node
-                && reachable.contains(other)
-                && !damaged.contains(other)
-                && is_current(report, *other)
-        });
-        !report.joint && (!report.voters.contains(&node) || others.count() > report.voters.len() / 2)
-    };
-    let is_spared = |node: u64| {
-        (0..=meta.shards).all(|group| reports.get(&group).is_some_and(|report| spares(report, node)))
-    };
+    let is_spared = |node: u64| standing.groups_needing(&[node].into()).is_empty();
     // META takes only a node whose folder has a stamp: each gets one soon after the switch to the format.
     let has_stamp = |node: u64| meta.nodes.get(&node).is_some_and(|row| row.stamp.is_some());
     let may_leave = |node: &u64| meta.is_alive(*node) && has_stamp(*node) && is_spared(*node);
-    let node = damaged.iter().copied().find(may_leave)?;
+    let node = damaged.difference(spent).copied().find(may_leave)?;
     Some(PlacementStep::Renew { node })
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use madang_model::folder_stamp::FolderStamp;
     use madang_model::row::table;
     use madang_rules::command::{Command, MetaOp, NewNode, Op};
@@ -61,7 +75,7 @@ mod tests {
     use madang_rules::rows::{MemoryBase, RowSet};
 
     use super::*;
-    use crate::placement::controller::plan::{plan, targets};
+    use crate::placement::controller::plan::{LeaderReport, plan, targets};
 
     /// Nodes 1 to `count`, all up, with one shard.
     fn meta(count: u64) -> MetaRow {
@@ -105,7 +119,9 @@ mod tests {
             |meta: &MetaRow, reachable: &[u64], reports: &BTreeMap<u16, LeaderReport>, damaged: &[u64]| {
                 let (reachable, damaged) =
                     (reachable.iter().copied().collect(), damaged.iter().copied().collect());
-                match renewal(meta, &reachable, reports, &damaged) {
+                let standing = Standing { meta: meta.clone(), reachable, damaged, reports: reports.clone() };
+                assert_eq!(renewal(&standing, &standing.damaged), None, "not twice in a row");
+                match renewal(&standing, &BTreeSet::new()) {
                     Some(PlacementStep::Renew { node }) => Some(node),
                     other => other.map(|step| panic!("{step:?}")),
                 }

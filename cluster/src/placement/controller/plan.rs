@@ -42,6 +42,13 @@ pub(crate) struct LeaderReport {
     pub(crate) behind: BTreeMap<u64, u64>,
 }
 
+impl LeaderReport {
+    /// Whether a replica is known to lack at most `lag_max` entries.
+    pub(super) fn is_caught_up(&self, node: u64, lag_max: u64) -> bool {
+        node == self.leader || self.behind.get(&node).is_some_and(|entries| *entries <= lag_max)
+    }
+}
+
 /// One safe step. Each may be carried out late, twice or not at all: the next round plans from the actual
 /// state.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -149,6 +156,19 @@ impl PlanInput<'_> {
 pub(crate) fn targets(meta: &MetaRow) -> BTreeMap<u16, Vec<u64>> {
     let counted = counted(meta);
     ring::targets(meta.shards, meta.replication, &ring_nodes(meta, |id, _| counted.contains(&id)))
+}
+
+/// The same with META, for which it depends on who votes there now. Without its leader's report, all nodes.
+pub(super) fn wanted_voters(
+    meta: &MetaRow,
+    reachable: &BTreeSet<u64>,
+    report: Option<&LeaderReport>,
+) -> BTreeMap<u16, Vec<u64>> {
+    let of_meta = match report {
+        Some(report) => meta_target(meta, &PlanInput { meta, reachable }, report),
+        None => meta.alive().map(|(id, _)| id).collect(),
+    };
+    targets(meta).into_iter().chain([(META, of_meta)]).collect()
 }
 
 /// The nodes that the ring uses: all that stay, and as many away nodes as are missing to hold every replica,

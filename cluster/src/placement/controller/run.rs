@@ -1,8 +1,7 @@
 //! Carries out the steps of the planner. Every node runs this task, but only META's leader acts. A step that
 //! fails is planned again in the next round, since no state is kept between rounds.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -11,14 +10,17 @@ use madang_model::GroupId;
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{MetaRow, NodeState};
 use madang_rules::replica_id::{NODE_MAX, ReplicaId};
+use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::absent_nodes::Absences;
-use super::damaged_nodes::{leading_nothing, renewal};
-use super::plan::{LeaderReport, PlacementStep, plan};
+use super::damaged_nodes::{leading_nothing, renewal, spent_renewals};
+use super::give_up::applied_row;
+use super::majority::Standing;
+use super::plan::{PlacementStep, plan};
 use crate::error::ClusterError;
 use crate::peers::group_statuses;
-use crate::peers::message::{GroupStatus, PeerAnswer, PeerRequest};
+use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::peers::service::ServiceId;
 use crate::replication::raft::MembershipChange;
 use crate::router::ClusterRouter;
@@ -32,8 +34,28 @@ const FAREWELL_WITHIN: Duration = Duration::from_secs(10);
 /// What it answers if it may go.
 const MAY_GO: &[u8] = &[1];
 
+/// What the controller shares with the rest of its node.
+#[derive(Debug, Default)]
+pub(crate) struct ControllerState {
+    /// Held while a node is given up, or the voters of a group change.
+    pub(super) turn: tokio::sync::Mutex<()>,
+    /// As of the last round.
+    pub(crate) shortfalls: Mutex<Shortfalls>,
+}
+
+/// What the cluster lacks, as META's leader sees it. All 0 on other nodes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Shortfalls {
+    /// Replicas of shards that are dead, far behind, or not there yet.
+    pub missing_replicas: usize,
+    /// Nodes whose failure would stop a group.
+    pub needed_nodes: usize,
+    /// Zones whose failure would stop a group, if there are several.
+    pub needed_zones: usize,
+}
+
 /// Runs rounds until the cluster stops.
-pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
+pub(crate) async fn run(router: Weak<ClusterRouter>, state: Arc<ControllerState>, stop: CancellationToken) {
     let (mut wait, mut absences) = (LOOK_EVERY, Absences::default());
     loop {
         tokio::select! {
@@ -43,26 +65,27 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
         let Some(router) = router.upgrade() else { return };
         if !router.groups.leads_meta() {
             absences.forget();
+            *state.shortfalls.lock() = Shortfalls::default();
             wait = LOOK_EVERY;
             continue;
         }
-        wait = if look(&router, &mut absences).await { LOOK_SOON } else { LOOK_EVERY };
+        wait = if look(&router, &state, &mut absences).await { LOOK_SOON } else { LOOK_EVERY };
     }
 }
 
 /// One round: reads the cluster's state, plans, and carries out the steps. Answers whether there were any.
-async fn look(router: &ClusterRouter, absences: &mut Absences) -> bool {
+async fn look(router: &ClusterRouter, state: &ControllerState, absences: &mut Absences) -> bool {
     let told = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node).await;
-    let reachable: BTreeSet<u64> = told.keys().copied().collect();
-    let row = router.meta.now();
-    let has_damage = |(node, statuses): (&u64, &Vec<GroupStatus>)| {
-        statuses.iter().any(|status| status.damaged).then_some(*node)
+    let standing = Standing::new(MetaRow::clone(&router.meta.now()), &told);
+    *state.shortfalls.lock() = Shortfalls {
+        missing_replicas: standing.missing_replicas(),
+        needed_nodes: standing.needed_nodes().len(),
+        needed_zones: standing.needed_zones().map_or(0, |zones| zones.len()),
     };
-    let damaged: BTreeSet<u64> = told.iter().filter_map(has_damage).collect();
-    let reports = reports(&row, told);
-    let mut steps = absences.on_look(&row, &reachable, Instant::now());
-    steps.extend(plan(&leading_nothing(&row, &damaged), &reachable, &reports));
-    steps.extend(renewal(&row, &reachable, &reports, &damaged));
+    let Standing { meta: row, reachable, damaged, reports } = &standing;
+    let mut steps = absences.on_look(row, reachable, Instant::now());
+    steps.extend(plan(&leading_nothing(row, damaged), reachable, reports));
+    steps.extend(renewal(&standing, &spent_renewals(router, &standing).await));
     let mut leaving: Vec<u64> = Vec::new();
     for step in &steps {
         if let PlacementStep::Remove { node } = step
@@ -75,6 +98,17 @@ async fn look(router: &ClusterRouter, absences: &mut Absences) -> bool {
     steps.retain(|step| !matches!(step, PlacementStep::Remove { node } if leaving.contains(node)));
     let busy = !steps.is_empty();
     for step in steps {
+        let _turn = match step {
+            PlacementStep::SetVoters { .. } => {
+                let turn = state.turn.lock().await;
+                // The step counts on nodes, of which one may have been given up since.
+                if applied_row(router).is_ok_and(|now| reachable.iter().any(|node| !now.is_alive(*node))) {
+                    break;
+                }
+                Some(turn)
+            }
+            _ => None,
+        };
         tracing::info!(?step, "moving");
         if let Err(error) = carry_out(router, &step).await {
             tracing::debug!(?step, %error, "a step was not taken; looking again");
@@ -93,28 +127,6 @@ async fn may_go(router: &ClusterRouter, node: u64, version: u64) -> bool {
         // The release before has no such service.
         Err(error) => matches!(error, LinkError::Remote { .. }),
     }
-}
-
-/// The leaders' reports, with node ids in place of replica ids. A replica id that META does not know, because
-/// the node has a newer replica by now, is kept as a raw number: no node has that id, so the planner treats
-/// it as gone.
-fn reports(row: &MetaRow, told: BTreeMap<u64, Vec<GroupStatus>>) -> BTreeMap<u16, LeaderReport> {
-    let leading = told.into_iter().flat_map(|(node, statuses)| {
-        statuses.into_iter().filter(|status| status.leads).map(move |status| (node, status))
-    });
-    leading
-        .map(|(leader, status)| {
-            let GroupStatus { group, voters, learners, joint, behind, .. } = status;
-            let known = |replica: ReplicaId| {
-                let current = row.replica(GroupId(group), replica.node()) == Some(replica);
-                if current { replica.node() } else { replica.raw() }
-            };
-            let (voters, learners) =
-                [voters, learners].map(|all| all.into_iter().map(known).collect()).into();
-            let behind = behind.into_iter().map(|(replica, entries)| (known(replica), entries)).collect();
-            (group, LeaderReport { group, leader, voters, learners, joint, behind })
-        })
-        .collect()
 }
 
 async fn carry_out(router: &ClusterRouter, step: &PlacementStep) -> Result<(), ClusterError> {

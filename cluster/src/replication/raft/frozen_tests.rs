@@ -66,11 +66,14 @@ fn differences(groups: &[u16]) -> Vec<String> {
         skip("xz, of Debian's xz-utils");
         return Vec::new();
     }
-    let archive =
-        |format| Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/frozen/format-{format}.tar.xz"));
+    let archive = |format| {
+        Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/frozen/format-{format}.tar.xz"))
+    };
     let mut found = Vec::new();
     // Today's own format can be frozen only from a commit that has it.
-    for format in (1..=PROTOCOL_VERSION).filter(|format| *format < PROTOCOL_VERSION || archive(*format).exists()) {
+    for format in
+        (1..=PROTOCOL_VERSION).filter(|format| *format < PROTOCOL_VERSION || archive(*format).exists())
+    {
         let (home, mut tar) = (tempfile::tempdir().unwrap(), Command::new("tar"));
         tar.args(["--no-same-owner", "-xJf"]).arg(archive(format)).arg("-C").arg(home.path());
         assert!(tar.status().unwrap().success());

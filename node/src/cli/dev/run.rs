@@ -14,7 +14,7 @@ use super::child::{ChildProcess, LogOutput};
 use super::keeper::{KeeperEffect, KeeperInput, NodeKeeper};
 use super::plan::DevPlan;
 use crate::cli::dev::banner;
-use crate::cli::{EXIT_DISK_FAILED, EXIT_DONE};
+use crate::cli::{EXIT_DISK_FAILED, EXIT_DONE, EXIT_REMOVED};
 
 /// How often to check whether starting nodes are ready.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -72,7 +72,7 @@ impl RunningNodes<'_> {
         }
         for (number, status) in self.reap()? {
             news.push(match status.code() {
-                Some(EXIT_DONE) => KeeperInput::Left(number),
+                Some(EXIT_DONE | EXIT_REMOVED) => KeeperInput::Left(number),
                 Some(EXIT_DISK_FAILED) => KeeperInput::DiskFailed(number),
                 _ => KeeperInput::Ended(number, describe_exit(status)),
             });

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use madang_actors::hot_rooms;
 use madang_actors::hot_rooms::HotRooms;
-use madang_cluster::{ClusterError, FormatView, Operator, Overview};
+use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, Operator, Overview};
 use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
 use madang_service::service::operators::AccountRefusal;
@@ -59,6 +59,14 @@ pub(in crate::cli) enum ContactError {
         /// The reason given.
         why: String,
     },
+    /// The node has no place in a cluster yet, and says why.
+    #[error("{address} answers: {why}")]
+    Waiting {
+        /// The address.
+        address: String,
+        /// The reason given.
+        why: String,
+    },
     /// The request conflicts with the state of the cluster.
     #[error("refused: {0}")]
     Conflict(String),
@@ -73,6 +81,13 @@ pub(in crate::cli) struct OperatorContact {
     /// Options with the cluster's secret as an older release reads it, if that differs.
     older_options: Option<LinkClientOptions>,
     addresses: VecDeque<String>,
+}
+
+impl ContactError {
+    /// Whether the same request may succeed later.
+    pub(in crate::cli) fn may_pass(&self) -> bool {
+        matches!(self, Self::NoAnswer { .. } | Self::Unavailable { .. } | Self::Waiting { .. })
+    }
 }
 
 impl ContactFlags {
@@ -246,6 +261,9 @@ fn failure(address: String, error: ClusterError) -> ContactError {
         ClusterError::Misfit(why) => ContactError::Conflict(why),
         ClusterError::Link(LinkError::Refused { why }) => ContactError::Refused { address, why },
         ClusterError::Link(LinkError::Tls { why }) => ContactError::Local(why),
+        ClusterError::Unavailable { why } if why.starts_with(NOT_A_MEMBER) => {
+            ContactError::Waiting { address, why }
+        }
         ClusterError::Unavailable { why } => ContactError::Unavailable { address, why },
         other => ContactError::Unavailable { address, why: other.to_string() },
     }

@@ -38,6 +38,7 @@ pub(super) fn three_nodes() -> Overview {
         nodes: vec![node(1, 2), node(2, 1), node(3, 0)],
         groups: vec![group("meta", 1), group("0", 1), group("1", 2)],
         tunables: Tunables::default(),
+        health: None,
     }
 }
 

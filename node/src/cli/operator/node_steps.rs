@@ -5,9 +5,10 @@ use std::time::Duration;
 use madang_cluster::{NodeView, Overview};
 use madang_rules::meta::NodeState;
 
-use super::contact::{ContactError, ContactFlags, OperatorContact};
+use super::contact::{ContactFlags, OperatorContact};
 use super::wait;
 use crate::cli::output::{CommandEnd, print};
+use crate::cli::time_limit::TimeLimit;
 
 /// How often the progress is checked.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -21,6 +22,9 @@ pub(in crate::cli) struct StepArgs {
     /// Return as soon as the cluster has accepted the change; do not wait until it is complete
     #[arg(long)]
     no_wait: bool,
+
+    #[command(flatten)]
+    limit: TimeLimit,
 
     #[command(flatten)]
     contact: ContactFlags,
@@ -60,7 +64,8 @@ pub(in crate::cli) fn run(args: StepArgs, step: NodeStep) -> anyhow::Result<Comm
             contact.ask_last(&node.peer);
         }
         if !args.no_wait {
-            finish(&mut contact, step, id).await?;
+            let missing = format!("node {id} stays {state}, and the cluster goes on with it");
+            args.limit.wait_for(&missing, finish(&mut contact, step, id)).await?;
         }
         Ok(CommandEnd::Done)
     })
@@ -70,18 +75,20 @@ pub(in crate::cli) fn run(args: StepArgs, step: NodeStep) -> anyhow::Result<Comm
 async fn finish(contact: &mut OperatorContact, step: NodeStep, id: u64) -> anyhow::Result<()> {
     let mut said = String::new();
     loop {
-        match contact.overview().await {
+        let what = match contact.overview().await {
             Ok(overview) => match progress(step, id, &overview) {
                 StepProgress::Done(how) => return print(&format!("{how}\n")),
-                StepProgress::Remaining(what) if what != said => {
-                    print(&format!("{what}\n"))?;
-                    said = what;
-                }
-                StepProgress::Remaining(_) => {}
+                StepProgress::Remaining(what) => what + &obstacles(step, &overview),
             },
             // A leader is being elected, or the node that was asked is the one that leaves.
-            Err(ContactError::Unavailable { .. } | ContactError::NoAnswer { .. }) => {}
+            Err(error) if error.may_pass() => {
+                format!("  {}", error.to_string().lines().next().unwrap_or_default())
+            }
             Err(error) => return Err(error.into()),
+        };
+        if what != said {
+            print(&format!("{what}\n"))?;
+            said = what;
         }
         tokio::time::sleep(LOOK_EVERY).await;
     }
@@ -101,6 +108,14 @@ fn progress(step: NodeStep, id: u64, overview: &Overview) -> StepProgress {
         NodeStep::Drain => StepProgress::Remaining(format!("  it still leads {}", groups(node.leads))),
         NodeStep::Leave => StepProgress::Remaining(left_to_move(node, overview)),
     }
+}
+
+/// What may keep a step from going on.
+fn obstacles(step: NodeStep, overview: &Overview) -> String {
+    let missing = overview.nodes.iter().filter(|node| !node.reachable);
+    let missing = missing.map(|node| format!("; node {} cannot be reached", node.node));
+    let is_paused = step == NodeStep::Leave && overview.tunables.moves_at_once == 0;
+    missing.chain(is_paused.then(|| "; `madang tune` has moves_at_once=0".to_owned())).collect()
 }
 
 fn left_to_move(node: &NodeView, overview: &Overview) -> String {

@@ -29,12 +29,6 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
     let Some(node) = overview.nodes.iter().find(|node| node.node == args.id) else {
         bail!("the cluster has no node {}; `madang status` shows those it has", args.id);
     };
-    if args.yes && node.reachable {
-        note(&format!(
-            "node {0} is alive: what only it had is lost. `madang leave {0}` moves everything away first\n",
-            args.id
-        ));
-    }
     if !args.yes {
         if !std::io::stdin().is_terminal() {
             bail!("nobody to ask: say `--yes` to remove node {} without being asked", args.id);
@@ -46,6 +40,12 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
         }
     }
     wait(async { Ok(contact.remove(args.id).await?) })?;
+    if args.yes && node.reachable {
+        note(&format!(
+            "node {} was alive: uploaded files that only it had are lost. `madang leave` moves everything away first\n",
+            args.id
+        ));
+    }
     print(&format!(
         "node {} is removed. Its shards get new replicas on the other nodes: `madang status --watch` shows them.\n",
         args.id

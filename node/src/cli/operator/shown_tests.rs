@@ -1,6 +1,6 @@
 //! Tests that compare the operators' output with the expected text.
 
-use madang_cluster::FormatView;
+use madang_cluster::{ClusterHealth, FormatView, Overview};
 use madang_rules::meta::Tunables;
 
 use super::rooms::{RoomFilter, select_rooms, text};
@@ -53,6 +53,41 @@ Not well:
 ";
     assert!(text.contains(expected), "{text}");
     assert!(text.contains("    3  up     NO  "), "{text}");
+}
+
+fn with_health(health: ClusterHealth) -> (String, bool) {
+    let overview = Overview { health: Some(health), ..example::three_nodes() };
+    (status_text::status(&overview), overview.ailments().is_empty())
+}
+
+#[test]
+fn zones_that_protect_nothing_are_not_called_well_and_hold_up_no_restart() {
+    let (text, _) = with_health(ClusterHealth { needed_zones: Some(Vec::new()), ..ClusterHealth::default() });
+    assert!(
+        text.contains("any one node may fail; any one zone may fail\n") && text.contains("All is well"),
+        "{text}"
+    );
+    let needed_zones = Some(vec!["east".to_owned()]);
+    let (text, is_healthy) = with_health(ClusterHealth { needed_zones, ..ClusterHealth::default() });
+    assert!(text.ends_with("stops if zone `east` fails: it takes three zones to survive one\n"), "{text}");
+    assert!(is_healthy && !text.contains("All is well"), "{text}");
+}
+
+#[test]
+fn a_cluster_is_not_healthy_while_a_node_cannot_be_spared() {
+    let (text, is_healthy) =
+        with_health(ClusterHealth { needed_nodes: vec![1, 2], ..ClusterHealth::default() });
+    assert!(!is_healthy && text.contains("these nodes must not fail: 1,2"), "{text}");
+}
+
+#[test]
+fn a_wrong_clock_and_an_old_backup_are_named() {
+    let mut health = ClusterHealth { backup_age_ms: Some(50 * 3_600_000), ..ClusterHealth::default() };
+    health.clocks.wrong.insert(2, 90_000);
+    let (text, _) = with_health(health);
+    for part in ["backup  50 h 0 min ago", "the clock of node 2 is ", "more than two days old"] {
+        assert!(text.contains(part) && !text.contains("All is well"), "{text}");
+    }
 }
 
 #[test]

@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use madang_cluster::{FormatView, Overview};
 
-use super::contact::{ContactError, ContactFlags, OperatorContact};
+use super::contact::{ContactFlags, OperatorContact};
 use super::{status_text, wait};
-use crate::cli::output::CommandEnd;
+use crate::cli::output::{CommandEnd, note};
+use crate::cli::time_limit::TimeLimit;
 use crate::http::ClusterReport;
 
 /// How often `--watch` refreshes.
@@ -21,9 +22,12 @@ pub(in crate::cli) struct StatusArgs {
     #[arg(long)]
     watch: bool,
 
-    /// Wait until the cluster is healthy, then exit with 0
+    /// Wait until the cluster is healthy, then exit with 0: now the next node may be restarted
     #[arg(long)]
     exit_when_healthy: bool,
+
+    #[command(flatten)]
+    limit: TimeLimit,
 
     /// Print one JSON object per refresh, for programs
     #[arg(long)]
@@ -45,7 +49,7 @@ enum ShowStatus {
 }
 
 pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
-    let StatusArgs { watch, exit_when_healthy, json, contact } = args;
+    let StatusArgs { watch, exit_when_healthy, limit, json, contact } = args;
     let mut contact = contact.open()?;
     let show = match (json, watch, std::io::stdout().is_terminal()) {
         (true, ..) => ShowStatus::Json,
@@ -57,15 +61,21 @@ pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
     if !watch && !exit_when_healthy {
         return wait(once(&mut contact, show));
     }
-    wait(async {
+    wait(limit.wait_for("the cluster is not healthy", async {
+        let mut said = String::new();
         loop {
-            let healthy = refresh(&mut contact, show).await?;
-            if healthy && exit_when_healthy {
+            let missing = refresh(&mut contact, show).await?;
+            if missing.is_empty() && exit_when_healthy {
                 return Ok(CommandEnd::Done);
+            }
+            if exit_when_healthy && missing != said && matches!(show, ShowStatus::AtTheEnd | ShowStatus::Json)
+            {
+                note(&format!("waiting: {missing}\n"));
+                said = missing;
             }
             tokio::time::sleep(LOOK_EVERY).await;
         }
-    })
+    }))
 }
 
 async fn once(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Result<CommandEnd> {
@@ -74,24 +84,24 @@ async fn once(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Result
     Ok(if overview.ailments().is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
 }
 
-/// One refresh. An unreachable cluster is shown and does not end the command. Returns whether the cluster is
-/// healthy.
-async fn refresh(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Result<bool> {
+/// One refresh. An unreachable cluster is shown and does not end the command. Returns what is wrong; nothing if
+/// the cluster is healthy.
+async fn refresh(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Result<String> {
     match contact.overview().await {
         Ok(overview) => {
-            let healthy = overview.ailments().is_empty();
-            if healthy || !matches!(show, ShowStatus::AtTheEnd) {
+            let ailments = overview.ailments();
+            if ailments.is_empty() || !matches!(show, ShowStatus::AtTheEnd) {
                 print(&shown(&overview, format(contact).await, show)?)?;
             }
-            Ok(healthy)
+            Ok(ailments.join("; "))
         }
-        Err(error @ (ContactError::NoAnswer { .. } | ContactError::Unavailable { .. })) => {
+        Err(error) if error.may_pass() => {
             match show {
                 ShowStatus::Screen => print(&format!("{CLEAR}{error}\n"))?,
                 ShowStatus::Text => print(&format!("{error}\n\n"))?,
                 ShowStatus::Json | ShowStatus::AtTheEnd => {}
             }
-            Ok(false)
+            Ok(error.to_string())
         }
         Err(error) => Err(error.into()),
     }

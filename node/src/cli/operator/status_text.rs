@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use madang_cluster::{FormatView, GroupView, Overview};
+use madang_cluster::{ClusterHealth, FormatView, GroupView, Overview};
 use madang_protocol::rooms::role::RoomKind;
 
 use super::tables::nodes;
@@ -20,7 +20,8 @@ pub(super) fn status(overview: &Overview) -> String {
     text.push_str(&nodes(overview));
     text.push('\n');
     let lines = [("shards", shards(overview)), ("moving", moving(overview)), ("lag", lag(overview))];
-    for (name, value) in lines {
+    let health = overview.health.iter().flat_map(health_lines);
+    for (name, value) in lines.into_iter().chain(health) {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{name:7} {value}");
     }
@@ -106,16 +107,49 @@ fn lag(overview: &Overview) -> String {
     }
 }
 
+fn health_lines(health: &ClusterHealth) -> Vec<(&'static str, String)> {
+    let nodes = match health.needed_nodes.as_slice() {
+        [] => "any one node may fail".to_owned(),
+        nodes => format!("these nodes must not fail: {}", join_ids(nodes)),
+    };
+    let zones = match health.needed_zones.as_deref() {
+        None => String::new(),
+        Some([]) => "; any one zone may fail".to_owned(),
+        Some(zones) => format!("; these zones must not fail: {}", zones.join(",")),
+    };
+    let backup = health
+        .backup_age_ms
+        .map_or_else(|| "none known".to_owned(), |age_ms| format!("{} ago", time(age_ms)));
+    let clocks = match health.clocks.wrong.len() {
+        0 => "none is known to be wrong".to_owned(),
+        _ => format!("wrong on nodes {}", join_ids(health.clocks.wrong.keys())),
+    };
+    vec![("spare", nodes + &zones), ("clocks", clocks), ("backup", backup)]
+}
+
 fn ailments(overview: &Overview) -> String {
-    let ailments = overview.ailments();
-    if ailments.is_empty() {
-        return "All is well.\n".to_owned();
+    let mut text = String::new();
+    for (heading, found) in [("Not well:", overview.ailments()), ("Look after:", overview.warnings())] {
+        if !found.is_empty() {
+            let _ = writeln!(text, "{heading}\n  - {}", found.join("\n  - "));
+        }
     }
-    let mut text = "Not well:\n".to_owned();
-    for ailment in ailments {
-        let _ = writeln!(text, "  - {ailment}");
+    let is_missing = |node: &u64| overview.nodes.iter().all(|view| view.node != *node || !view.reachable);
+    let is_lost = |group: &GroupView| {
+        let voters = if group.voters.is_empty() {
+            group.placed.iter().copied().collect()
+        } else {
+            group.voters.clone()
+        };
+        !voters.is_empty() && 2 * voters.iter().filter(|node| is_missing(node)).count() >= voters.len()
+    };
+    if overview.groups.iter().any(is_lost) {
+        text.push_str(
+            "A majority is missing: start these nodes. If they are gone for good, `madang recover` begins a new cluster\n\
+             with what the others have: see \"The majority is gone\" in docs/operating.md.\n",
+        );
     }
-    text
+    if text.is_empty() { "All is well.\n".to_owned() } else { text }
 }
 
 /// The name of a kind of room.

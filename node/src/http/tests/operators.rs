@@ -36,6 +36,7 @@ impl ClusterSource for OneNode {
             nodes: vec![node],
             groups: Vec::new(),
             tunables: Tunables::default(),
+            health: None,
         };
         Box::pin(ready(overview))
     }

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use madang_rules::meta::NodeState;
 
 use super::{LeaderReport, META, PlacementStep, PlanInput};
+use crate::placement::controller::majority::has_majority;
 
 /// Whether the group may start to copy itself to another node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -164,12 +165,10 @@ impl<'p> GroupPlan<'p> {
 
     /// The change of voters, if it is safe.
     fn set_voters(&self, voters: BTreeSet<u64>) -> Option<PlacementStep> {
-        let majority_of = |all: &BTreeSet<u64>, is: &dyn Fn(u64) -> bool| {
-            all.iter().filter(|node| is(**node)).count() > all.len() / 2
-        };
-        let is_reached = |node| self.sight.reaches(node);
-        let is_current = |node| self.sight.reaches(node) && self.is_caught_up(node);
-        let safe = majority_of(&self.report.voters, &is_reached) && majority_of(&voters, &is_current);
+        let is_reached = |node: u64| self.sight.reaches(node);
+        let reached = self.report.voters.iter().filter(|node| is_reached(**node)).count();
+        let safe = reached > self.report.voters.len() / 2
+            && has_majority(self.report, &voters, self.sight.lag_max(), is_reached);
         safe.then_some(PlacementStep::SetVoters {
             group: self.report.group,
             leader: self.report.leader,
@@ -186,8 +185,7 @@ impl<'p> GroupPlan<'p> {
     }
 
     fn is_caught_up(&self, node: u64) -> bool {
-        let lacks = self.report.behind.get(&node);
-        node == self.report.leader || lacks.is_some_and(|entries| *entries <= self.sight.lag_max())
+        self.report.is_caught_up(node, self.sight.lag_max())
     }
 
     /// Whether there are more voters than wanted.

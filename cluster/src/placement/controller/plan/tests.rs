@@ -1,5 +1,6 @@
 //! The planner by script, and against a model of a cluster (`world.rs`) that checks every step.
 
+mod majority;
 mod world;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -11,6 +11,8 @@ use madang_rules::rows::{MemoryBase, RowSet};
 
 use super::super::{LeaderReport, META, PlacementStep, plan, targets};
 use crate::placement::controller::absent_nodes::Absences;
+use crate::placement::controller::give_up::given_up;
+use crate::placement::controller::majority::Standing;
 
 /// How many entries a new copy is behind, and how many it receives in a round.
 const FRESH_LACKS: u64 = 1_000;
@@ -119,6 +121,47 @@ impl World {
         assert_eq!(joined, Ok(Reply::Joined { node: next }));
         self.run(MetaOp::NodeStarted { node: next, now: new_node(next, 100) });
         self.reachable.insert(next);
+    }
+
+    /// What a node gathers now: only leaders that can be reached report.
+    pub(super) fn standing(&self) -> Standing {
+        let mut reports = self.reports();
+        reports.retain(|_, report| self.reachable.contains(&report.leader));
+        Standing { meta: self.meta(), reachable: self.reachable.clone(), damaged: BTreeSet::new(), reports }
+    }
+
+    /// An operator removes a node, dead or alive. Answers whether it is done.
+    pub(super) fn remove(&mut self, node: u64) -> bool {
+        self.give_up(MetaOp::Remove { node })
+    }
+
+    /// A node's disk is swapped, and it starts again at its address. Answers whether it is taken in.
+    pub(super) fn replace(&mut self, node: u64) -> bool {
+        let meta = self.meta();
+        let Some(old) = meta.nodes.get(&node).filter(|_| meta.is_alive(node)) else { return false };
+        let new = NewNode { peer: old.peer.clone(), ..new_node(meta.next_node, 100) };
+        self.reachable.remove(&node);
+        let is_taken_in = self.give_up(MetaOp::Join { node: new.clone() });
+        if is_taken_in {
+            self.run(MetaOp::NodeStarted { node: meta.next_node, now: new });
+            self.reachable.insert(meta.next_node);
+        }
+        is_taken_in
+    }
+
+    fn give_up(&mut self, op: MetaOp) -> bool {
+        let Some(node) = given_up(&self.meta(), &op) else { return false };
+        let is_done = self.standing().groups_needing(&[node].into()).is_empty() && self.ask(op).is_ok();
+        if is_done {
+            self.reachable.remove(&node);
+        }
+        is_done
+    }
+
+    /// The groups of whose voters no majority is alive.
+    pub(super) fn without_majority(&self) -> BTreeSet<u16> {
+        let groups = self.groups.iter().filter(|(_, raft)| !raft.agrees(&self.reachable));
+        groups.map(|(group, _)| *group).collect()
     }
 
     pub(super) fn weigh(&mut self, node: u64, weight: u16) {

@@ -1,0 +1,127 @@
+//! Removes a node, or lets a newcomer replace the node at its address, unless a group needs that node for its majority.
+//!
+//! META's leader decides, one request at a time and never during a change of voters: two requests that are each safe may
+//! lose a group together.
+
+use std::time::Duration;
+
+use madang_rules::command::{MetaOp, Op, Outcome};
+use madang_rules::meta::{META_KEY, MetaRow};
+use tokio::time::Instant;
+
+use super::majority::{Standing, groups_in_words};
+use super::run::ControllerState;
+use crate::error::ClusterError;
+use crate::peers::group_statuses;
+use crate::peers::message::{PeerAnswer, PeerRequest};
+use crate::replication::known_leader::Leader;
+use crate::router::ClusterRouter;
+
+/// How long to wait before META's leader is asked again.
+const ASK_AGAIN_AFTER: Duration = Duration::from_millis(250);
+/// The first version of the protocol with [`PeerRequest::GiveUp`].
+const DECIDES_SINCE_PROTOCOL: u32 = 6;
+
+/// Proposes a `Remove` or a `Join`. Tries for `patience`, since groups elect leaders right after a node has died. Errors:
+/// `Unavailable` names the groups that need the node.
+pub(crate) async fn propose(
+    router: &ClusterRouter,
+    controller: &ControllerState,
+    op: MetaOp,
+    patience: Duration,
+) -> Result<Outcome, ClusterError> {
+    let deadline = Instant::now() + patience;
+    loop {
+        match ask_leader(router, controller, op.clone()).await {
+            Err(error) if error.may_pass() && Instant::now() < deadline => {
+                tokio::time::sleep(ASK_AGAIN_AFTER).await;
+            }
+            answer => return answer,
+        }
+    }
+}
+
+async fn ask_leader(
+    router: &ClusterRouter,
+    controller: &ControllerState,
+    op: MetaOp,
+) -> Result<Outcome, ClusterError> {
+    let row = router.meta.now();
+    let decides =
+        |node: u64| row.nodes.get(&node).is_some_and(|node| node.protocol >= DECIDES_SINCE_PROTOCOL);
+    match router.groups.get(0)?.leader_now() {
+        Leader::Here => decide(router, controller, op).await,
+        Leader::Node(leader) if decides(leader) => {
+            match router.peers.ask(leader, PeerRequest::GiveUp(op)).await? {
+                PeerAnswer::Proposed(outcome) => Ok(outcome),
+                other => Err(other.misfit()),
+            }
+        }
+        // Its release would not ask, so this node does.
+        Leader::Node(_) => {
+            let _turn = controller.turn.lock().await;
+            check(router, MetaRow::clone(&router.meta.now()), &op).await?;
+            router.propose_meta(op).await
+        }
+        Leader::Unknown => Err(ClusterError::Unavailable {
+            why: "META has no leader: most of its voters must run. If they are gone for good, see `madang recover`"
+                .to_owned(),
+        }),
+    }
+}
+
+/// Decides on META's leader. The command is not passed on to another leader, which may have decided something since.
+pub(crate) async fn decide(
+    router: &ClusterRouter,
+    controller: &ControllerState,
+    op: MetaOp,
+) -> Result<Outcome, ClusterError> {
+    let _turn = controller.turn.lock().await;
+    if !router.groups.leads_meta() {
+        return Err(ClusterError::NotLeader { leader: None });
+    }
+    check(router, applied_row(router)?, &op).await?;
+    let answer = router.groups.get(0)?.here()?.batcher.ask(router.stamped(Op::Meta(op)));
+    router.answered(answer).await
+}
+
+/// META's state with all that this node has applied, which the rest of the node hears of a moment later.
+pub(super) fn applied_row(router: &ClusterRouter) -> Result<MetaRow, ClusterError> {
+    let row = router.groups.get(0)?.here()?.group.state().load(META_KEY)?;
+    row.ok_or_else(|| ClusterError::Unavailable { why: "the cluster is being formed".to_owned() })
+}
+
+async fn check(router: &ClusterRouter, row: MetaRow, op: &MetaOp) -> Result<(), ClusterError> {
+    // META itself refuses to give up its only node.
+    let Some(node) = given_up(&row, op).filter(|_| row.alive().count() > 1) else { return Ok(()) };
+    let told = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node).await;
+    let groups = Standing::new(row, &told).groups_needing(&[node].into());
+    if groups.is_empty() {
+        return Ok(());
+    }
+    let advice = match op {
+        MetaOp::Join { .. } => "Start it with its old folder, or start the other nodes that are missing",
+        _ if told.contains_key(&node) => "It is alive: `madang leave` moves everything away first",
+        _ => "Start the other nodes that are missing",
+    };
+    let groups = groups_in_words(&groups);
+    Err(ClusterError::Unavailable {
+        why: format!(
+            "node {node} is not given up: without it {groups} would have no living majority. {advice}. If a majority \
+             is gone for good, see `madang recover`"
+        ),
+    })
+}
+
+/// The node that is gone after this command, and was not before.
+pub(super) fn given_up(row: &MetaRow, op: &MetaOp) -> Option<u64> {
+    match op {
+        MetaOp::Remove { node } => row.is_alive(*node).then_some(*node),
+        MetaOp::Join { node: new } if !new.peer.is_empty() => {
+            let mut nodes = row.alive();
+            let old = nodes.find(|(_, old)| old.peer == new.peer && old.incarnation != new.incarnation);
+            old.map(|(node, _)| node)
+        }
+        _ => None,
+    }
+}

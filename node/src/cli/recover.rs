@@ -1,0 +1,201 @@
+//! `madang recover`: writes what stopped nodes have into the empty data folder of a node, which then begins a new cluster.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, bail, ensure};
+use futures_util::TryStreamExt;
+use madang_bucket::{Bucket, BucketOptions};
+use madang_cluster::{RecoveredShard, Recovery};
+use madang_model::row::FileHash;
+use madang_storage::FileStore;
+
+use super::operator::wait;
+use super::output::{note, print};
+use super::settings::{SettingFlags, path};
+use crate::config::Config;
+use crate::serve::{bucket_options, open_stopped_node, open_stores};
+
+/// How much of a file is copied at once.
+const PIECE_BYTES: usize = 1 << 20;
+
+#[derive(Debug, clap::Args)]
+pub(super) struct RecoverArgs {
+    /// The data folders of the nodes that are left, or copies of them. The nodes must be stopped
+    #[arg(value_name = "FOLDER", required = true, value_parser = path())]
+    folders: Vec<PathBuf>,
+
+    /// Go on although none of the folders has some shards: their rooms and accounts are lost
+    #[arg(long)]
+    without_lost_shards: bool,
+
+    #[command(flatten)]
+    settings: SettingFlags,
+}
+
+pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
+    let config = args.settings.layers()?.load()?.config;
+    let data_dir = &config.node.data_dir;
+    let is_target = |folder: &PathBuf| {
+        folder.canonicalize().is_ok_and(|from| data_dir.canonicalize().is_ok_and(|to| from == to))
+    };
+    ensure!(
+        !args.folders.iter().any(is_target),
+        "{} is node.data_dir, into which the new cluster is written: move it away first, and name it there",
+        data_dir.display()
+    );
+    let stores = args.folders.iter().map(|folder| open_stopped_node(&config, folder));
+    let recovery = Recovery::open(&stores.collect::<anyhow::Result<Vec<_>>>()?)?;
+    let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
+    if let Some(lost) = lost.filter(|_| !args.without_lost_shards) {
+        bail!(
+            "none of these folders has {lost}; nothing was written. Name the folders of all nodes that are left, or \
+             restore a backup. `--without-lost-shards` goes on without those rooms and accounts"
+        );
+    }
+    wait(async {
+        note("copying the rows, then the uploaded files\n");
+        let (log, state) = open_stores(&config).await?;
+        let (restore, files) = recovery.write(log, state).await?;
+        let missing = copy_files(&config, &args.folders, recovery.cluster_id(), &files).await?;
+        restore.finish().await?;
+        print(&report(recovery.shards(), (files.len(), missing), data_dir))
+    })
+}
+
+/// Puts the uploaded files onto the node's disk, from the folders or from the old cluster's part of the store. Answers
+/// how many are in none of them.
+async fn copy_files(
+    config: &Config,
+    folders: &[PathBuf],
+    cluster: String,
+    wanted: &BTreeMap<FileHash, u64>,
+) -> anyhow::Result<usize> {
+    let files = FileStore::open(&config.node.data_dir.join("files"), config.files.disk_free_bytes_min)?;
+    let sources = folders.iter().map(|folder| FileStore::open(&folder.join("files"), 0));
+    let sources = sources.collect::<Result<Vec<_>, _>>()?;
+    let options = bucket_options(&config.files)?;
+    let bucket =
+        options.map(|options| Bucket::new(&BucketOptions { folder: cluster, ..options })).transpose()?;
+    let (path, mut missing) = (files.scratch().join("recovered"), 0);
+    for (hash, &bytes) in wanted {
+        files.check_space(bytes)?;
+        let mut is_there = false;
+        for source in sources.iter().map(FileSource::Folder).chain(bucket.iter().map(FileSource::Store)) {
+            let mut copy =
+                File::create(&path).with_context(|| format!("cannot create {}", path.display()))?;
+            is_there = source.copy(hash, bytes, &mut copy).await? && files.keep(&path)?.hash == *hash;
+            fs::remove_file(&path).with_context(|| format!("cannot remove {}", path.display()))?;
+            if is_there {
+                break;
+            }
+        }
+        missing += usize::from(!is_there);
+    }
+    Ok(missing)
+}
+
+/// Where an uploaded file may be.
+enum FileSource<'a> {
+    Folder(&'a FileStore),
+    Store(&'a Bucket),
+}
+
+impl FileSource<'_> {
+    /// Answers whether the file is there.
+    async fn copy(&self, hash: &FileHash, bytes: u64, to: &mut File) -> anyhow::Result<bool> {
+        match self {
+            Self::Folder(files) => {
+                for at in (0..bytes).step_by(PIECE_BYTES) {
+                    let Some(piece) = files.read(hash, at, PIECE_BYTES)? else { return Ok(false) };
+                    to.write_all(&piece)?;
+                }
+            }
+            Self::Store(bucket) => {
+                let Some(mut pieces) = bucket.read(&hash.to_string(), 0..bytes).await? else {
+                    return Ok(false);
+                };
+                while let Some(piece) = pieces.try_next().await? {
+                    to.write_all(&piece)?;
+                }
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// Names the shards of which something holds; `None`: there are none.
+fn shards_that(shards: &[RecoveredShard], holds: impl Fn(&RecoveredShard) -> bool) -> Option<String> {
+    let found = shards.iter().enumerate().filter(|(_, shard)| holds(shard));
+    let numbers: Vec<String> = found.map(|(number, _)| number.to_string()).collect();
+    match numbers.len() {
+        0 => None,
+        all if all == shards.len() => Some("all shards".to_owned()),
+        1 => Some(format!("shard {}", numbers.join(""))),
+        _ => Some(format!("shards {}", numbers.join(", "))),
+    }
+}
+
+fn report(shards: &[RecoveredShard], (files, missing): (usize, usize), data_dir: &Path) -> String {
+    let until = shards.iter().filter_map(|shard| match shard {
+        RecoveredShard::Until { last_ms } => {
+            jiff::Timestamp::from_millisecond(i64::try_from((*last_ms)?).ok()?).ok()
+        }
+        _ => None,
+    });
+    let until =
+        until.min().map(|at| format!(" after {}", at.strftime("%Y-%m-%d %H:%M:%S UTC"))).unwrap_or_default();
+    let lines = [
+        (shards_that(shards, |shard| *shard == RecoveredShard::Whole), "nothing is missing".to_owned()),
+        (
+            shards_that(shards, |shard| matches!(shard, RecoveredShard::Until { .. })),
+            format!("what only the other nodes stored{until} may be missing"),
+        ),
+        (
+            shards_that(shards, |shard| *shard == RecoveredShard::Damaged),
+            "taken from a damaged node: anything may be wrong or missing".to_owned(),
+        ),
+        (
+            shards_that(shards, |shard| *shard == RecoveredShard::Lost),
+            "lost, with all rooms and accounts".to_owned(),
+        ),
+    ];
+    let mut text = format!("A new cluster is written into {}.\n", data_dir.display());
+    for (shards, what) in lines {
+        if let Some(shards) = shards {
+            // Writing to a string does not fail.
+            let _ = writeln!(text, "  {shards}: {what}");
+        }
+    }
+    let _ = writeln!(text, "  uploaded files: {missing} of {files} are missing");
+    text + "Start this node, then those that join it, with empty folders. Everybody has to log in again.\n\
+            Never start a node of the old cluster again.\n"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_report_says_of_each_shard_what_may_be_missing() {
+        let until = |last_ms| RecoveredShard::Until { last_ms };
+        let shards = [
+            RecoveredShard::Whole,
+            until(Some(61_000)),
+            until(Some(5_000)),
+            until(None),
+            RecoveredShard::Lost,
+        ];
+        let text = report(&shards, (7, 2), Path::new("new"));
+        let expected = "\
+  shard 0: nothing is missing
+  shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
+  shard 4: lost, with all rooms and accounts
+  uploaded files: 2 of 7 are missing
+";
+        assert!(text.contains(expected), "{text}");
+    }
+}
