@@ -14,8 +14,9 @@ use tokio_util::sync::CancellationToken;
 use super::carrier::{Carrier, CarrierSide};
 use super::handshake::{
     HandshakeError, HandshakeFrame, HandshakeRefusal, LinkRequest, LinkTerms, QUESTION_BYTES_MAX,
-    prove_as_listener, read, refuse, write,
+    prove_as_listener, read, refuse, refuse_as_listener, write,
 };
+use super::local_user::SocketEnds;
 use super::run::{AgreedLink, run};
 use super::shared_state::LinksShared;
 use super::slot::{PeerSlot, SlotGuard};
@@ -79,8 +80,15 @@ async fn greet(shared: Arc<LinksShared>, stream: TcpStream, from: SocketAddr, pl
     }
 }
 
-async fn introduction(shared: &LinksShared, stream: TcpStream) -> Result<Purpose, HandshakeError> {
+async fn introduction(shared: &LinksShared, mut stream: TcpStream) -> Result<Purpose, HandshakeError> {
     stream.set_nodelay(true)?;
+    // Before the hello: whoever answers that still has the connection that was looked at.
+    if shared.goes_by_user()
+        && let Err(refusal) = SocketEnds::of(&stream)?.check_user().await
+    {
+        refuse_as_listener(&mut stream, &refusal).await?;
+        return Err(refusal.into());
+    }
     let mut caller = match &shared.tls {
         Some(tls) => tls.accept(stream).await?,
         None => Secured::plain(stream),

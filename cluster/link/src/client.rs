@@ -4,13 +4,12 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use super::dial::connect;
+use super::dial::meet;
 use super::error::LinkError;
-use super::handshake::{
-    HandshakeError, HandshakeFrame, QUESTION_BYTES_MAX, VERSION_OLDEST, prove_as_caller, read, write,
-};
+use super::handshake::{HandshakeError, HandshakeFrame, QUESTION_BYTES_MAX, VERSION_OLDEST, read, write};
 use super::options::LinkTls;
 use super::secret::ClusterSecret;
 use super::tls::{Secured, TlsEnds};
@@ -37,12 +36,15 @@ pub async fn ask(
 ) -> Result<Bytes, LinkError> {
     let tls = options.tls.as_ref().map(TlsEnds::load).transpose()?;
     let secret = options.secret.clone().unwrap_or_else(ClusterSecret::none);
-    send_request(&secret, tls.as_ref(), address, question, within).await
+    let met = async {
+        meet(TcpStream::connect(address).await?, (&secret, tls.as_ref()), address, VERSION_OLDEST).await
+    };
+    send_request(met, address, question, within).await
 }
 
+/// `met` connects and has both sides prove the secret.
 pub(super) async fn send_request(
-    secret: &ClusterSecret,
-    tls: Option<&TlsEnds>,
+    met: impl Future<Output = Result<(Secured, u32), HandshakeError>>,
     address: &str,
     question: Bytes,
     within: Duration,
@@ -51,21 +53,11 @@ pub(super) async fn send_request(
         return Err(LinkError::TooLarge { bytes: question.len(), limit_bytes: QUESTION_BYTES_MAX });
     }
     let conversation = async {
-        let mut reached = meet(secret, tls, address).await.map_err(|error| error.before(address))?;
+        let (mut reached, _) = met.await.map_err(|error| error.before(address))?;
         converse(&mut reached, question).await.map_err(|error| error.after(address))
     };
     let after_ms = u64::try_from(within.as_millis()).unwrap_or(u64::MAX);
     timeout(within, conversation).await.unwrap_or(Err(LinkError::Timeout { after_ms }))
-}
-
-async fn meet(
-    secret: &ClusterSecret,
-    tls: Option<&TlsEnds>,
-    address: &str,
-) -> Result<Secured, HandshakeError> {
-    let mut reached = connect(tls, address).await?;
-    prove_as_caller(&mut reached.connection, secret, &reached.binding, VERSION_OLDEST).await?;
-    Ok(reached)
 }
 
 async fn converse(reached: &mut Secured, question: Bytes) -> Result<Bytes, HandshakeError> {

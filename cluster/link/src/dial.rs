@@ -15,7 +15,9 @@ use super::handshake::{
     HandshakeError, HandshakeFrame, LinkRequest, LinkTerms, RetryHint, prove_as_caller, read, write,
 };
 use super::identity::{Lane, LinkIdentity, PeerAddress};
+use super::local_user::SocketEnds;
 use super::run::{AgreedLink, LinkOutcome, run};
+use super::secret::ClusterSecret;
 use super::shared_state::{KnownPeers, LinksShared};
 use super::tls::{Secured, TlsEnds};
 
@@ -168,9 +170,7 @@ async fn knock(
     address: &str,
     request: LinkRequest,
 ) -> Result<(Secured, LinkTerms, u32), HandshakeError> {
-    let mut reached = connect(shared.tls.as_ref(), address).await?;
-    let oldest = shared.version_needed();
-    let version = prove_as_caller(&mut reached.connection, &shared.secret, &reached.binding, oldest).await?;
+    let (mut reached, version) = meet_as_node(shared, address, shared.version_needed()).await?;
     write(&mut reached.connection, &HandshakeFrame::Link(request)).await?;
     match read(&mut reached.connection).await? {
         HandshakeFrame::Welcome(terms) => Ok((reached, terms, version)),
@@ -178,12 +178,34 @@ async fn knock(
     }
 }
 
-/// Connects to `host:port`, with TLS if configured.
-pub(super) async fn connect(tls: Option<&TlsEnds>, address: &str) -> Result<Secured, HandshakeError> {
+/// As [`meet`], and refuses a listener of another user where no secret tells that it is a node.
+pub(super) async fn meet_as_node(
+    shared: &LinksShared,
+    address: &str,
+    version_oldest: u32,
+) -> Result<(Secured, u32), HandshakeError> {
     let stream = TcpStream::connect(address).await?;
-    stream.set_nodelay(true)?;
-    match tls {
-        Some(tls) => tls.connect(stream, address).await,
-        None => Ok(Secured::plain(stream)),
+    let ends = SocketEnds::of(&stream)?;
+    let met = meet(stream, (&shared.secret, shared.tls.as_ref()), address, version_oldest).await?;
+    if shared.goes_by_user() {
+        ends.check_user().await?;
     }
+    Ok(met)
+}
+
+/// Both sides of a new connection to `host:port` prove the secret, by TLS if that is configured. Answers the newest
+/// common version too.
+pub(super) async fn meet(
+    stream: TcpStream,
+    (secret, tls): (&ClusterSecret, Option<&TlsEnds>),
+    address: &str,
+    version_oldest: u32,
+) -> Result<(Secured, u32), HandshakeError> {
+    stream.set_nodelay(true)?;
+    let mut reached = match tls {
+        Some(tls) => tls.connect(stream, address).await?,
+        None => Secured::plain(stream),
+    };
+    let version = prove_as_caller(&mut reached.connection, secret, &reached.binding, version_oldest).await?;
+    Ok((reached, version))
 }

@@ -28,7 +28,7 @@ mod wire;
 pub(super) use admission::admit;
 pub use frame::PROTOCOL_VERSION;
 pub(super) use frame::{HandshakeFrame, LinkRequest, LinkTerms, LinkToken, RetryHint, VERSION_OLDEST};
-pub(super) use introduction::{prove_as_caller, prove_as_listener};
+pub(super) use introduction::{prove_as_caller, prove_as_listener, refuse_as_listener};
 pub(super) use refusal::HandshakeRefusal;
 pub(super) use wire::{HandshakeError, QUESTION_BYTES_MAX, read, refuse, write};
 

@@ -12,8 +12,9 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 
 use super::accept::accept;
-use super::dial::adjust;
+use super::dial::{adjust, meet_as_node};
 use super::error::LinkError;
+use super::handshake::VERSION_OLDEST;
 use super::identity::{Lane, LinkIdentity, PeerAddress};
 use super::metrics::LinkMeters;
 use super::options::LinkOptions;
@@ -43,6 +44,9 @@ impl PeerLinks {
         let address = options.listen;
         let failed = |why: String| LinkError::Listen { address: address.to_string(), why };
         let shared = LinksShared::new(options, tls, door);
+        if shared.goes_by_user() && !cfg!(target_os = "linux") {
+            tracing::warn!("without a secret every user of this machine is an operator: set peer.secret");
+        }
         let listener = TcpListener::bind(address).await.map_err(|error| failed(error.to_string()))?;
         let local_addr = listener.local_addr().map_err(|error| failed(error.to_string()))?;
         shared.tasks.spawn_on(accept(Arc::clone(&shared), listener), &shared.runtime);
@@ -159,7 +163,8 @@ impl PeerLinks {
     /// # Errors
     /// As [`ask`](super::ask()).
     pub async fn ask(&self, address: &str, question: Bytes, within: Duration) -> Result<Bytes, LinkError> {
-        client::send_request(&self.shared.secret, self.shared.tls.as_ref(), address, question, within).await
+        client::send_request(meet_as_node(&self.shared, address, VERSION_OLDEST), address, question, within)
+            .await
     }
 
     /// The protocol version of the link to a peer. `None`: not linked.

@@ -14,7 +14,8 @@ pub struct LinkOptions {
     pub listen: SocketAddr,
     /// The `host:port` for other nodes.
     pub advertise: String,
-    /// The secret that all nodes of the cluster share. Without one, only loopback is allowed.
+    /// The secret that all nodes of the cluster share. Without one, only loopback is allowed, and on Linux only this user
+    /// and root.
     pub secret: Option<ClusterSecret>,
     /// Mutual TLS 1.3 for all connections.
     pub tls: Option<LinkTls>,
@@ -110,7 +111,8 @@ impl LinkOptions {
         Ok(())
     }
 
-    pub(super) fn secret(&self) -> ClusterSecret {
+    /// The secret, which may be empty.
+    pub fn secret(&self) -> ClusterSecret {
         self.secret.clone().unwrap_or_else(ClusterSecret::none)
     }
 

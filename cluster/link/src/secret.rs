@@ -25,6 +25,11 @@ impl ClusterSecret {
         self.0.is_empty()
     }
 
+    /// A key that only those can make who know both this secret and `key`.
+    pub fn mixed_with(&self, key: &[u8; 32]) -> [u8; 32] {
+        self.keyed(&[b"madang live key 1", key]).finalize().into_bytes().into()
+    }
+
     /// A keyed hash (HMAC-SHA256) of `parts`, each with its length, so that two different lists never have
     /// the same input.
     pub(super) fn keyed(&self, parts: &[&[u8]]) -> Hmac<Sha256> {

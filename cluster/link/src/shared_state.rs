@@ -65,6 +65,11 @@ pub(super) struct KnownPeers {
 }
 
 impl LinksShared {
+    /// Whether the handshake proves nothing, since there is neither a secret nor a certificate.
+    pub(super) fn goes_by_user(&self) -> bool {
+        self.secret.is_empty() && self.tls.is_none()
+    }
+
     pub(super) fn new(
         options: LinkOptions,
         tls: Option<TlsEnds>,

@@ -7,6 +7,7 @@ mod dev;
 mod log;
 mod open_files;
 mod operators;
+mod other_users;
 mod program;
 mod service_manager;
 mod settings;

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 /// The time limit of every wait, long enough for a busy machine.
 pub(crate) const LIMIT: Duration = Duration::from_secs(90);
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_madang");
+pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_madang");
 
 /// The output of a command and its exit code.
 pub(crate) struct Said {
@@ -31,7 +31,8 @@ pub(crate) fn confined(open_files: u32, folder: &Path, line: &[&str]) -> Command
     program("sh", folder, &[&["-c", &script, PROGRAM], line].concat())
 }
 
-fn program(name: &str, folder: &Path, line: &[&str]) -> Command {
+/// Any program, likewise.
+pub(crate) fn program(name: &str, folder: &Path, line: &[&str]) -> Command {
     let mut command = Command::new(name);
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("MADANG_")) {
         command.env_remove(name);

@@ -77,6 +77,21 @@ where
     Ok(spoken(&theirs))
 }
 
+/// The listener's side for a caller that is refused whatever it says.
+pub(crate) async fn refuse_as_listener<S>(
+    stream: &mut S,
+    refusal: &HandshakeRefusal,
+) -> Result<(), HandshakeError>
+where
+    S: AsyncRead + AsyncWrite + Unpin,
+{
+    read_magic(stream).await?;
+    read_bytes(stream, FRAME_BYTES_MAX).await?;
+    stream.write_all(&MAGIC).await?;
+    refuse(stream, refusal).await;
+    Ok(())
+}
+
 async fn refused<S>(stream: &mut S, refusal: HandshakeRefusal) -> Result<u32, HandshakeError>
 where
     S: AsyncWrite + Unpin,

@@ -10,6 +10,16 @@ pub(crate) enum HandshakeRefusal {
     #[error("the cluster secrets differ: set the same secret on every node")]
     WrongSecret,
     #[error(
+        "a node without a secret talks only to root and to its own user, {ours}, not to user {theirs}: run this as \
+         one of them, or set the same secret on every node and command"
+    )]
+    OtherUser { ours: u32, theirs: u32 },
+    #[error(
+        "a node without a secret talks only to root and to its own user, and cannot tell whose connection this is \
+         ({why}): set the same secret on every node and command"
+    )]
+    UnknownUser { why: String },
+    #[error(
         "protocol versions do not fit: yours are {oldest} to {newest}, this node's are {ours} to {}: upgrade the \
          older of the two, one release at a time",
         PROTOCOL_VERSION
@@ -82,6 +92,8 @@ impl HandshakeRefusal {
             | Self::Stopping
             | Self::AskTimeout { .. } => RetryHint::Soon,
             Self::WrongSecret
+            | Self::OtherUser { .. }
+            | Self::UnknownUser { .. }
             | Self::Version { .. }
             | Self::OldRelease { .. }
             | Self::OtherCluster { .. }
