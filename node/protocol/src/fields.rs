@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize, de};
 /// first.
 macro_rules! text_field {
     ($(#[doc = $doc:literal])* $name:ident, $min:literal, $max:literal) => {
-        text_field!($(#[doc = $doc])* $name, $min, $max, Ok::<_, String>);
+        text_field!($(#[doc = $doc])* $name, $min, $max, std::convert::identity);
     };
     ($(#[doc = $doc:literal])* $name:ident, $min:literal, $max:literal, $clean:expr) => {
         $(#[doc = $doc])*
@@ -31,7 +31,7 @@ macro_rules! text_field {
 
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-                let text = $clean(String::deserialize(from)?).map_err(de::Error::custom)?;
+                let text = $clean(String::deserialize(from)?);
                 let length = text.chars().count();
                 if ($min..=$max).contains(&length) {
                     Ok(Self(text))
@@ -44,16 +44,13 @@ macro_rules! text_field {
     };
 }
 
-/// Trims a name. A name has a single line and at least one visible character, or is empty.
-fn one_line(text: String) -> Result<String, &'static str> {
-    let name = unicode::trim(&text);
-    if name.chars().any(unicode::disturbs_layout) {
-        return Err("a name has no line breaks, control characters or marks that turn the direction of text");
-    }
-    if !name.is_empty() && !unicode::is_visible(name) {
-        return Err("nothing of this name can be seen");
-    }
-    Ok(name.to_owned())
+/// Makes a name one line without spaces around it, and empty if nothing of it can be seen. Nothing is refused for that:
+/// clients send back names that an earlier release has stored.
+fn one_line(text: String) -> String {
+    let blank = |c: char| if c.is_whitespace() && unicode::disturbs_layout(c) { ' ' } else { c };
+    let clean: String = text.chars().map(blank).filter(|c| !unicode::disturbs_layout(*c)).collect();
+    let name = unicode::trim(&clean);
+    if unicode::is_visible(name) { name.to_owned() } else { String::new() }
 }
 
 text_field!(
@@ -278,24 +275,22 @@ mod tests {
     fn a_name_is_one_line_of_which_something_can_be_seen() {
         let read =
             |name: &str| serde_json::from_value::<DisplayName>(json!(name)).map(DisplayName::into_string);
-        for (written, name) in
-            [("  민지 🌸\n", "민지 🌸"), ("\u{2068}민지\u{2069}", "민지"), ("❤\u{fe0f}", "❤\u{fe0f}")]
-        {
+        for (written, name) in [
+            ("  민지 🌸\n", "민지 🌸"),
+            ("\u{2068}민지\u{2069}", "민지"),
+            ("❤\u{fe0f}", "❤\u{fe0f}"),
+            ("민\n지", "민 지"),
+            ("널\0널", "널널"),
+            ("a\u{202e}b", "ab"),
+        ] {
             assert_eq!(read(written).unwrap(), name);
         }
-        for (bad, why) in [
-            ("   ", "1 to 64 characters"),
-            ("\u{3164}", "can be seen"),
-            ("민\n지", "no line breaks"),
-            ("널\0널", "control characters"),
-            ("a\u{202e}b", "direction"),
-        ] {
-            let error = read(bad).unwrap_err().to_string();
-            assert!(error.contains(why), "{bad:?}: {error}");
+        for unseen in ["   ", "\u{3164}"] {
+            let error = read(unseen).unwrap_err().to_string();
+            assert!(error.contains("1 to 64 characters"), "{unseen:?}: {error}");
+            // A room needs no title.
+            assert_eq!(serde_json::from_value::<Title>(json!(unseen)).unwrap().as_str(), "");
         }
-        // A room needs no title.
-        assert_eq!(serde_json::from_value::<Title>(json!("  ")).unwrap().as_str(), "");
-        assert!(serde_json::from_value::<Title>(json!("\u{3164}")).is_err());
     }
 
     #[test]

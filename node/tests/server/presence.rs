@@ -202,4 +202,14 @@ async fn an_end_in_the_past_is_refused_with_its_reason_and_a_length_needs_no_clo
     }
     let off = minji.ask("set_my_room", json!({ "room": room, "quiet_until_ms": 0 })).await;
     assert_eq!(off["my"]["quiet_until_ms"], 0);
+
+    // A client sends back what it has read, a moment too late.
+    let passed_ms = (now_s - 1) * 1_000;
+    let over =
+        minji.ask("set_my_room", json!({ "room": room, "quiet_until_ms": passed_ms, "pinned": true })).await;
+    assert_eq!(over["my"]["pinned"], true);
+    assert!(over["my"]["quiet_until_ms"].as_u64().unwrap() <= passed_ms, "{over}");
+    let over =
+        minji.ask("set_presence", json!({ "status": { "text": "회의", "expires_ms": passed_ms } })).await;
+    assert!(over["status"].is_null(), "{over}");
 }

@@ -65,15 +65,17 @@ impl Expiry {
     }
 }
 
-/// Refuses an end time from a client that lies in the past.
+/// Refuses an end time from a client that is in seconds. Any other that has passed means that it is over: clients send
+/// back what they have read.
 pub(crate) fn check_end(field: &str, end_ms: u64, now_ms: u64) -> Result<(), ServiceError> {
-    if end_ms > now_ms {
+    /// The years 2001 to 5138 in seconds. Read as milliseconds, they lie before 1974.
+    const IN_SECONDS: std::ops::Range<u64> = 1_000_000_000..100_000_000_000;
+    if !IN_SECONDS.contains(&end_ms) {
         return Ok(());
     }
-    // Times of these decades in seconds, read as milliseconds, lie in January 1970.
-    let looks = if end_ms.saturating_mul(1000) > now_ms / 2 { ", and this looks like seconds" } else { "" };
     let what = format!(
-        "field `{field}`: {end_ms} lies in the past; milliseconds since 1970 are wanted{looks} (now it is {now_ms})"
+        "field `{field}`: {end_ms} lies in the past; milliseconds since 1970 are wanted, and this looks like seconds \
+         (now it is {now_ms})"
     );
     Err(ServiceError::BadRequest { what })
 }
@@ -250,13 +252,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_end_in_the_past_is_refused_and_says_if_it_looks_like_seconds() {
+    fn an_end_is_refused_only_if_it_looks_like_seconds() {
         let now_ms = 1_797_730_000_000;
         let refused = |end_ms| check_end("expires_ms", end_ms, now_ms).map_err(|error| error.to_string());
-        assert_eq!(refused(now_ms + 1), Ok(()));
-        let past = "field `expires_ms`: 9 lies in the past; milliseconds since 1970 are wanted \
-                    (now it is 1797730000000)";
-        assert_eq!(refused(9), Err(past.to_owned()));
+        for end_ms in [0, 9, now_ms / 2, now_ms - 1_000, now_ms, now_ms + 1, u64::MAX] {
+            assert_eq!(refused(end_ms), Ok(()), "{end_ms}");
+        }
         for seconds in [1_797_729_000, 1_797_730_000, 1_797_731_000] {
             assert!(refused(seconds).unwrap_err().contains("looks like seconds"));
         }

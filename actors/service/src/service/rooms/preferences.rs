@@ -34,9 +34,7 @@ impl Service {
         let (quiet, quiet_for_ms) = match quiet {
             None => (None, None),
             Some(QuietPeriod::Until(until)) => {
-                if until != Until::OVER {
-                    check_end("quiet_until_ms", until.0, self.now_ms())?;
-                }
+                check_end("quiet_until_ms", until.0, self.now_ms())?;
                 (Some(until), None)
             }
             Some(QuietPeriod::For(time)) => {
