@@ -2,12 +2,13 @@
 //!
 //! There are three layers, and later ones win: the TOML file, the environment (`MADANG_HTTP__LISTEN`), and
 //! flags (`--http-listen`). The tables in [`section`] are the single source for defaults, range checks, `madang
-//! config print` and `docs/madang.toml`. Read [`section`] first, then [`load`] (with `file`, `variable` and
-//! `value`), [`check`] and [`print`].
+//! config print` and `docs/madang.toml`. Read [`section`] first, then [`load`] (with `file`, `variable`,
+//! `value` and `doubtful`), [`check`] and [`print`].
 
 pub(crate) mod address;
 mod check;
 mod choice;
+mod doubtful;
 pub mod error;
 mod file;
 #[doc(hidden)]

@@ -38,6 +38,7 @@ pub(super) fn run(action: Action) -> anyhow::Result<()> {
             let loaded = settings.layers()?.load()?;
             // Logging is needed for warnings, such as that of a certificate that expires soon.
             let _log = start_logging(&loaded.config.log, &loaded.config.traces)?;
+            loaded.warnings.iter().for_each(|caution| tracing::warn!("{caution}"));
             check(&loaded.config)?;
             setting_warnings(&loaded.config).into_iter().for_each(|caution| tracing::warn!("{caution}"));
             print(&format!("the settings are good ({})\n", loaded.summary()))

@@ -43,6 +43,7 @@ pub(super) fn run(args: ServeArgs) -> anyhow::Result<()> {
     let (log, _end) = start_logging(&loaded.config.log, &loaded.config.traces)?;
     let settings = loaded.summary();
     tracing::info!(version = env!("CARGO_PKG_VERSION"), settings, "madang starts");
+    loaded.warnings.iter().for_each(|caution| tracing::warn!("{caution}"));
     let (source, live) = LiveSource::new(layers, &loaded);
     let reread = live.clone();
     let on_hangup = Box::new(move || reload(&source, &reread, &log));

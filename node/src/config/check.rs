@@ -8,7 +8,7 @@ mod peer;
 use madang_model::id::UserId;
 
 use super::section::Config;
-use crate::content_filter::{ContentFilter, links};
+use crate::content_filter::ContentFilter;
 
 /// Space for the parts of a command other than the message's text.
 const COMMAND_BYTES: usize = 1024;
@@ -20,13 +20,9 @@ const HISTORY_PAGE_BYTES: usize = 256 * 1024;
 /// # Errors
 /// One sentence per violated rule; it names the settings.
 pub fn check(config: &Config) -> Result<(), Vec<String>> {
-    let Config { node, safety, http, limits, auth, raft, rooms, log, peer, files, jwt, openid, .. } = config;
+    let Config { safety, http, limits, auth, raft, rooms, log, peer, files, jwt, openid, .. } = config;
     let page = HISTORY_PAGE_BYTES + limits.text_bytes_max;
     let rules = [
-        (
-            !node.data_dir.as_os_str().is_empty(),
-            "node.data_dir is empty: name a folder, such as ./madang-data",
-        ),
         (
             limits.frame_bytes_max >= limits.text_bytes_max.saturating_add(COMMAND_BYTES),
             "limits.frame_bytes_max must be at least limits.text_bytes_max + 1024: a message has to fit \
@@ -70,8 +66,6 @@ pub fn check(config: &Config) -> Result<(), Vec<String>> {
             wrong.push(format!("safety.admins: `{name}` is no user id: {error}"));
         }
     }
-    let link_hosts = safety.link_hosts.iter().filter(|host| !host.trim().is_empty());
-    wrong.extend(link_hosts.filter_map(|host| links::parse_host(host).err()));
     if let Err(error) = ContentFilter::new(safety) {
         wrong.push(error.to_string());
     }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use config::{File, FileFormat, Value};
-use madang_text::TextError;
+use madang_text::{TextError, TextProblem};
 
 use super::error::ConfigError;
 
@@ -24,6 +24,8 @@ const LOOK_ALIKE: [(&str, &str); 3] = [
 pub(super) struct SettingsFile {
     pub(super) path: PathBuf,
     text: String,
+    /// What is doubtful about it.
+    pub(super) warning: Option<String>,
 }
 
 impl fmt::Debug for SettingsFile {
@@ -35,8 +37,20 @@ impl fmt::Debug for SettingsFile {
 impl SettingsFile {
     pub(super) fn read(path: &Path) -> Result<Self, ConfigError> {
         let unreadable = |error: TextError| ConfigError::Unreadable(error.to_string());
-        let text = madang_text::read(path, BYTES_MAX).map_err(unreadable)?;
-        Ok(Self { path: path.to_owned(), text })
+        // The name may be given without its end.
+        let with_end = path.with_added_extension("toml");
+        let path = if (!path.exists() || path.is_dir()) && with_end.is_file() { &with_end } else { path };
+        let bytes = madang_text::read_bytes(path, BYTES_MAX).map_err(unreadable)?;
+        let (text, warning) = match madang_text::decode(&bytes) {
+            Ok(text) => (text, None),
+            // Often it is only a comment.
+            Err(why @ TextProblem::NotUtf8 { .. }) => {
+                let warning = format!("{}: {why}. Until then such letters are lost", path.display());
+                (madang_text::decode_lossy(&bytes), Some(warning))
+            }
+            Err(why) => return Err(ConfigError::Unreadable(format!("{}: {why}", path.display()))),
+        };
+        Ok(Self { path: path.to_owned(), text, warning })
     }
 
     /// Whether the file is empty when it is read again, like a pipe.
@@ -106,7 +120,7 @@ mod tests {
     use super::*;
 
     fn file(text: &str) -> SettingsFile {
-        SettingsFile { path: "madang.toml".into(), text: text.to_owned() }
+        SettingsFile { path: "madang.toml".into(), text: text.to_owned(), warning: None }
     }
 
     #[test]

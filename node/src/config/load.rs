@@ -14,7 +14,7 @@ use super::unknown::UnknownKey;
 use super::value;
 use super::variable::Variable;
 use crate::config::error::{ConfigError, Origin};
-use crate::config::{unknown, variable};
+use crate::config::{doubtful, unknown, variable};
 
 /// A value from the command line. It may be a secret, so its `Debug` output only names the setting.
 #[derive(Clone)]
@@ -61,6 +61,8 @@ pub struct Loaded {
     pub origins: BTreeMap<&'static str, Origin>,
     /// The file that was read.
     pub file: Option<PathBuf>,
+    /// What was given in a doubtful way, and how it was taken.
+    pub warnings: Vec<String>,
     /// The contents of the file, if it cannot be read again.
     pub(super) pipe_contents: Option<SettingsFile>,
 }
@@ -93,31 +95,35 @@ impl Layers {
         }
         given.add_environment(&self.environment, &self.flags);
         given.add_flags(&self.flags);
-        let (config, origins) = given.resolve()?;
+        let mut warnings = std::mem::take(&mut given.warnings);
+        let (config, origins) = given.resolve(&mut warnings)?;
         check(&config).map_err(ConfigError::Invalid)?;
         Ok(Loaded {
             config,
             origins,
-            file: self.file,
+            file: file.as_ref().map(|file| file.path.clone()),
+            warnings,
             pipe_contents: file.filter(SettingsFile::can_be_read_once),
         })
     }
 }
 
-/// What the layers have set so far: for each setting the value of the last layer or its error, and all unknown
+/// What the layers have set so far: for each setting the value of the last layer, and all unknown
 /// keys.
 #[derive(Default)]
 struct CollectedSettings {
-    values: BTreeMap<&'static str, (&'static SettingInfo, Result<Value, String>, Origin)>,
+    values: BTreeMap<&'static str, (&'static SettingInfo, Value, Origin)>,
     unknown: Vec<UnknownKey>,
+    warnings: Vec<String>,
 }
 
 impl CollectedSettings {
     fn add_file(&mut self, file: &SettingsFile) -> Result<(), ConfigError> {
         let origin = Origin::File(file.path.clone());
+        self.warnings.extend(file.warning.clone());
         for (key, value) in leaves(file.values()?) {
             match Config::settings().find(|setting| setting.key == key) {
-                Some(setting) => self.add(setting, Ok(value), origin.clone()),
+                Some(setting) => self.add(setting, value, origin.clone()),
                 None => self.unknown.push(unknown::describe(&key, &origin, file.line_of(&key))),
             }
         }
@@ -130,10 +136,11 @@ impl CollectedSettings {
         for (name, text) in variables.iter().filter(is_set) {
             let origin = Origin::Variable(name.clone());
             match variable::read(name, text) {
-                Variable::Setting(setting) => self.add(setting, value::from_text(setting, text), origin),
+                Variable::Setting(setting) => self.add_text(setting, text, origin),
                 Variable::Unknown => {
                     self.unknown.push(unknown::describe(&variable::key(name), &origin, None))
                 }
+                Variable::Doubtful => self.ignore(name, &origin),
                 Variable::WithoutSection(setting) => meant.push((name, setting, origin)),
                 Variable::Foreign => {}
             }
@@ -142,33 +149,47 @@ impl CollectedSettings {
             // `peer.secret_file` also replaces `peer.secret`.
             let mut given = self.values.keys().copied().chain(flags.iter().map(|flag| flag.key));
             if !given.any(|key| key.starts_with(setting.key)) {
-                self.unknown.push(unknown::describe(&variable::key(name), &origin, None));
+                self.ignore(name, &origin);
             }
         }
+    }
+
+    /// Warns of a variable that may be a mistyped setting, or one of the operator's own script.
+    fn ignore(&mut self, name: &str, origin: &Origin) {
+        self.warnings.push(format!("ignored: {}", unknown::describe(&variable::key(name), origin, None)));
     }
 
     fn add_flags(&mut self, flags: &[Flag]) {
         for flag in flags {
             if let Some(setting) = Config::settings().find(|setting| setting.key == flag.key) {
-                self.add(setting, value::from_text(setting, &flag.value), Origin::Flag(flag.flag));
+                self.add_text(setting, &flag.value, Origin::Flag(flag.flag));
             }
         }
     }
 
-    fn add(&mut self, setting: &'static SettingInfo, value: Result<Value, String>, origin: Origin) {
+    fn add_text(&mut self, setting: &'static SettingInfo, text: &str, origin: Origin) {
+        let (value, doubt) = value::from_text(setting, text);
+        self.warnings.extend(doubt.map(|doubt| format!("{} {doubt} (from {origin})", setting.key)));
+        self.add(setting, value, origin);
+    }
+
+    fn add(&mut self, setting: &'static SettingInfo, value: Value, origin: Origin) {
         self.values.insert(setting.key, (setting, value, origin));
     }
 
     /// The settings, and the origins of those that are not defaults.
-    fn resolve(self) -> Result<(Config, BTreeMap<&'static str, Origin>), ConfigError> {
-        let Self { values, unknown } = self;
+    fn resolve(
+        self,
+        warnings: &mut Vec<String>,
+    ) -> Result<(Config, BTreeMap<&'static str, Origin>), ConfigError> {
+        let Self { values, unknown, .. } = self;
         if !unknown.is_empty() {
             return Err(ConfigError::UnknownKeys(unknown));
         }
         let (mut origins, mut wrong) = (BTreeMap::new(), Vec::new());
         let mut builder = config::Config::builder();
         for (key, (setting, value, origin)) in values {
-            match value.and_then(|value| value::convert(setting, value)) {
+            match value::convert(setting, doubtful::usable(key, value, warnings)) {
                 Ok(value) => builder = builder.set_override(key, value).map_err(invalid)?,
                 Err(reason) => wrong.push(format!("{key} {reason} (from {origin})")),
             }

@@ -6,35 +6,37 @@ use madang_text::trim;
 use super::setting::{SettingInfo, ValueShape};
 use super::{address, file, path};
 
-/// Reads a value from a flag or a variable, which are always texts.
-///
-/// # Errors
-/// What is wrong, as the end of a sentence that begins with the setting.
-pub(super) fn from_text(setting: &SettingInfo, text: &str) -> Result<Value, String> {
+/// Reads a value from a flag or a variable, which are always texts. Also answers what is doubtful about it, as the end of
+/// a sentence that begins with the setting.
+pub(super) fn from_text(setting: &SettingInfo, text: &str) -> (Value, Option<String>) {
     match setting.shape {
-        ValueShape::List(what) => list(text).map_err(|()| {
-            format!(
-                "must be a list of {what} such as `a,b` or `[\"a\", \"b\"]` (with its quotes), not `{text}`"
-            )
-        }),
+        ValueShape::List(what) => list(trim(text), what),
         // Spaces around a secret may be part of it; `serve` decides.
-        ValueShape::Secret => Ok(Value::from(text)),
-        _ => Ok(Value::from(trim(text))),
+        ValueShape::Secret => (Value::from(text), None),
+        _ => (Value::from(trim(text)), None),
     }
 }
 
-/// Parses a list: items separated by commas, or a TOML array. An IPv6 address may also begin with a bracket.
-fn list(text: &str) -> Result<Value, ()> {
-    let text = trim(text);
-    let in_brackets = text.strip_prefix('[');
+/// Parses a list: a TOML array, or else items separated by commas. An IPv6 address may also begin with a bracket.
+fn list(text: &str, what: &str) -> (Value, Option<String>) {
     let is_address =
         |inner: &str| inner.split(']').next().is_some_and(|ip| ip.parse::<std::net::Ipv6Addr>().is_ok());
-    if in_brackets.is_some_and(|inner| !is_address(inner)) {
-        let table = file::values(&format!("list = {text}")).map_err(drop)?.into_table().map_err(drop)?;
-        return table.get("list").filter(|_| table.len() == 1).cloned().ok_or(());
+    let is_like_array = text.strip_prefix('[').is_some_and(|inner| !is_address(inner));
+    if is_like_array && let Some(array) = array(text) {
+        return (array, None);
     }
     let items = text.split(',').map(trim).filter(|item| !item.is_empty());
-    Ok(Value::from(items.map(str::to_owned).collect::<Vec<_>>()))
+    let doubt = is_like_array.then(|| {
+        format!(
+            "is split at its commas, brackets included: `{text}` is no list of {what} like `[\"a\", \"b\"]`"
+        )
+    });
+    (Value::from(items.map(str::to_owned).collect::<Vec<_>>()), doubt)
+}
+
+fn array(text: &str) -> Option<Value> {
+    let table = file::values(&format!("list = {text}")).ok()?.into_table().ok()?;
+    table.get("list").filter(|_| table.len() == 1).cloned()
 }
 
 /// Converts a value to the form that the setting's type expects.

@@ -4,6 +4,11 @@ use super::section::Config;
 use super::setting::{Section, SettingInfo};
 
 const PREFIX: &str = "MADANG_";
+/// The sections of the first release. Scripts from then may have variables that begin like those that came later.
+const FIRST_SECTIONS: [&str; 15] = [
+    "auth", "drain", "http", "limits", "log", "node", "peer", "presence", "raft", "rooms", "safety",
+    "session", "shedding", "storage", "typing",
+];
 
 /// The meaning of a variable with the prefix `MADANG_`.
 #[derive(Debug, Clone, Copy)]
@@ -11,10 +16,12 @@ pub(super) enum Variable {
     /// A setting.
     Setting(&'static SettingInfo),
     /// Meant as a setting, but there is no such setting. The name contains a section separator, or begins with
-    /// a section's name and a single underscore.
+    /// the name of one of the first sections and a single underscore.
     Unknown,
-    /// The name of a setting without its section. Other programs may use such a variable, so it is only an
-    /// error if no layer sets the setting.
+    /// Begins with the name of a later section and a single underscore. It is ignored with a warning.
+    Doubtful,
+    /// The name of a setting without its section. Other programs may use such a variable, so it is
+    /// ignored: with a warning, if no layer sets the setting.
     WithoutSection(&'static SettingInfo),
     /// A variable of another program.
     Foreign,
@@ -25,9 +32,12 @@ pub(super) fn read(name: &str, value: &str) -> Variable {
         return Variable::Setting(setting);
     }
     let rest = name.strip_prefix(PREFIX).unwrap_or_default();
-    let begins = |section: &Section| rest.starts_with(&format!("{}_", section.name.to_uppercase()));
-    if rest.contains("__") || (Config::SECTIONS.iter().any(begins) && !is_service_link(name, value)) {
+    let begins = |section: &&Section| rest.starts_with(&format!("{}_", section.name.to_uppercase()));
+    if rest.contains("__") {
         return Variable::Unknown;
+    }
+    if let Some(section) = Config::SECTIONS.iter().find(begins).filter(|_| !is_service_link(name, value)) {
+        return if FIRST_SECTIONS.contains(&section.name) { Variable::Unknown } else { Variable::Doubtful };
     }
     match Config::settings().find(|setting| setting.name().eq_ignore_ascii_case(rest)) {
         Some(setting) => Variable::WithoutSection(setting),
@@ -57,6 +67,7 @@ mod tests {
             Variable::Setting(setting) => setting.key,
             Variable::WithoutSection(setting) => setting.name(),
             Variable::Unknown => "?",
+            Variable::Doubtful => "!",
             Variable::Foreign => "-",
         };
         for (name, value, expected) in [
@@ -65,6 +76,7 @@ mod tests {
             ("MADANG_HTP__LISTEN", "x", "?"),
             ("MADANG_DATA_DIR", "x", "data_dir"),
             ("MADANG_SEEDS", "x", "seeds"),
+            ("MADANG_FILES_DIR", "x", "!"),
             ("MADANG_BIN", "x", "-"),
             ("MADANG_CONFIG", "x", "-"),
             ("MADANG_HTTP_PORT", "tcp://10.0.0.1:7300", "-"),

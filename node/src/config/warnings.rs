@@ -1,9 +1,10 @@
-//! Warns about valid settings that make another limit unreachable. The node starts with them and logs the
+//! Warns about valid settings that have no effect or make another limit unreachable. The node starts with them and logs the
 //! warnings.
 
 use madang_bucket::BucketOptions;
 
 use super::section::Config;
+use crate::content_filter::links;
 
 /// The size of the response to a short command.
 const ANSWER_BYTES: usize = 512;
@@ -31,7 +32,9 @@ pub fn setting_warnings(config: &Config) -> Vec<String> {
             "files.s3_endpoint is without TLS, and not on this machine: whoever is in between can read the files",
         ),
     ];
-    rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| rule.to_owned()).collect()
+    let link_hosts = config.safety.link_hosts.iter().filter(|host| !host.trim().is_empty());
+    let ignored = link_hosts.filter_map(|host| Some(format!("ignored: {}", links::parse_host(host).err()?)));
+    rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| rule.to_owned()).chain(ignored).collect()
 }
 
 #[cfg(test)]

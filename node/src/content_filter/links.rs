@@ -12,7 +12,7 @@ pub(super) struct LinkFilter {
 
 impl LinkFilter {
     pub(super) fn new(settings: &Safety) -> Self {
-        // Invalid hosts are already refused when the settings are loaded.
+        // What is no host allows nothing; the start warns of it.
         let hosts = settings.link_hosts.iter().filter_map(|host| parse_host(host).ok()).collect();
         Self { rule: settings.links, hosts }
     }

@@ -11,6 +11,31 @@ fn saved(bytes: &[u8]) -> (tempfile::TempDir, PathBuf) {
     (dir, path)
 }
 
+/// The warnings about settings that are taken.
+fn warned(layers: Layers) -> String {
+    let loaded = layers.load().unwrap();
+    [loaded.warnings, setting_warnings(&loaded.config)].concat().join("\n")
+}
+
+#[test]
+fn what_the_first_release_took_is_taken_with_a_warning() {
+    for (name, value, said) in [
+        ("MADANG_ZONE", "a", "ignored: unknown setting `zone` in the environment variable MADANG_ZONE"),
+        ("MADANG_FILES_DIR", "/srv", "ignored: unknown setting `files_dir`"),
+        ("MADANG_JWT_KEY", "k", "ignored: unknown setting `jwt_key`"),
+        ("MADANG_SAFETY__LINK_HOSTS", "example.org/docs", "ignored: safety.link_hosts: `example.org/docs`"),
+        ("MADANG_HTTP__ALLOWED_ORIGINS", "https://a.example:port", "ignored: http.allowed_origins"),
+    ] {
+        let warnings = warned(layers(None, &[(name, value)], &[]));
+        assert!(warnings.contains(said), "{name}: {warnings}");
+    }
+    let origins = layers(None, &[], &[("http.allowed_origins", "https://a:99999,https://b")]).load().unwrap();
+    assert_eq!(origins.config.http.allowed_origins, ["https://b"]);
+    let (_dir, path) = file("[http]\nworkers = 3\n");
+    let loaded = layers(Some(path.with_extension("")), &[], &[]).load().unwrap();
+    assert_eq!((loaded.config.http.workers, loaded.file), (3, Some(path)));
+}
+
 #[test]
 fn a_file_is_read_however_it_was_saved() {
     let text = "\u{feff}[safety]\r\nwords = [\"바보\"]\r\n";
@@ -22,10 +47,10 @@ fn a_file_is_read_however_it_was_saved() {
 }
 
 #[test]
-fn a_file_that_is_no_text_is_refused_with_its_place() {
+fn a_file_that_is_no_text_is_named_with_its_place() {
     // The Korean word 바보 in the encoding that Windows uses in Korea.
     let (_dir, path) = saved(b"[safety]\nwords = [\"\xb9\xd9\xba\xb8\"]\n");
-    let said = refusal(layers(Some(path.clone()), &[], &[]));
+    let said = warned(layers(Some(path.clone()), &[], &[]));
     assert!(said.contains(&format!("{}: line 2 is not UTF-8", path.display())), "{said}");
 
     let dir = tempfile::tempdir().unwrap();
@@ -70,11 +95,8 @@ fn lists_are_taken_as_people_write_them() {
         layers(None, &[("MADANG_PEER__SEEDS", "[::1]:7400, a:7400,")], &[]).load().unwrap().config.peer.seeds;
     assert_eq!(seeds, ["[::1]:7400", "a:7400"]);
     for broken in ["[casino]", "[\"casino\",\"poker\"", "[\"casino\"]\nx = 1"] {
-        let said = refusal(layers(None, &[("MADANG_SAFETY__WORDS", broken)], &[]));
-        assert!(
-            said.contains("safety.words must be a list of words such as `a,b` or `[\"a\", \"b\"]`"),
-            "{said}"
-        );
+        let said = warned(layers(None, &[("MADANG_SAFETY__WORDS", broken)], &[]));
+        assert!(said.contains("safety.words is split at its commas, brackets included"), "{said}");
     }
 }
 
@@ -85,7 +107,9 @@ fn an_empty_variable_is_not_set() {
     let loaded = layers(Some(path), &empty, &[]).load().unwrap();
     assert_eq!(loaded.config.node.data_dir, Path::new("/srv/madang"));
     assert_eq!(loaded.origins.len(), 1);
-    assert!(refusal(layers(None, &[], &[("node.data_dir", "")])).contains("node.data_dir is empty"));
+    let here = layers(None, &[], &[("node.data_dir", "")]);
+    assert_eq!(here.clone().load().unwrap().config.node.data_dir, Path::new("."));
+    assert!(warned(here).contains("node.data_dir is empty"));
 }
 
 #[test]
@@ -95,12 +119,12 @@ fn a_variable_without_its_section_is_told_unless_the_setting_is_given() {
         ("MADANG_SEEDS", "`peer.seeds`? Its variable is MADANG_PEER__SEEDS"),
         ("MADANG_SECRET", "`peer.secret`? Its variable is MADANG_PEER__SECRET"),
     ] {
-        let said = refusal(layers(None, &[(name, "x")], &[]));
+        let said = warned(layers(None, &[(name, "x")], &[]));
         assert!(said.contains(&format!("{name}; did you mean {setting}")), "{said}");
     }
     // The user's own variable, for a script around the program.
-    layers(None, &[("MADANG_DATA_DIR", "/srv/x")], &[("node.data_dir", "/srv/x")]).load().unwrap();
-    layers(None, &[("MADANG_SECRET", "x"), ("MADANG_PEER__SECRET_FILE", "f")], &[]).load().unwrap();
+    assert_eq!(warned(layers(None, &[("MADANG_DATA_DIR", "/srv/x")], &[("node.data_dir", "/srv/x")])), "");
+    assert_eq!(warned(layers(None, &[("MADANG_SECRET", "x"), ("MADANG_PEER__SECRET_FILE", "f")], &[])), "");
 }
 
 #[test]
