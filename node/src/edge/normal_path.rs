@@ -8,7 +8,9 @@ use actix_web::http::uri::{PathAndQuery, Uri};
 
 /// Prefixes below which a path means the same with and without a slash at its end. Pages keep the slash: their
 /// links are relative to it.
-const WITHOUT_FOLDERS: [&str; 4] = ["/v1/", "/livez/", "/readyz/", "/metrics/"];
+const WITHOUT_FOLDERS: [&str; 3] = ["/v1/", "/livez/", "/readyz/"];
+/// A path that has no other spelling, since proxies close it by this one.
+pub(crate) const METRICS: &str = "/metrics";
 /// A page below `/v1/` that keeps its slash.
 const DOCS: &str = "/v1/docs/";
 
@@ -42,7 +44,7 @@ pub(crate) fn normal_path(path: &str) -> Cow<'_, str> {
     if has_no_folders && !merged.starts_with(DOCS) && merged.ends_with('/') {
         merged.pop();
     }
-    if merged == path { Cow::Borrowed(path) } else { Cow::Owned(merged) }
+    if merged == path || merged == METRICS { Cow::Borrowed(path) } else { Cow::Owned(merged) }
 }
 
 #[cfg(test)]
@@ -54,14 +56,16 @@ mod tests {
         for (path, expected) in [
             ("/v1/rooms/", "/v1/rooms"),
             ("//v1//rooms///", "/v1/rooms"),
-            ("/metrics/", "/metrics"),
+            ("/livez/", "/livez"),
             ("//", "/"),
             ("//v1/docs//", "/v1/docs/"),
             ("//cluster", "/cluster"),
         ] {
             assert_eq!(normal_path(path), expected, "{path}");
         }
-        for path in ["/", "/v1/rooms", "/v1/docs/", "/v1/docs", "/cluster/", "", "*"] {
+        for path in
+            ["/", "/v1/rooms", "/v1/docs/", "/v1/docs", "/cluster/", "", "*", "/metrics/", "//metrics"]
+        {
             assert!(matches!(normal_path(path), Cow::Borrowed(_)), "{path}");
         }
     }

@@ -1,12 +1,13 @@
 //! `/livez`, `/readyz` and `/metrics`.
 
 use actix_web::http::header::{self, Accept, Header, Quality};
-use actix_web::{HttpRequest, HttpResponse, web};
+use actix_web::{HttpRequest, HttpResponse, guard, web};
 use madang_protocol::{ApiError, ErrorKind};
 use serde_json::json;
 
 use super::problem;
 use super::state::HttpState;
+use crate::edge::normal_path::METRICS;
 use crate::telemetry::{Finding, Ready};
 
 /// The media types of the text formats for metrics.
@@ -17,10 +18,12 @@ const PROMETHEUS_TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
 const ASK_AGAIN_MS: u64 = 1_000;
 
 pub(super) fn routes(config: &mut web::ServiceConfig) {
+    // Routes are found after `%6d` was read as `m`.
+    let as_written = guard::fn_guard(|request| request.head().uri.path() == METRICS);
     config
         .service(web::resource("/livez").route(web::get().to(livez)))
         .service(web::resource("/readyz").route(web::get().to(readyz)))
-        .service(web::resource("/metrics").route(web::get().to(metrics)));
+        .service(web::resource(METRICS).guard(as_written).route(web::get().to(metrics)));
 }
 
 /// Reports only that the process answers, so that no orchestrator kills a node for lack of a quorum.

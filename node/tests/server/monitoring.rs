@@ -52,3 +52,13 @@ fn the_manual_says_of_each_alarm_what_to_do() {
     assert!(names.len() >= 10);
     assert_eq!(names, explained);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn metrics_have_one_path_which_a_proxy_can_close() {
+    let node = TestNode::start().await;
+    for (path, status) in
+        [("/metrics", 200), ("/metrics?a", 200), ("/metrics/", 404), ("//metrics", 404), ("/%6detrics", 404)]
+    {
+        assert_eq!(reqwest::get(node.url(path)).await.unwrap().status(), status, "{path}");
+    }
+}
