@@ -38,7 +38,7 @@ Version: $version
 Architecture: $arch
 Maintainer: madang maintainers <maintainers@users.noreply.github.com>
 Installed-Size: $(du -sk "$root" | cut -f1)
-Depends: adduser, $libraries
+Depends: adduser, ca-certificates, procps, $libraries
 Section: net
 Priority: optional
 Homepage: https://github.com/madang-chat/madang

@@ -17,6 +17,7 @@ cp "$1" "$try/madang.deb"
 cat > "$try/steps.sh" <<'STEPS'
 set -eux
 dpkg -i /opt/try/madang.deb
+for needed in ca-certificates procps; do dpkg-deb --field /opt/try/madang.deb Depends | grep -q "$needed"; done
 # The manual is there, and each program's page names its commands.
 for page in madang madang-serve madang-loadtest; do man -P cat "$page" > "/opt/try/$page.txt"; done
 grep -q 'madang-serve(1)' /opt/try/madang.txt
@@ -31,12 +32,22 @@ test "$(stat -c %U /var/lib/madang/state)" = madang
 
 # An upgrade lets the node run.
 pid=$(systemctl show --property=MainPID --value madang)
-dpkg -i /opt/try/madang.deb
+dpkg -i /opt/try/madang.deb > /opt/try/said
+grep -q 'running node goes on' /opt/try/said
 test "$(systemctl show --property=MainPID --value madang)" = "$pid"
 systemctl reload madang
 systemctl restart madang
 serves
 curl -sf http://127.0.0.1:7300/v1/login -H content-type:application/json -d '{"user":"minji","password":"correct-horse"}'
+
+# Removed, it stops; when the package returns, the next boot starts it again.
+dpkg --remove madang
+test "$(systemctl is-active madang)" = inactive
+dpkg -i /opt/try/madang.deb > /opt/try/said
+grep -q 'No node runs' /opt/try/said
+test "$(systemctl is-enabled madang)" = enabled
+systemctl start madang
+serves
 
 # Killed, it comes back.
 pid=$(systemctl show --property=MainPID --value madang)
@@ -58,6 +69,7 @@ until curl -sf http://127.0.0.1:80/readyz > /dev/null; do sleep 0.2; done
 
 dpkg --purge madang
 test ! -e /usr/bin/madang && test ! -e /etc/madang
+test ! -L /etc/systemd/system/multi-user.target.wants/madang.service
 test -d /var/lib/madang/state   # the data stays
 STEPS
 
