@@ -24,6 +24,7 @@ pub mod import;
 pub mod login_rate;
 pub mod nodes;
 pub mod operations;
+mod outgoing_http;
 pub mod public_http;
 pub mod push_services;
 pub mod rate_limit;

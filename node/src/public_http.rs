@@ -54,7 +54,7 @@ impl PublicHttp {
         redirects_max: usize,
     ) -> Result<Self, reqwest::Error> {
         let hosts = Arc::new(AllowedHosts::new(private_hosts));
-        let client = Client::builder()
+        let client = crate::outgoing_http::builder()
             .dns_resolver(PublicResolver(Arc::clone(&hosts)))
             .redirect(checked_redirects(Arc::clone(&hosts), redirects_max))
             .no_proxy()

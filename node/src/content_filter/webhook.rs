@@ -87,7 +87,8 @@ impl Webhook {
         }
         let timeout = Duration::from_millis(settings.hook_timeout_ms);
         // Redirects and proxies are not used: users' texts go only to the configured address.
-        let client = || reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy();
+        let client =
+            || crate::outgoing_http::builder().redirect(reqwest::redirect::Policy::none()).no_proxy();
         let anew = client().pool_max_idle_per_host(0).build()?;
         let client = client().pool_idle_timeout(IDLE_MAX).build()?;
         Ok(Self { client, anew, url, timeout, under_way: Semaphore::new(settings.hook_concurrency_max) })

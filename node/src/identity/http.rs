@@ -42,7 +42,7 @@ impl From<reqwest::Error> for ProviderError {
 
 /// A client for issuers. Errors: TLS cannot be set up.
 pub(super) fn client() -> Result<Client, reqwest::Error> {
-    Client::builder().redirect(Policy::limited(REDIRECTS_MAX)).timeout(ANSWER_TIMEOUT).build()
+    crate::outgoing_http::builder().redirect(Policy::limited(REDIRECTS_MAX)).timeout(ANSWER_TIMEOUT).build()
 }
 
 /// The body of a good answer.

@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use madang_service::notifications::PushOutcome;
-use reqwest::header::{HeaderMap, RETRY_AFTER};
+use reqwest::header::HeaderMap;
 use reqwest::{RequestBuilder, StatusCode};
 
 use crate::public_http::address_error;
@@ -94,19 +94,15 @@ fn no_answer(error: reqwest::Error) -> PushOutcome {
     if is_ours { refused(format!("{error:#}")) } else { later(None, format!("{error:#}")) }
 }
 
-/// `Retry-After` (RFC 9110, section 10.2.3): seconds or a date.
+/// How long the service asks to wait, up to a limit.
 fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
-    let value = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
-    let after = match value.parse() {
-        Ok(seconds) => Duration::from_secs(seconds),
-        Err(_) => httpdate::parse_http_date(value).ok()?.duration_since(now).unwrap_or_default(),
-    };
-    Some(after.min(WAIT_MAX))
+    Some(crate::outgoing_http::retry_after(headers, now)?.min(WAIT_MAX))
 }
 
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use reqwest::header::RETRY_AFTER;
 
     use super::*;
 

@@ -62,7 +62,7 @@ impl ApnsClient {
             }
         }
         let key = read_file("push.apns_key_file", &push.apns_key_file, TokenKey::es256_from_pem)?;
-        let http = Client::builder()
+        let http = crate::outgoing_http::builder()
             .http2_prior_knowledge()
             .http2_keep_alive_interval(PING_EVERY)
             .http2_keep_alive_while_idle(true)

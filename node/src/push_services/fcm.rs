@@ -85,7 +85,8 @@ impl FcmClient {
         })?;
         let mut messages = service_url("push.fcm_url", &push.fcm_url)?;
         messages.set_path(&format!("/v1/projects/{}/messages:send", account.project_id));
-        let http = Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy().build()?;
+        let http =
+            crate::outgoing_http::builder().redirect(reqwest::redirect::Policy::none()).no_proxy().build()?;
         Ok(Some(Self { http, messages, account, key, access: Mutex::new(None) }))
     }
 

@@ -38,7 +38,8 @@ impl PushWebhook {
         }
         let secret = read_file("push.webhook_secret_file", &push.webhook_secret_file, secret)?;
         let url = service_url("push.webhook_url", &push.webhook_url)?;
-        let http = Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy().build()?;
+        let http =
+            crate::outgoing_http::builder().redirect(reqwest::redirect::Policy::none()).no_proxy().build()?;
         Ok(Some(Self { http, url, secret: hmac::Key::new(hmac::HMAC_SHA256, &secret) }))
     }
 

@@ -2,28 +2,61 @@
 //!
 //! A span belongs to a trace if its target is [`TRACED`]. Spans that are taken too slowly are dropped.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use actix_web::HttpRequest;
 use madang_cluster::TRACED;
 use madang_protocol::{ApiError, Response};
-use opentelemetry::KeyValue;
 use opentelemetry::propagation::{Extractor, TextMapPropagator};
 use opentelemetry::trace::TracerProvider;
-use opentelemetry_otlp::{SpanExporter, WithExportConfig};
+use opentelemetry::{Key, KeyValue};
+use opentelemetry_otlp::{SpanExporter, WithExportConfig, WithHttpConfig};
 use opentelemetry_sdk::Resource;
+use opentelemetry_sdk::error::OTelSdkResult;
 use opentelemetry_sdk::propagation::TraceContextPropagator;
-use opentelemetry_sdk::trace::{Sampler, SdkTracerProvider};
+use opentelemetry_sdk::trace::{Sampler, SdkTracerProvider, SpanData};
+use parking_lot::Mutex;
 use tracing::{Instrument, Metadata, Span, Subscriber, field};
 use tracing_opentelemetry::OpenTelemetrySpanExt;
 use tracing_subscriber::Layer;
 use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::registry::LookupSpan;
+use url::Url;
 
 use crate::config::Traces;
+use crate::outgoing_http;
 
 /// How long a collector may take to answer.
 const TAKEN_WITHIN: Duration = Duration::from_secs(5);
+/// How often the log says that it does not take them.
+const WARNED_EVERY: Duration = Duration::from_secs(60);
+
+/// Sends spans, and says in the log if that fails.
+#[derive(Debug)]
+struct WarningExporter {
+    exporter: SpanExporter,
+    warned: Mutex<Option<Instant>>,
+}
+
+impl opentelemetry_sdk::trace::SpanExporter for WarningExporter {
+    async fn export(&self, batch: Vec<SpanData>) -> OTelSdkResult {
+        self.exporter.export(batch).await.inspect_err(|error| {
+            let mut warned = self.warned.lock();
+            if warned.is_none_or(|at| at.elapsed() >= WARNED_EVERY) {
+                *warned = Some(Instant::now());
+                tracing::warn!("traces are lost, since traces.collector_url does not take them: {error}");
+            }
+        })
+    }
+
+    fn shutdown_with_timeout(&self, timeout: Duration) -> OTelSdkResult {
+        self.exporter.shutdown_with_timeout(timeout)
+    }
+
+    fn set_resource(&mut self, resource: &Resource) {
+        self.exporter.set_resource(resource);
+    }
+}
 
 /// Sends what is left when it is dropped, if the collector takes it in time.
 #[derive(Debug)]
@@ -46,18 +79,15 @@ where
     }
     let exporter = SpanExporter::builder()
         .with_http()
-        .with_endpoint(&traces.collector_url)
+        .with_http_client(outgoing_http::blocking_builder().timeout(TAKEN_WITHIN).build()?)
+        .with_endpoint(endpoint(&traces.collector_url))
         .with_timeout(TAKEN_WITHIN)
         .build()?;
     let share = Sampler::TraceIdRatioBased(f64::from(traces.percent) / 100.0);
-    let resource = Resource::builder()
-        .with_service_name("madang")
-        .with_attribute(KeyValue::new("service.version", env!("CARGO_PKG_VERSION")))
-        .build();
     let provider = SdkTracerProvider::builder()
-        .with_batch_exporter(exporter)
+        .with_batch_exporter(WarningExporter { exporter, warned: Mutex::default() })
         .with_sampler(Sampler::ParentBased(Box::new(share)))
-        .with_resource(resource)
+        .with_resource(resource())
         .build();
     let sent = tracing_opentelemetry::layer()
         .with_location(false)
@@ -66,6 +96,27 @@ where
         .with_tracer(provider.tracer("madang"))
         .with_filter(filter_fn(is_traced));
     Ok(Some((sent, TracesEnd(provider))))
+}
+
+/// The collector's address, with the usual path if it has none.
+fn endpoint(address: &str) -> String {
+    match Url::parse(address) {
+        Ok(mut url) if url.path() == "/" => {
+            url.set_path("/v1/traces");
+            url.into()
+        }
+        _ => address.to_owned(),
+    }
+}
+
+/// Who sends the spans: `madang`, unless `OTEL_SERVICE_NAME` or `OTEL_RESOURCE_ATTRIBUTES` has a name.
+fn resource() -> Resource {
+    let given = || Resource::builder().build().get(&Key::new("service.name")).map(|name| name.to_string());
+    let name = std::env::var("OTEL_SERVICE_NAME").ok().filter(|name| !name.is_empty()).or_else(given);
+    let name =
+        name.filter(|name| !name.starts_with("unknown_service")).unwrap_or_else(|| "madang".to_owned());
+    let version = KeyValue::new("service.version", env!("CARGO_PKG_VERSION"));
+    Resource::builder().with_service_name(name).with_attribute(version).build()
 }
 
 /// Whether a span belongs to a trace.

@@ -1,8 +1,11 @@
-//! The settings file that the program finds by itself.
+//! The settings that the program finds by itself: in its folder, its environment and its machine.
+
+use std::path::Path;
+use std::process::Stdio;
 
 use tempfile::TempDir;
 
-use crate::program::madang;
+use crate::program::{Serving, madang};
 
 #[test]
 fn a_madang_toml_that_cannot_be_read_is_named_and_never_taken_for_none() {
@@ -24,4 +27,51 @@ fn a_madang_toml_that_cannot_be_read_is_named_and_never_taken_for_none() {
     std::os::unix::fs::symlink("gone.toml", &path).unwrap();
     let (code, error) = check(&folder);
     assert!(code == Some(2) && error.contains("madang.toml"), "a link to nothing: {code:?} {error}");
+}
+
+/// The log of a node that starts with these variables and flags, and is stopped.
+fn log_of_a_start(variables: &[(&str, &str)], flags: &[&str]) -> String {
+    let command = |folder: &Path, line: &[&str]| {
+        let mut command = madang(folder, line);
+        command.envs(variables.iter().copied());
+        command
+    };
+    let mut node = Serving::start_with(command, flags, Stdio::piped());
+    assert!(node.terminate().success());
+    node.log()
+}
+
+#[test]
+fn a_node_starts_with_the_variables_of_an_operators_script_and_names_them() {
+    let variables = [("MADANG_ZONE", "a"), ("MADANG_SECRET", "5ecret"), ("MADANG_FILES_DIR", "/srv")];
+    let log = log_of_a_start(&variables, &["--set", "safety.link_hosts=example.org/docs"]);
+    for named in ["MADANG_ZONE", "MADANG_SECRET", "MADANG_FILES_DIR", "example.org/docs"] {
+        assert!(log.lines().any(|line| line.contains("ignored") && line.contains(named)), "{named}: {log}");
+    }
+    assert!(!log.contains("5ecret"), "{log}");
+}
+
+#[test]
+fn a_node_starts_on_a_machine_that_trusts_no_authority() {
+    let empty = TempDir::new().unwrap();
+    let variables = [("SSL_CERT_FILE", "/dev/null"), ("SSL_CERT_DIR", empty.path().to_str().unwrap())];
+    // Each has a client of its own. They call a port of this test, where nobody answers.
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", silent.local_addr().unwrap());
+    let settings = [
+        "safety.web_previews=true".to_owned(),
+        "push.contact=operator@example.org".to_owned(),
+        "jwt.issuer=shop".to_owned(),
+        "jwt.audience=chat".to_owned(),
+        format!("jwt.keys_url={url}"),
+        format!("safety.hook_url={url}"),
+        format!("traces.collector_url={url}"),
+        format!("files.s3_endpoint={url}"),
+        "files.s3_bucket=b".to_owned(),
+        "files.s3_access_key=a".to_owned(),
+        "files.s3_secret_key=s".to_owned(),
+    ];
+    let flags: Vec<&str> = settings.iter().flat_map(|setting| ["--set", setting]).collect();
+    let log = log_of_a_start(&variables, &flags);
+    assert!(log.contains("install ca-certificates"), "{log}");
 }

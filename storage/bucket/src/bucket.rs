@@ -70,6 +70,8 @@ impl Bucket {
         }
         let client = ClientOptions::new()
             .with_allow_http(options.endpoint.starts_with("http://"))
+            // Without TLS it must also work on a machine that has none.
+            .with_no_system_certificates(options.endpoint.starts_with("http://"))
             .with_connect_timeout(CONNECTED_WITHIN)
             .with_read_timeout(SILENCE_MAX)
             // A large file to a slow client takes hours.

@@ -6,6 +6,8 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
+use madang_test_support::push_service::PushService as Refusing;
+use madang_test_support::wait_until;
 use madang_tests::node::Node;
 use madang_tests::people::{LIMIT, Person};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
@@ -91,4 +93,31 @@ async fn a_request_belongs_to_the_trace_of_its_caller_and_tells_nothing_that_peo
     assert_eq!(operation, "send");
     assert_eq!(below(&id).0, "room");
     assert!(node.stop().await.success());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_collector_is_asked_at_the_usual_path_under_the_given_name_and_its_refusal_is_in_the_log() {
+    for (variable, name) in [("", "madang"), ("yard-chat", "yard-chat")] {
+        let (mut collector, dir) = (Refusing::that_says(404).await, tempfile::tempdir().unwrap());
+        let url = collector.url("");
+        let settings = [
+            ("MADANG_TRACES__COLLECTOR_URL", url.as_str()),
+            ("MADANG_TRACES__PERCENT", "100"),
+            ("OTEL_SERVICE_NAME", variable),
+            ("OTEL_BSP_SCHEDULE_DELAY", "100"),
+        ];
+        let node = Node::start(dir.path(), &settings).await;
+        Person::sign_up(&node.url, "haru").await;
+        let request = collector.next().await;
+        assert_eq!(request.path, "/v1/traces");
+        let mut taken = ExportTraceServiceRequest::decode(request.body.as_slice()).unwrap();
+        let about = taken.resource_spans.remove(0).resource.unwrap().attributes;
+        let service = about.iter().find(|attribute| attribute.key == "service.name").unwrap();
+        assert!(format!("{:?}", service.value).contains(&format!("\"{name}\"")), "{service:?}");
+        wait_until("the log to say it", LIMIT, || node.log().contains("traces are lost")).await;
+        Person::sign_up(&node.url, "jun").await;
+        let (_, log) = node.stop_and_tell().await;
+        let warnings: Vec<&str> = log.lines().filter(|line| line.contains("traces are lost")).collect();
+        assert!(warnings.len() == 1 && warnings[0].contains("404"), "{warnings:?}");
+    }
 }

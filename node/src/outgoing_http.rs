@@ -1,0 +1,42 @@
+//! Where every HTTP client of the node begins, and what all of them read in answers.
+//!
+//! A client cannot be built with the system's authorities if the system has none. A node must start there all the same:
+//! it then trusts nobody, and only calls by https fail.
+
+use std::sync::LazyLock;
+use std::time::{Duration, SystemTime};
+
+use reqwest::header::{HeaderMap, RETRY_AFTER};
+use reqwest::{Client, ClientBuilder};
+
+static HAS_AUTHORITIES: LazyLock<bool> = LazyLock::new(|| Client::builder().build().is_ok());
+
+/// A client that trusts the system's authorities.
+pub(crate) fn builder() -> ClientBuilder {
+    if *HAS_AUTHORITIES { Client::builder() } else { Client::builder().tls_certs_only([]) }
+}
+
+/// The same for a thread without a runtime.
+pub(crate) fn blocking_builder() -> reqwest::blocking::ClientBuilder {
+    let builder = reqwest::blocking::Client::builder();
+    if *HAS_AUTHORITIES { builder } else { builder.tls_certs_only([]) }
+}
+
+/// Says in the log if no call by https can work.
+pub(crate) fn warn_without_authorities() {
+    if !*HAS_AUTHORITIES {
+        tracing::warn!(
+            "this machine has no certificates of authorities, so every call to an https address fails: install \
+             ca-certificates or set SSL_CERT_FILE, then restart the node"
+        );
+    }
+}
+
+/// `Retry-After` (RFC 9110, section 10.2.3): seconds or a date.
+pub(crate) fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
+    let value = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
+    Some(match value.parse() {
+        Ok(seconds) => Duration::from_secs(seconds),
+        Err(_) => httpdate::parse_http_date(value).ok()?.duration_since(now).unwrap_or_default(),
+    })
+}
