@@ -4,6 +4,8 @@
 //! Methods that run consensus return boxed futures. The body of an `async fn` would be compiled in each crate
 //! that calls it, and all of consensus with it.
 
+mod live_key;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
 use std::sync::Arc;

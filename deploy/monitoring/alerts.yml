@@ -103,7 +103,11 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} has no room for more clients" }
       - alert: MadangCertificateEnds
-        expr: madang_tls_certificate_end_timestamp_seconds > 0 and madang_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
+        # Certificates are renewed when a third of their time is left, however short it is.
+        expr: >-
+          (madang_tls_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
+          unless madang_tls_certificate_end_timestamp_seconds - time()
+          > (madang_tls_certificate_end_timestamp_seconds - madang_tls_certificate_start_timestamp_seconds) / 6
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "the certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}" }

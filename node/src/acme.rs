@@ -1,11 +1,12 @@
 //! The certificate for clients that the cluster orders and renews by itself, by ACME (RFC 8555).
 //!
 //! The node that leads META orders it, and META gives it to all nodes. No private key is stored or sent: every node
-//! derives those of the certificate and of the account at the authority from the cluster's secret. So every node can
-//! also answer the authority's questions (HTTP-01) about any order, whoever made it.
+//! derives those of the certificate and of the account at the authority from the cluster's live key, which
+//! is in no backup. So every node can also answer the authority's questions (HTTP-01) about any order, whoever made it.
 //!
-//! Reading order: `keys`, `schedule` (when to order), `order` with `http`, `challenge` (port 80), then this file.
+//! Reading order: `keys`, `schedule` (when to order), `order` with `http` and `advice`, `challenge` (port 80), then this file.
 
+mod advice;
 mod challenge;
 mod http;
 mod keys;
@@ -16,7 +17,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use madang_cluster::Cluster;
-use madang_rules::meta::{ClusterKey, MetaRow, SharedCertificate};
+use madang_rules::meta::{CertificateOrder, ClusterKey, MetaRow, SharedCertificate};
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Http;
@@ -42,8 +43,12 @@ pub(crate) struct CertificateRenewal {
     authority: CertificateAuthority,
     names: Vec<String>,
     schedule: OrderSchedule,
-    /// The certificate that this node uses.
+    /// The newest certificate of META that this node has tried.
+    tried: Option<SharedCertificate>,
+    /// The same, if this node uses it.
     used: Option<SharedCertificate>,
+    /// How often operators had asked for a new one at the last look.
+    requests: u64,
 }
 
 impl CertificateRenewal {
@@ -61,7 +66,9 @@ impl CertificateRenewal {
             authority: CertificateAuthority::new(http)?,
             names: http.acme_names.clone(),
             schedule: OrderSchedule::default(),
+            tried: None,
             used: None,
+            requests: 0,
         };
         renewal.follow_meta();
         Ok(Some(renewal))
@@ -77,38 +84,86 @@ impl CertificateRenewal {
                 () = tokio::time::sleep(LOOK_EVERY) => {}
             }
             self.follow_meta();
-            let is_due = self.schedule.due(self.in_force()) <= now();
-            let secret = self.meta().key.clone().filter(|_| is_due && self.cluster.leads_meta());
-            let Some(secret) = secret else { continue };
-            tokio::select! {
-                () = stop.cancelled() => return,
-                () = self.renew(&secret) => {}
+            if self.cluster.leads_meta() {
+                tokio::select! {
+                    () = stop.cancelled() => return,
+                    () = self.look() => {}
+                }
             }
         }
     }
 
-    /// When the certificate in force is valid. `None`: there is none for these names.
-    fn in_force(&self) -> Option<std::ops::Range<u64>> {
-        let is_wanted = self.used.as_ref().is_some_and(|used| used.names == self.names);
-        is_wanted.then(|| self.tls.valid())
-    }
-
-    async fn renew(&mut self, secret: &ClusterKey) {
-        tracing::info!(names = ?self.names, "ordering a certificate for clients");
-        match self.order(secret).await {
-            Ok(()) => self.schedule.succeeded(),
+    /// Asks for advice and orders, each if it is due.
+    async fn look(&mut self) {
+        let meta = self.meta();
+        if std::mem::replace(&mut self.requests, meta.certificate_requests) != meta.certificate_requests {
+            self.schedule.requested();
+        }
+        let in_force = self.used.clone().filter(|used| self.is_wanted(used, &meta));
+        if let Some(certificate) = in_force.as_ref().filter(|_| self.schedule.wants_advice(now())) {
+            let advice = self.authority.advice(&certificate.chain).await.unwrap_or_else(|error| {
+                tracing::warn!(
+                    "the authority does not say when to renew the certificate for clients: {error}"
+                );
+                None
+            });
+            self.schedule.asked(advice, now(), rand::random());
+        }
+        if self.schedule.due(in_force.as_ref().map(|_| self.tls.valid())) > now() {
+            return;
+        }
+        let Some((secret, order)) = self.next_order(&meta) else { return };
+        tracing::info!(names = ?self.names, directory = self.authority.directory(), "ordering a certificate for clients");
+        let replaced =
+            in_force.filter(|_| self.schedule.names_replaced()).map(|certificate| certificate.chain);
+        let ordered = self.order(&secret, order, replaced.as_deref()).await;
+        let wanted_pause = self.authority.take_wanted_pause();
+        match ordered {
+            Ok(()) => self.schedule.succeeded(now()),
             Err(error) => {
-                let pause = self.schedule.failed(now());
+                let pause = self.schedule.failed(now(), wanted_pause);
                 tracing::error!("no certificate for clients: {error}. The next try is in {pause} seconds");
             }
         }
     }
 
-    async fn order(&self, secret: &ClusterKey) -> Result<(), AcmeError> {
-        let keys = AcmeKeys::derive(secret).ok_or(AcmeError::Keys)?;
-        let ordered = self.authority.order(&keys, &self.names);
+    /// Whether a certificate is what settings and operators ask for. One from before the live key is not: backups have
+    /// its private key, and its authority is unknown.
+    fn is_wanted(&self, certificate: &SharedCertificate, meta: &MetaRow) -> bool {
+        let is_as_asked = |order: &CertificateOrder| {
+            order.directory == self.authority.directory() && order.requests == meta.certificate_requests
+        };
+        certificate.names == self.names
+            && certificate.order.as_ref().map_or(meta.live_key.is_none(), is_as_asked)
+    }
+
+    /// The secret for the next order, and what META notes of it. `None`: the secret is still to come.
+    fn next_order(&self, meta: &MetaRow) -> Option<(ClusterKey, Option<CertificateOrder>)> {
+        if meta.format_version() < MetaRow::LIVE_KEY_SINCE_FORMAT {
+            return Some((meta.key.clone()?, None));
+        }
+        let before = meta.certificate.as_ref().and_then(|certificate| certificate.order.as_ref());
+        let order = CertificateOrder {
+            directory: self.authority.directory().to_owned(),
+            number: before.map_or(1, |before| before.number.wrapping_add(1)),
+            requests: meta.certificate_requests,
+        };
+        Some((self.cluster.live_key()?, Some(order)))
+    }
+
+    async fn order(
+        &self,
+        secret: &ClusterKey,
+        order: Option<CertificateOrder>,
+        replaced: Option<&str>,
+    ) -> Result<(), AcmeError> {
+        let keys = AcmeKeys::derive(secret, order.as_ref()).ok_or(AcmeError::Keys)?;
+        let ordered = self.authority.order(&keys, &self.names, replaced);
         let chain = tokio::time::timeout(ORDER_TIMEOUT, ordered).await.map_err(|_| AcmeError::Timeout)??;
-        let certificate = SharedCertificate { names: self.names.clone(), chain };
+        // One that no node can use would be ordered again without a pause.
+        Tls::check_issued(&chain, keys.certificate())
+            .map_err(|error| AcmeError::Answer(error.to_string()))?;
+        let certificate = SharedCertificate { names: self.names.clone(), chain, order };
         match self.cluster.share_certificate(certificate.clone()).await {
             Ok(Ok(_)) => {}
             Ok(Err(refusal)) => return Err(AcmeError::Shared(refusal.to_string())),
@@ -124,15 +179,23 @@ impl CertificateRenewal {
     /// Uses the certificate that META has, if it is another one.
     fn follow_meta(&mut self) {
         let meta = self.meta();
-        let (Some(secret), Some(certificate)) = (&meta.key, &meta.certificate) else { return };
-        if self.used.as_ref() == Some(certificate) {
+        let Some(certificate) = meta.certificate.as_ref().filter(|_| meta.certificate != self.tried) else {
             return;
+        };
+        let secret = if certificate.order.is_some() { self.cluster.live_key() } else { meta.key.clone() };
+        let Some(keys) = secret.and_then(|secret| AcmeKeys::derive(&secret, certificate.order.as_ref()))
+        else {
+            return;
+        };
+        self.tried = Some(certificate.clone());
+        self.schedule.forget_advice();
+        let used = self.tls.use_issued(&certificate.chain, keys.certificate());
+        if let Err(error) = &used {
+            tracing::warn!(
+                "{error}. That is so after a restore and after a change of peer.secret: a new one is ordered"
+            );
         }
-        let Some(keys) = AcmeKeys::derive(secret) else { return };
-        match self.tls.use_issued(&certificate.chain, keys.certificate()) {
-            Ok(()) => self.used = Some(certificate.clone()),
-            Err(error) => tracing::error!("{error}"),
-        }
+        self.used = used.is_ok().then(|| certificate.clone());
     }
 
     fn meta(&self) -> Arc<MetaRow> {

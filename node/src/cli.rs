@@ -79,6 +79,8 @@ enum CliCommand {
     /// Show which nodes an upgrade still waits for; `--finish`: complete it, which makes a downgrade
     /// impossible.
     Upgrade(operator::upgrade::UpgradeArgs),
+    /// Order a new certificate for clients now (http.acme_names), with a new key.
+    RenewCertificate(operator::contact::ContactFlags),
     /// Copy everything that the running cluster has into a folder.
     Backup(backup::BackupArgs),
     /// Read a whole backup and say what is wrong with it; needs no cluster.
@@ -136,6 +138,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Tune(args) => operator::tune::run(args),
         CliCommand::Clock(args) => operator::clock::run(args),
         CliCommand::Upgrade(args) => operator::upgrade::run(args),
+        CliCommand::RenewCertificate(contact) => operator::certificate::run(contact),
         CliCommand::Backup(args) => backup::back_up(args),
         CliCommand::Verify(args) => backup::verify(args),
         CliCommand::Restore(args) => backup::restore(args),

@@ -16,3 +16,6 @@ pub use password::{Checked, PasswordError, PasswordForm, PasswordOptions, Passwo
 pub use stream_ticket::{STREAM_TICKET_MS, SignedTicket};
 pub use token::{SessionToken, TokenError};
 pub use web_picture_address::WebPictureAddress;
+
+/// How far the clock of the node that signed something may be ahead of that of the node that checks it.
+const CLOCKS_DIFFER_MS: u64 = 5_000;

@@ -22,6 +22,7 @@ pub mod operators;
 pub(crate) mod people;
 pub(crate) mod readers;
 pub(crate) mod rooms;
+mod signing_keys;
 pub(crate) mod staff;
 mod views;
 

@@ -1,6 +1,6 @@
 //! The state machine of META: the identity of the cluster, its nodes, and which nodes hold which shard.
 //!
-//! `row.rs` holds the state and the queries on it; `cluster_key.rs` is a secret for all nodes, and
+//! `row.rs` holds the state and the queries on it; `cluster_key.rs` and `live_key.rs` are secrets for all nodes, and
 //! `shared_certificate.rs` their certificate for clients; `heat.rs`, `shed.rs` and `joins.rs` hold the limits for busy
 //! rooms, `retention.rs` those for old messages; `tunable.rs` has names and bounds of all tunable settings, `tuning.rs`
 //! who changed them, `first_tunables.rs` their values in a new cluster;
@@ -15,6 +15,7 @@ mod cluster_key;
 mod first_tunables;
 mod heat;
 mod joins;
+mod live_key;
 mod node;
 mod origin;
 mod placement;
@@ -33,10 +34,11 @@ use madang_model::row::table;
 pub use cluster_key::ClusterKey;
 pub use heat::HeatLimits;
 pub use joins::JoinLimits;
+pub use live_key::LiveKey;
 pub use origin::ClusterOrigin;
 pub use retention::RetentionLimits;
 pub use row::{META_KEY, MetaRow, NodeRow, NodeState, Tunables};
-pub use shared_certificate::SharedCertificate;
+pub use shared_certificate::{CertificateOrder, SharedCertificate};
 pub use shed::ShedLimits;
 pub use tunable::{TUNABLES, Tunable, TuneError};
 pub use tuning::TuningChange;
@@ -93,6 +95,11 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::RaiseMachineVersion { to } => raise(&mut row, *to)?,
         MetaOp::SwitchFormat { to } => switch_format(&mut row, *to)?,
         MetaOp::SetKey { key } => drop(row.key.get_or_insert_with(|| key.clone())),
+        MetaOp::SetLiveKey { key, older_for_ms } => {
+            let older_until_ms = if *older_for_ms == 0 { 0 } else { at_ms.saturating_add(*older_for_ms) };
+            row.live_key.get_or_insert_with(|| LiveKey { key: key.clone(), older_until_ms });
+        }
+        MetaOp::RequestCertificate => row.certificate_requests = row.certificate_requests.wrapping_add(1),
         MetaOp::SetCertificate { certificate } => set_certificate(&mut row, certificate)?,
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
@@ -128,6 +135,8 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         tuned: Vec::new(),
         backed_up_ms: None,
         origin: None,
+        live_key: None,
+        certificate_requests: 0,
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {

@@ -1,9 +1,10 @@
 //! What a backup and a restored cluster keep of a row: nobody is logged in, and what waited to be sent to devices is not
-//! sent, since it may have been. Effects between shards stay.
+//! sent, since it may have been. META's live key is left out too. Effects between shards stay.
 
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, table};
+use madang_rules::meta::{META_KEY, MetaRow};
 
 /// The value that is kept of a row; `None`: nothing. The tokens of bots are sessions too. `key` begins with the table.
 pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
@@ -15,6 +16,7 @@ pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageErr
             NotificationSettingsRow { devices: Vec::new(), ..row }.encode()?
         }
         Some(table::PUSH_DUE) => PushDueRow { due_ms: 0, ..PushDueRow::decode(&value)? }.encode()?,
+        Some(table::SHARD) if key.get(1..) == Some(META_KEY) => MetaRow::decode(&value)?.without_live_key().encode()?,
         _ => return Ok(Some(value)),
     };
     Ok(Some(row.into()))

@@ -77,6 +77,8 @@ mod tests {
             tuned: Vec::new(),
             backed_up_ms: None,
             origin: None,
+            live_key: None,
+            certificate_requests: 0,
         }
     }
 

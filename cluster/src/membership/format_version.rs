@@ -45,10 +45,16 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
     }
 }
 
-/// A key for a cluster that was formed by a release without one.
+/// A key for a cluster that was formed by a release without it, or began with a backup.
 fn missing_key(row: &MetaRow) -> Option<MetaOp> {
-    let is_missing = row.key.is_none() && row.format_version() >= MetaRow::KEY_SINCE_FORMAT;
-    is_missing.then(|| MetaOp::SetKey { key: ClusterKey::new(rand::random()) })
+    /// Clients keep signed addresses of files for so long.
+    const OLDER_SIGNATURES_MS: u64 = 2 * 3_600_000;
+    let (format, key) = (row.format_version(), ClusterKey::new(rand::random()));
+    if row.key.is_none() && format >= MetaRow::KEY_SINCE_FORMAT {
+        return Some(MetaOp::SetKey { key });
+    }
+    let is_missing = row.live_key.is_none() && format >= MetaRow::LIVE_KEY_SINCE_FORMAT;
+    is_missing.then_some(MetaOp::SetLiveKey { key, older_for_ms: OLDER_SIGNATURES_MS })
 }
 
 /// How long nodes can go back to the previous release; `None`: until an operator asks for the switch.

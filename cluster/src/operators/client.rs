@@ -10,7 +10,7 @@ use futures_util::future::BoxFuture;
 use madang_link::{LinkClientOptions, ask};
 use madang_model::row::DefaultRetention;
 use madang_rules::command::MetaOp;
-use madang_rules::meta::{NodeState, Tunables};
+use madang_rules::meta::{MetaRow, NodeState, Tunables};
 
 use crate::backup::begin::too_old_for_backups;
 use crate::error::ClusterError;
@@ -109,6 +109,15 @@ impl Operator {
     /// that.
     pub async fn switch_format(&self, to: u32) -> Result<(), ClusterError> {
         self.decide(MetaOp::SwitchFormat { to }).await
+    }
+
+    /// Has a new certificate for clients ordered now, if the cluster orders them.
+    pub async fn request_certificate(&self) -> Result<(), ClusterError> {
+        if self.format().await?.version < MetaRow::LIVE_KEY_SINCE_FORMAT {
+            let why = "this needs the upgrade to be finished: `madang upgrade` says what it waits for";
+            return Err(ClusterError::Misfit(why.to_owned()));
+        }
+        self.decide(MetaOp::RequestCertificate).await
     }
 
     /// Sends a request to a service above the cluster layer, if operators may use it.

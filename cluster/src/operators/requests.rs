@@ -141,5 +141,5 @@ fn is_address_taken(router: &ClusterRouter, newcomer: &NewNode) -> bool {
 }
 
 fn is_for_operators(op: &MetaOp) -> bool {
-    matches!(op, MetaOp::SetState { .. } | MetaOp::SwitchFormat { .. })
+    matches!(op, MetaOp::SetState { .. } | MetaOp::SwitchFormat { .. } | MetaOp::RequestCertificate)
 }

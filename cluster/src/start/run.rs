@@ -213,8 +213,10 @@ async fn form(membership: &Membership) -> Result<(), ClusterError> {
     let op = MetaOp::Form { cluster_id, shards, replication, node: membership.describe() };
     // The newest format is used at once: no older release has run in this cluster, so none can come back.
     let key = ClusterKey::new(rand::random());
+    let live_key = MetaOp::SetLiveKey { key: ClusterKey::new(rand::random()), older_for_ms: 0 };
     let defaults = MetaOp::Tune { tunables: Tunables::default() };
-    for op in [op, MetaOp::SwitchFormat { to: PROTOCOL_VERSION }, MetaOp::SetKey { key }, defaults] {
+    let newest = MetaOp::SwitchFormat { to: PROTOCOL_VERSION };
+    for op in [op, newest, MetaOp::SetKey { key }, live_key, defaults] {
         if let Err(refusal) = router.propose_meta(op).await? {
             return Err(ClusterError::Misfit(format!("the cluster cannot be formed: {refusal}")));
         }
@@ -240,6 +242,8 @@ fn unheard(identity: &Identity) -> MetaRow {
         tuned: Vec::new(),
         backed_up_ms: None,
         origin: None,
+        live_key: None,
+        certificate_requests: 0,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use madang_rules::meta::ClusterKey;
+use madang_rules::meta::{CertificateOrder, ClusterKey};
 use rustls_pki_types::PrivatePkcs8KeyDer;
 use sha2::{Digest, Sha256};
 
@@ -19,13 +19,16 @@ pub(super) struct AcmeKeys {
 }
 
 impl AcmeKeys {
-    /// See [`DerivedKey::of`] for `None`.
-    pub(super) fn derive(secret: &ClusterKey) -> Option<Self> {
-        let key = |purpose| {
+    /// Each `order` has another key for its certificate: authorities refuse one that was revoked for good. Releases
+    /// before format 6 note no order. See [`DerivedKey::of`] for `None`.
+    pub(super) fn derive(secret: &ClusterKey, order: Option<&CertificateOrder>) -> Option<Self> {
+        let number = order.map(|order| order.number.to_be_bytes());
+        let certificate = [CERTIFICATE, number.as_ref().map_or(&[], |number| number.as_slice())].concat();
+        let key = |purpose: &[u8]| {
             let document = DerivedKey::of(secret, purpose)?.pair.to_pkcs8v1().ok()?;
             Some(document.as_ref().to_vec())
         };
-        Some(Self { account: key(ACCOUNT)?, certificate: key(CERTIFICATE)? })
+        Some(Self { account: key(ACCOUNT)?, certificate: key(&certificate)? })
     }
 
     /// The key that signs what the authority is asked.
@@ -58,9 +61,24 @@ mod tests {
         let secret = ClusterKey::new([1; 32]);
         assert_eq!(account_thumbprint(&secret).unwrap(), GOLDEN);
         assert_ne!(account_thumbprint(&ClusterKey::new([2; 32])).unwrap(), GOLDEN);
-        let (first, second) = (AcmeKeys::derive(&secret).unwrap(), AcmeKeys::derive(&secret).unwrap());
+        let (first, second) =
+            (AcmeKeys::derive(&secret, None).unwrap(), AcmeKeys::derive(&secret, None).unwrap());
         assert_eq!(first.certificate(), second.certificate());
         assert_ne!(first.certificate(), first.account());
+    }
+
+    #[test]
+    fn each_order_has_a_key_of_its_own_and_the_same_account() {
+        let keys = |number: Option<u64>| {
+            let order =
+                number.map(|number| CertificateOrder { directory: String::new(), number, requests: 0 });
+            AcmeKeys::derive(&ClusterKey::new([1; 32]), order.as_ref()).unwrap()
+        };
+        assert_eq!(keys(Some(1)).certificate(), keys(Some(1)).certificate());
+        for other in [None, Some(2)] {
+            assert_ne!(keys(other).certificate(), keys(Some(1)).certificate());
+            assert_eq!(keys(other).account(), keys(Some(1)).account());
+        }
     }
 
     /// The account is lost if this changes, and certificates no longer fit their key.

@@ -1,15 +1,15 @@
 //! One order: the account, the proof that the names lead here, and the certificate.
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use instant_acme::{
     Account, AuthorizationStatus, ChallengeType, Identifier, Key, NewOrder, Order, OrderStatus, RetryPolicy,
 };
 use madang_link::pem::PemError;
-use rcgen::{CertificateParams, KeyPair};
+use rcgen::{CertificateParams, CertificateSigningRequest, DistinguishedName, KeyPair};
 use rustls_pki_types::PrivateKeyDer;
 
+use super::advice::{self, RenewalAdvice};
 use super::http::AcmeHttp;
 use super::keys::AcmeKeys;
 use crate::config::Http;
@@ -56,6 +56,9 @@ pub enum AcmeError {
     /// No request for a certificate can be made.
     #[error("http.acme_names: {0}")]
     Names(#[from] rcgen::Error),
+    /// The authority's answer, or the certificate in it, cannot be used.
+    #[error("the authority's answer cannot be used: {0}")]
+    Answer(String),
     /// The order took too long.
     #[error("the authority took too long")]
     Timeout,
@@ -67,29 +70,51 @@ pub enum AcmeError {
 /// The authority that issues certificates.
 pub(super) struct CertificateAuthority {
     directory: String,
-    trusted: PathBuf,
+    http: AcmeHttp,
     contact: Option<String>,
 }
 
 impl CertificateAuthority {
     pub(super) fn new(http: &Http) -> Result<Self, AcmeError> {
-        // What cannot be read is found when the node starts.
-        AcmeHttp::new(&http.acme_directory_ca)?;
         Ok(Self {
             directory: http.acme_directory.clone(),
-            trusted: http.acme_directory_ca.clone(),
+            http: AcmeHttp::new(&http.acme_directory_ca)?,
             contact: (!http.acme_contact.is_empty()).then(|| format!("mailto:{}", http.acme_contact)),
         })
     }
 
-    /// Orders a certificate and returns it with its chain (PEM).
-    pub(super) async fn order(&self, keys: &AcmeKeys, names: &[String]) -> Result<String, AcmeError> {
+    /// The address of its directory.
+    pub(super) fn directory(&self) -> &str {
+        &self.directory
+    }
+
+    /// When it wants this certificate (PEM) renewed. `None`: it gives no advice.
+    pub(super) async fn advice(&self, chain: &str) -> Result<Option<RenewalAdvice>, AcmeError> {
+        advice::ask(&self.http, &self.directory, chain).await
+    }
+
+    /// How long it wants to be left alone after the order that has just failed.
+    pub(super) fn take_wanted_pause(&self) -> Option<Duration> {
+        self.http.take_wanted_pause()
+    }
+
+    /// Orders a certificate and returns it with its chain (PEM). `replaced`: the one whose renewal it has advised; such
+    /// an order does not count for its limits.
+    pub(super) async fn order(
+        &self,
+        keys: &AcmeKeys,
+        names: &[String],
+        replaced: Option<&str>,
+    ) -> Result<String, AcmeError> {
         let failed = |error| AcmeError::Authority { directory: self.directory.clone(), error };
-        let request =
-            CertificateParams::new(names)?.serialize_request(&KeyPair::try_from(&keys.certificate())?)?;
+        let request = signing_request(keys, names)?;
         let account = self.account(keys).await.map_err(failed)?;
         let names: Vec<Identifier> = names.iter().cloned().map(Identifier::Dns).collect();
-        let mut order = account.new_order(&NewOrder::new(&names)).await.map_err(failed)?;
+        let wanted = match replaced.and_then(advice::identifier) {
+            Some(replaced) => NewOrder::new(&names).replaces(replaced),
+            None => NewOrder::new(&names),
+        };
+        let mut order = account.new_order(&wanted).await.map_err(failed)?;
         self.prove(&mut order).await?;
         order.finalize_csr(request.der()).await.map_err(failed)?;
         order.poll_certificate(&PATIENCE).await.map_err(failed)
@@ -97,10 +122,8 @@ impl CertificateAuthority {
 
     /// The account with this key, which the authority makes if there is none.
     async fn account(&self, keys: &AcmeKeys) -> Result<Account, instant_acme::Error> {
-        let http =
-            AcmeHttp::new(&self.trusted).map_err(|error| instant_acme::Error::Other(Box::new(error)))?;
         let key = (Key::from_pkcs8_der(keys.account())?, PrivateKeyDer::Pkcs8(keys.account()));
-        let builder = Account::builder_with_http(Box::new(http));
+        let builder = Account::builder_with_http(Box::new(self.http.clone()));
         let (account, _) = builder.create_from_key(key, self.directory.clone()).await?;
         if let Some(contact) = &self.contact {
             account.update_contacts(&[contact.as_str()]).await?;
@@ -148,5 +171,34 @@ impl CertificateAuthority {
             }
         }
         AcmeError::Timeout
+    }
+}
+
+/// The request for a certificate. It has no subject: authorities count a common name as one more name.
+fn signing_request(keys: &AcmeKeys, names: &[String]) -> Result<CertificateSigningRequest, rcgen::Error> {
+    let mut params = CertificateParams::new(names)?;
+    params.distinguished_name = DistinguishedName::new();
+    params.serialize_request(&KeyPair::try_from(&keys.certificate())?)
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_rules::meta::ClusterKey;
+    use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509CertificationRequest};
+
+    use super::*;
+
+    #[test]
+    fn a_request_has_no_subject_and_exactly_the_names() {
+        let names = ["chat.example.org", "www.chat.example.org"];
+        let keys = AcmeKeys::derive(&ClusterKey::new([1; 32]), None).unwrap();
+        let request = signing_request(&keys, &names.map(str::to_owned)).unwrap();
+        let (_, request) = X509CertificationRequest::from_der(request.der()).unwrap();
+        assert_eq!(request.certification_request_info.subject.to_string(), "");
+        let extensions: Vec<_> = request.requested_extensions().unwrap().collect();
+        let [ParsedExtension::SubjectAlternativeName(asked)] = extensions[..] else {
+            panic!("{extensions:?}")
+        };
+        assert_eq!(asked.general_names, names.map(GeneralName::DNSName));
     }
 }

@@ -2,8 +2,10 @@
 //! nodes.
 //!
 //! [`contact`] finds a node that answers. [`status`], [`ring`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
-//! [`clock`], [`upgrade`] and [`user`] are the commands; [`tables`] and [`status_text`] format their output.
+//! [`clock`], [`upgrade`], [`certificate`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
+//! output.
 
+pub(super) mod certificate;
 pub(super) mod clock;
 pub(super) mod contact;
 #[cfg(test)]

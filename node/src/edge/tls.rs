@@ -115,6 +115,14 @@ impl Tls {
         Ok(())
     }
 
+    /// Checks what [`use_issued`](Self::use_issued) would be given.
+    ///
+    /// # Errors
+    /// It cannot be used.
+    pub fn check_issued(chain: &str, key: PrivatePkcs8KeyDer<'static>) -> Result<(), TlsError> {
+        Certificate::issued(chain, key).map(drop)
+    }
+
     /// When the certificate in force is valid, in seconds since 1970.
     pub fn valid(&self) -> Range<u64> {
         self.current.read().valid.clone()
@@ -122,7 +130,7 @@ impl Tls {
 
     /// The counters since the start.
     pub fn meters(&self) -> TlsMeters {
-        self.counters.read(self.current.read().valid.end)
+        self.counters.read(self.valid())
     }
 
     fn acceptor(&self) -> TlsAcceptor {

@@ -155,6 +155,7 @@ impl RunningNode {
         let spellings = SecretForms::read(&config)?;
         let bucket = bucket::options(&config.files)?;
         setting_warnings(&config).into_iter().for_each(|caution| tracing::warn!("{caution}"));
+        crate::outgoing_http::warn_without_authorities();
         let room = SocketLimits::make(config.http.connections_max);
         let edge = EdgeConfig { tls: tls.clone(), ..options::edge(&config, room) };
         let memory = options::memory(&config);
@@ -424,8 +425,8 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
     let service = Service::new(parts, options::service(config));
     let filter = ContentFilter::new(&config.safety)?;
     let web_previews = WebPreviews::new(&config.safety, filter.clone())?;
-    let meta = cluster.meta();
-    let issuers = Issuers::new(config, Arc::new(move || meta.borrow().key.clone()))?;
+    let keys = cluster.clone();
+    let issuers = Issuers::new(config, Arc::new(move || keys.agreed_key()))?;
     if let Some(tokens) = &issuers.tokens {
         tokens.fetch_keys();
     }

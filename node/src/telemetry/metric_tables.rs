@@ -414,6 +414,12 @@ const TLS: &[MetricRow<TlsMeters>] = &[
         tls.failures
     }),
     MetricRow {
+        name: "tls_certificate_start_timestamp",
+        unit: Some(Unit::Seconds),
+        help: "From when the certificate that clients are shown is valid, since 1970",
+        read: MetricSource::Gauge(|tls| tls.not_before),
+    },
+    MetricRow {
         name: "tls_certificate_end_timestamp",
         unit: Some(Unit::Seconds),
         help: "When the certificate that clients are shown expires, since 1970",

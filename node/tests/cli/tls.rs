@@ -8,10 +8,11 @@ use std::sync::Arc;
 
 use madang_test_support::block_for;
 use madang_test_support::certificate::Issued;
+use madang_test_support::push_service::PushService as Authority;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 
-use crate::program::{LIMIT, Serving, run};
+use crate::program::{LIMIT, Serving, madang, run};
 
 type Stream = StreamOwned<ClientConnection, TcpStream>;
 
@@ -79,4 +80,27 @@ fn what_is_wrong_with_the_files_is_said_before_anything_starts() {
     }
     let half = run(&["config", "check", "--set", "http.tls_key=key.pem"]);
     assert!(half.err.contains("set http.tls_key, missing http.tls_certificate"), "{}", half.err);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_authority_that_asks_for_an_hour_gets_it() {
+    let refusal = || (429, vec![("retry-after", "3600".to_owned())], "{}".to_owned());
+    let authority = Authority::start(move |_| refusal()).await;
+    let directory = format!("http.acme_directory={}", authority.url("/dir"));
+    let log = tempfile::NamedTempFile::new().unwrap();
+    let flags = [
+        "--set",
+        "http.acme_names=chat.example.org",
+        "--set",
+        "http.acme_listen=127.0.0.1:0",
+        "--set",
+        &directory,
+    ];
+    let node = Serving::start_with(madang, &flags, log.reopen().unwrap().into());
+    let said = block_for("an order to fail", LIMIT, || {
+        let log = std::fs::read_to_string(log.path()).unwrap();
+        log.lines().find(|line| line.contains("The next try")).map(str::to_owned)
+    });
+    assert!(said.contains("in 3600 seconds"), "{said}");
+    assert_eq!(run(&["renew-certificate", "--node", node.peer()]).code, Some(0));
 }

@@ -2,15 +2,13 @@
 
 use std::time::Duration;
 
-use madang_model::id::{FileId, RoomId};
-use madang_service::auth::{FileAddress, SessionToken, SignedTicket};
 use madang_test_support::ask_until;
 use madang_test_support::push_service::PushService;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
 use crate::client::Client;
-use crate::files::{self, json_of};
+use crate::files::json_of;
 use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// Gives a bot a token with these scopes.
@@ -153,34 +151,6 @@ async fn joined(keeper: &mut Client, room: &str) {
         keeper.ask("room", json!({ "room": room })).await["members"] == 2
     })
     .await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn what_a_token_signs_opens_no_more_than_the_token() {
-    let node = TestNode::start().await;
-    let mut minji = node.newcomer("minji").await;
-    let reads = bot(&mut minji, "ci", &["read"]).await;
-    let sends = token(&mut minji, "ci", &["send", "rooms"]).await;
-    let room = minji.create_room("group", &["ci"]).await;
-    joined(&mut minji, &room).await;
-    let file = json_of(files::upload(&node, &minji, &room, "a.txt", "text/plain", b"hello").await).await;
-    let file = file["file"].as_str().unwrap();
-    files::send(&mut minji, &room, "c", "file", &json!(file)).await;
-
-    let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap();
-    let now_ms = u64::try_from(now.as_millis()).unwrap();
-    for (token, expected) in [(reads, StatusCode::OK), (sends, StatusCode::FORBIDDEN)] {
-        let token = SessionToken::parse(&token).unwrap();
-        let (key, who) = (token.hash(), (token.user.clone(), token.session));
-        let ticket = SignedTicket::sign((who.0.clone(), who.1, None), &key, now_ms);
-        let of = (&RoomId::parse(&room).unwrap(), &FileId::parse(file).unwrap());
-        let FileAddress { user, session, until_h, signature } = FileAddress::sign(who, &key, of, now_ms);
-        let signed = format!("as={user}&session={session}&until={until_h}&sign={signature}");
-        for path in [format!("/v1/stream?ticket={ticket}"), format!("/v1/rooms/{room}/files/{file}?{signed}")]
-        {
-            assert_eq!(reqwest::get(node.url(&path)).await.unwrap().status(), expected, "{path}");
-        }
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

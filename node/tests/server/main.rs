@@ -41,6 +41,7 @@ mod safety;
 mod search;
 mod sending;
 mod staff;
+mod stolen_keys;
 mod stomp;
 mod strangers;
 mod stream;

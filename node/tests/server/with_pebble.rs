@@ -2,14 +2,17 @@
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 
+use madang_cluster::Operator;
+use madang_link::LinkClientOptions;
 use madang_node::config::Config;
 use madang_test_support::certificate::Issued;
+use madang_test_support::push_service::PushService as StandIn;
 use madang_test_support::{ask_until, skip};
 use reqwest::tls::TlsInfo;
 use reqwest::{Certificate, Client as Http};
-use serde_json::json;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::node::{LIMIT, TestNode};
@@ -17,6 +20,8 @@ use crate::node::{LIMIT, TestNode};
 const NAME: &str = "chat.example.org";
 /// Renewed after two thirds.
 const VALID_SECONDS: u64 = 15;
+/// No test lasts until such a certificate is due.
+const A_DAY: u64 = 24 * 3_600;
 
 /// The authority, and the name server that it asks. Dropping it kills both.
 struct Pebble {
@@ -34,7 +39,7 @@ struct Pebble {
 
 impl Pebble {
     /// `None`: it is not installed, and the test is skipped.
-    async fn start() -> Option<Self> {
+    async fn start(valid_seconds: u64) -> Option<Self> {
         if Command::new("pebble").arg("-h").stderr(Stdio::null()).status().is_err() {
             skip("pebble, which deploy/setup.sh test-release installs");
             return None;
@@ -48,7 +53,7 @@ impl Pebble {
         let settings = json!({ "pebble": {
             "listenAddress": directory.to_string(), "managementListenAddress": management.to_string(),
             "certificate": own.certificate, "privateKey": own.key, "httpPort": asked.port(), "tlsPort": 1,
-            "certificateValidityPeriod": VALID_SECONDS,
+            "certificateValidityPeriod": valid_seconds,
         } });
         std::fs::write(&config, settings.to_string()).unwrap();
         let network = [rand::random::<u8>().clamp(2, 250), rand::random()];
@@ -130,7 +135,7 @@ async fn shown(node: &TestNode, root: &Certificate) -> Option<Vec<u8>> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_certificate_comes_to_all_nodes_and_is_renewed_whichever_of_them_the_authority_asks() {
-    let Some(pebble) = Pebble::start().await else { return };
+    let Some(pebble) = Pebble::start(VALID_SECONDS).await else { return };
     let (root, number) = (pebble.root().await.unwrap(), AtomicU8::new(1));
     let set = |config: &mut Config| pebble.set(config, number.fetch_add(1, Ordering::Relaxed));
     let nodes = TestNode::start_at_once(3, set).await;
@@ -157,4 +162,73 @@ async fn one_certificate_comes_to_all_nodes_and_is_renewed_whichever_of_them_the
     let answer = browser.get(format!("http://{}/?a=b", pebble.place(2))).send().await.unwrap();
     let address = answer.headers()["location"].to_str().unwrap();
     assert!(address.starts_with(&format!("https://{NAME}:")) && address.ends_with("/?a=b"), "{address}");
+}
+
+/// Waits until the node shows a certificate of this authority that is not `before`.
+async fn another(node: &TestNode, pebble: &Pebble, before: &[u8]) -> Vec<u8> {
+    let (root, mut newest) = (pebble.root().await.unwrap(), None);
+    ask_until("another certificate", LIMIT, async || {
+        newest = shown(node, &root).await.filter(|shown| shown != before);
+        newest.is_some()
+    })
+    .await;
+    newest.unwrap()
+}
+
+fn public_key(certificate: &[u8]) -> Vec<u8> {
+    x509_parser::parse_x509_certificate(certificate).unwrap().1.public_key().raw.to_vec()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_operator_another_authority_and_another_secret_each_bring_a_certificate_with_a_new_key() {
+    let Some(staging) = Pebble::start(A_DAY).await else { return };
+    let real = Pebble::start(A_DAY).await.unwrap();
+    let node = TestNode::start_with(|config| staging.set(config, 1)).await;
+    let first = another(&node, &staging, &[]).await;
+    Operator::new(node.peer(), LinkClientOptions::default()).request_certificate().await.unwrap();
+    let requested = another(&node, &staging, &first).await;
+
+    let node = TestNode::start_in(node.stop().await, |config| real.set(config, 1)).await;
+    let trusted = another(&node, &real, &[]).await;
+
+    // At another address, since the node before may still hold its own.
+    real.lead_to(2).await;
+    let with_secret = |config: &mut Config| {
+        real.set(config, 2);
+        config.peer.secret = "new".into();
+    };
+    let node = TestNode::start_in(node.stop().await, with_secret).await;
+    let last = another(&node, &real, &trusted).await;
+    let keys = [first, requested, trusted, last].map(|certificate| public_key(&certificate));
+    assert_eq!(std::collections::BTreeSet::from(keys).len(), 4);
+}
+
+/// Debian's Pebble gives no advice, so a stand-in shows its directory with an address for that.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_certificate_is_replaced_when_the_authority_advises_it() {
+    let Some(pebble) = Pebble::start(A_DAY).await else { return };
+    let directory = pebble.own_http().get(format!("https://{}/dir", pebble.directory)).send().await.unwrap();
+    let (directory, is_first): (Value, _) = (directory.json().await.unwrap(), AtomicBool::new(true));
+    let mut front = StandIn::start(move |request| {
+        let mut answer = directory.clone();
+        answer["renewalInfo"] = json!(format!("http://{}/advice", request.header("host")));
+        if request.path.starts_with("/advice/") {
+            let year = if is_first.swap(false, Ordering::Relaxed) { 2020 } else { 2999 };
+            let window = json!({ "start": format!("{year}-01-01T00:00:00Z"), "end": format!("{year}-01-02T00:00:00Z") });
+            answer = json!({ "suggestedWindow": window });
+        }
+        (200, Vec::new(), answer.to_string())
+    })
+    .await;
+    let url = front.url("/dir");
+    let _node = TestNode::start_with(|config| {
+        pebble.set(config, 1);
+        config.http.acme_directory = url;
+    })
+    .await;
+    let mut asked_about = Vec::new();
+    while asked_about.len() < 2 {
+        asked_about.extend(front.next().await.path.strip_prefix("/advice/").map(str::to_owned));
+    }
+    assert_ne!(asked_about[0], asked_about[1], "the second certificate is another");
 }

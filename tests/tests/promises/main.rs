@@ -29,6 +29,7 @@ mod replay;
 mod resume;
 mod retention;
 mod ring;
+mod tickets;
 mod tls;
 mod traces;
 mod upgrade;

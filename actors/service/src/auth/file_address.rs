@@ -1,6 +1,6 @@
 //! Signed addresses of files, for browsers that cannot send a token with a picture.
 //!
-//! An address belongs to a session: the key of its signature is the stored hash of the session's token, so
+//! An address belongs to a session: the key of its signature derives from the session's row, so
 //! every node can check it with one read, and it ends with the session. It says which file, and until when. It
 //! does not say that the user may read the file: that is checked at each request.
 
@@ -9,6 +9,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
 use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use sha2::Sha256;
+
+use super::CLOCKS_DIFFER_MS;
 
 const HOUR_MS: u64 = 3_600_000;
 /// Keeps these signatures apart from others with the same key.
@@ -32,26 +34,32 @@ impl FileAddress {
     /// the file.
     pub fn sign(
         (user, session): (UserId, SessionId),
-        token_hash: &[u8; 32],
+        key: &[u8; 32],
         (room, file): (&RoomId, &FileId),
         now_ms: u64,
     ) -> Self {
-        let until_h = now_ms / HOUR_MS + 2;
-        let signature = signature(token_hash, room, file, until_h);
+        let until_h = until_h(now_ms);
+        let signature = signature(key, room, file, until_h);
         Self { user, session, until_h, signature: URL_SAFE_NO_PAD.encode(signature.finalize().into_bytes()) }
     }
 
     /// Whether the session signed this file's address and it is still valid.
-    pub fn is_valid(&self, token_hash: &[u8; 32], (room, file): (&RoomId, &FileId), now_ms: u64) -> bool {
+    pub fn is_valid(&self, key: &[u8; 32], (room, file): (&RoomId, &FileId), now_ms: u64) -> bool {
         let given = URL_SAFE_NO_PAD.decode(&self.signature).unwrap_or_default();
-        let is_signed = signature(token_hash, room, file, self.until_h).verify_slice(&given).is_ok();
-        is_signed && now_ms < self.until_h.saturating_mul(HOUR_MS)
+        let is_signed = signature(key, room, file, self.until_h).verify_slice(&given).is_ok();
+        let is_near = self.until_h <= until_h(now_ms.saturating_add(CLOCKS_DIFFER_MS));
+        is_signed && is_near && now_ms < self.until_h.saturating_mul(HOUR_MS)
     }
 }
 
-fn signature(token_hash: &[u8; 32], room: &RoomId, file: &FileId, until_h: u64) -> Hmac<Sha256> {
+/// The end of an address that is signed at this time.
+fn until_h(now_ms: u64) -> u64 {
+    now_ms / HOUR_MS + 2
+}
+
+fn signature(key: &[u8; 32], room: &RoomId, file: &FileId, until_h: u64) -> Hmac<Sha256> {
     #[expect(clippy::expect_used, reason = "HMAC takes keys of every length (RFC 2104, section 3)")]
-    let mut hmac = Hmac::<Sha256>::new_from_slice(token_hash).expect("a key of any length");
+    let mut hmac = Hmac::<Sha256>::new_from_slice(key).expect("a key of any length");
     for part in [PURPOSE, &room.0, &file.0, &until_h.to_be_bytes()] {
         hmac.update(part);
     }
@@ -72,6 +80,8 @@ mod tests {
         assert_eq!(address, FileAddress::sign((jun, session), &key, (&room, &file), 101 * HOUR_MS - 1));
         assert!(address.is_valid(&key, (&room, &file), now_ms + HOUR_MS));
         assert!(!address.is_valid(&key, (&room, &file), now_ms + 2 * HOUR_MS), "it is over");
+        assert!(address.is_valid(&key, (&room, &file), now_ms - 1_000), "this clock is a little behind");
+        assert!(!address.is_valid(&key, (&room, &file), now_ms - HOUR_MS), "no node signs so far ahead");
         assert!(!address.is_valid(&key, (&room, &other), now_ms));
         assert!(!address.is_valid(&[6; 32], (&room, &file), now_ms), "the session is another one");
         let longer = FileAddress { until_h: 1_000, ..address.clone() };

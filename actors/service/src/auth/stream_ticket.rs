@@ -1,8 +1,8 @@
 //! Tickets that open an event stream, for browsers whose `EventSource` can send no token.
 //!
 //! A ticket stands in an address, which logs and histories keep. So it opens a stream only for a minute. Whoever holds
-//! the stream hears a proof with it, and opens it again with both after a break. The key of both signatures is the
-//! stored hash of the session's token, so every node can check them with one read, and they end with the session.
+//! the stream hears a proof with it, and opens it again with both after a break. The key of both signatures
+//! derives from the session's row, so every node can check them with one read, and they end with the session.
 
 use std::fmt;
 
@@ -11,6 +11,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
 use madang_model::id::{SessionId, UserId};
 use sha2::Sha256;
+
+use super::CLOCKS_DIFFER_MS;
 
 /// How long a ticket opens a stream without a proof.
 pub const STREAM_TICKET_MS: u64 = 60_000;
@@ -38,11 +40,11 @@ impl SignedTicket {
     /// A new ticket. `token_until_ms`: when the token expires that asks for it.
     pub fn sign(
         (user, session, token_until_ms): (UserId, SessionId, Option<u64>),
-        token_hash: &[u8; 32],
+        key: &[u8; 32],
         now_ms: u64,
     ) -> Self {
         let until_ms = now_ms.saturating_add(STREAM_TICKET_MS);
-        let signature = signed(token_hash, TICKET, (until_ms, token_until_ms));
+        let signature = signed(key, TICKET, (until_ms, token_until_ms));
         Self { user, session, token_until_ms, until_ms, signature }
     }
 
@@ -64,14 +66,15 @@ impl SignedTicket {
     }
 
     /// What proves that somebody has held a stream that this ticket opened.
-    pub fn proof(&self, token_hash: &[u8; 32]) -> String {
-        signed(token_hash, PROOF, self.times())
+    pub fn proof(&self, key: &[u8; 32]) -> String {
+        signed(key, PROOF, self.times())
     }
 
     /// Whether the session signed it, and it is new or comes with its proof.
-    pub fn opens(&self, token_hash: &[u8; 32], proof: Option<&str>, now_ms: u64) -> bool {
-        let is_proven = proof.is_some_and(|proof| is_signed(token_hash, PROOF, self.times(), proof));
-        is_signed(token_hash, TICKET, self.times(), &self.signature)
+    pub fn opens(&self, key: &[u8; 32], proof: Option<&str>, now_ms: u64) -> bool {
+        let is_proven = proof.is_some_and(|proof| is_signed(key, PROOF, self.times(), proof));
+        is_signed(key, TICKET, self.times(), &self.signature)
+            && self.until_ms <= now_ms.saturating_add(STREAM_TICKET_MS + CLOCKS_DIFFER_MS)
             && (now_ms < self.until_ms || is_proven)
             && self.token_until_ms.is_none_or(|until_ms| now_ms < until_ms)
     }
@@ -94,18 +97,18 @@ impl fmt::Display for SignedTicket {
 /// The ends of a ticket and of the token that asked for it.
 type SignedTimes = (u64, Option<u64>);
 
-fn signed(token_hash: &[u8; 32], purpose: &[u8], times: SignedTimes) -> String {
-    URL_SAFE_NO_PAD.encode(signature(token_hash, purpose, times).finalize().into_bytes())
+fn signed(key: &[u8; 32], purpose: &[u8], times: SignedTimes) -> String {
+    URL_SAFE_NO_PAD.encode(signature(key, purpose, times).finalize().into_bytes())
 }
 
-fn is_signed(token_hash: &[u8; 32], purpose: &[u8], times: SignedTimes, given: &str) -> bool {
+fn is_signed(key: &[u8; 32], purpose: &[u8], times: SignedTimes, given: &str) -> bool {
     let given = URL_SAFE_NO_PAD.decode(given).unwrap_or_default();
-    signature(token_hash, purpose, times).verify_slice(&given).is_ok()
+    signature(key, purpose, times).verify_slice(&given).is_ok()
 }
 
-fn signature(token_hash: &[u8; 32], purpose: &[u8], (until_ms, token_until_ms): SignedTimes) -> Hmac<Sha256> {
+fn signature(key: &[u8; 32], purpose: &[u8], (until_ms, token_until_ms): SignedTimes) -> Hmac<Sha256> {
     #[expect(clippy::expect_used, reason = "HMAC takes keys of every length (RFC 2104, section 3)")]
-    let mut hmac = Hmac::<Sha256>::new_from_slice(token_hash).expect("a key of any length");
+    let mut hmac = Hmac::<Sha256>::new_from_slice(key).expect("a key of any length");
     hmac.update(purpose);
     hmac.update(&until_ms.to_be_bytes());
     if let Some(until_ms) = token_until_ms {
@@ -155,6 +158,15 @@ mod tests {
         assert!(!ticket.opens(&[6; 32], Some(&proof), 1_000), "the session is another one");
         let longer = SignedTicket { until_ms: over_ms + 1, ..ticket };
         assert!(!longer.opens(&KEY, None, over_ms));
+    }
+
+    #[test]
+    fn a_ticket_that_ends_later_than_any_node_signs_opens_nothing() {
+        let SignedTicket { user, session, .. } = ticket();
+        let ahead = |by_ms: u64| SignedTicket::sign((user.clone(), session, None), &KEY, 1_000 + by_ms);
+        assert!(ahead(CLOCKS_DIFFER_MS).opens(&KEY, None, 1_000));
+        let late = ahead(CLOCKS_DIFFER_MS + 1);
+        assert!(!late.opens(&KEY, None, 1_000) && !late.opens(&KEY, Some(&late.proof(&KEY)), 1_000));
     }
 
     proptest! {

@@ -9,7 +9,8 @@ use madang_model::row::{
 
 use super::*;
 use crate::meta::{
-    ClusterKey, HeatLimits, JoinLimits, NodeState, RetentionLimits, SharedCertificate, ShedLimits, Tunables,
+    CertificateOrder, ClusterKey, HeatLimits, JoinLimits, NodeState, RetentionLimits, SharedCertificate,
+    ShedLimits, Tunables,
 };
 
 pub(super) fn user() -> UserId {
@@ -286,8 +287,14 @@ fn commands_to_meta_keep_their_bytes() {
     check(MetaOp::NoteBackup, "a23138");
     let key = ClusterKey::new([5; 32]);
     check(MetaOp::SetKey { key }, &format!("81a2313091c420{}", "05".repeat(32)));
-    let certificate = SharedCertificate { names: vec!["a".into()], chain: "b".into() };
-    check(MetaOp::SetCertificate { certificate }, "81a23132919291a161a162");
+    let certificate = SharedCertificate { names: vec!["a".into()], chain: "b".into(), order: None };
+    check(MetaOp::SetCertificate { certificate: certificate.clone() }, "81a23132919291a161a162");
+    let order = Some(CertificateOrder { directory: "c".into(), number: 1, requests: 2 });
+    let certificate = SharedCertificate { order, ..certificate };
+    check(MetaOp::SetCertificate { certificate }, "81a23132919391a161a16293a1630102");
+    let key = ClusterKey::new([5; 32]);
+    check(MetaOp::SetLiveKey { key, older_for_ms: 7 }, &format!("81a2323392c420{}07", "05".repeat(32)));
+    check(MetaOp::RequestCertificate, "a23234");
 }
 
 #[test]

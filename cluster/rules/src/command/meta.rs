@@ -112,6 +112,17 @@ pub enum MetaOp {
     /// A complete backup has just ended. A repeat notes its own time. From format 6 on.
     #[serde(rename = "18")]
     NoteBackup,
+    /// Set the secret that is in no backup. The first one stays. From format 6 on.
+    #[serde(rename = "23")]
+    SetLiveKey {
+        /// Random bytes.
+        key: ClusterKey,
+        /// How long signatures still count that were made without it, in milliseconds.
+        older_for_ms: u64,
+    },
+    /// Have a new certificate for clients ordered now. From format 6 on.
+    #[serde(rename = "24")]
+    RequestCertificate,
 }
 
 /// What a node reports about itself.

@@ -6,8 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::command::serde_id;
 
-/// A random secret that META keeps for all nodes. Whoever needs a key that all nodes share derives it from this one,
-/// with a name of its own. It never changes, and is never shown.
+/// A random secret that META keeps for all nodes. Whoever needs a key that all nodes share derives it from one, with a
+/// name of its own. It never changes, and is never shown. [`MetaRow::key`](super::MetaRow::key) is in backups: what lets
+/// somebody in derives from the [`LiveKey`](super::LiveKey).
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClusterKey(#[serde(with = "serde_id")] [u8; 32]);

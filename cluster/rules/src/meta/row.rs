@@ -11,7 +11,7 @@ use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{
-    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, RetentionLimits, SharedCertificate, ShedLimits,
+    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, SharedCertificate, ShedLimits,
     TuningChange,
 };
 use crate::command::serde_id;
@@ -60,6 +60,12 @@ pub struct MetaRow {
     /// The id of the first cluster in a line of restores that led to this one; `None`: it is the first. From format 6 on.
     #[serde(default)]
     pub origin: Option<ClusterOrigin>,
+    /// The secret that is in no backup. From format 6 on.
+    #[serde(default)]
+    pub live_key: Option<LiveKey>,
+    /// How often operators have asked for a new certificate. From format 6 on.
+    #[serde(default)]
+    pub certificate_requests: u64,
 }
 
 /// The row is an array, so a field at its end is left out only together with all that follow. The derived form
@@ -72,6 +78,8 @@ impl Serialize for MetaRow {
             !self.tuned.is_empty(),
             self.backed_up_ms.is_some(),
             self.origin.is_some(),
+            self.live_key.is_some(),
+            self.certificate_requests != 0,
         ];
         let later_fields = is_set.iter().rposition(|is_set| *is_set).map_or(0, |last| last + 1);
         let mut row = serializer.serialize_struct("MetaRow", 10 + later_fields)?;
@@ -99,6 +107,12 @@ impl Serialize for MetaRow {
         }
         if later_fields > 4 {
             row.serialize_field("origin", &self.origin)?;
+        }
+        if later_fields > 5 {
+            row.serialize_field("live_key", &self.live_key)?;
+        }
+        if later_fields > 6 {
+            row.serialize_field("certificate_requests", &self.certificate_requests)?;
         }
         row.end()
     }

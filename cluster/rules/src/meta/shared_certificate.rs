@@ -10,6 +10,20 @@ pub struct SharedCertificate {
     pub names: Vec<String>,
     /// The certificate, followed by its intermediate certificates (PEM).
     pub chain: String,
+    /// How it was ordered. From format 6 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<CertificateOrder>,
+}
+
+/// How a certificate was ordered.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CertificateOrder {
+    /// The address of the authority's directory.
+    pub directory: String,
+    /// One more than that of the certificate before. The private key derives from it and the live key.
+    pub number: u64,
+    /// [`MetaRow::certificate_requests`](super::MetaRow::certificate_requests) when the order began.
+    pub requests: u64,
 }
 
 impl SharedCertificate {

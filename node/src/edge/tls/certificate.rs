@@ -22,8 +22,8 @@ use super::error::TlsError;
 const ALPN: &[u8] = b"http/1.1";
 /// One ticket is enough to resume a session; each adds about a packet to the handshake.
 const TICKETS: usize = 1;
-/// How long before the expiry of a certificate to warn. Tools that renew certificates do so 30 days before, so
-/// a renewal has failed by then.
+/// How long before the expiry of a certificate to warn, but not before the last sixth of its time. Tools renew
+/// certificates when a third is left, so a renewal has failed by then.
 const WARNED_BEFORE_S: u64 = 14 * 24 * 3600;
 
 /// A certificate with its private key.
@@ -118,7 +118,7 @@ impl Validity {
             Some(format!("has expired on {}: clients will refuse it", self.until))
         } else if now < from {
             Some(format!("is valid only from {} on: until then clients will refuse it", self.from))
-        } else if until - now < WARNED_BEFORE_S {
+        } else if until - now < WARNED_BEFORE_S.min((until - from) / 6) {
             Some(format!("expires soon, on {}", self.until))
         } else {
             None

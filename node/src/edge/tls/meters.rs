@@ -1,5 +1,6 @@
 //! Counters of TLS handshakes with clients.
 
+use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Counts since the start of the node, and the expiry of the certificate.
@@ -11,6 +12,8 @@ pub struct TlsMeters {
     pub resumed: u64,
     /// Connections that ended before that: closed, refused by the client, not TLS, or too slow.
     pub failures: u64,
+    /// The beginning of the certificate's validity, in seconds since 1970.
+    pub not_before: u64,
     /// The end of the certificate's validity, in seconds since 1970.
     pub not_after: u64,
 }
@@ -33,12 +36,13 @@ impl TlsCounters {
         self.failures.fetch_add(1, Ordering::Relaxed);
     }
 
-    pub(super) fn read(&self, not_after: u64) -> TlsMeters {
+    pub(super) fn read(&self, valid: Range<u64>) -> TlsMeters {
         TlsMeters {
             handshakes: self.handshakes.load(Ordering::Relaxed),
             resumed: self.resumed.load(Ordering::Relaxed),
             failures: self.failures.load(Ordering::Relaxed),
-            not_after,
+            not_before: valid.start,
+            not_after: valid.end,
         }
     }
 }

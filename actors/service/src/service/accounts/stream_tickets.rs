@@ -20,7 +20,7 @@ impl Service {
     /// A ticket for the caller's session.
     pub async fn stream_ticket(&self, caller: &Caller) -> Result<SignedTicket, ServiceError> {
         let row = self.session_row(&caller.user, &caller.session).await?;
-        let key = row.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash;
+        let key = self.signing_key(&row.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash);
         let Caller { user, session, token_until_ms, .. } = caller.clone();
         Ok(SignedTicket::sign((user, session, token_until_ms), &key, self.now_ms()))
     }
@@ -33,14 +33,13 @@ impl Service {
         );
         let ticket = SignedTicket::parse(ticket).ok_or(WRONG)?;
         let row = self.session_row(&ticket.user, &ticket.session).await?;
-        let SessionRow { token_hash: key, scopes, .. } = row.ok_or(WRONG)?;
-        if !ticket.opens(&key, proof, self.now_ms()) {
-            return Err(WRONG);
-        }
+        let SessionRow { token_hash, scopes, .. } = row.ok_or(WRONG)?;
+        let key =
+            self.key_that_signed(&token_hash, |key| ticket.opens(key, proof, self.now_ms())).ok_or(WRONG)?;
         let proof = ticket.proof(&key);
         let SignedTicket { user, session, token_until_ms, .. } = ticket;
         let caller = Caller { token_until_ms, ..self.caller(user, session, scopes).await? };
-        // Whoever has a token can sign tickets with it.
+        // While older signatures count, whoever has a token can sign tickets with it.
         caller.check_scope(BotScope::Read)?;
         Ok(TicketStream { caller, proof })
     }

@@ -39,7 +39,7 @@ impl Service {
     ) -> Result<BTreeMap<FileId, FileAddress>, ServiceError> {
         let readers = self.readers();
         let session = readers.of_user(&caller.user).await?.session(&caller.user, &caller.session).await?;
-        let key = session.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash;
+        let key = self.signing_key(&session.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash);
         let mut addresses = BTreeMap::new();
         // Rights are checked when a file is read. An outsider learns nothing about the room here.
         let is_joined =
@@ -65,12 +65,11 @@ impl Service {
         const WRONG: ServiceError =
             ServiceError::Unauthenticated("this address of a file is not valid (any more): get a new one");
         let row = self.session_row(&address.user, &address.session).await?;
-        let SessionRow { token_hash: key, scopes, .. } = row.ok_or(WRONG)?;
-        if !address.is_valid(&key, (&room, &file), self.now_ms()) {
-            return Err(WRONG);
-        }
+        let SessionRow { token_hash, scopes, .. } = row.ok_or(WRONG)?;
+        self.key_that_signed(&token_hash, |key| address.is_valid(key, (&room, &file), self.now_ms()))
+            .ok_or(WRONG)?;
         let caller = self.caller(address.user, address.session, scopes).await?;
-        // Whoever has a token can sign addresses with it.
+        // While older signatures count, whoever has a token can sign addresses with it.
         caller.check_scope(BotScope::Read).map(|()| caller)
     }
 

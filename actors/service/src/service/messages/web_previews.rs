@@ -24,12 +24,13 @@ impl Service {
     /// Signs the address of a picture on another site. `None`: the cluster has no key yet.
     pub fn sign_web_picture(&self, url: String) -> Option<WebPictureAddress> {
         let key = self.0.cluster.meta().borrow().key.clone()?;
-        Some(WebPictureAddress::sign(key.reveal(), url, self.now_ms()))
+        Some(WebPictureAddress::sign(&self.signing_key(key.reveal()), url, self.now_ms()))
     }
 
     /// Whether a node of the cluster signed this address, and it is still valid.
     pub fn is_web_picture(&self, address: &WebPictureAddress) -> bool {
         let key = self.0.cluster.meta().borrow().key.clone();
-        key.is_some_and(|key| address.is_valid(key.reveal(), self.now_ms()))
+        key.and_then(|key| self.key_that_signed(key.reveal(), |key| address.is_valid(key, self.now_ms())))
+            .is_some()
     }
 }

@@ -20,7 +20,8 @@ fn the_first_cluster_key_stays() {
 #[test]
 fn the_newest_certificate_is_kept_with_the_secret_that_its_key_derives_from() {
     let with = |chain: &str| {
-        let certificate = SharedCertificate { names: vec!["chat.example".into()], chain: chain.into() };
+        let certificate =
+            SharedCertificate { names: vec!["chat.example".into()], chain: chain.into(), order: None };
         MetaOp::SetCertificate { certificate }
     };
     let mut meta = Meta::formed();
@@ -32,4 +33,24 @@ fn the_newest_certificate_is_kept_with_the_secret_that_its_key_derives_from() {
     assert_eq!(MetaRow::decode(&meta.row().encode().unwrap()).unwrap(), meta.row());
     let long = "x".repeat(SharedCertificate::CHAIN_BYTES_MAX as usize + 1);
     assert!(matches!(meta.refused(with(&long)), MetaRefusal::OutOfBounds { .. }));
+}
+
+#[test]
+fn the_first_live_key_stays_and_is_in_no_backup() {
+    let set = |byte: u8, older_for_ms| MetaOp::SetLiveKey { key: ClusterKey::new([byte; 32]), older_for_ms };
+    let mut meta = Meta::formed();
+    meta.run(set(1, 0)).unwrap();
+    meta.unchanged(set(2, 5));
+    meta.run(MetaOp::RequestCertificate).unwrap();
+    let row = meta.row();
+    assert_eq!((row.live_key.as_ref().unwrap().older_until_ms, row.certificate_requests), (0, 1));
+    assert_eq!(MetaRow::decode(&row.encode().unwrap()).unwrap(), row);
+    let written = [&[0x92, 0xc4, 0x20][..], &[1; 32], &[0, 1]].concat();
+    let has = |row: &MetaRow, part: &[u8]| row.encode().unwrap().windows(part.len()).any(|at| at == part);
+    assert!(has(&row, &written));
+    assert!(!has(&row.without_live_key(), &[1; 32]));
+
+    let mut upgraded = Meta::formed();
+    upgraded.run(set(1, 5)).unwrap();
+    assert!(upgraded.row().live_key.unwrap().older_until_ms >= 5);
 }
