@@ -16,7 +16,9 @@ pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageErr
             NotificationSettingsRow { devices: Vec::new(), ..row }.encode()?
         }
         Some(table::PUSH_DUE) => PushDueRow { due_ms: 0, ..PushDueRow::decode(&value)? }.encode()?,
-        Some(table::SHARD) if key.get(1..) == Some(META_KEY) => MetaRow::decode(&value)?.without_live_key().encode()?,
+        Some(table::SHARD) if key.get(1..) == Some(META_KEY) => {
+            MetaRow::decode(&value)?.without_live_key().encode()?
+        }
         _ => return Ok(Some(value)),
     };
     Ok(Some(row.into()))

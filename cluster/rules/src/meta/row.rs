@@ -11,8 +11,8 @@ use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{
-    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, SharedCertificate, ShedLimits,
-    TuningChange,
+    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, SharedCertificate,
+    ShedLimits, TuningChange,
 };
 use crate::command::serde_id;
 use crate::replica_id::ReplicaId;
