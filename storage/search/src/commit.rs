@@ -87,7 +87,7 @@ impl CommittedIndex {
         let positions = positions.ok_or_else(no_positions)?;
         let mut purge = Purge::new(options.purge_after);
         if metas.segments.iter().any(|segment| segment.num_deleted_docs() > 0) {
-            purge.deleted(now);
+            purge.hurry(now);
         }
         let mut committed = Self { index, fields, writer_bytes: options.writer_bytes, writer: None, purge };
         committed.writer = Some(committed.new_writer()?);
@@ -145,6 +145,11 @@ impl CommittedIndex {
             Some(writer) => self.purge.tick(writer, now),
             None => Ok(()),
         }
+    }
+
+    /// Removes files that belong to no segment.
+    pub(crate) fn remove_leftovers(&self) -> tantivy::Result<()> {
+        self.writer.as_ref().map_or(Ok(()), |writer| writer.garbage_collect_files().wait().map(drop))
     }
 
     /// What a search sees; `before` is what it saw until now.

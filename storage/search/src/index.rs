@@ -108,6 +108,14 @@ impl SearchIndex {
         self.show_segments(&committed)
     }
 
+    /// Removes what a merge has left that found no space. Otherwise that waits for the next commit.
+    ///
+    /// # Errors
+    /// [`SearchError::Disk`].
+    pub fn remove_leftovers(&self) -> Result<(), SearchError> {
+        Ok(self.committed.lock().remove_leftovers()?)
+    }
+
     /// Commits all that waits, such as before the process ends.
     ///
     /// # Errors

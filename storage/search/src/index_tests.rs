@@ -268,6 +268,24 @@ fn words_of_removed_and_edited_messages_leave_the_disk_in_time() {
 }
 
 #[test]
+fn restarts_do_not_keep_the_words_of_removed_messages() {
+    let mut test = TestIndex::new(IndexOptions::default());
+    test.feed(1, (10..200).map(|seq| added(seq, "kept words")).chain([added(1, "xylophone")]).collect());
+    test.commit();
+    test.feed(2, vec![removed(1)]);
+    test.commit();
+    test.pass(Duration::from_hours(23));
+    test.reopen_after(|_| {});
+    assert_eq!(on_disk(&test), ["kept", "xylophone"]);
+    test.pass(Duration::from_hours(1));
+    let started = Instant::now();
+    while on_disk(&test) != ["kept"] {
+        assert!(started.elapsed() < Duration::from_secs(20), "the words are still on the disk");
+        std::thread::yield_now();
+    }
+}
+
+#[test]
 fn each_condition_of_a_query_counts() {
     let test = TestIndex::new(IndexOptions::default());
     let by = |seq, user: &str, has: &[ContentKind]| {

@@ -1,7 +1,8 @@
 //! Removes the words of deleted and edited messages from the disk.
 //!
 //! A deletion only hides a document. Its words go when its segment is merged, which may never happen by itself.
-//! So each segment with deletions is written anew some time after the first of them.
+//! So each segment with deletions is written anew some time after the first of them. Nobody knows how long
+//! those from before a start have waited, so they go soon after it.
 
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
@@ -10,7 +11,7 @@ use std::time::{Duration, Instant};
 use tantivy::index::SegmentMeta;
 use tantivy::{FutureResult, IndexWriter};
 
-/// After a merge that failed, such as on a full disk.
+/// The wait after a start, and after a merge that failed, such as on a full disk.
 const RETRY_AFTER: Duration = Duration::from_secs(60);
 
 /// When to write which segments anew.
@@ -30,6 +31,12 @@ impl Purge {
         self.due.get_or_insert(now + self.after);
     }
 
+    /// Deleted documents are overdue, or may be.
+    pub(crate) fn hurry(&mut self, now: Instant) {
+        let soon = now + RETRY_AFTER.min(self.after);
+        self.due = Some(self.due.map_or(soon, |due| due.min(soon)));
+    }
+
     /// Starts what is due. The merges run on the thread of the writer.
     pub(crate) fn tick(&mut self, writer: &mut IndexWriter, now: Instant) -> tantivy::Result<()> {
         let mut has_failed = false;
@@ -42,7 +49,7 @@ impl Purge {
             }
         });
         if has_failed {
-            self.due = Some(self.due.map_or(now + RETRY_AFTER, |due| due.min(now + RETRY_AFTER)));
+            self.hurry(now);
         }
         if !self.merges.is_empty() || self.due.is_none_or(|due| now < due) {
             return Ok(());
