@@ -2,25 +2,28 @@
 //! bytes; uploads that are still coming in, by their id.
 //!
 //! A complete file is synced before it gets its name, and its bytes are compared with the name before they
-//! are read for the first time, and again every day. Damaged files are removed: other nodes have copies. All
-//! methods block. Never here: who may read a file, and who needs it.
+//! are read for the first time, and again every day. A damaged file counts as missing, but stays until a good copy
+//! takes its place: it may be the only one. All methods block. Never here: who may read a file, and who needs it.
 
 mod complete;
 mod disk;
+mod unneeded;
 mod uploads;
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Instant;
 use std::{fs, io};
 
 use madang_model::StorageError;
+use madang_model::id::FileId;
 use madang_model::row::FileHash;
 use parking_lot::Mutex;
 
 use crate::fence::Fence;
+use complete::HashComparison;
 use disk::failed;
+use unneeded::UnneededSince;
 
 pub use complete::CompleteFile;
 pub use uploads::PartialUpload;
@@ -36,7 +39,9 @@ struct FileFolders {
     /// How much of the disk stays free for everything else, in bytes.
     free_bytes_min: u64,
     /// When files were last compared with their names.
-    compared: Mutex<HashMap<FileHash, Instant>>,
+    compared: Mutex<HashMap<FileHash, HashComparison>>,
+    unneeded: Mutex<UnneededSince<FileHash>>,
+    idle_uploads: Mutex<UnneededSince<FileId>>,
     fence: Fence,
 }
 
@@ -52,8 +57,16 @@ impl FileStore {
         for path in [&complete, &uploads, &scratch] {
             fs::create_dir_all(path).map_err(|error| failed("create", path, &error))?;
         }
-        let (compared, fence) = (Mutex::default(), Fence::default());
-        Ok(Self(Arc::new(FileFolders { complete, uploads, scratch, free_bytes_min, compared, fence })))
+        Ok(Self(Arc::new(FileFolders {
+            complete,
+            uploads,
+            scratch,
+            free_bytes_min,
+            compared: Mutex::default(),
+            unneeded: Mutex::default(),
+            idle_uploads: Mutex::default(),
+            fence: Fence::default(),
+        })))
     }
 
     /// Calls `listener` with the first failed sync; immediately if it has already happened. Afterwards no file is kept.

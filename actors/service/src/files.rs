@@ -91,7 +91,7 @@ struct FilesShared {
 /// What a comparison of files and rows has found.
 #[derive(Debug, Default)]
 struct MissingFiles {
-    /// The version of META at its beginning; 0: there was none yet.
+    /// The version of META at its beginning; 0: there was none yet, or the rows were stale.
     version: u64,
     files: BTreeSet<FileHash>,
 }

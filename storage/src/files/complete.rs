@@ -14,6 +14,8 @@ use super::disk::{failed, if_exists};
 
 /// How long a comparison of a file with its name counts.
 const COMPARED_FOR: Duration = Duration::from_secs(24 * 3600);
+/// A file that seemed damaged is read again after this time: the fault may have been in the reading.
+const DAMAGED_FOR: Duration = Duration::from_secs(60);
 /// The most files whose comparison is remembered.
 const COMPARED_MAX: usize = 100_000;
 /// How much is read at once while hashing, in bytes.
@@ -24,8 +26,15 @@ const HASHED_AT_ONCE: usize = 128 * 1024;
 pub struct CompleteFile {
     /// Its name and size.
     pub stored: StoredFile,
-    /// How long it has been here.
+    /// How long it has been here, by the machine's clock, which may be wrong.
     pub age: Duration,
+}
+
+/// When a file was compared with its name, and the result.
+#[derive(Clone, Copy)]
+pub(super) enum HashComparison {
+    Sound(Instant),
+    Damaged(Instant),
 }
 
 impl FileStore {
@@ -34,12 +43,16 @@ impl FileStore {
         self.0.fence.check()?;
         let stored = measure(from)?;
         let path = self.path_of(&stored.hash);
+        self.0.unneeded.lock().forget(&stored.hash);
         // A copy that is here already may be damaged: then this one takes its place.
         if self.read(&stored.hash, 0, 0)?.is_none() {
             let file = File::open(from).map_err(|error| failed("open", from, &error))?;
             self.sync(from, file.sync_all())?;
             let folder = path.parent().unwrap_or(&self.0.complete);
             fs::create_dir_all(folder).map_err(|error| failed("create", folder, &error))?;
+            if self.is_damaged(&stored.hash) {
+                self.remove(&stored.hash)?;
+            }
             match fs::hard_link(from, &path) {
                 Err(error) if error.kind() != io::ErrorKind::AlreadyExists => {
                     return Err(failed("link", &path, &error));
@@ -50,39 +63,39 @@ impl FileStore {
             for folder in [folder, &self.0.complete] {
                 self.sync(folder, File::open(folder).and_then(|folder| folder.sync_all()))?;
             }
-            self.remember(stored.hash);
+            self.remember(stored.hash, HashComparison::Sound(Instant::now()));
         }
         self.renew(&stored.hash);
         Ok(stored)
     }
 
-    /// Whether the file is here.
+    /// Whether the file is here, and not known to be damaged.
     pub fn has(&self, hash: &FileHash) -> bool {
-        self.path_of(hash).exists()
+        !self.is_damaged(hash) && self.path_of(hash).exists()
     }
 
-    /// Whether the file is here. If so, its age begins again: a file that waits to be removed is needed.
+    /// The same. If so, its age begins again: a file that waits to be removed is needed.
     pub fn renew(&self, hash: &FileHash) -> bool {
+        self.0.unneeded.lock().forget(hash);
         let Ok(file) = File::open(self.path_of(hash)) else { return false };
         let _ = file.set_modified(SystemTime::now());
-        true
+        !self.is_damaged(hash)
     }
 
-    /// Up to `max` bytes of a file from `at` on. `None`: the file is not here, or was damaged and is now
-    /// removed.
+    /// Up to `max` bytes of a file from `at` on. `None`: the file is not here, or is damaged.
     pub fn read(&self, hash: &FileHash, at: u64, max: usize) -> Result<Option<Vec<u8>>, StorageError> {
         let path = self.path_of(hash);
-        let known = self.0.compared.lock().get(hash).is_some_and(|at| at.elapsed() < COMPARED_FOR);
-        if !known {
-            if !path.exists() {
+        let known = self.0.compared.lock().get(hash).copied();
+        match known {
+            Some(HashComparison::Sound(at)) if at.elapsed() < COMPARED_FOR => {}
+            Some(HashComparison::Damaged(at)) if at.elapsed() < DAMAGED_FOR => return Ok(None),
+            _ if !path.exists() => return Ok(None),
+            _ if measure(&path)?.hash == *hash => self.remember(*hash, HashComparison::Sound(Instant::now())),
+            _ => {
+                tracing::warn!(%hash, "a stored file is damaged, and is fetched again if another node has it");
+                self.remember(*hash, HashComparison::Damaged(Instant::now()));
                 return Ok(None);
             }
-            if measure(&path)?.hash != *hash {
-                tracing::warn!(%hash, "a stored file was damaged, and is fetched again from another node");
-                self.remove(hash)?;
-                return Ok(None);
-            }
-            self.remember(*hash);
         }
         read_part(&path, at, max)
     }
@@ -94,7 +107,28 @@ impl FileStore {
         if_exists("remove", &path, fs::remove_file(&path)).map(|_| ())
     }
 
-    /// Removes a file that has been here for `age`, and was not renewed meanwhile.
+    /// Takes all files that nobody needed at `found_at`. Removes those that every call has named since `after` before
+    /// that, and that were not stored or renewed meanwhile. Answers how many.
+    pub fn remove_unneeded(
+        &self,
+        files: &[FileHash],
+        found_at: Instant,
+        after: Duration,
+    ) -> Result<u64, StorageError> {
+        self.0.unneeded.lock().look(files, Instant::now());
+        let mut removed = 0;
+        for hash in files {
+            // Held until the file is gone: whoever renews it either keeps it, or finds it missing.
+            let unneeded = self.0.unneeded.lock();
+            if unneeded.is_due(hash, found_at, after) {
+                self.remove(hash)?;
+                removed += 1;
+            }
+        }
+        Ok(removed)
+    }
+
+    /// Removes a file that is safe elsewhere, if it has been here for `age` and was not renewed meanwhile.
     pub fn remove_older(&self, hash: &FileHash, age: Duration) -> Result<(), StorageError> {
         let path = self.path_of(hash);
         let Some(about) = if_exists("examine", &path, fs::metadata(&path))? else { return Ok(()) };
@@ -128,12 +162,16 @@ impl FileStore {
         self.path_of(hash)
     }
 
-    fn remember(&self, hash: FileHash) {
+    fn is_damaged(&self, hash: &FileHash) -> bool {
+        matches!(self.0.compared.lock().get(hash), Some(HashComparison::Damaged(_)))
+    }
+
+    fn remember(&self, hash: FileHash, found: HashComparison) {
         let mut compared = self.0.compared.lock();
         if compared.len() >= COMPARED_MAX {
-            compared.clear();
+            compared.retain(|_, found| matches!(found, HashComparison::Damaged(_)));
         }
-        compared.insert(hash, Instant::now());
+        compared.insert(hash, found);
     }
 }
 

@@ -1,13 +1,14 @@
 //! Tests of the file store on a real folder.
 
 use std::fs;
-use std::time::Duration;
+use std::time::{Duration, Instant, SystemTime};
 
 use madang_model::id::FileId;
 
 use super::*;
 
 const FILE: FileId = FileId([7; 16]);
+const HOUR: Duration = Duration::from_secs(3600);
 
 fn store() -> (tempfile::TempDir, FileStore) {
     let folder = tempfile::tempdir().unwrap();
@@ -34,7 +35,7 @@ fn an_upload_grows_in_order_and_goes_on_after_a_restart() {
 }
 
 #[test]
-fn a_damaged_file_is_never_read() {
+fn a_damaged_file_is_never_read_and_stays_until_there_is_a_better_one() {
     let (folder, store) = store();
     store.begin_upload(&FILE, b"").unwrap();
     store.append(&FILE, 0, b"hello").unwrap();
@@ -45,7 +46,8 @@ fn a_damaged_file_is_never_read() {
     fs::write(store.path_for_tests(&hash), b"hellO").unwrap();
     let store = FileStore::open(folder.path(), 0).unwrap();
     assert_eq!(store.read(&hash, 0, 100).unwrap(), None);
-    assert!(!store.has(&hash), "it was removed, so that it is fetched again");
+    assert!(!store.has(&hash) && !store.renew(&hash), "it counts as missing, so that it is fetched again");
+    assert_eq!(fs::read(store.path_for_tests(&hash)).unwrap(), b"hellO");
 }
 
 #[test]
@@ -74,10 +76,10 @@ fn files_leave_space_for_the_log() {
 fn uploads_that_nobody_continues_are_removed() {
     let (_folder, store) = store();
     store.begin_upload(&FILE, b"cat").unwrap();
-    store.remove_old_uploads(Duration::from_secs(60)).unwrap();
+    store.remove_old_uploads(Duration::from_secs(60), Duration::ZERO).unwrap();
     assert!(store.upload(&FILE).unwrap().is_some());
     std::thread::sleep(Duration::from_millis(5));
-    store.remove_old_uploads(Duration::ZERO).unwrap();
+    store.remove_old_uploads(Duration::ZERO, Duration::ZERO).unwrap();
     assert_eq!(store.upload(&FILE).unwrap(), None);
     assert_eq!(fs::read_dir(&store.0.uploads).unwrap().count(), 0);
 }
@@ -89,7 +91,7 @@ fn a_file_that_is_needed_again_counts_as_new() {
     let hash = store.keep(&store.upload_path(&FILE)).unwrap().hash;
     let hours = Duration::from_secs(2 * 3600);
     let file = fs::File::open(store.path_for_tests(&hash)).unwrap();
-    file.set_modified(std::time::SystemTime::now() - hours).unwrap();
+    file.set_modified(SystemTime::now() - hours).unwrap();
     let age = || (0..=255).flat_map(|number| store.list(number).unwrap()).next().unwrap().age;
     assert!(age() >= hours);
     assert!(store.renew(&hash));
@@ -109,4 +111,39 @@ fn a_file_that_is_renewed_stays() {
     store.remove_older(&hash, Duration::ZERO).unwrap();
     assert!(!store.has(&hash));
     store.remove_older(&hash, Duration::ZERO).unwrap();
+}
+
+/// Gives a file the age that it has when the clock jumps a year ahead.
+fn age_by_a_year(path: &Path) {
+    fs::File::open(path).unwrap().set_modified(SystemTime::now() - 365 * 24 * HOUR).unwrap();
+}
+
+#[test]
+fn a_clock_that_jumps_removes_no_upload() {
+    let (_folder, store) = store();
+    store.begin_upload(&FILE, b"cat").unwrap();
+    age_by_a_year(&store.upload_path(&FILE));
+    store.remove_old_uploads(24 * HOUR, HOUR).unwrap();
+    assert!(store.upload(&FILE).unwrap().is_some());
+}
+
+#[test]
+fn a_file_goes_only_after_it_was_found_unneeded_for_an_hour_whatever_its_time_says() {
+    let (_folder, store) = store();
+    store.begin_upload(&FILE, b"").unwrap();
+    let keep = || store.keep(&store.upload_path(&FILE)).unwrap().hash;
+    let hash = keep();
+    age_by_a_year(&store.path_for_tests(&hash));
+    let look =
+        |files: &[FileHash], later| store.remove_unneeded(files, Instant::now() + later, HOUR).unwrap();
+    let needed_again: [&dyn Fn(); 3] =
+        [&|| assert!(store.renew(&hash)), &|| assert_eq!(keep(), hash), &|| assert_eq!(look(&[], HOUR), 0)];
+    for need in needed_again {
+        assert_eq!(look(&[hash], Duration::ZERO), 0, "one look is not enough");
+        need();
+        assert_eq!(look(&[hash], HOUR), 0, "the hour begins anew");
+    }
+    assert!(store.has(&hash));
+    assert_eq!(look(&[hash], HOUR), 1);
+    assert!(!store.has(&hash));
 }

@@ -4,7 +4,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{Seek, SeekFrom, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use madang_model::StorageError;
 use madang_model::id::FileId;
@@ -87,22 +87,25 @@ impl FileStore {
         Ok(())
     }
 
-    /// Removes uploads to which nothing was added for `idle`.
-    pub fn remove_old_uploads(&self, idle: Duration) -> Result<(), StorageError> {
-        let folder = &self.0.uploads;
+    /// Removes uploads to which nothing was added for `idle`. The times of files tell that, so that restarts do not
+    /// prolong it; since the clock may be wrong, every call of the last `watched` must have found the same.
+    pub fn remove_old_uploads(&self, idle: Duration, watched: Duration) -> Result<(), StorageError> {
+        let (folder, mut old) = (&self.0.uploads, Vec::new());
         for entry in fs::read_dir(folder).map_err(|error| failed("list", folder, &error))?.flatten() {
             let changed = entry.metadata().and_then(|about| about.modified());
             let is_old = changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > idle));
             let name = entry.file_name();
             let id = name.to_str().and_then(|name| FileId::parse(name.trim_end_matches(".about")).ok());
             // The file with the bytes decides; the other one never changes.
-            if let Some(id) = id.filter(|id| {
+            old.extend(id.filter(|id| {
                 is_old && (entry.path() == self.upload_path(id) || !self.upload_path(id).exists())
-            }) {
-                self.remove_upload(&id)?;
-            }
+            }));
         }
-        Ok(())
+        let (mut idle_uploads, now) = (self.0.idle_uploads.lock(), Instant::now());
+        idle_uploads.look(&old, now);
+        old.iter()
+            .filter(|id| idle_uploads.is_due(id, now, watched))
+            .try_for_each(|id| self.remove_upload(id))
     }
 
     /// Where the bytes of an upload are.

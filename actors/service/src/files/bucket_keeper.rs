@@ -17,7 +17,7 @@ use madang_cluster::Freshness;
 use madang_model::row::{FileHash, StoredFile};
 
 use super::bucket::FilesInBucket;
-use super::keeper::{UPLOAD_IDLE_MAX, short};
+use super::keeper::short;
 use super::named_files::NamedFiles;
 use super::unnamed_objects::{OBJECTS_MAX, UnnamedObjects};
 use super::{FilesError, FilesShared};
@@ -65,7 +65,7 @@ pub(super) async fn run_sweeper(files: Weak<FilesShared>) {
 impl FilesShared {
     /// Moves what can be moved. Errors: the store failed, or else the last file that could not be moved.
     async fn move_files(self: &Arc<Self>, to: &FilesInBucket) -> Result<(), FilesError> {
-        self.blocking(|store| Ok(store.remove_old_uploads(UPLOAD_IDLE_MAX)?)).await?;
+        self.remove_old_uploads().await?;
         let (mut waiting, mut moved) = (0, Ok(()));
         for folder in 0..=u8::MAX {
             waiting += self.files_to_move(to, folder).await?.len() as u64;
@@ -92,7 +92,8 @@ impl FilesShared {
         let local_for = to.options.local_for;
         self.blocking(move |store| {
             let files = store.list(folder)?.into_iter().filter(|file| file.age >= local_for);
-            Ok(files.map(|file| file.stored).collect())
+            // Not those that are known to be damaged.
+            Ok(files.map(|file| file.stored).filter(|stored| store.has(&stored.hash)).collect())
         })
         .await
     }

@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 use std::io::Write;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -85,8 +86,12 @@ impl FilesShared {
         let me = self.cluster.node_id();
         // Never closed.
         let _place = self.copies.places.acquire().await;
+        self.blocking(move |store| Ok(store.check_space(stored.bytes)?)).await?;
         for node in from.iter().filter(|node| **node != me) {
-            match self.fetch_from(*node, stored).await {
+            let copy = self.store.scratch().join(format!("{}.{:08x}", stored.hash, rand::random::<u32>()));
+            let fetched = self.fetch_from(*node, stored, copy.clone()).await;
+            let _ = self.blocking(move |_| Ok(std::fs::remove_file(&copy))).await;
+            match fetched {
                 Ok(true) => {
                     self.counters.copied.fetch_add(1, Ordering::Relaxed);
                     return Ok(());
@@ -98,20 +103,20 @@ impl FilesShared {
         Err(FilesError::Unavailable { why: "no node that can be reached has the file".to_owned() })
     }
 
-    /// Copies a file from another node; false: the node does not have it.
-    async fn fetch_from(self: &Arc<Self>, node: u64, stored: StoredFile) -> Result<bool, FilesError> {
+    /// Copies a file from another node by way of `copied`; false: the node does not have it.
+    async fn fetch_from(
+        self: &Arc<Self>,
+        node: u64,
+        stored: StoredFile,
+        copied: PathBuf,
+    ) -> Result<bool, FilesError> {
         let StoredFile { hash, bytes } = stored;
-        let name = format!("{hash}.{:08x}", rand::random::<u32>());
-        let path = self.store.scratch().join(name);
-        let (mut at, copied) = (0, path.clone());
+        let mut at = 0;
         while at < bytes || at == 0 {
             let reply = self.ask(node, FileRequest::Read { hash, at }).await;
             let part = match reply {
                 Ok(FileReply::Part(Some(part))) if bytes == 0 || !part.is_empty() => part,
-                other => {
-                    let _ = self.blocking(move |_| Ok(std::fs::remove_file(&path))).await;
-                    return other.map(|_| false);
-                }
+                other => return other.map(|_| false),
             };
             at += part.len() as u64;
             let path = copied.clone();
@@ -126,11 +131,6 @@ impl FilesShared {
                 break;
             }
         }
-        self.working(move |store| {
-            let kept = store.keep(&copied)?;
-            let _ = std::fs::remove_file(&copied);
-            Ok(kept.hash == hash)
-        })
-        .await
+        self.working(move |store| Ok(store.keep(&copied)?.hash == hash)).await
     }
 }

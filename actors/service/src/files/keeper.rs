@@ -1,9 +1,9 @@
 //! Keeps this node's files in step with the rows that it holds: fetches what is missing, such as after a shard has
 //! moved here or the disk was replaced, and removes what neither a room nor a user names.
 //!
-//! A file is removed only an hour after it was stored, since a row may be about to name it, and only while
-//! all other nodes say that they do not need it: it may belong to a shard that has just moved away. None is
-//! removed in the first hour after a start: until the log is replayed, this node's rows lack the newest files.
+//! A file is removed only after every look for an hour has found that no row names it and no other node lacks it: a
+//! row may be about to name it, or its shard has just moved away. A look counts only if all rows that it read were
+//! current, and all other nodes have compared their own files since the shards last moved.
 
 use std::collections::{BTreeSet, HashSet};
 use std::sync::atomic::Ordering;
@@ -23,21 +23,21 @@ use super::{FilesError, FilesShared, MissingFiles};
 const SOON: Duration = Duration::from_secs(1);
 /// How often they are compared later. The time doubles from one comparison to the next until then.
 const EVERY: Duration = Duration::from_secs(60);
-/// Files that were stored more recently are not removed, and none so soon after a start.
+/// For how long a file or an upload must have been found unneeded until it is removed.
 const REMOVED_AFTER: Duration = Duration::from_secs(3600);
 /// Uploads to which nothing was added for so long are removed.
-pub(super) const UPLOAD_IDLE_MAX: Duration = Duration::from_secs(24 * 3600);
+const UPLOAD_IDLE_MAX: Duration = Duration::from_secs(24 * 3600);
 
 /// Runs until nobody else uses the files.
 pub(super) async fn run(files: Weak<FilesShared>) {
-    let (started, mut wait) = (Instant::now(), SOON);
+    let mut wait = SOON;
     loop {
         let Some(shared) = files.upgrade() else { return };
         // Taken before the round, which may miss what changes while it runs.
         let (mut meta, mut peers) = (shared.cluster.meta(), shared.cluster.peers());
         meta.mark_unchanged();
         peers.mark_unchanged();
-        if let Err(error) = shared.round(started).await {
+        if let Err(error) = shared.round().await {
             tracing::debug!(%error, "the files of this node are compared later");
         }
         drop(shared);
@@ -55,18 +55,21 @@ pub(super) async fn run(files: Weak<FilesShared>) {
 }
 
 impl FilesShared {
-    async fn round(self: &Arc<Self>, started: Instant) -> Result<(), FilesError> {
+    async fn round(self: &Arc<Self>) -> Result<(), FilesError> {
         let read_at = Instant::now();
-        let version = self.cluster.meta().borrow().version;
-        let mut may_remove = started.elapsed() >= REMOVED_AFTER;
-        let (mut needed, mut missing) = (HashSet::new(), Vec::new());
-        for shard in self.cluster.slots().all().filter(|shard| self.cluster.holds(*shard)) {
+        let meta = Arc::clone(&self.cluster.meta().borrow());
+        let (mut needed, mut missing, mut is_current) = (HashSet::new(), Vec::new(), true);
+        for shard in self.cluster.slots().all() {
+            let holders = meta.holders(MetaRow::shard_group(shard));
+            // Its replica may not be open yet. The rows are read on another node then.
+            if !holders.contains(&self.cluster.node_id()) && !self.cluster.holds(shard) {
+                continue;
+            }
             let reader = self.cluster.reader(shard).await?;
-            may_remove &= reader.freshness() == Freshness::Current;
+            is_current &= reader.freshness() == Freshness::Current;
             let mut named = NamedFiles::new(reader, self.cluster.format_version());
             while let Some(stored) = named.next().await? {
                 needed.extend(stored.iter().map(|stored| short(&stored.hash)));
-                let holders = self.cluster.meta().borrow().holders(MetaRow::shard_group(shard));
                 let lacking = self.blocking(move |store| {
                     Ok(stored.into_iter().filter(|stored| !store.has(&stored.hash)).collect::<Vec<_>>())
                 });
@@ -74,10 +77,17 @@ impl FilesShared {
             }
         }
         let lacked = missing.iter().map(|(stored, _)| stored.hash).collect();
+        let version = if is_current { meta.version } else { 0 };
         *self.missing.lock() = MissingFiles { version, files: lacked };
         self.count_missing();
         self.fetch_missing(missing).await;
-        if may_remove { self.remove_unneeded(&needed, read_at).await } else { Ok(()) }
+        self.remove_old_uploads().await?;
+        if is_current { self.remove_unneeded(&needed, read_at).await } else { Ok(()) }
+    }
+
+    /// Removes uploads that nobody continues.
+    pub(super) async fn remove_old_uploads(&self) -> Result<(), FilesError> {
+        self.blocking(|store| Ok(store.remove_old_uploads(UPLOAD_IDLE_MAX, REMOVED_AFTER)?)).await
     }
 
     async fn fetch_missing(self: &Arc<Self>, missing: Vec<(StoredFile, Vec<u64>)>) {
@@ -101,38 +111,61 @@ impl FilesShared {
         needed: &HashSet<u64>,
         read_at: Instant,
     ) -> Result<(), FilesError> {
-        self.blocking(|store| Ok(store.remove_old_uploads(UPLOAD_IDLE_MAX)?)).await?;
-        let Some(lacked) = self.lacked_elsewhere().await else { return Ok(()) };
+        let meta = Arc::clone(&self.cluster.meta().borrow());
+        let others: Vec<u64> = meta.peers_of(self.cluster.node_id()).map(|(node, _)| node).collect();
+        let replies = self.ask_all(&others, &FileRequest::Compared).await;
+        let Some(lacked) = lacked_elsewhere(replies, meta.version) else { return Ok(()) };
+        let mut unneeded = Vec::new();
         for folder in 0..=u8::MAX {
             let files = self.blocking(move |store| Ok(store.list(folder)?)).await?;
-            // Fetching what was missing may have taken hours.
-            let removed_after = REMOVED_AFTER + read_at.elapsed();
-            for file in files.into_iter().filter(|file| file.age >= removed_after) {
-                let hash = file.stored.hash;
-                if !needed.contains(&short(&hash)) && !lacked.contains(&hash) {
-                    // An upload may have renewed it since it was listed.
-                    self.blocking(move |store| Ok(store.remove_older(&hash, removed_after)?)).await?;
-                    self.counters.removed.fetch_add(1, Ordering::Relaxed);
-                }
-            }
+            let hashes = files.into_iter().map(|file| file.stored.hash);
+            unneeded.extend(hashes.filter(|hash| !needed.contains(&short(hash)) && !lacked.contains(hash)));
         }
+        let removed =
+            self.blocking(move |store| Ok(store.remove_unneeded(&unneeded, read_at, REMOVED_AFTER)?));
+        self.counters.removed.fetch_add(removed.await?, Ordering::Relaxed);
         Ok(())
     }
+}
 
-    /// The files that other nodes still lack. `None`: not all of them can be asked.
-    async fn lacked_elsewhere(self: &Arc<Self>) -> Option<BTreeSet<FileHash>> {
-        let me = self.cluster.node_id();
-        let others: Vec<u64> = self.cluster.meta().borrow().peers_of(me).map(|(node, _)| node).collect();
-        let mut lacked = BTreeSet::new();
-        for (_, reply) in self.ask_all(&others, &FileRequest::Missing).await {
-            let Ok(FileReply::Missing(files)) = reply else { return None };
-            lacked.extend(files);
+/// The files that other nodes still lack. `None`: one does not answer, or has not compared its files with current rows
+/// since this version of META.
+fn lacked_elsewhere(
+    replies: Vec<(u64, Result<FileReply, FilesError>)>,
+    version: u64,
+) -> Option<BTreeSet<FileHash>> {
+    let mut lacked = BTreeSet::new();
+    for (_, reply) in replies {
+        match reply {
+            Ok(FileReply::Compared { version: seen, missing }) if seen >= version => lacked.extend(missing),
+            _ => return None,
         }
-        Some(lacked)
     }
+    Some(lacked)
 }
 
 /// The beginning of a hash. Two files that share it only keep each other longer.
 pub(super) fn short(hash: &FileHash) -> u64 {
     hash.0.iter().take(8).fold(0, |short, byte| short << 8 | u64::from(*byte))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_has_not_looked_since_shards_moved_may_lack_anything() {
+        let file = FileHash([1; 32]);
+        let compared = |version, missing| Ok(FileReply::Compared { version, missing });
+        for (reply, expected) in [
+            (compared(7, vec![]), Some([].into())),
+            (compared(8, vec![file]), Some([file].into())),
+            (compared(6, vec![]), None),
+            // It has just started, or its rows were stale.
+            (compared(0, vec![]), None),
+            (Err(FilesError::Unavailable { why: "no link".to_owned() }), None),
+        ] {
+            assert_eq!(lacked_elsewhere(vec![(2, compared(7, vec![])), (3, reply)], 7), expected);
+        }
+    }
 }
