@@ -15,6 +15,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_link::{Lane, LinkMeters};
+use madang_model::disk_space::DiskSpace;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{MetaOp, Op, Outcome};
 use madang_rules::event::FeedBatch;
@@ -159,6 +160,17 @@ impl Cluster {
     /// The number of clients on this node and on each node that can be reached.
     pub fn loads(&self) -> BTreeMap<u64, ClientLoad> {
         self.parts.loads.all()
+    }
+
+    /// The disk of this node, and of each node that can be reached and tells of it: older releases do not.
+    pub fn disks(&self) -> BTreeMap<u64, DiskSpace> {
+        self.parts.router.peers.disks().all()
+    }
+
+    /// Whether the shard's data may grow; commands are checked by themselves. Errors: `Unavailable`, naming a node
+    /// that holds it and whose disk is full.
+    pub fn check_space(&self, shard: ShardId) -> Result<(), ClusterError> {
+        self.parts.router.check_space(shard)
     }
 
     /// The longest text of a message that every node accepts, in bytes, as far as their settings are known. A

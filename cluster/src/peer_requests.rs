@@ -18,13 +18,13 @@ use crate::membership::leader_news;
 use crate::node_parts::NodeParts;
 use crate::operators::requests;
 use crate::options::PeerOptions;
-use crate::peers::group_statuses;
 use crate::peers::message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerFailure, PeerRequest, PeerTold, decode, encode, number,
 };
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
 use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
+use crate::peers::{disks, group_statuses};
 use crate::placement::controller::{give_up, may_renew};
 use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::read_barrier::current_here;
@@ -90,6 +90,7 @@ impl RequestHandler for PeerRequests {
         match decode(&payload) {
             Ok(PeerTold::Leads(groups)) => leader_news::heard(&parts.router.groups, from, &groups),
             Ok(PeerTold::Load(load)) => parts.loads.set(from, load),
+            Ok(PeerTold::Disk(space)) => disks::heard(&parts.router.peers, from, space),
             Err(error) => tracing::warn!(from, %error, "a node tells something odd"),
         }
     }
@@ -120,6 +121,7 @@ impl RequestHandler for PeerRequests {
         router.peers.add(node);
         leader_news::tell(router, [node]);
         parts.loads.tell([node]);
+        disks::tell(&router.peers, router.identity.node, [node]);
         let own = PeerSettings::of(router.groups.options());
         tokio::spawn(learn(Arc::downgrade(&router.peers), node, own, router.stop.clone()));
     }

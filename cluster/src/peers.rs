@@ -3,6 +3,7 @@
 pub(crate) mod backup;
 pub(crate) mod client_load;
 pub(crate) mod clocks;
+pub(crate) mod disks;
 pub(crate) mod fuzz;
 pub(crate) mod group_statuses;
 pub(crate) mod health;
@@ -25,6 +26,7 @@ use madang_link::{Lane, PeerLinks};
 use tokio::sync::watch;
 
 use crate::error::ClusterError;
+use disks::NodeDisks;
 use message::{OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, encode, number};
 use settings::PeerLimits;
 
@@ -36,13 +38,14 @@ pub(crate) struct Peers {
     links: PeerLinks,
     linked: watch::Sender<BTreeSet<u64>>,
     settings: Arc<PeerLimits>,
+    disks: NodeDisks,
     /// How long a node may take to answer.
     timeout: Duration,
 }
 
 impl Peers {
     pub(crate) fn new(links: PeerLinks, settings: Arc<PeerLimits>, timeout: Duration) -> Self {
-        Self { links, linked: watch::Sender::default(), settings, timeout }
+        Self { links, linked: watch::Sender::default(), settings, disks: NodeDisks::default(), timeout }
     }
 
     pub(crate) fn links(&self) -> &PeerLinks {
@@ -52,6 +55,11 @@ impl Peers {
     /// What this node knows of the others' settings.
     pub(crate) fn settings(&self) -> &PeerLimits {
         &self.settings
+    }
+
+    /// What this node knows of all disks, its own included.
+    pub(crate) fn disks(&self) -> &NodeDisks {
+        &self.disks
     }
 
     /// The nodes that can be reached, and changes of that.
@@ -77,6 +85,7 @@ impl Peers {
     pub(crate) fn remove(&self, node: u64) {
         self.linked.send_if_modified(|linked| linked.remove(&node));
         self.settings.unlinked(node);
+        self.disks.remove(node);
     }
 
     /// Sends a request to another node. Errors: [`ClusterError::may_have_happened`] tells whether the request

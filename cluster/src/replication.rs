@@ -5,6 +5,7 @@ pub(crate) mod checkpoint;
 mod early_answer;
 pub(crate) mod group_handle;
 pub(crate) mod groups;
+pub(crate) mod growth;
 pub(crate) mod identity;
 pub(crate) mod known_leader;
 pub(crate) mod known_meta;

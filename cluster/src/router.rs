@@ -19,6 +19,7 @@ use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::replication::batcher::{CommandAnswer, OnAnswer};
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::groups::Groups;
+use crate::replication::growth::grows_data;
 use crate::replication::identity::Identity;
 use crate::replication::known_leader::Leader;
 use crate::replication::known_meta::KnownMeta;
@@ -55,8 +56,23 @@ impl ClusterRouter {
         }
     }
 
+    /// Whether the shard's data may grow. Every replica takes each entry, so one full disk among them is too many.
+    /// Errors: `Unavailable`, with the node.
+    pub(crate) fn check_space(&self, shard: ShardId) -> Result<(), ClusterError> {
+        let holds = |node: &u64| self.meta.now().holders(MetaRow::shard_group(shard)).contains(node);
+        let Some(node) = self.peers.disks().full().into_iter().find(holds) else { return Ok(()) };
+        let why =
+            format!("the disk of node {node} is full: until it has space, people can only read and delete");
+        Err(ClusterError::Unavailable { why })
+    }
+
     /// Enqueues a command for a shard that this node leads.
     pub(crate) fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
+        if grows_data(&op)
+            && let Err(full) = self.check_space(shard)
+        {
+            return then(Err(full));
+        }
         let here = self.groups.shard(shard).and_then(|handle| handle.here().map_err(|_| not_leader(handle)));
         match here {
             Ok(replica) => replica.batcher.submit(self.stamped(op), then),
@@ -79,6 +95,9 @@ impl ClusterRouter {
 
     /// Sends a command to a shard's leader and waits for the answer.
     pub(crate) async fn propose(&self, shard: ShardId, op: Op) -> Result<Outcome, ClusterError> {
+        if grows_data(&op) {
+            self.check_space(shard)?;
+        }
         self.propose_to(MetaRow::shard_group(shard).0, op).await
     }
 

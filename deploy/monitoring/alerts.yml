@@ -49,6 +49,15 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} cannot carry out what people ask" }
+      - alert: MadangDiskLow
+        expr: madang_disk_low > 0 or predict_linear(madang_disk_free_bytes[6h], 86400) < 0
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "the disk of {{ $labels.instance }} is running out of space" }
+      - alert: MadangDiskFull
+        expr: madang_disk_full > 0
+        labels: { severity: critical }
+        annotations: { summary: "the disk of {{ $labels.instance }} is full: messages are refused" }
       - alert: MadangDiskSlow
         expr: >-
           histogram_quantile(0.99, sum by (instance, le) (rate(madang_log_sync_duration_seconds_bucket[10m]))) > 0.2

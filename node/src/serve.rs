@@ -22,14 +22,15 @@ mod renewal;
 mod secret;
 mod service_manager;
 mod stopped_node;
+mod stores;
 
 pub(crate) use bucket::options as bucket_options;
 pub(crate) use check::check;
 pub use departure::Departure;
 pub use disk_watch::{DiskFailed, DiskWatch};
-pub(crate) use node::open_stores;
 pub use node::{NodeError, RunningNode};
 pub(crate) use options::link_client;
 pub use process::{NodeRemoved, Serve, serve};
 pub(crate) use secret::SecretForms;
 pub(crate) use stopped_node::open_stopped_node;
+pub(crate) use stores::open_stores;

@@ -12,6 +12,8 @@
 //! Guarantees:
 //! - acknowledged data survives a power cut ([`log`](LogStore));
 //! - the first failed write or sync fences the store for good: reads go on, nothing more is acknowledged;
+//! - on a full disk ([`DataDisk`]) the log waits for space instead of failing;
+//! - a store is created only where there are no files of one;
 //! - a damaged file is refused at opening and named in the error; only an unfinished last record, which was
 //!   never acknowledged, is cut off.
 //!
@@ -22,23 +24,29 @@
 //!
 //! Never here: clocks, retries of a sync, half-applied batches, types of RocksDB in a public signature.
 //!
-//! Reading order: `fence`, `rocks`, then `log`, `state`, `files`.
+//! Reading order: `fence`, `rocks`, `space`, then `log`, `state`, `data_folder`, `files`.
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 mod fence;
 mod memory;
 mod rocks;
+mod space;
 
 mod files;
 mod log;
 mod state;
 
+mod data_folder;
+
+pub use data_folder::open_data_folder;
 pub use files::{CompleteFile, FileStore, PartialUpload};
 #[doc(hidden)]
 pub use log::fuzz as log_fuzz;
 pub use log::{LogBounds, LogEntry, LogMetrics, LogOptions, LogStore, OnDurable, Sync, SyncTimes};
 pub use memory::{MemoryLimits, SharedMemory};
+pub use rocks::passes_with_space;
+pub use space::DataDisk;
 pub use state::{
     CheckProgress, Direction, DiskCheck, KeyBuilder, KeyRange, KeyReader, RoomPage, RoomPageLimit,
     RowVisitor, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore, StateView, prefix_end,

@@ -48,3 +48,4 @@ pub use metrics::{LogMetrics, SyncTimes};
 pub use operation::OnDurable;
 pub use options::{LogOptions, Sync};
 pub use store::LogStore;
+pub(crate) use store::was_purged;

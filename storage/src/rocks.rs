@@ -9,7 +9,8 @@ mod open;
 mod options;
 
 pub(crate) use failure::failure;
+pub use failure::passes_with_space;
 pub(crate) use format::{check_format, raise_format};
 pub(crate) use heap::trim_heap;
-pub(crate) use open::open;
+pub(crate) use open::{StoreFiles, open};
 pub(crate) use options::{base_options, remember_places};

@@ -71,9 +71,10 @@ impl Disk {
         self.plug_in().expect("mounted again");
     }
 
-    /// Takes all of its room but `leave_bytes`, until [`Disk::make_room`].
+    /// Takes all of its room but `leave_bytes`, until [`Disk::make_room`]. Another call takes more.
     pub fn fill(&self, leave_bytes: u64) {
-        let mut ballast = fs::File::create(self.ballast()).expect("a file of ballast");
+        let mut ballast =
+            fs::File::options().create(true).append(true).open(self.ballast()).expect("a file of ballast");
         let block = vec![1_u8; 1 << 20];
         while self.free_bytes() > leave_bytes && ballast.write_all(&block).is_ok() {}
         // Nothing left to write its length down in, perhaps: then it is full enough.

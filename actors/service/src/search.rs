@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use madang_cluster::{Cluster, ServiceId};
+use madang_cluster::{Cluster, DiskState, ServiceId};
 use madang_model::id::ShardId;
 use madang_search::{SearchError, SearchIndex};
 use parking_lot::Mutex;
@@ -94,7 +94,13 @@ async fn write_when_due(search: Weak<SearchShared>) {
     loop {
         tokio::time::sleep(TICK).await;
         let Some(shared) = search.upgrade() else { return };
-        if let Err(error) = shared.on_index(|index| index.tick(Instant::now())).await {
+        let disk = shared.cluster.disks().remove(&shared.cluster.node_id()).unwrap_or_default();
+        let written = shared.on_index(move |index| {
+            // A merge that broke off may be what fills the disk.
+            let freed = if disk.state == DiskState::Full { index.remove_leftovers() } else { Ok(()) };
+            index.tick(Instant::now()).and(freed)
+        });
+        if let Err(error) = written.await {
             tracing::warn!(%error, "the search index is written later");
         }
     }

@@ -119,6 +119,7 @@ impl RoomFailure {
                 ClusterError::Timeout { after_ms } => Self::Timeout(after_ms),
                 ClusterError::Interrupted { why } => Self::Interrupted(why),
                 ClusterError::Lost { .. } => Self::Interrupted(error.to_string()),
+                ClusterError::Unavailable { why } => Self::Unavailable(why),
                 other => Self::Unavailable(other.to_string()),
             },
         }

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use madang_model::disk_space::DiskSpace;
 use madang_model::folder_stamp::FolderStamp;
 use madang_model::row::DefaultRetention;
 use madang_rules::command::{Command, MetaOp, NewNode, Outcome, serde_id};
@@ -131,6 +132,9 @@ pub(crate) enum PeerTold {
     /// How many clients are connected to the sender.
     #[serde(rename = "2")]
     Load(ClientLoad),
+    /// How much space the sender's disk has. To nodes from version 6 of the protocol on.
+    #[serde(rename = "14")]
+    Disk(DiskSpace),
 }
 
 /// The status of a group on the node that answers.

@@ -2,13 +2,15 @@
 
 use std::fmt::Debug;
 
+use madang_model::disk_space::{DiskSpace, DiskState};
 use madang_model::row::{DefaultRetention, Retention, Switch};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, EarlyTimes, ExpiryCount, RetentionPause};
 use super::message::{
-    ClusterView, GroupStatus, OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, decode, encode,
+    ClusterView, GroupStatus, OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode,
+    encode,
 };
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
@@ -51,6 +53,14 @@ fn what_is_said_about_clocks_never_changes() {
     let report = ClockReport { now_ms: 1, wrong: [(2, -3)].into(), pause };
     check(&OperatorAnswer::Clocks(report), "81a331323893018102fd81a1329104");
     check(&RetentionPause::ClocksDiffer { agreeing: 1, voters: 3 }, "81a131920103");
+}
+
+#[test]
+fn what_is_told_of_a_disk_never_changes() {
+    for (state, number) in [(DiskState::Enough, 31), (DiskState::Low, 32), (DiskState::Full, 33)] {
+        let space = DiskSpace { free_bytes: 4, total_bytes: 9, state };
+        check(&PeerTold::Disk(space), &format!("81a23134930409a1{number}"));
+    }
 }
 
 #[test]

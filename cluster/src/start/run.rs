@@ -32,6 +32,7 @@ use crate::options::ClusterOptions;
 use crate::peer_requests::PeerRequests;
 use crate::peers::Peers;
 use crate::peers::client_load::ClientLoads;
+use crate::peers::disks;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::raft_transport::LinkTransport;
 use crate::peers::service::Services;
@@ -189,6 +190,8 @@ fn spawn_tasks(parts: &NodeParts) {
     tokio::spawn(discovery::run(Arc::downgrade(membership), stop()));
     tokio::spawn(introduction::run(Arc::downgrade(membership), stop()));
     tokio::spawn(old_copy::run(Arc::downgrade(membership), stop()));
+    let disk = router.groups.log().disk().clone();
+    tokio::spawn(disks::run(Arc::downgrade(&router.peers), router.identity.node, disk, stop()));
     tokio::spawn(checkpoint::run(Arc::downgrade(&router.groups), stop()));
     tokio::spawn(controller::run(Arc::downgrade(router), Arc::clone(&parts.controller), stop()));
     tokio::spawn(retention::run(Arc::downgrade(router), stop()));

@@ -3,6 +3,7 @@
 mod files;
 mod identity;
 mod notifications;
+mod storage;
 mod telemetry;
 mod webhooks;
 
@@ -18,6 +19,7 @@ use notifications::Notifications;
 pub use files::Files;
 pub use identity::{Jwt, Openid};
 pub use notifications::PushSettings;
+pub use storage::Storage;
 pub use telemetry::{Log, Traces};
 pub use webhooks::Webhooks;
 
@@ -345,25 +347,6 @@ section! {
         seen_per_second: u32 = 1_000, number("devices per second", 1, 1_000_000), Restart;
         /// Devices that may wait for it. Of one more it is not written down.
         seen_waiting_max: usize = 100_000, number("devices", 1, 10_000_000), Restart;
-    }
-}
-
-section! {
-    /// Disk.
-    Storage = "storage" {
-        /// Memory for blocks read from disk, shared by everything the node keeps.
-        cache_bytes: usize = 128 * 1024 * 1024, number("bytes", MIB, 1024 * GIB), Restart;
-        /// Memory for writes that are not yet in sorted files, for log and state together.
-        write_buffer_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
-        /// Memory for the newest raft entries of all shards, which are read again while they are being
-        /// agreed on.
-        log_tail_bytes: usize = 8 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
-        /// All rows are read from the disk this often, to find bytes that have changed there. 0: never.
-        check_every_ms: u64 = 24 * HOUR_MS, number("milliseconds", 0, 31_536_000_000), Restart;
-        /// How much of them is read in a second.
-        check_bytes_per_second: usize = 8 * 1024 * 1024, number("bytes per second", 64 * KIB, GIB), Restart;
-        /// In this time all replicas of the node are compared with the others, one after the other. 0: never.
-        compare_every_ms: u64 = 60_000, number("milliseconds", 0, 31_536_000_000), Restart;
     }
 }
 

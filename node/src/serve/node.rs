@@ -2,7 +2,7 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -21,7 +21,7 @@ use madang_service::notifications::{NotificationParts, Notifications};
 use madang_service::search::ClusterSearch;
 use madang_service::service::{ClusterRoomViewer, Service, ServiceParts};
 use madang_service::webhooks::WebhookDelivery;
-use madang_storage::{FileStore, LogStore, SharedMemory, StateStore};
+use madang_storage::FileStore;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -31,7 +31,7 @@ use super::disk_watch::DiskWatch;
 use super::drain::ClientDrain;
 use super::open_files::SocketLimits;
 use super::secret::SecretForms;
-use super::{advertise, bucket, canary, certificate, in_place, options, renewal};
+use super::{advertise, bucket, canary, certificate, in_place, options, renewal, stores};
 use crate::acme::AcmeError;
 use crate::config::{Config, LiveConfig, SecretText, setting_warnings};
 use crate::content_filter::{ContentFilter, WebhookError};
@@ -159,7 +159,7 @@ impl RunningNode {
         let room = SocketLimits::make(config.http.connections_max);
         let edge = EdgeConfig { tls: tls.clone(), ..options::edge(&config, room) };
         let memory = options::memory(&config);
-        let (log, state) = open(&config, &memory).await?;
+        let (log, state) = stores::open_watched(&config, &memory).await?;
         log.on_fence(disk.listener());
         state.on_fence(disk.listener());
         let secret = spellings.clone().choose_accepted(&config).await;
@@ -322,28 +322,6 @@ impl BackgroundTasks {
     }
 }
 
-/// Opens both stores of a node that does not run.
-pub(crate) async fn open_stores(config: &Config) -> Result<(LogStore, StateStore), NodeError> {
-    open(config, &options::memory(config)).await
-}
-
-/// Opens both stores. Recovery reads from disk for as long as it takes.
-async fn open(config: &Config, memory: &SharedMemory) -> Result<(LogStore, StateStore), NodeError> {
-    let folder = config.node.data_dir.clone();
-    let (log, state) = (options::log(config, memory), options::state(memory));
-    let opened = tokio::task::spawn_blocking(move || {
-        let join = |name: &str| Path::new(&folder).join(name);
-        let failed = |error| NodeError::System { what: "emptying the data folder".to_owned(), error };
-        renewal::carry_out(&folder).map_err(failed)?;
-        // The stores create missing folders themselves and sync them, so that they survive a power failure.
-        Ok((LogStore::open(&join("log"), &log)?, StateStore::open(&join("state"), &state)?))
-    });
-    opened.await.map_err(|error| NodeError::System {
-        what: "opening the data folder".to_owned(),
-        error: io::Error::other(error),
-    })?
-}
-
 async fn start_actors(
     config: &Config,
     cluster: &Cluster,
@@ -376,7 +354,7 @@ struct BelowService<'a> {
 }
 
 /// Runs a step of the start that blocks.
-async fn blocking<T: Send + 'static>(
+pub(super) async fn blocking<T: Send + 'static>(
     what: &str,
     step: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, NodeError> {
@@ -388,7 +366,7 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
     let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, disk } = below;
     let options = options::passwords(config);
     let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
-    let (folder, free_bytes_min) = (config.node.data_dir.join("files"), config.files.disk_free_bytes_min);
+    let (folder, free_bytes_min) = (config.node.data_dir.join("files"), stores::kept_free_of_files(config));
     let files =
         blocking("opening the folder for files", move || FileStore::open(&folder, free_bytes_min)).await??;
     files.on_fence(disk.listener());

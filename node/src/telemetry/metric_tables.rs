@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use madang_actors::{ActorMeter, ActorMetrics};
 use madang_cluster::{Cluster, ClusterMetrics, Shortfalls};
 use madang_link::LinkMeters;
+use madang_model::disk_space::{DiskSpace, DiskState};
 use madang_service::files::FileMetrics;
 use madang_service::notifications::NotificationMetrics;
 use madang_service::search::SearchMetrics;
@@ -41,6 +42,8 @@ impl MeasuredParts {
     pub fn register(self, registry: &mut Registry) {
         let Self { memory, log, cluster, actors, edge, tls, service } = self;
         registry.register_collector(MetricTable::new(MEMORY, move || memory.clone()));
+        let disk = log.disk().clone();
+        registry.register_collector(MetricTable::new(DISK, move || disk.space().unwrap_or_default()));
         registry.register_collector(MetricTable::new(LOG, move || log.metrics()));
         let clocks = cluster.clone();
         registry.register_collector(MetricTable::new(CLOCKS, move || clocks.clone()));
@@ -86,6 +89,21 @@ const MEMORY: &[MetricRow<SharedMemory>] = &[
         "Of these, what is written and not in files yet",
         MetricSource::Gauge(|memory| number(memory.memtable_used_bytes())),
     ),
+];
+
+const DISK: &[MetricRow<DiskSpace>] = &[
+    bytes(
+        "disk_free",
+        "Free space on the disk of the data folder",
+        MetricSource::Gauge(|disk| disk.free_bytes),
+    ),
+    bytes("disk_size", "Size of that disk", MetricSource::Gauge(|disk| disk.total_bytes)),
+    gauge("disk_low", "1 if the disk is low on space, or full", |disk| {
+        u64::from(disk.state >= DiskState::Low)
+    }),
+    gauge("disk_full", "1 if messages are refused since the disk is full", |disk| {
+        u64::from(disk.state == DiskState::Full)
+    }),
 ];
 
 const LOG: &[MetricRow<LogMetrics>] = &[

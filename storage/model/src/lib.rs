@@ -3,6 +3,7 @@
 //!
 //! Reading order: `error`, [`record`], [`id`], [`row`].
 
+pub mod disk_space;
 mod error;
 pub mod folder_stamp;
 mod group_id;

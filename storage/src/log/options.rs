@@ -1,6 +1,7 @@
 //! The limits of the log.
 
 use crate::memory::SharedMemory;
+use crate::space::DataDisk;
 
 /// Whether writes are synced before they are acknowledged. Only the durability tests use anything but the
 /// default.
@@ -21,6 +22,8 @@ pub enum Sync {
 pub struct LogOptions {
     /// Memory shared with the state store.
     pub memory: SharedMemory,
+    /// The disk, which is asked for room before a write. On a small one memtables are smaller.
+    pub disk: DataDisk,
     /// The most operations that may wait for the writer.
     pub queue_items_max: usize,
     /// The most bytes that may wait for the writer. The append that reaches the limit is still accepted
@@ -41,6 +44,7 @@ impl Default for LogOptions {
     fn default() -> Self {
         Self {
             memory: SharedMemory::default(),
+            disk: DataDisk::default(),
             queue_items_max: 16 << 10,
             queue_bytes_max: 64 << 20,
             batch_bytes_max: 4 << 20,

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use madang_model::{GroupId, StorageError, record};
 use parking_lot::{Condvar, Mutex};
-use rocksdb::{DB, DBRecoveryMode, properties};
+use rocksdb::{BottommostLevelCompaction, CompactOptions, DB, DBRecoveryMode, properties};
 
 use super::entry::{LogBounds, LogEntry};
 use super::group_log::EntryPage;
@@ -24,7 +24,8 @@ use super::{key, torn_end};
 use crate::fence::Fence;
 use crate::log::writer;
 use crate::rocks;
-use crate::rocks::failure;
+use crate::rocks::{StoreFiles, failure};
+use crate::space::DataDisk;
 
 /// The newest format of a data folder that this build reads. The log stores the format of the whole folder,
 /// so it covers the state too.
@@ -57,7 +58,7 @@ struct LogHandle {
 }
 
 impl LogStore {
-    /// Opens the log in `path`, creates it if missing, and starts the writer thread.
+    /// Opens the log in `path`, creates it if the folder has no files of one, and starts the writer thread.
     ///
     /// Recovery is strict. An unfinished record at the very end of the write-ahead log was never acknowledged
     /// and is cut off; any other inconsistency is an error. Errors: `Locked`, `Corrupt` naming the file,
@@ -80,6 +81,8 @@ impl LogStore {
             work_ready: Condvar::new(),
             fence: Fence::default(),
             counters: LogCounters::default(),
+            disk: options.disk.clone(),
+            memory: options.memory.clone(),
         });
         let mut journal = journal(db.clone());
         let for_writer = shared.clone();
@@ -246,6 +249,7 @@ impl LogStore {
         let (db, failed) = (&self.handle.db, |error| failure("flush the log", &error));
         let bytes = db.property_int_value(properties::CUR_SIZE_ALL_MEM_TABLES).map_err(failed)?;
         if bytes.is_some_and(|bytes| bytes >= FLUSHED_BYTES_MIN) {
+            self.handle.shared.check_room(0)?;
             db.flush().map_err(failed)?;
             // RocksDB answers once the file is in place, and its thread frees the memtable after that.
             let began = Instant::now();
@@ -257,6 +261,23 @@ impl LogStore {
             rocks::trim_heap();
         }
         Ok(())
+    }
+
+    /// Removes purged entries from the files too; RocksDB would keep them until enough others have followed. Blocks
+    /// until the files are written anew. Errors: those of the disk.
+    pub fn free_disk(&self) -> Result<(), StorageError> {
+        self.handle.shared.fence.check()?;
+        self.handle.shared.check_room(0)?;
+        self.handle.db.flush().map_err(|error| failure("flush the log", &error))?;
+        let mut options = CompactOptions::default();
+        options.set_bottommost_level_compaction(BottommostLevelCompaction::ForceOptimized);
+        self.handle.db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &options);
+        Ok(())
+    }
+
+    /// The disk that holds the log.
+    pub fn disk(&self) -> &DataDisk {
+        &self.handle.shared.disk
     }
 
     /// Calls `listener` once appends are accepted again; immediately if they are now. There is room for one
@@ -345,8 +366,23 @@ impl Drop for LogHandle {
     }
 }
 
+/// Whether entries were purged from the log in `path`. Changes nothing there.
+pub(crate) fn was_purged(path: &Path, options: &LogOptions) -> Result<bool, StorageError> {
+    let rocks = rocks::base_options(&options.memory, options.memtable_bytes);
+    let db = DB::open_for_read_only(&rocks, path, false)
+        .map_err(|error| failure(&format!("read {}", path.display()), &error))?;
+    Ok(load_groups(&db)?.values().any(|group| group.bounds().purged.is_some()))
+}
+
 fn open_db(path: &Path, options: &LogOptions) -> Result<DB, StorageError> {
-    let mut rocks = rocks::base_options(&options.memory, options.memtable_bytes);
+    // RocksDB would open it without its newest entries. The first write-ahead log is older than the first table, and
+    // each goes only when the next is there.
+    let files = StoreFiles::of(path)?;
+    if files.has(".sst") && !files.has(".log") {
+        let what = format!("{}/NUMBER.log is missing, which has the newest messages", path.display());
+        return Err(StorageError::Corrupt { what });
+    }
+    let mut rocks = rocks::base_options(&options.memory, options.disk.memtable_bytes(options.memtable_bytes));
     // RocksDB's default silently drops everything after a damaged record, which would lose acknowledged
     // entries. This mode accepts no damage at all; the manifest records the lengths of the closed files.
     rocks.set_wal_recovery_mode(DBRecoveryMode::AbsoluteConsistency);

@@ -13,6 +13,12 @@ use super::journal::{Journal, Synced, Written};
 use super::metrics::LogCounters;
 use super::operation::Queued;
 use crate::fence::Fence;
+use crate::memory::SharedMemory;
+use crate::rocks::passes_with_space;
+use crate::space::DataDisk;
+
+/// How often a writer that waits for space looks for it.
+const LOOK_FOR_SPACE_EVERY: Duration = Duration::from_millis(100);
 
 /// State shared by the handles and the writer thread.
 pub(super) struct WriterShared {
@@ -21,6 +27,15 @@ pub(super) struct WriterShared {
     pub(super) work_ready: Condvar,
     pub(super) fence: Fence,
     pub(super) counters: LogCounters,
+    pub(super) disk: DataDisk,
+    pub(super) memory: SharedMemory,
+}
+
+impl WriterShared {
+    /// Whether `bytes` fit on the disk, beside all that is in memtables and must follow. Errors: `Full`.
+    pub(super) fn check_room(&self, bytes: usize) -> Result<(), StorageError> {
+        self.disk.check_room(bytes + self.memory.memtable_used_bytes())
+    }
 }
 
 /// Runs the writer thread; returns when the store is closing and the queue is drained.
@@ -82,8 +97,40 @@ fn persist(
     batch: &[Queued],
 ) -> Result<(Written, Option<Duration>), StorageError> {
     shared.fence.check()?;
-    let written = journal.write(batch)?;
+    let written = write_when_it_fits(shared, journal, batch)?;
     let started = Instant::now();
     let synced = journal.sync()?;
     Ok((written, (synced == Synced::Disk).then(|| started.elapsed())))
+}
+
+/// Waits for space as long as the store is open. To callers that is a slow disk.
+fn write_when_it_fits(
+    shared: &WriterShared,
+    journal: &mut dyn Journal,
+    batch: &[Queued],
+) -> Result<Written, StorageError> {
+    let bytes = batch.iter().map(|queued| queued.operation.cost_bytes()).sum();
+    let mut has_waited = false;
+    loop {
+        let full = match shared.check_room(bytes).map(|()| journal.write(batch)) {
+            Err(full) => full,
+            Ok(Err(full)) if passes_with_space(&full) => {
+                shared.disk.make_room_for_recovery();
+                full
+            }
+            Ok(written) => {
+                if has_waited {
+                    tracing::info!("this node writes again");
+                }
+                return written;
+            }
+        };
+        if shared.logs.lock().closing {
+            return Err(full);
+        }
+        if !std::mem::replace(&mut has_waited, true) {
+            tracing::error!(%full, "this node writes nothing, not even deletions, until the disk has space");
+        }
+        std::thread::sleep(LOOK_FOR_SPACE_EVERY);
+    }
 }

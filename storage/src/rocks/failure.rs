@@ -17,3 +17,31 @@ pub(crate) fn failure(what: &str, error: &rocksdb::Error) -> StorageError {
         _ => StorageError::Io { what: text },
     }
 }
+
+/// Whether the disk had no space for a table. Nothing is lost then, since its rows are still in memory: RocksDB refuses
+/// writes, looks for space every five seconds, and writes the table anew. This never holds for a failed sync.
+pub fn passes_with_space(error: &StorageError) -> bool {
+    let StorageError::Full { what } = error else { return false };
+    let is_write =
+        what.contains("While appending to file") || what.contains("While open a file for appending");
+    is_write && what.contains(".sst: ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_table_that_was_not_written_is_waited_for() {
+        for (failed, expected) in [
+            ("While appending to file: /data/state/000012.sst", true),
+            ("While open a file for appending: /data/state/000012.sst", true),
+            ("While fdatasync: /data/state/000012.sst", false),
+            ("While appending to file: /data/log/000012.log", false),
+            ("While appending to file: /data/log/MANIFEST-000005", false),
+        ] {
+            let what = format!("IO error: No space left on device: {failed}: No space left on device");
+            assert_eq!(passes_with_space(&StorageError::Full { what }), expected, "{failed}");
+        }
+    }
+}

@@ -1,4 +1,7 @@
 //! Opens an instance: creates the directory durably, and names the damaged file when RocksDB refuses.
+//!
+//! RocksDB takes a folder without the file `CURRENT` for empty, and deletes the tables in it. So an instance is created
+//! only where there are no files of one.
 
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom};
@@ -13,12 +16,54 @@ use super::failure::failure;
 
 /// How much of the end of RocksDB's info log is searched for the name of a corrupt file.
 const INFO_LOG_TAIL_BYTES: u64 = 64 << 10;
+/// The file that names the manifest, which names the tables.
+const CURRENT: &str = "CURRENT";
 
-/// Opens the instance in `path` and creates it if missing. Errors: `Locked`, `Corrupt` naming the file,
-/// `Full`, `Io`.
+/// The names of the files in the folder of an instance.
+pub(crate) struct StoreFiles(Vec<String>);
+
+impl StoreFiles {
+    /// Lists them, and changes nothing. Errors: `Corrupt` if there are files of an instance without `CURRENT`; `Io`.
+    pub(crate) fn of(path: &Path) -> Result<Self, StorageError> {
+        let names = fs::read_dir(path).and_then(|files| {
+            files.map(|file| Ok(file?.file_name().to_string_lossy().into_owned())).collect()
+        });
+        let files = match names {
+            Ok(names) => Self(names),
+            Err(_) if !path.is_dir() => Self(Vec::new()),
+            Err(error) => return Err(StorageError::Io { what: format!("list {}: {error}", path.display()) }),
+        };
+        if let Some(other) = files.0.iter().find(|name| follows_current(name)).filter(|_| !files.is_store()) {
+            let what = format!("{} is missing, but {other} is there", path.join(CURRENT).display());
+            return Err(StorageError::Corrupt { what });
+        }
+        Ok(files)
+    }
+
+    /// Whether an instance was created here.
+    pub(crate) fn is_store(&self) -> bool {
+        self.0.iter().any(|name| name == CURRENT)
+    }
+
+    /// Whether the name of a file ends like this.
+    pub(crate) fn has(&self, ending: &str) -> bool {
+        self.0.iter().any(|name| name.ends_with(ending))
+    }
+}
+
+/// Whether RocksDB writes this file only after `CURRENT`. A creation that was cut short leaves none of them.
+fn follows_current(name: &str) -> bool {
+    let is_later_manifest = name.starts_with("MANIFEST-") && name != "MANIFEST-000001";
+    is_later_manifest || name.starts_with("OPTIONS-") || name.ends_with(".sst") || name.ends_with(".log")
+}
+
+/// Opens the instance in `path`, and creates it if the folder has no files of one. Errors: `Locked`, `Corrupt` naming
+/// the file, `Full`, `Io`.
 pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, StorageError> {
+    let mut options = options.clone();
+    options.create_if_missing(!StoreFiles::of(path)?.is_store());
     create_directory(path).map_err(|error| directory_failure(path, &error))?;
-    let opened = DB::open(options, path);
+    let opened = DB::open(&options, path);
     skip_destructors();
     opened.map_err(|error| {
         if is_in_use(error.as_ref()) {

@@ -18,6 +18,9 @@ const BACKGROUND_SYNC_BYTES: u64 = 1 << 20;
 /// So many flushed files are merged at once. With fewer, old rows are written anew more often; with more, each look-up
 /// asks more filters.
 const FLUSHED_FILES_MERGED: i32 = 8;
+/// Files that grow take their space in steps of this size. RocksDB's own are as large as a memtable, and would take all
+/// that is left of a full disk.
+const ALLOCATED_AHEAD_BYTES: usize = 1 << 20;
 
 /// Options of an instance whose single memtable holds up to `memtable_bytes`.
 pub(crate) fn base_options(memory: &SharedMemory, memtable_bytes: usize) -> Options {
@@ -36,12 +39,15 @@ pub(crate) fn base_options(memory: &SharedMemory, memtable_bytes: usize) -> Opti
     table.set_pin_top_level_index_and_filter(true);
 
     let mut options = Options::default();
-    options.create_if_missing(true);
     options.set_paranoid_checks(true);
     options.set_block_based_table_factory(&table);
     options.set_write_buffer_manager(&memory.memtables);
     options.set_write_buffer_size(memtable_bytes);
     options.set_max_write_buffer_number(3);
+    options.set_target_file_size_base(2 * memtable_bytes as u64);
+    // With one column family this only limits the steps of the write-ahead log.
+    options.set_max_total_wal_size(ALLOCATED_AHEAD_BYTES as u64);
+    options.set_manifest_preallocation_size(ALLOCATED_AHEAD_BYTES / 4);
     options.set_compression_type(DBCompressionType::Lz4);
     options.set_bottommost_compression_type(DBCompressionType::Zstd);
     options.set_level_zero_file_num_compaction_trigger(FLUSHED_FILES_MERGED);

@@ -1,18 +1,21 @@
 //! The limits of the state store.
 
 use crate::memory::SharedMemory;
+use crate::space::DataDisk;
 
 /// Limits of a [`super::StateStore`].
 #[derive(Debug, Clone)]
 pub struct StateOptions {
     /// Memory shared with the log.
     pub memory: SharedMemory,
+    /// The disk, which is asked for room before a write. On a small one memtables are smaller.
+    pub disk: DataDisk,
     /// Size of one memtable; also roughly how much a restart replays from the log.
     pub memtable_bytes: usize,
 }
 
 impl Default for StateOptions {
     fn default() -> Self {
-        Self { memory: SharedMemory::default(), memtable_bytes: 32 << 20 }
+        Self { memory: SharedMemory::default(), disk: DataDisk::default(), memtable_bytes: 32 << 20 }
     }
 }

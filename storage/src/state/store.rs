@@ -13,8 +13,10 @@ use super::key::ROOM_PREFIX_BYTES;
 use super::options::StateOptions;
 use super::scan::{Direction, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 use crate::fence::Fence;
+use crate::memory::SharedMemory;
 use crate::rocks;
-use crate::rocks::failure;
+use crate::rocks::{failure, passes_with_space};
+use crate::space::DataDisk;
 use crate::state::scan;
 
 /// The format of the state that this build writes, and the newest that it reads.
@@ -46,6 +48,8 @@ struct StateHandle {
     fence: Fence,
     damage: Damage,
     condemned: Damage,
+    disk: DataDisk,
+    memory: SharedMemory,
 }
 
 impl StateHandle {
@@ -56,10 +60,11 @@ impl StateHandle {
 }
 
 impl StateStore {
-    /// Opens the state in `path` and creates it if missing. Errors: `Locked`, `Corrupt` naming the file,
+    /// Opens the state in `path` and creates it if the folder has no files of one. Errors: `Locked`, `Corrupt` naming the file,
     /// `Unsupported`, `Full`, `Io`.
     pub fn open(path: &Path, options: &StateOptions) -> Result<Self, StorageError> {
-        let mut rocks_options = rocks::base_options(&options.memory, options.memtable_bytes);
+        let (disk, memory) = (options.disk.clone(), options.memory.clone());
+        let mut rocks_options = rocks::base_options(&memory, disk.memtable_bytes(options.memtable_bytes));
         // Every send looks up its own record, which does not exist yet. Without a filter each such lookup
         // walks the memtable's skip list, the largest single cost of a send.
         rocks_options.set_memtable_whole_key_filtering(true);
@@ -76,7 +81,7 @@ impl StateStore {
             Err(error @ StorageError::Corrupt { .. }) => damage.note(&db, &error),
             checked => checked?,
         }
-        let handle = StateHandle { db, fence: Fence::default(), damage, condemned };
+        let handle = StateHandle { db, fence: Fence::default(), damage, condemned, disk, memory };
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
     }
 
@@ -111,6 +116,12 @@ impl StateStore {
     /// Applies the batch at once; all readers see it. It is durable only after a flush. Errors: `Full`, `Io`
     /// (after either, `Fenced`).
     pub fn write(&self, batch: StateBatch) -> Result<(), StorageError> {
+        self.try_write(batch).inspect_err(|error| self.handle.fence.activate(error))
+    }
+
+    /// The same for a caller that can wait: an error that [`passes_with_space`] does not fence the store. Nothing of
+    /// the batch was written then.
+    pub fn try_write(&self, batch: StateBatch) -> Result<(), StorageError> {
         self.handle.fence.check()?;
         let mut options = WriteOptions::default();
         options.disable_wal(true);
@@ -119,10 +130,19 @@ impl StateStore {
 
     /// Writes everything in memory to synced files. Blocks until done. Errors: as for `write`.
     pub fn flush(&self) -> Result<(), StorageError> {
-        self.handle.fence.check()?;
-        let mut options = FlushOptions::default();
-        options.set_wait(true);
-        self.fencing("flush the state", self.handle.db.flush_opt(&options))
+        self.flush_now().inspect_err(|error| self.handle.fence.activate(error))
+    }
+
+    /// The same for a caller that can do without: if the disk has no room, the rows stay in memory and the store goes
+    /// on.
+    pub fn try_flush(&self) -> Result<(), StorageError> {
+        self.check_room()?;
+        self.flush_now()
+    }
+
+    /// The disk that holds the state.
+    pub fn disk(&self) -> &DataDisk {
+        &self.handle.disk
     }
 
     /// Passes the rows of `range` to `visit` until the limit is reached or `visit` stops. The scan sees one
@@ -147,6 +167,7 @@ impl StateStore {
     /// Begins to read all rows from the disk. Flushes first, and so blocks until the disk is done. Errors:
     /// `Corrupt`, if a file is damaged; `Io`.
     pub fn check(&self) -> Result<DiskCheck, StorageError> {
+        self.check_room()?;
         self.handle.noting(DiskCheck::begin(self))
     }
 
@@ -194,11 +215,26 @@ impl StateStore {
         self.handle.noting(row.and_then(|row| payload_of(row, key)))
     }
 
+    fn check_room(&self) -> Result<(), StorageError> {
+        self.handle.disk.check_room(self.handle.memory.memtable_used_bytes())
+    }
+
+    fn flush_now(&self) -> Result<(), StorageError> {
+        self.handle.fence.check()?;
+        let mut options = FlushOptions::default();
+        options.set_wait(true);
+        self.fencing("flush the state", self.handle.db.flush_opt(&options))
+    }
+
     fn fencing(&self, what: &str, result: Result<(), rocksdb::Error>) -> Result<(), StorageError> {
         result.map_err(|error| {
             let error = failure(what, &error);
             self.handle.damage.note(&self.handle.db, &error);
-            self.handle.fence.activate(&error);
+            if passes_with_space(&error) {
+                self.handle.disk.make_room_for_recovery();
+            } else {
+                self.handle.fence.activate(&error);
+            }
             error
         })
     }

@@ -1,19 +1,24 @@
 //! On a full disk the stores report it, refuse further writes and stay readable. After a restart with free
-//! space they hold everything that was acknowledged.
+//! space they hold everything that was acknowledged. With a watched disk, or a caller that can wait, they go on by
+//! themselves.
 //!
 //! Needs root and `tmpfs`.
 
 use std::path::PathBuf;
 use std::sync::mpsc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::{GroupId, StorageError};
-use madang_storage::{LogEntry, LogOptions, LogStore, StateBatch, StateOptions, StateStore};
-use madang_test_support::skip;
+use madang_storage::{
+    DataDisk, LogEntry, LogOptions, LogStore, StateBatch, StateOptions, StateStore, passes_with_space,
+};
+use madang_test_support::{block_for, skip};
 
 use crate::command::{run, text};
 
 const G: GroupId = GroupId(1);
+const LIMIT: Duration = Duration::from_secs(30);
 
 #[test]
 fn the_stores_say_that_the_disk_is_full_and_lose_nothing() {
@@ -23,6 +28,59 @@ fn the_stores_say_that_the_disk_is_full_and_lose_nothing() {
     };
     log_says_full_and_keeps_what_it_acknowledged(&disk);
     state_says_full_and_stays_readable(&disk);
+}
+
+#[test]
+fn a_log_whose_last_byte_is_taken_uses_the_reserve_then_waits_and_goes_on() {
+    let disk = match SmallDisk::new() {
+        Ok(disk) => disk,
+        Err(reason) => return skip(format!("root and tmpfs ({reason})")),
+    };
+    disk.grow();
+    let options = LogOptions { disk: DataDisk::new(&disk.mount, 0), ..LogOptions::default() };
+    let log = LogStore::open(&disk.mount.join("log"), &options).expect("open the log");
+    options.disk.look();
+    let append = |index| {
+        let (tx, rx) = mpsc::channel();
+        let done = Box::new(move |result| drop(tx.send(result)));
+        log.append(G, vec![entry(index)], done).expect("the log takes it");
+        rx
+    };
+    disk.fill("first");
+    assert_eq!(append(1).recv_timeout(LIMIT), Ok(Ok(())), "the reserve has room for it");
+    disk.fill("second");
+    let waiting = append(2);
+    assert_eq!(waiting.recv_timeout(Duration::from_millis(500)), Err(mpsc::RecvTimeoutError::Timeout));
+    std::fs::remove_file(disk.mount.join("first")).expect("make room");
+    assert_eq!(waiting.recv_timeout(LIMIT), Ok(Ok(())));
+    assert_eq!(log.fenced(), None);
+}
+
+#[test]
+fn a_state_that_had_no_space_for_a_table_goes_on_by_itself() {
+    let disk = match SmallDisk::new() {
+        Ok(disk) => disk,
+        Err(reason) => return skip(format!("root and tmpfs ({reason})")),
+    };
+    // Not watched: as if the disk had run full right after the store asked for room.
+    let options = StateOptions { memtable_bytes: 1 << 20, ..StateOptions::default() };
+    let state = StateStore::open(&disk.mount.join("state"), &options).expect("open the state");
+    let write = |row: u64| {
+        let mut batch = StateBatch::new();
+        batch.put(&row.to_be_bytes(), &noise(row));
+        state.try_write(batch)
+    };
+    write(1).expect("a row");
+    disk.fill("ballast");
+    for error in [state.try_flush(), write(2)].map(|refused| refused.expect_err("there is no space")) {
+        assert!(passes_with_space(&error), "{error}");
+    }
+    std::fs::remove_file(disk.mount.join("ballast")).expect("make room");
+    block_for("the state takes rows again", LIMIT, || write(2).ok());
+    state.flush().expect("a flush");
+    for row in [1_u64, 2] {
+        assert_eq!(state.get_durable(&row.to_be_bytes()), Ok(Some(noise(row))));
+    }
 }
 
 fn log_says_full_and_keeps_what_it_acknowledged(disk: &SmallDisk) {
@@ -117,6 +175,12 @@ impl SmallDisk {
         std::fs::create_dir(&mount).map_err(|error| error.to_string())?;
         run("mount", &["-t", "tmpfs", "-o", "size=16m", "tmpfs", &text(&mount)])?;
         Ok(Self { _dir: dir, mount })
+    }
+
+    /// Takes the last byte, with a file of this name.
+    fn fill(&self, name: &str) {
+        let mut ballast = std::fs::File::create(self.mount.join(name)).expect("a file of ballast");
+        std::io::copy(&mut std::io::repeat(1), &mut ballast).expect_err("the disk has an end");
     }
 
     fn grow(&self) {

@@ -41,7 +41,7 @@ pub enum Kind {
     FailFsync,
     /// Every fsync takes long.
     SlowFsync,
-    /// No room on the disk; the node is to end by itself, the repair is room and a start.
+    /// No room on the disk; the node is to go on, the repair is room.
     FillDisk,
     /// `kill -9`, and half a record at the end of the log.
     TearTail,

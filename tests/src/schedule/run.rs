@@ -7,7 +7,7 @@ use super::{Episode, Schedule};
 use crate::cluster::{TestCluster, WHOLE_WITHIN};
 use crate::network::{End, Network};
 
-/// How long a node whose disk fails or is full may take to end by itself.
+/// How long a node whose disk fails may take to end by itself.
 const END_WITHIN: Duration = Duration::from_secs(10);
 /// How long one beat of a flapping link lasts.
 const FLAP: Duration = Duration::from_millis(250);
@@ -97,10 +97,7 @@ async fn strike_node(kind: Kind, node: usize, lasts_ms: u64, cluster: &mut TestC
             member.fail_fsync().await;
             expect_end(member.wait_end(END_WITHIN).await, kind);
         }
-        Kind::FillDisk => {
-            member.fill_disk(LEFT_BYTES);
-            expect_end(member.wait_end(END_WITHIN).await, kind);
-        }
+        Kind::FillDisk => member.fill_disk(LEFT_BYTES),
         Kind::TearTail => {
             member.kill();
             member.tear_tail();
@@ -160,7 +157,7 @@ async fn flap(network: &Network, node: usize, lasts: Duration) {
 fn expect_end(status: Option<std::process::ExitStatus>, kind: Kind) {
     match status {
         Some(status) => eprintln!("            ended with {status}"),
-        // It had nothing to write, or room of its own left in files made longer beforehand.
+        // It had nothing to write.
         None => eprintln!("            {kind:?}: did not notice within {END_WITHIN:?}, was killed"),
     }
 }

@@ -53,7 +53,7 @@ async fn a_chat_through_power_cuts_and_a_full_disk_keeps_every_promise() {
         return skip(missing);
     }
     let Some(cluster) = on_a_disk(&[]).await else { return };
-    let schedule = "at 500 for 0 power-cut 1; at 2500 for 0 fill-disk 1; at 4500 for 0 fail-fsync 1; \
+    let schedule = "at 500 for 0 power-cut 1; at 2500 for 1000 fill-disk 1; at 4500 for 0 fail-fsync 1; \
                     at 6500 for 0 power-cut 1";
     let verdict = chat_through(schedule, cluster).await;
     assert!(verdict.is_clean(), "{verdict}");

@@ -82,9 +82,8 @@ impl From<ClusterError> for ServiceError {
                 Self::Timeout
             }
             ClusterError::Storage(error) => error.into(),
-            ClusterError::NotLeader { .. } | ClusterError::Unavailable { .. } | ClusterError::Link(_) => {
-                Self::Unavailable(error.to_string())
-            }
+            ClusterError::Unavailable { why } => Self::Unavailable(why),
+            ClusterError::NotLeader { .. } | ClusterError::Link(_) => Self::Unavailable(error.to_string()),
             ClusterError::Misfit(why) => Self::Internal(why),
         }
     }

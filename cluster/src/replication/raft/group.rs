@@ -151,6 +151,15 @@ impl RaftGroup {
         self.raft.trigger().snapshot().await.map_err(unavailable)
     }
 
+    /// Purges the first so many entries, also those that are kept for followers, as far as the snapshot has them and no
+    /// transfer needs them. `written` is as for [`Self::compact`].
+    pub(crate) async fn purge(&self, entries: u64, written: u64) -> Result<(), ClusterError> {
+        let Some(last) = entries.checked_sub(1).filter(|_| !self.state.transfers.need_log(written)) else {
+            return Ok(());
+        };
+        self.raft.trigger().purge_log(last).await.map_err(unavailable)
+    }
+
     /// The id of this replica.
     pub(crate) fn replica(&self) -> ReplicaId {
         ReplicaId::from_raw(self.me)

@@ -140,7 +140,8 @@ impl GroupState {
         Ok(([&[table::SHARD], APPLIED_KEY].concat().into(), applied.encode()?.into()))
     }
 
-    /// Writes a batch of rows together with the new applied position.
+    /// Writes a batch of rows together with the new applied position. May be repeated after an error that passes with
+    /// space.
     pub(crate) fn write(
         &self,
         writes: &BTreeMap<RowKey, Option<Vec<u8>>>,
@@ -161,7 +162,7 @@ impl GroupState {
         self.activity
             .lock()
             .begin_write(rooms.filter_map(|(_, key)| key.as_slice().try_into().ok().map(RoomId)));
-        let written = self.store.write(batch);
+        let written = self.store.try_write(batch);
         self.activity.lock().end_write();
         written
     }

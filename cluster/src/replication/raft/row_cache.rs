@@ -6,11 +6,13 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use std::time::Duration;
 
 use madang_model::StorageError;
 use madang_model::row::table;
 use madang_rules::command_scope::ShardCounters;
 use madang_rules::rows::{Base, RowKey, RowSet};
+use madang_storage::passes_with_space;
 use parking_lot::Mutex;
 
 use super::group_state::{Applied, GroupState};
@@ -21,6 +23,8 @@ const TABLES: [u8; 2] = [table::ROOM, table::MEMBER];
 const KEPT_BYTES_MAX: usize = 256 * 1024;
 /// The approximate overhead of a cached row, in bytes.
 const ROW_BYTES: usize = 96;
+/// How long rows wait for which the disk had no space.
+const WRITE_AGAIN_AFTER: Duration = Duration::from_millis(100);
 
 /// A group's rows, with a cache of the newest ones.
 pub(super) struct CachedRows {
@@ -33,15 +37,20 @@ impl CachedRows {
         Self { state, newest: Mutex::default() }
     }
 
-    /// Writes a batch of rows together with the new applied position.
-    pub(super) fn write(
+    /// Writes a batch of rows together with the new applied position. Waits while the disk has no space.
+    pub(super) async fn write(
         &self,
         rows: RowSet<'_>,
         applied: &Applied,
         counters: &ShardCounters,
     ) -> Result<(), StorageError> {
         let writes = rows.into_writes();
-        self.state.write(&writes, applied, counters)?;
+        while let Err(error) = self.state.write(&writes, applied, counters) {
+            if !passes_with_space(&error) {
+                return Err(error);
+            }
+            tokio::time::sleep(WRITE_AGAIN_AFTER).await;
+        }
         self.newest.lock().keep(writes);
         Ok(())
     }

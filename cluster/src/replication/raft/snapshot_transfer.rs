@@ -6,6 +6,7 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use madang_model::disk_space::DiskState;
 use openraft::storage::Snapshot;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, mpsc};
@@ -76,6 +77,9 @@ impl RaftGroup {
                 if number == 0 {
                     let generation = self.begin().await?;
                     *receiving = Some(IncomingSnapshot { id, generation, next: 0 });
+                }
+                if self.state().store().disk().state() == DiskState::Full {
+                    return Err(unavailable("this node's disk is too full for a copy"));
                 }
                 let incoming = receiving.as_mut().filter(|incoming| incoming.id == id);
                 let incoming =

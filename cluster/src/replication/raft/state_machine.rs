@@ -104,9 +104,9 @@ impl GroupMachine {
 
     /// Writes the rows, sends the answers, then publishes the events. The order matters: nothing may be
     /// reported before it is in the state.
-    fn write(&self, rows: RowSet<'_>, waiting: &mut PendingWrite) -> Result<(), StorageError> {
+    async fn write(&self, rows: RowSet<'_>, waiting: &mut PendingWrite) -> Result<(), StorageError> {
         let applied = Applied::new(self.applied, self.membership.clone());
-        self.rows.write(rows, &applied, &self.counters)?;
+        self.rows.write(rows, &applied, &self.counters).await?;
         self.show();
         for (responder, outcomes) in waiting.answers.drain(..) {
             responder.send(outcomes);
@@ -159,10 +159,10 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
             }
             if rows.bytes() >= WRITE_BYTES_MAX {
                 let full = std::mem::replace(&mut rows, RowSet::new(base).with(self.fault));
-                self.write(full, &mut waiting).map_err(io::Error::other)?;
+                self.write(full, &mut waiting).await.map_err(io::Error::other)?;
             }
         }
-        self.write(rows, &mut waiting).map_err(io::Error::other)
+        self.write(rows, &mut waiting).await.map_err(io::Error::other)
     }
 
     async fn get_snapshot_builder(&mut self) -> Self::SnapshotBuilder {

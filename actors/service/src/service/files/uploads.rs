@@ -53,6 +53,7 @@ impl Service {
         self.check_files_are_on()?;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
+        self.0.cluster.check_space(self.0.cluster.slots().of_room(&room))?;
         self.check_file_limits(caller, bytes).await?;
         for text in [&mut name, &mut declared_type] {
             text.truncate(text.floor_char_boundary(NAME_BYTES_MAX));

@@ -1,0 +1,32 @@
+//! Which commands are refused on a full disk. All others go on: they remove data, replace a row by one of its size, or
+//! are needed to log in, to read and to run the cluster.
+
+use madang_model::row::{RoomKind, Switch};
+use madang_rules::command::{AccountOp, BotOp, FileOp, MessageOp, Op, RoomOp, StaffOp, WebhookOp};
+
+/// Whether a command makes the data grow.
+pub(crate) fn grows_data(op: &Op) -> bool {
+    match op {
+        // The same command opens a direct room that exists.
+        Op::Room { op: RoomOp::Create { kind, .. }, .. } => *kind != RoomKind::Direct,
+        Op::Room { op, .. } => matches!(
+            op,
+            RoomOp::Send { .. }
+                | RoomOp::Message(MessageOp::Edit { .. } | MessageOp::React { to: Switch::On, .. })
+                | RoomOp::File(FileOp::Add { .. })
+                | RoomOp::Webhook(WebhookOp::Post { .. })
+                | RoomOp::Import(_)
+        ),
+        Op::User { op, .. } => matches!(
+            op,
+            AccountOp::SignUp { .. }
+                | AccountOp::SignUpInvited { .. }
+                | AccountOp::SignUpIdentity { .. }
+                | AccountOp::SetPicture(Some(_))
+                | AccountOp::Bot(BotOp::List { .. } | BotOp::Create { .. })
+        ),
+        // The first steps of a sign-up.
+        Op::NameIdentity { .. } | Op::Staff { op: StaffOp::UseInvitation(_), .. } => true,
+        _ => false,
+    }
+}

@@ -1,0 +1,49 @@
+//! Opens the log and the state in the data folder.
+
+use madang_storage::{
+    DataDisk, LogOptions, LogStore, SharedMemory, StateOptions, StateStore, open_data_folder,
+};
+
+use super::node::{NodeError, blocking};
+use super::{options, renewal};
+use crate::config::Config;
+
+/// Opens both stores of a node that does not run. On a full disk they fail instead of waiting.
+pub(crate) async fn open_stores(config: &Config) -> Result<(LogStore, StateStore), NodeError> {
+    open(config, &options::memory(config), DataDisk::default()).await
+}
+
+/// Opens both stores of a node that starts.
+pub(super) async fn open_watched(
+    config: &Config,
+    memory: &SharedMemory,
+) -> Result<(LogStore, StateStore), NodeError> {
+    open(config, memory, disk(config)).await
+}
+
+/// How many bytes uploaded files leave free: they never make the disk full.
+pub(super) fn kept_free_of_files(config: &Config) -> u64 {
+    config.files.disk_free_bytes_min.max(disk(config).full_bytes())
+}
+
+fn disk(config: &Config) -> DataDisk {
+    DataDisk::new(&config.node.data_dir, config.storage.disk_free_bytes_min)
+}
+
+/// Recovery reads from disk for as long as it takes.
+async fn open(
+    config: &Config,
+    memory: &SharedMemory,
+    disk: DataDisk,
+) -> Result<(LogStore, StateStore), NodeError> {
+    let folder = config.node.data_dir.clone();
+    let log = LogOptions { disk: disk.clone(), ..options::log(config, memory) };
+    let state = StateOptions { disk, ..options::state(memory) };
+    blocking("opening the data folder", move || {
+        let failed = |error| NodeError::System { what: "emptying the data folder".to_owned(), error };
+        renewal::carry_out(&folder).map_err(failed)?;
+        // The stores create missing folders themselves and sync them, so that they survive a power failure.
+        Ok(open_data_folder(&folder, &log, &state)?)
+    })
+    .await?
+}

@@ -1,0 +1,171 @@
+//! Watches the free space of the disk that holds the data folder, and keeps a reserve on it.
+//!
+//! A store does not get over every write that the disk refuses, so it asks before it writes. If another program has
+//! taken the last byte, the reserve is given up; if that is gone too, the write waits.
+
+mod limits;
+
+use std::fs::{self, File};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Instant;
+
+use madang_model::StorageError;
+use madang_model::disk_space::{DiskSpace, DiskState};
+use parking_lot::Mutex;
+use rustix::fs::{FallocateFlags, fallocate, statvfs};
+
+use limits::{Shortage, SpaceLimits};
+
+/// The file in the data folder that holds the reserve. It has blocks but no length, so copies of the folder lack them.
+const RESERVE: &str = "reserve";
+/// What must be free beside the bytes of a write: files grow in steps, and manifests are written too.
+const MARGIN_BYTES: u64 = 2 << 20;
+
+/// The disk of a data folder. Clones share it. The default watches nothing and always has room.
+#[derive(Debug, Clone, Default)]
+pub struct DataDisk(Option<Arc<WatchedDisk>>);
+
+#[derive(Debug)]
+struct WatchedDisk {
+    folder: PathBuf,
+    free_bytes_min: u64,
+    last: Mutex<Option<DiskSpace>>,
+    shortage: Mutex<Shortage>,
+}
+
+impl DataDisk {
+    /// The disk of `folder`, which need not exist yet. It is full with less than `free_bytes_min`; 0: with less than a
+    /// tenth, and less than 512 MiB.
+    pub fn new(folder: &Path, free_bytes_min: u64) -> Self {
+        let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
+        Self(Some(Arc::new(WatchedDisk {
+            folder,
+            free_bytes_min,
+            last: Mutex::default(),
+            shortage: Mutex::default(),
+        })))
+    }
+
+    /// Measures, takes the reserve if there is room, and logs a change of state. Blocks. `None`: the disk tells no size.
+    pub fn look(&self) -> Option<DiskSpace> {
+        let disk = self.0.as_ref()?;
+        let (free_bytes, _, limits) = disk.measure()?;
+        if limits.has_room_for_reserve(free_bytes) {
+            disk.take_reserve(limits.reserve_bytes);
+        }
+        let (free_bytes, total_bytes, limits) = disk.measure()?;
+        let before = self.space().unwrap_or_default().state;
+        let space = DiskSpace { free_bytes, total_bytes, state: limits.state(before, free_bytes) };
+        *disk.last.lock() = Some(space);
+        if space.state != before {
+            announce(space, &limits);
+        }
+        Some(space)
+    }
+
+    /// What the last look found.
+    pub fn space(&self) -> Option<DiskSpace> {
+        *self.0.as_ref()?.last.lock()
+    }
+
+    /// The state that the last look found.
+    pub fn state(&self) -> DiskState {
+        self.space().unwrap_or_default().state
+    }
+
+    /// With less free space the disk is full.
+    pub fn full_bytes(&self) -> u64 {
+        self.limits().map_or(0, |limits| limits.full_bytes)
+    }
+
+    /// The size of a memtable on this disk: `wanted`, or less.
+    pub(crate) fn memtable_bytes(&self, wanted: usize) -> usize {
+        let max = self.limits().and_then(|limits| usize::try_from(limits.memtable_bytes_max).ok());
+        max.map_or(wanted, |max| max.min(wanted))
+    }
+
+    /// Gives up the reserve if RocksDB may need it to recover, at a start or after a table found no space. It does not
+    /// ask before it writes.
+    pub(crate) fn make_room_for_recovery(&self) {
+        if let Some(disk) = &self.0
+            && disk.measure().is_some_and(|(free, _, limits)| free < limits.reserve_bytes)
+        {
+            disk.give_up_reserve();
+        }
+    }
+
+    /// Whether `bytes` can be written now. If callers keep asking in vain, the reserve is given up. Errors: `Full`.
+    pub(crate) fn check_room(&self, bytes: usize) -> Result<(), StorageError> {
+        let Some(disk) = &self.0 else { return Ok(()) };
+        let needed = MARGIN_BYTES + bytes as u64;
+        let Some((free, ..)) = disk.measure().filter(|(free, ..)| *free < needed) else {
+            *disk.shortage.lock() = Shortage::default();
+            return Ok(());
+        };
+        if disk.shortage.lock().needs_reserve(free, Instant::now()) {
+            disk.give_up_reserve();
+        }
+        let what = format!("{} has {free} bytes free, and {needed} are needed", disk.folder.display());
+        Err(StorageError::Full { what })
+    }
+
+    fn limits(&self) -> Option<SpaceLimits> {
+        self.0.as_ref()?.measure().map(|(.., limits)| limits)
+    }
+}
+
+impl WatchedDisk {
+    /// Free and total bytes, and the limits for them. A disk may grow at any time.
+    fn measure(&self) -> Option<(u64, u64, SpaceLimits)> {
+        let disk = self.folder.ancestors().find_map(|folder| statvfs(folder).ok())?;
+        let [free, total] = [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
+        (total > 0).then(|| (free, total, SpaceLimits::new(total, self.free_bytes_min)))
+    }
+
+    fn reserved_bytes(&self) -> u64 {
+        fs::metadata(self.folder.join(RESERVE)).map_or(0, |file| file.blocks() * 512)
+    }
+
+    /// Not every file system can do this. The node then goes without.
+    fn take_reserve(&self, bytes: u64) {
+        if self.reserved_bytes() >= bytes {
+            return;
+        }
+        let path = self.folder.join(RESERVE);
+        if let Ok(file) = File::options().write(true).create(true).truncate(false).mode(0o600).open(path) {
+            let _ = fallocate(&file, FallocateFlags::KEEP_SIZE, 0, bytes);
+        }
+    }
+
+    fn give_up_reserve(&self) {
+        let bytes = self.reserved_bytes();
+        if fs::remove_file(self.folder.join(RESERVE)).is_ok() {
+            // A journal hands out freed blocks only once it is written.
+            let _ = File::open(&self.folder).and_then(|folder| folder.sync_all());
+            tracing::warn!(bytes, "the disk has next to no space left: the node gives up its reserve");
+        }
+    }
+}
+
+fn announce(space: DiskSpace, limits: &SpaceLimits) {
+    let DiskSpace { free_bytes, total_bytes, state } = space;
+    match state {
+        DiskState::Enough => tracing::info!(free_bytes, total_bytes, "the disk has enough space again"),
+        DiskState::Low => tracing::warn!(
+            free_bytes,
+            total_bytes,
+            "the disk is low on space: messages are taken while {} bytes are free (storage.disk_free_bytes_min). \
+             Make room, or enlarge it",
+            limits.full_bytes
+        ),
+        DiskState::Full => tracing::error!(
+            free_bytes,
+            total_bytes,
+            "the disk is full: messages, uploads and sign-ups are refused until {} bytes are free. Make room, or \
+             enlarge it; no restart is needed",
+            limits.ends_at(limits.full_bytes)
+        ),
+    }
+}
