@@ -65,6 +65,7 @@ async fn health(parts: &NodeParts, standing: &Standing) -> ClusterHealth {
         awaits_seeds: !missing_seeds.is_empty() && router.meta.now().next_node <= seeds,
         missing_seeds,
         unrenewed: spent_renewals(router, standing).await,
+        disks: router.peers.disks().all(),
         clocks: router.clock.report(),
         backup_age_ms: router
             .meta

@@ -1,7 +1,8 @@
 //! Which failures the cluster survives, and what else an operator must know. Part of the overview.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use madang_model::disk_space::{DiskSpace, DiskState};
 use serde::{Deserialize, Serialize};
 
 use super::clocks::ClockReport;
@@ -22,6 +23,8 @@ pub struct ClusterHealth {
     pub awaits_seeds: bool,
     /// The nodes that are damaged again soon after they were renewed, and stay so.
     pub unrenewed: BTreeSet<u64>,
+    /// The disk of each node that tells of it.
+    pub disks: BTreeMap<u64, DiskSpace>,
     /// Which clocks are wrong, and whether retention is paused.
     pub clocks: ClockReport,
     /// How long ago the last complete backup was made, in milliseconds; `None`: the cluster knows of none.
@@ -38,6 +41,9 @@ impl ClusterHealth {
                 "the seeds {seeds} have not joined: start them, or take them out of peer.seeds"
             ));
         }
+        found.extend(self.disks_that_are(DiskState::Full).map(|node| {
+            format!("the disk of node {node} is full: its shards take no messages until there is room")
+        }));
         found.extend(self.unrenewed.iter().map(|node| {
             format!(
                 "node {node} is damaged again and is not renewed: its log says what was found. Replace its disk or its \
@@ -61,11 +67,18 @@ impl ClusterHealth {
             let seeds = self.missing_seeds.join(", ");
             found.push(format!("the seeds {seeds} are no nodes of the cluster: change peer.seeds"));
         }
+        found.extend(
+            self.disks_that_are(DiskState::Low).map(|node| format!("the disk of node {node} is nearly full")),
+        );
         found.extend(self.clocks.wrong_clocks());
         found.extend(self.clocks.pause.map(|pause| pause.to_string()));
         if self.backup_age_ms.is_some_and(|age_ms| age_ms > BACKUP_AGE_MS_MAX) {
             found.push("the last complete backup is more than two days old: run `madang backup`".to_owned());
         }
         found
+    }
+
+    fn disks_that_are(&self, state: DiskState) -> impl Iterator<Item = u64> {
+        self.disks.iter().filter(move |(_, disk)| disk.state == state).map(|(node, _)| *node)
     }
 }

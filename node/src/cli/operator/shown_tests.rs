@@ -1,6 +1,6 @@
 //! Tests that compare the operators' output with the expected text.
 
-use madang_cluster::{ClusterHealth, FormatView, Overview};
+use madang_cluster::{ClusterHealth, DiskSpace, DiskState, FormatView, Overview};
 use madang_rules::meta::Tunables;
 
 use super::rooms::{RoomFilter, select_rooms, text};
@@ -87,6 +87,18 @@ fn a_wrong_clock_and_an_old_backup_are_named() {
     let (text, _) = with_health(health);
     for part in ["backup  50 h 0 min ago", "the clock of node 2 is ", "more than two days old"] {
         assert!(text.contains(part) && !text.contains("All is well"), "{text}");
+    }
+}
+
+#[test]
+fn a_low_disk_is_a_warning_and_a_full_one_is_not_healthy() {
+    for (state, words, is_healthy) in
+        [(DiskState::Low, "is nearly full", true), (DiskState::Full, "is full", false)]
+    {
+        let disks = [(2, DiskSpace { free_bytes: 4 << 20, total_bytes: 200 << 20, state })].into();
+        let (text, found) = with_health(ClusterHealth { disks, ..ClusterHealth::default() });
+        assert!(text.contains("disks   node 2: 4 of 200 MiB free\n"), "{text}");
+        assert!(text.contains(&format!("the disk of node 2 {words}")) && found == is_healthy, "{text}");
     }
 }
 

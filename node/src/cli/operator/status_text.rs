@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use madang_cluster::{ClusterHealth, FormatView, GroupView, Overview};
+use madang_cluster::{ClusterHealth, DiskSpace, FormatView, GroupView, Overview};
 use madang_protocol::rooms::role::RoomKind;
 
 use super::tables::nodes;
@@ -124,7 +124,11 @@ fn health_lines(health: &ClusterHealth) -> Vec<(&'static str, String)> {
         0 => "none is known to be wrong".to_owned(),
         _ => format!("wrong on nodes {}", join_ids(health.clocks.wrong.keys())),
     };
-    vec![("spare", nodes + &zones), ("clocks", clocks), ("backup", backup)]
+    let disk = |(node, disk): (&u64, &DiskSpace)| {
+        format!("node {node}: {} of {} MiB free", disk.free_bytes >> 20, disk.total_bytes >> 20)
+    };
+    let disks = health.disks.iter().map(disk).collect::<Vec<_>>().join("\n        ");
+    vec![("spare", nodes + &zones), ("disks", disks), ("clocks", clocks), ("backup", backup)]
 }
 
 fn ailments(overview: &Overview) -> String {
