@@ -37,7 +37,9 @@ async fn backups_in_a_store_have_the_files_that_are_there() {
     send(&mut minji, &room, "c1", "file", &file).await;
 
     let peer = node.peer();
-    let back_up = || run(&store, &["backup", PLACE, "--keep", "1", "--node", &peer]);
+    // The node has stored the file without checksums.
+    let checksums = "--set=files.s3_checksums=true";
+    let back_up = || run(&store, &["backup", PLACE, "--keep", "1", "--node", &peer, checksums]);
     let first = tokio::task::block_in_place(back_up);
     assert!(first.contains("1 files"), "{first}");
     let second = tokio::task::block_in_place(back_up);
