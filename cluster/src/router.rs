@@ -56,11 +56,17 @@ impl ClusterRouter {
         }
     }
 
-    /// Whether the shard's data may grow. Every replica takes each entry, so one full disk among them is too many.
-    /// Errors: `Unavailable`, with the node.
+    /// Whether the shard's data may grow. Every voter that keeps up takes each entry, so one full disk among them is too
+    /// many. A node that waits for a copy holds nobody up. Errors: `Unavailable`, with the node.
     pub(crate) fn check_space(&self, shard: ShardId) -> Result<(), ClusterError> {
-        let holds = |node: &u64| self.meta.now().holders(MetaRow::shard_group(shard)).contains(node);
-        let Some(node) = self.peers.disks().full().into_iter().find(holds) else { return Ok(()) };
+        let takes_entries = |node: &u64| {
+            let (row, group) = (self.meta.now(), MetaRow::shard_group(shard));
+            let Some(id) = row.replica(group, *node) else { return false };
+            let Some(here) = self.groups.shard(shard).ok().and_then(GroupHandle::voter) else { return true };
+            let lacks = here.group.behind().get(&id).copied().unwrap_or(0);
+            here.group.members().voters.contains(&id) && lacks <= row.tunables.promote_lag_entries_max
+        };
+        let Some(node) = self.peers.disks().full().into_iter().find(takes_entries) else { return Ok(()) };
         let why =
             format!("the disk of node {node} is full: until it has space, people can only read and delete");
         Err(ClusterError::Unavailable { why })

@@ -78,7 +78,8 @@ impl RaftGroup {
                     let generation = self.begin().await?;
                     *receiving = Some(IncomingSnapshot { id, generation, next: 0 });
                 }
-                if self.state().store().disk().state() == DiskState::Full {
+                // META is small, and without it the node would not hear that it may give shards away.
+                if self.state().shard().is_some() && self.state().store().disk().state() == DiskState::Full {
                     return Err(unavailable("this node's disk is too full for a copy"));
                 }
                 let incoming = receiving.as_mut().filter(|incoming| incoming.id == id);
