@@ -54,7 +54,9 @@ fn missing_key(row: &MetaRow) -> Option<MetaOp> {
         return Some(MetaOp::SetKey { key });
     }
     let is_missing = row.live_key.is_none() && format >= MetaRow::LIVE_KEY_SINCE_FORMAT;
-    is_missing.then_some(MetaOp::SetLiveKey { key, older_for_ms: OLDER_SIGNATURES_MS })
+    // After a restore all sessions have ended, and the older key is in the backup.
+    let older_for_ms = if row.origin.is_some() { 0 } else { OLDER_SIGNATURES_MS };
+    is_missing.then_some(MetaOp::SetLiveKey { key, older_for_ms })
 }
 
 /// How long nodes can go back to the previous release; `None`: until an operator asks for the switch.
