@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_link::{Lane, RequestHandler};
-use madang_rules::command::Command;
+use madang_rules::command::{Command, MetaOp, Op};
 use tokio::sync::watch;
 
 use crate::clock::wall_ms;
@@ -152,6 +152,12 @@ async fn raft(parts: Arc<NodeParts>, payload: Bytes) -> Result<Bytes, String> {
 /// for the answer.
 fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
     let answer = match decode(&payload) {
+        // An older release passes these on like any command.
+        Ok(PeerRequest::Propose { command: Command { op: Op::Meta(op), .. }, .. })
+            if matches!(op, MetaOp::Remove { .. } | MetaOp::Join { .. }) =>
+        {
+            answer(parts, from, PeerRequest::GiveUp(op)).boxed()
+        }
         // The leader stamps the command anew, with its own time.
         Ok(PeerRequest::Propose { group, command: Command { op, .. } }) => {
             let submitted = parts.router.groups.get(group).and_then(|handle| {

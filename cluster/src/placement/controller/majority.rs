@@ -91,20 +91,26 @@ impl Standing {
         self.meta.groups().map(|group| wanted.saturating_sub(self.reports.get(&group).map_or(0, there))).sum()
     }
 
-    /// Whether a node has taken its place: it votes wherever it should, has caught up there, and no node that is gone
-    /// counts for these majorities any more. Errors: what is still missing.
+    /// Whether a node has taken its place: it votes wherever it should, has caught up there, and the node that it
+    /// replaces has lost its vote. Errors: what is still missing.
     pub(crate) fn check_in_place(&self, node: u64) -> Result<(), String> {
         if let Some(state @ (NodeState::Joining | NodeState::Away)) = self.meta.state_of(node) {
             return Err(format!("this node is {state}"));
         }
         let lag_max = self.meta.tunables.promote_lag_entries_max;
-        let is_done = |report: &LeaderReport| {
+        let is_done = |report: &LeaderReport, wanted: &[u64]| {
             let votes = report.voters.contains(&node) && report.is_caught_up(node, lag_max);
-            votes && !report.joint && report.voters.iter().all(|voter| self.meta.is_alive(*voter))
+            // One that is gone and still waits for its successor is that successor's matter.
+            let is_crowded = report.voters.len() > wanted.len();
+            votes
+                && !report.joint
+                && !(is_crowded && report.voters.iter().any(|voter| !self.meta.is_alive(*voter)))
         };
         let wanted = wanted_voters(&self.meta, &self.reachable, self.reports.get(&0));
-        let own = wanted.into_iter().filter(|(_, voters)| voters.contains(&node)).map(|(group, _)| group);
-        let open: Vec<u16> = own.filter(|group| !self.reports.get(group).is_some_and(is_done)).collect();
+        let is_open = |(group, wanted): &(u16, Vec<u64>)| {
+            wanted.contains(&node) && !self.reports.get(group).is_some_and(|report| is_done(report, wanted))
+        };
+        let open: Vec<u16> = wanted.into_iter().filter(is_open).map(|(group, _)| group).collect();
         if open.is_empty() {
             return Ok(());
         }

@@ -38,6 +38,7 @@ fn the_next_disk_is_not_swapped_before_the_newcomer_has_taken_its_place() {
     world.settle();
     let missing = world.standing().check_in_place(4).unwrap_err();
     assert_eq!(missing, "this node has yet to take its place in shards 0, 1, 2, 3, 4, 5, 6, 7");
+    assert_eq!(world.standing().check_in_place(3), Ok(()), "the others may be restarted");
     assert!(!world.replace(2));
 
     // Its old disk is put back.
