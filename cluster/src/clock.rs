@@ -61,7 +61,7 @@ impl ClusterClock {
     /// Goes on with the time that this node has counted. If an older release or a restore wrote its folder, the count
     /// begins at the newest command in its rows.
     pub(crate) fn open(resources: &GroupResources, shards: u16, beginning: Beginning) -> Self {
-        let stored = resources.log.read_meta(COUNTED).ok().flatten().and_then(|bytes| decode(&bytes).ok());
+        let stored = stored_count(&resources.log);
         let counted = match beginning {
             Beginning::Formed => Some(CountedTime::beginning(wall_ms())),
             Beginning::Joined => None,
@@ -125,6 +125,17 @@ impl ClusterClock {
         let own = wall_ms().saturating_sub(steady_ms);
         let clock_ms = agreement::agreed(&compared.others, own, compared.counted).saturating_add(steady_ms);
         ClockMoment { steady_ms, clock_ms }
+    }
+}
+
+fn stored_count(log: &LogStore) -> Option<CountedTime> {
+    decode(&log.read_meta(COUNTED).ok()??).ok()
+}
+
+/// Has a new folder go on with the time that stopped nodes have counted. Durable with the next write to its log.
+pub(crate) fn carry_count_over<'a>(from: impl Iterator<Item = &'a LogStore>, to: &LogStore) {
+    if let Some(Ok(bytes)) = from.filter_map(stored_count).reduce(CountedTime::joined).as_ref().map(encode) {
+        to.put_meta(COUNTED, bytes, Box::new(drop));
     }
 }
 

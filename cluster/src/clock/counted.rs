@@ -189,7 +189,7 @@ impl CountedTime {
     }
 
     /// What two nodes know together.
-    fn joined(mut self, other: Self) -> Self {
+    pub(super) fn joined(mut self, other: Self) -> Self {
         if self.agreements != other.agreements {
             return if self.agreements > other.agreements { self } else { other };
         }

@@ -3,21 +3,30 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_model::GroupId;
-use madang_model::row::{FileHash, Row, table};
+use madang_model::id::UserId;
+use madang_model::row::{AccountState, FileHash, Row, UserRow, table};
+use madang_model::{GroupId, StorageError};
 use madang_rules::meta::{META_KEY, MetaRow};
+use madang_rules::rows::user_key;
+use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore};
 
 use super::restore::Restore;
+use crate::backup::parts::BackupRow;
 use crate::backup::row_check::stored_files;
+use crate::clock::carry_count_over;
 use crate::error::ClusterError;
 use crate::membership::meta_follower::recall;
 use crate::replication::identity::Identity;
 use crate::replication::raft::StoppedReplica;
 
+/// The length of a room's id, with which the keys of its members begin.
+const ROOM_BYTES: usize = 16;
+
 /// What the folders of stopped nodes have.
 pub struct Recovery {
     meta: MetaRow,
+    logs: Vec<LogStore>,
     /// By shard.
     replicas: Vec<Option<StoppedReplica>>,
     shards: Vec<RecoveredShard>,
@@ -33,14 +42,14 @@ pub enum RecoveredShard {
         /// The time of its newest command, if that is known.
         last_ms: Option<u64>,
     },
-    /// Only a node with damaged rows has it.
+    /// Only a node has it that wrote other rows than the others.
     Damaged,
-    /// None of the nodes has it.
+    /// None of the nodes has it, or can read it.
     Lost,
 }
 
 impl Recovery {
-    /// Looks at the stores of stopped nodes. Errors: `Misfit`, unless all are of nodes of one cluster.
+    /// Reads the stores of stopped nodes. Errors: `Misfit`, unless all are of nodes of one cluster.
     pub fn open(stores: &[(LogStore, StateStore)]) -> Result<Self, ClusterError> {
         let misfit = |why: &str| ClusterError::Misfit(why.to_owned());
         let mut nodes = Vec::new();
@@ -59,11 +68,12 @@ impl Recovery {
         for group in meta.groups() {
             let mut found = Vec::new();
             for (identity, log, state) in &nodes {
-                let is_sound = state.damage().is_none();
-                match StoppedReplica::open(log, state, GroupId(group)) {
-                    Ok(replica) => found.extend(replica.map(|replica| (is_sound, identity.node, replica))),
-                    // The other shards of a damaged node may still be read.
-                    Err(_) if !is_sound => {}
+                match StoppedReplica::open(log, state, GroupId(group)).and_then(read_whole) {
+                    Ok(replica) => {
+                        found.extend(replica.map(|replica| (!state.is_condemned(), identity.node, replica)))
+                    }
+                    // Another node may have it, and this node's other shards may be sound.
+                    Err(ClusterError::Storage(StorageError::Corrupt { .. })) => {}
                     Err(error) => return Err(error),
                 }
             }
@@ -77,7 +87,7 @@ impl Recovery {
             });
             replicas.push(best.map(|(.., replica)| replica));
         }
-        Ok(Self { meta, replicas, shards })
+        Ok(Self { meta, logs: stores.iter().map(|(log, _)| log.clone()).collect(), replicas, shards })
     }
 
     /// The id of the cluster that the nodes were part of, as hexadecimal text.
@@ -90,28 +100,68 @@ impl Recovery {
         &self.shards
     }
 
-    /// Writes all shards into empty stores; a lost one stays empty. Answers the restore, which is to be finished once
-    /// the uploaded files are in place, and the sizes of these files.
+    /// Writes all shards into empty stores. Answers the restore, which is to be finished once the uploaded files are in
+    /// place, and the sizes of these files.
+    ///
+    /// A lost shard gets nothing but deleted accounts for the members of other shards' rooms: whoever signed up with such
+    /// a name would have that member's place.
     pub async fn write(
         &self,
         log: LogStore,
         state: StateStore,
     ) -> Result<(Restore, BTreeMap<FileHash, u64>), ClusterError> {
         let meta = ([&[table::SHARD], META_KEY].concat().into(), self.meta.encode()?.into());
-        let restore = Restore::begin(log, state, &[meta]).await?;
-        let mut files = BTreeMap::new();
-        for (group, replica) in self.meta.groups().zip(&self.replicas) {
+        let restore = Restore::begin(log.clone(), state, &[meta]).await?;
+        carry_count_over(self.logs.iter(), &log);
+        let (slots, mut files) = (SlotMap::new(self.meta.shards), BTreeMap::new());
+        let by_group = || self.meta.groups().zip(&self.replicas);
+        let lost = by_group().filter(|(_, replica)| replica.is_none());
+        let mut lost: BTreeMap<u16, BTreeSet<UserId>> =
+            lost.map(|(group, _)| (group, BTreeSet::new())).collect();
+        for (group, replica) in by_group().filter_map(|(group, replica)| Some((group, replica.as_ref()?))) {
             let shard = restore.group(group)?;
-            if let Some(replica) = replica {
-                replica.export(&mut |rows| {
-                    files.extend(stored_files(&rows)?.into_iter().map(|file| (file.hash, file.bytes)));
-                    shard.write(rows)
-                })?;
-            }
+            replica.export(&mut |rows| {
+                files.extend(stored_files(&rows)?.into_iter().map(|file| (file.hash, file.bytes)));
+                for user in rows.iter().filter_map(member) {
+                    if let Some(users) = lost.get_mut(&MetaRow::shard_group(slots.of_user(&user)).0) {
+                        users.insert(user);
+                    }
+                }
+                shard.write(rows)
+            })?;
+            shard.finish().await?;
+        }
+        for (group, users) in lost {
+            let shard = restore.group(group)?;
+            shard.write(users.iter().map(deleted_account).collect::<Result<_, _>>()?)?;
             shard.finish().await?;
         }
         Ok((restore, files))
     }
+}
+
+/// Reads all rows of a replica once, so that damage is known before anything is written.
+fn read_whole(replica: Option<StoppedReplica>) -> Result<Option<StoppedReplica>, ClusterError> {
+    replica.iter().try_for_each(|replica| replica.export(&mut |_| Ok(())))?;
+    Ok(replica)
+}
+
+/// Whose place in a room a row is, if it is one.
+fn member((key, _): &BackupRow) -> Option<UserId> {
+    let user = key.strip_prefix(&[table::MEMBER])?.get(ROOM_BYTES..)?;
+    UserId::parse(str::from_utf8(user).ok()?).ok()
+}
+
+fn deleted_account(user: &UserId) -> Result<BackupRow, StorageError> {
+    let row = UserRow {
+        display_name: String::new(),
+        password_hash: String::new(),
+        created_ms: 0,
+        sessions: Vec::new(),
+        state: AccountState::Deleted { at_ms: 0 },
+        picture: None,
+    };
+    Ok(([vec![table::USER], user_key(user)].concat().into(), row.encode()?.into()))
 }
 
 /// Whether nothing can have been committed without one of `nodes`.

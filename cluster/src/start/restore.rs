@@ -74,6 +74,11 @@ impl Restore {
         Ok(Self { log, state, identity, row })
     }
 
+    /// The id of the new cluster, as hexadecimal text.
+    pub fn cluster_id(&self) -> String {
+        self.identity.cluster_id.iter().map(|byte| format!("{byte:02x}")).collect()
+    }
+
     /// The number of groups, META included.
     pub fn groups(&self) -> u16 {
         self.row.shards + 1

@@ -32,6 +32,10 @@ pub(super) struct RecoverArgs {
     #[arg(long)]
     without_lost_shards: bool,
 
+    /// Do not fetch uploaded files from the S3-compatible store: you copy them there to the new cluster's name
+    #[arg(long)]
+    leave_files_in_store: bool,
+
     #[command(flatten)]
     settings: SettingFlags,
 }
@@ -47,12 +51,13 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
         "{} is node.data_dir, into which the new cluster is written: move it away first, and name it there",
         data_dir.display()
     );
+    note("reading the folders\n");
     let stores = args.folders.iter().map(|folder| open_stopped_node(&config, folder));
     let recovery = Recovery::open(&stores.collect::<anyhow::Result<Vec<_>>>()?)?;
     let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
     if let Some(lost) = lost.filter(|_| !args.without_lost_shards) {
         bail!(
-            "none of these folders has {lost}; nothing was written. Name the folders of all nodes that are left, or \
+            "{lost} can be read in none of these folders; nothing was written. Name the folders of all nodes that are left, or \
              restore a backup. `--without-lost-shards` goes on without those rooms and accounts"
         );
     }
@@ -60,8 +65,18 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
         note("copying the rows, then the uploaded files\n");
         let (log, state) = open_stores(&config).await?;
         let (restore, files) = recovery.write(log, state).await?;
-        let missing = copy_files(&config, &args.folders, recovery.cluster_id(), &files).await?;
+        let (old, new) = (recovery.cluster_id(), restore.cluster_id());
+        let store = bucket_options(&config.files)?.filter(|_| !args.leave_files_in_store);
+        let store = store
+            .map(|options| Bucket::new(&BucketOptions { folder: old.clone(), ..options }))
+            .transpose()?;
+        let missing = copy_files(&config, &args.folders, store, &files).await?;
         restore.finish().await?;
+        if args.leave_files_in_store {
+            print(&format!(
+                "In the store, copy all objects from {old}/ to {new}/: until then they are missing.\n"
+            ))?;
+        }
         print(&report(recovery.shards(), (files.len(), missing), data_dir))
     })
 }
@@ -71,15 +86,12 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
 async fn copy_files(
     config: &Config,
     folders: &[PathBuf],
-    cluster: String,
+    bucket: Option<Bucket>,
     wanted: &BTreeMap<FileHash, u64>,
 ) -> anyhow::Result<usize> {
     let files = FileStore::open(&config.node.data_dir.join("files"), config.files.disk_free_bytes_min)?;
     let sources = folders.iter().map(|folder| FileStore::open(&folder.join("files"), 0));
     let sources = sources.collect::<Result<Vec<_>, _>>()?;
-    let options = bucket_options(&config.files)?;
-    let bucket =
-        options.map(|options| Bucket::new(&BucketOptions { folder: cluster, ..options })).transpose()?;
     let (path, mut missing) = (files.scratch().join("recovered"), 0);
     for (hash, &bytes) in wanted {
         files.check_space(bytes)?;
@@ -141,13 +153,14 @@ fn shards_that(shards: &[RecoveredShard], holds: impl Fn(&RecoveredShard) -> boo
 
 fn report(shards: &[RecoveredShard], (files, missing): (usize, usize), data_dir: &Path) -> String {
     let until = shards.iter().filter_map(|shard| match shard {
-        RecoveredShard::Until { last_ms } => {
-            jiff::Timestamp::from_millisecond(i64::try_from((*last_ms)?).ok()?).ok()
-        }
+        RecoveredShard::Until { last_ms } => Some(*last_ms),
         _ => None,
     });
+    // No time if that of one shard is unknown.
     let until =
-        until.min().map(|at| format!(" after {}", at.strftime("%Y-%m-%d %H:%M:%S UTC"))).unwrap_or_default();
+        until.min().flatten().and_then(|ms| jiff::Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok());
+    let until =
+        until.map(|at| format!(" after {}", at.strftime("%Y-%m-%d %H:%M:%S UTC"))).unwrap_or_default();
     let lines = [
         (shards_that(shards, |shard| *shard == RecoveredShard::Whole), "nothing is missing".to_owned()),
         (
@@ -160,7 +173,7 @@ fn report(shards: &[RecoveredShard], (files, missing): (usize, usize), data_dir:
         ),
         (
             shards_that(shards, |shard| *shard == RecoveredShard::Lost),
-            "lost, with all rooms and accounts".to_owned(),
+            "lost, with all rooms and accounts. Give new backups a new folder".to_owned(),
         ),
     ];
     let mut text = format!("A new cluster is written into {}.\n", data_dir.display());
@@ -186,16 +199,18 @@ mod tests {
             RecoveredShard::Whole,
             until(Some(61_000)),
             until(Some(5_000)),
-            until(None),
+            until(Some(9_000)),
             RecoveredShard::Lost,
         ];
         let text = report(&shards, (7, 2), Path::new("new"));
         let expected = "\
   shard 0: nothing is missing
   shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
-  shard 4: lost, with all rooms and accounts
+  shard 4: lost, with all rooms and accounts. Give new backups a new folder
   uploaded files: 2 of 7 are missing
 ";
         assert!(text.contains(expected), "{text}");
+        let text = report(&[until(Some(5_000)), until(None)], (0, 0), Path::new("new"));
+        assert!(text.contains("other nodes stored may be missing"), "{text}");
     }
 }

@@ -122,8 +122,18 @@ async fn a_node_that_waits_for_its_seeds_is_alive_and_names_them() {
 }
 
 fn recover(folder: &Path, data_dir: &Path) -> Result<String, String> {
-    let ran =
-        Command::new(binary()).arg("recover").arg(folder).arg("--data-dir").arg(data_dir).output().unwrap();
+    recover_with(&[], folder, data_dir)
+}
+
+fn recover_with(flags: &[&str], folder: &Path, data_dir: &Path) -> Result<String, String> {
+    let ran = Command::new(binary())
+        .arg("recover")
+        .args(flags)
+        .arg(folder)
+        .arg("--data-dir")
+        .arg(data_dir)
+        .output()
+        .unwrap();
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
     if ran.status.success() { Ok(said) } else { Err(said) }
 }
@@ -208,4 +218,41 @@ async fn of_three_machines_two_are_gone_and_a_new_cluster_has_every_message_of_t
         let read = reqwest::Client::new().get(url + &file).bearer_auth(&token).send().await.unwrap();
         assert_eq!(read.bytes().await.unwrap(), FILE);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shards_that_no_folder_has_are_given_up_only_when_told_and_nobody_gets_the_names_of_their_people() {
+    let settings = vec![("MADANG_RAFT__REPLICATION".to_owned(), "1".to_owned())];
+    let mut cluster = TestCluster::prepare(2, Ground { settings, ..Ground::default() });
+    cluster.start_all();
+    cluster.node_mut(0).wait_ready(WHOLE_WITHIN).await;
+    cluster.node(0).operate(&["status", "--exit-when-healthy", "--timeout", "2m"]);
+    // Everybody is in all rooms, so each half of the shards has rooms with people of the other.
+    let url = cluster.node(0).url();
+    let mut people = Vec::new();
+    for number in 0..12 {
+        people.push(Person::sign_up(&url, &format!("person{number}")).await);
+    }
+    for number in 0..24 {
+        let members: Vec<&str> = people[1..].iter().map(|person| person.user.as_str()).collect();
+        let room = json!({ "kind": "group", "title": format!("room {number}"), "members": members });
+        let made = reqwest::Client::new().post(format!("{url}/v1/rooms")).bearer_auth(&people[0].token);
+        made.json(&room).send().await.unwrap().error_for_status().unwrap();
+    }
+    cluster.kill_all();
+    let data_dir = cluster.node(0).data_dir().to_owned();
+    let folder = data_dir.with_extension("old");
+    std::fs::rename(&data_dir, &folder).unwrap();
+    assert!(recover(&folder, &data_dir).unwrap_err().contains("nothing was written"));
+    assert!(!data_dir.exists());
+    let said = recover_with(&["--without-lost-shards"], &folder, &data_dir).unwrap();
+    assert!(said.contains("nothing is missing") && said.contains("lost, with all rooms"), "{said}");
+
+    cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+    let (http, mut left) = (HttpClient::new(&url, LIMIT).unwrap(), 0);
+    for person in &people {
+        left += usize::from(http.login(&person.user, PASSWORD).await.is_ok());
+        http.sign_up(&person.user, PASSWORD, "x").await.expect_err("the name is taken");
+    }
+    assert!((1..people.len()).contains(&left), "{left} accounts are left");
 }

@@ -30,7 +30,7 @@ pub(crate) struct StoppedReplica {
     applied: Option<LogId>,
     /// The newest entry that it has. Of two replicas, the one with the greater has all that the other has committed.
     pub(crate) last: LogId,
-    /// The time of the newest command in its log, if there is one.
+    /// The time of the newest command, if that is known.
     pub(crate) last_ms: Option<u64>,
     /// The voters as of the newest entry: one set, or two while they change.
     pub(crate) voters: Vec<BTreeSet<u64>>,
@@ -50,7 +50,8 @@ impl StoppedReplica {
         if applied.is_none() && bounds.purged.is_some() {
             return Ok(None);
         }
-        let (mut last, mut last_ms) = (applied, None);
+        let counters: Option<ShardCounters> = state.load(COUNTERS_KEY)?;
+        let (mut last, mut last_ms) = (applied, counters.and_then(|all| Some(all.time?.newest_ms())));
         each_entry(log, group, bounds.first, |entry| {
             match &entry.payload {
                 EntryPayload::Normal(batch) => last_ms = batch.commands.last().map(|command| command.at_ms),
