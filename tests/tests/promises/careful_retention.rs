@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::SendMessage;
+use madang_loadtest::local::SECRET;
 use madang_test_support::{ask_until, skip};
 use madang_tests::clock::{NodeClock, now_ms};
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
@@ -40,6 +41,8 @@ impl Scene {
         for (name, value) in clock.settings() {
             cluster.node_mut(0).set(name, &value);
         }
+        // A node without seeds would have none.
+        cluster.node_mut(0).set("MADANG_PEER__SECRET", SECRET);
         cluster.start_all();
         cluster.wait_whole(WHOLE_WITHIN).await;
         cluster.node(0).operate(&["tune", "retention.days=365", "retention.every_ms=1000"]);
