@@ -14,6 +14,7 @@ use std::time::Instant;
 use madang_model::StorageError;
 use madang_model::disk_space::{DiskSpace, DiskState};
 use parking_lot::Mutex;
+use rocksdb::{DB, properties};
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 use limits::{Shortage, SpaceLimits};
@@ -97,9 +98,9 @@ impl DataDisk {
     }
 
     /// Whether `bytes` can be written now. If callers keep asking in vain, the reserve is given up. Errors: `Full`.
-    pub(crate) fn check_room(&self, bytes: usize) -> Result<(), StorageError> {
+    pub(crate) fn check_room(&self, bytes: u64) -> Result<(), StorageError> {
         let Some(disk) = &self.0 else { return Ok(()) };
-        let needed = MARGIN_BYTES + bytes as u64;
+        let needed = MARGIN_BYTES + bytes;
         let Some((free, ..)) = disk.measure().filter(|(free, ..)| *free < needed) else {
             *disk.shortage.lock() = Shortage::default();
             return Ok(());
@@ -109,6 +110,15 @@ impl DataDisk {
         }
         let what = format!("{} has {free} bytes free, and {needed} are needed", disk.folder.display());
         Err(StorageError::Full { what })
+    }
+
+    /// Whether the memtables of `db` can be flushed now, with the reserve if need be. Errors: `Full`.
+    pub(crate) fn check_room_for_flush(&self, db: &DB) -> Result<(), StorageError> {
+        let bytes = db.property_int_value(properties::CUR_SIZE_ALL_MEM_TABLES).ok().flatten().unwrap_or(0);
+        self.check_room(bytes).or_else(|_| {
+            self.make_room_for_recovery();
+            self.check_room(bytes)
+        })
     }
 
     fn limits(&self) -> Option<SpaceLimits> {

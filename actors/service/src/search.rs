@@ -15,7 +15,7 @@ mod share;
 mod wire;
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
@@ -29,6 +29,8 @@ pub use wire::{MessageHit, MessageSearch, SearchedContent};
 
 /// How often the index writes what waits, if it is due.
 const TICK: Duration = Duration::from_secs(1);
+/// How long it waits after a write that failed, while the disk is full.
+const ON_FULL_DISK_AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 /// Searches for messages in the whole cluster. Clones share everything.
 #[derive(Clone)]
@@ -39,6 +41,8 @@ struct SearchShared {
     index: Arc<SearchIndex>,
     /// The shards of which the index has everything but the newest events.
     in_step: Mutex<BTreeSet<ShardId>>,
+    /// The bytes of text that were offered to the index since the disk is full.
+    bytes_on_full_disk: AtomicUsize,
     counters: SearchCounters,
 }
 
@@ -65,7 +69,13 @@ impl ClusterSearch {
     pub fn start(cluster: Cluster, index: SearchIndex) -> Self {
         let (index, counters) = (Arc::new(index), SearchCounters::default());
         let in_step = Mutex::default();
-        let shared = Arc::new(SearchShared { cluster: cluster.clone(), index, in_step, counters });
+        let shared = Arc::new(SearchShared {
+            cluster: cluster.clone(),
+            index,
+            in_step,
+            bytes_on_full_disk: AtomicUsize::new(0),
+            counters,
+        });
         cluster.serve(ServiceId::SEARCH, Arc::new(peer_requests::SearchForPeers(Arc::downgrade(&shared))));
         // All end by themselves once nobody else uses the search.
         for shard in cluster.slots().all() {
@@ -91,22 +101,31 @@ impl ClusterSearch {
 }
 
 async fn write_when_due(search: Weak<SearchShared>) {
+    let mut failed_at: Option<Instant> = None;
     loop {
         tokio::time::sleep(TICK).await;
         let Some(shared) = search.upgrade() else { return };
-        let disk = shared.cluster.disks().remove(&shared.cluster.node_id()).unwrap_or_default();
-        let written = shared.on_index(move |index| {
-            // A merge that broke off may be what fills the disk.
-            let freed = if disk.state == DiskState::Full { index.remove_leftovers() } else { Ok(()) };
-            index.tick(Instant::now()).and(freed)
-        });
-        if let Err(error) = written.await {
+        if shared.is_disk_full() {
+            // What broke off takes the space that the log needs, and so would the next try.
+            if let Err(error) = shared.on_index(SearchIndex::remove_leftovers).await {
+                tracing::debug!(%error, "leftovers of the search index stay");
+            }
+            if failed_at.is_some_and(|at| at.elapsed() < ON_FULL_DISK_AGAIN_AFTER) {
+                continue;
+            }
+        }
+        if let Err(error) = shared.on_index(|index| index.tick(Instant::now())).await {
             tracing::warn!(%error, "the search index is written later");
+            failed_at = Some(Instant::now());
         }
     }
 }
 
 impl SearchShared {
+    fn is_disk_full(&self) -> bool {
+        self.cluster.disks().get(&self.cluster.node_id()).is_some_and(|disk| disk.state == DiskState::Full)
+    }
+
     /// Runs a call of the index, which blocks.
     async fn on_index<T: Send + 'static>(
         &self,

@@ -22,7 +22,7 @@ use crate::error::ClusterError;
 /// How often to check whether a checkpoint is due.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Old entries are purged once in so many intervals between checkpoints. So each stays for at least that long, unless
-/// others push it out, and at most twice as long.
+/// others push it out or the disk is full, and at most twice as long.
 const INTERVALS_KEPT: u32 = 10;
 
 /// What the log gives back once the groups have purged it.
@@ -46,19 +46,20 @@ pub(crate) async fn run(groups: Weak<Groups>, stop: CancellationToken) {
         let bytes = groups.log().metrics().bytes;
         let interval = Duration::from_millis(groups.options().checkpoint_interval_ms);
         let large = bytes.saturating_sub(last_bytes) >= groups.options().checkpoint_log_bytes;
+        let is_full = groups.log().disk().state() == DiskState::Full;
         if bytes != last_bytes && (large || last_at.elapsed() >= interval) {
             if let Err(error) = once(&groups).await {
                 tracing::warn!(%error, "checkpoint failed: the log is kept, the next one tries again");
             }
             (last_at, last_bytes) = (Instant::now(), bytes);
-            if groups.log().disk().state() == DiskState::Full {
+            if is_full {
                 cleaning = Some(LogStore::free_disk);
             } else if !large {
                 // A busy node would need the memory again at once.
                 cleaning = Some(LogStore::free_memory);
             }
         }
-        if aged_at.elapsed() >= interval.saturating_mul(INTERVALS_KEPT) {
+        if aged_at.elapsed() >= interval.saturating_mul(if is_full { 1 } else { INTERVALS_KEPT }) {
             (aged_at, old) = (Instant::now(), purge_old(&groups, &old).await);
             cleaning = Some(LogStore::free_disk);
         }

@@ -109,13 +109,14 @@ impl CommittedIndex {
         Ok(writer)
     }
 
+    /// The writer, which is put back only after it worked.
+    fn take_writer(&mut self) -> tantivy::Result<IndexWriter> {
+        self.writer.take().map_or_else(|| self.new_writer(), Ok)
+    }
+
     /// Writes all changes and positions, or nothing.
     pub(crate) fn commit(&mut self, pending: &PendingChanges, now: Instant) -> tantivy::Result<()> {
-        // It comes back only after it worked.
-        let mut writer = match self.writer.take() {
-            Some(writer) => writer,
-            None => self.new_writer()?,
-        };
+        let mut writer = self.take_writer()?;
         for shard in pending.forgotten() {
             writer.delete_term(self.fields.label(Label::Shard(*shard)));
         }
@@ -148,8 +149,11 @@ impl CommittedIndex {
     }
 
     /// Removes files that belong to no segment.
-    pub(crate) fn remove_leftovers(&self) -> tantivy::Result<()> {
-        self.writer.as_ref().map_or(Ok(()), |writer| writer.garbage_collect_files().wait().map(drop))
+    pub(crate) fn remove_leftovers(&mut self) -> tantivy::Result<()> {
+        let writer = self.take_writer()?;
+        writer.garbage_collect_files().wait()?;
+        self.writer = Some(writer);
+        Ok(())
     }
 
     /// What a search sees; `before` is what it saw until now.

@@ -108,7 +108,7 @@ impl SearchIndex {
         self.show_segments(&committed)
     }
 
-    /// Removes what a merge has left that found no space. Otherwise that waits for the next commit.
+    /// Removes what commits and merges have left that found no space. Otherwise that waits for a commit that works.
     ///
     /// # Errors
     /// [`SearchError::Disk`].

@@ -40,7 +40,17 @@ fn a_full_disk_loses_nothing_and_the_index_goes_on_with_space() {
         assert_eq!(count(index), taken);
     };
     all_are_there(&index);
-    // What the failed commit left behind is removed, so that this one may work.
+    let files = || {
+        std::fs::read_dir(&disk.mount)
+            .unwrap()
+            .flatten()
+            .flat_map(|folder| std::fs::read_dir(folder.path()))
+            .flatten()
+            .count()
+    };
+    let before = files();
+    index.remove_leftovers().unwrap();
+    assert!(files() < before, "what the failed commit left behind is still there");
     let _ = index.tick(now + Duration::from_secs(10));
     all_are_there(&index);
 

@@ -82,7 +82,6 @@ impl LogStore {
             fence: Fence::default(),
             counters: LogCounters::default(),
             disk: options.disk.clone(),
-            memory: options.memory.clone(),
         });
         let mut journal = journal(db.clone());
         let for_writer = shared.clone();
@@ -249,7 +248,7 @@ impl LogStore {
         let (db, failed) = (&self.handle.db, |error| failure("flush the log", &error));
         let bytes = db.property_int_value(properties::CUR_SIZE_ALL_MEM_TABLES).map_err(failed)?;
         if bytes.is_some_and(|bytes| bytes >= FLUSHED_BYTES_MIN) {
-            self.handle.shared.check_room(0)?;
+            self.disk().check_room_for_flush(db)?;
             db.flush().map_err(failed)?;
             // RocksDB answers once the file is in place, and its thread frees the memtable after that.
             let began = Instant::now();
@@ -267,7 +266,7 @@ impl LogStore {
     /// until the files are written anew. Errors: those of the disk.
     pub fn free_disk(&self) -> Result<(), StorageError> {
         self.handle.shared.fence.check()?;
-        self.handle.shared.check_room(0)?;
+        self.disk().check_room_for_flush(&self.handle.db)?;
         self.handle.db.flush().map_err(|error| failure("flush the log", &error))?;
         let mut options = CompactOptions::default();
         options.set_bottommost_level_compaction(BottommostLevelCompaction::ForceOptimized);

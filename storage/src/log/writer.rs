@@ -13,7 +13,6 @@ use super::journal::{Journal, Synced, Written};
 use super::metrics::LogCounters;
 use super::operation::Queued;
 use crate::fence::Fence;
-use crate::memory::SharedMemory;
 use crate::rocks::passes_with_space;
 use crate::space::DataDisk;
 
@@ -28,14 +27,6 @@ pub(super) struct WriterShared {
     pub(super) fence: Fence,
     pub(super) counters: LogCounters,
     pub(super) disk: DataDisk,
-    pub(super) memory: SharedMemory,
-}
-
-impl WriterShared {
-    /// Whether `bytes` fit on the disk, beside all that is in memtables and must follow. Errors: `Full`.
-    pub(super) fn check_room(&self, bytes: usize) -> Result<(), StorageError> {
-        self.disk.check_room(bytes + self.memory.memtable_used_bytes())
-    }
 }
 
 /// Runs the writer thread; returns when the store is closing and the queue is drained.
@@ -109,10 +100,10 @@ fn write_when_it_fits(
     journal: &mut dyn Journal,
     batch: &[Queued],
 ) -> Result<Written, StorageError> {
-    let bytes = batch.iter().map(|queued| queued.operation.cost_bytes()).sum();
+    let bytes = batch.iter().map(|queued| queued.operation.cost_bytes() as u64).sum();
     let mut has_waited = false;
     loop {
-        let full = match shared.check_room(bytes).map(|()| journal.write(batch)) {
+        let full = match shared.disk.check_room(bytes).map(|()| journal.write(batch)) {
             Err(full) => full,
             Ok(Err(full)) if passes_with_space(&full) => {
                 shared.disk.make_room_for_recovery();

@@ -13,7 +13,6 @@ use super::key::ROOM_PREFIX_BYTES;
 use super::options::StateOptions;
 use super::scan::{Direction, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 use crate::fence::Fence;
-use crate::memory::SharedMemory;
 use crate::rocks;
 use crate::rocks::{failure, passes_with_space};
 use crate::space::DataDisk;
@@ -49,7 +48,6 @@ struct StateHandle {
     damage: Damage,
     condemned: Damage,
     disk: DataDisk,
-    memory: SharedMemory,
 }
 
 impl StateHandle {
@@ -63,8 +61,9 @@ impl StateStore {
     /// Opens the state in `path` and creates it if the folder has no files of one. Errors: `Locked`, `Corrupt` naming the file,
     /// `Unsupported`, `Full`, `Io`.
     pub fn open(path: &Path, options: &StateOptions) -> Result<Self, StorageError> {
-        let (disk, memory) = (options.disk.clone(), options.memory.clone());
-        let mut rocks_options = rocks::base_options(&memory, disk.memtable_bytes(options.memtable_bytes));
+        let disk = options.disk.clone();
+        let mut rocks_options =
+            rocks::base_options(&options.memory, disk.memtable_bytes(options.memtable_bytes));
         // Every send looks up its own record, which does not exist yet. Without a filter each such lookup
         // walks the memtable's skip list, the largest single cost of a send.
         rocks_options.set_memtable_whole_key_filtering(true);
@@ -81,7 +80,7 @@ impl StateStore {
             Err(error @ StorageError::Corrupt { .. }) => damage.note(&db, &error),
             checked => checked?,
         }
-        let handle = StateHandle { db, fence: Fence::default(), damage, condemned, disk, memory };
+        let handle = StateHandle { db, fence: Fence::default(), damage, condemned, disk };
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
     }
 
@@ -136,7 +135,7 @@ impl StateStore {
     /// The same for a caller that can do without: if the disk has no room, the rows stay in memory and the store goes
     /// on.
     pub fn try_flush(&self) -> Result<(), StorageError> {
-        self.check_room()?;
+        self.disk().check_room_for_flush(self.db())?;
         self.flush_now()
     }
 
@@ -167,7 +166,7 @@ impl StateStore {
     /// Begins to read all rows from the disk. Flushes first, and so blocks until the disk is done. Errors:
     /// `Corrupt`, if a file is damaged; `Io`.
     pub fn check(&self) -> Result<DiskCheck, StorageError> {
-        self.check_room()?;
+        self.disk().check_room_for_flush(self.db())?;
         self.handle.noting(DiskCheck::begin(self))
     }
 
@@ -213,10 +212,6 @@ impl StateStore {
     fn get_with(&self, key: &[u8], options: &ReadOptions) -> Result<Option<Vec<u8>>, StorageError> {
         let row = self.handle.db.get_pinned_opt(key, options).map_err(read_failure);
         self.handle.noting(row.and_then(|row| payload_of(row, key)))
-    }
-
-    fn check_room(&self) -> Result<(), StorageError> {
-        self.handle.disk.check_room(self.handle.memory.memtable_used_bytes())
     }
 
     fn flush_now(&self) -> Result<(), StorageError> {

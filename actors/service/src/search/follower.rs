@@ -30,6 +30,9 @@ const GATHERED_MAX: usize = 1_000;
 const READ_AT_ONCE: usize = 200;
 /// Bytes of events that are read at once.
 const READ_BYTES_MAX: usize = 1 << 20;
+/// On a full disk the index takes so much text, such as the last messages before. An index that is far behind would take
+/// the space that the log needs.
+const ON_FULL_DISK_BYTES_MAX: usize = 1 << 20;
 
 /// Why a shard cannot be followed for now.
 #[derive(Debug, thiserror::Error)]
@@ -139,10 +142,26 @@ impl SearchShared {
     }
 
     async fn apply(&self, shard: ShardId, place: u64, changes: Vec<IndexChange>) -> Result<(), FollowError> {
+        self.wait_for_space(&changes).await;
         let (count, position) = (changes.len() as u64, IndexPosition { copy: 0, place });
         self.on_index(move |index| index.apply(shard.0, position, changes, Instant::now())).await?;
         self.counters.indexed.fetch_add(count, Ordering::Relaxed);
         Ok(())
+    }
+
+    async fn wait_for_space(&self, changes: &[IndexChange]) {
+        if !self.is_disk_full() {
+            return self.bytes_on_full_disk.store(0, Ordering::Relaxed);
+        }
+        let text_bytes = |change: &IndexChange| match change {
+            IndexChange::Added(message) | IndexChange::Edited(message) => message.text.len(),
+            IndexChange::Removed { .. } => 0,
+        };
+        let bytes = changes.iter().map(text_bytes).sum();
+        let offered = self.bytes_on_full_disk.fetch_add(bytes, Ordering::Relaxed) + bytes;
+        while bytes > 0 && offered > ON_FULL_DISK_BYTES_MAX && self.is_disk_full() {
+            tokio::time::sleep(AGAIN_AFTER).await;
+        }
     }
 
     /// Reads from the logs what came behind the index's position. The position moves only once all is read.
