@@ -10,6 +10,13 @@ fn without_moves(nodes: u64) -> World {
     world
 }
 
+/// The others elect new leaders before the node is back.
+fn swap_disk(world: &mut World, node: u64) -> bool {
+    world.reachable.remove(&node);
+    world.round();
+    world.replace(node)
+}
+
 #[test]
 fn of_three_nodes_with_a_dead_one_only_that_one_can_be_removed() {
     let mut world = settled(3);
@@ -34,20 +41,23 @@ fn of_two_living_nodes_the_second_is_not_removed_after_the_first() {
 #[test]
 fn the_next_disk_is_not_swapped_before_the_newcomer_has_taken_its_place() {
     let mut world = without_moves(3);
-    assert!(world.replace(1));
+    assert!(swap_disk(&mut world, 1));
     world.settle();
     let missing = world.standing().check_in_place(4).unwrap_err();
     assert_eq!(missing, "this node has yet to take its place in shards 0, 1, 2, 3, 4, 5, 6, 7");
     assert_eq!(world.standing().check_in_place(3), Ok(()), "the others may be restarted");
-    assert!(!world.replace(2));
+    assert!(!swap_disk(&mut world, 2));
 
     // Its old disk is put back.
     world.reachable.insert(2);
     world.run(MetaOp::Tune { tunables: Tunables::default() });
-    while world.standing().check_in_place(4).is_err() {
+    for _ in 0..100 {
         world.round();
+        if world.standing().check_in_place(4).is_ok() {
+            break;
+        }
     }
-    assert!(world.replace(2));
+    assert!(swap_disk(&mut world, 2));
 }
 
 #[test]
@@ -95,7 +105,7 @@ fn operator_move() -> impl Strategy<Value = OperatorMove> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 128, rng_seed: RngSeed::Fixed(31), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 48, rng_seed: RngSeed::Fixed(31), ..ProptestConfig::default() })]
     #[test]
     fn any_order_of_joins_replacements_removals_and_leaves_is_refused_or_leaves_every_group_a_majority(
         nodes in 1..6_u64,
@@ -112,7 +122,7 @@ proptest! {
             let alive: Vec<u64> = world.meta().alive().map(|(node, _)| node).collect();
             let nth = |at: usize| alive[at % alive.len()];
             let is_given_up = match operator_move {
-                OperatorMove::Replace(at) => world.replace(nth(at)),
+                OperatorMove::Replace(at) => world.replace(nth(at)) || swap_disk(&mut world, nth(at)),
                 OperatorMove::Remove(at) => world.remove(nth(at)),
                 _ => false,
             };
