@@ -18,15 +18,18 @@ use crate::router::ClusterRouter;
 
 /// How long a node counts. The node that asks waits for three seconds.
 const COUNT_WITHIN: Duration = Duration::from_millis(1_500);
+/// Retention spares the messages of the last hour, but only until it is over.
+const AHEAD_MS: u64 = 3_600_000;
 /// Rooms that are read at once.
 const ROOMS_AT_ONCE: usize = 200;
 
-/// Counts in the whole cluster, with these limits of the operator and at this time.
+/// Counts in the whole cluster, with these limits of the operator, what goes within an hour of this time.
 pub(crate) async fn of_cluster(
     router: &ClusterRouter,
     default: DefaultRetention,
     time: CountedTime,
 ) -> ExpiryCount {
+    let time = CountedTime { now_ms: time.now_ms.saturating_add(AHEAD_MS), ..time };
     let request = PeerRequest::CountExpiring { default, time: time.clone() };
     let asked = router.peers.linked().into_iter().map(|node| router.peers.ask(node, request.clone()));
     let (mut shards, answers) = join(of_this_node(router, default, time), join_all(asked)).await;

@@ -260,3 +260,15 @@ async fn tune_and_import_say_how_many_messages_would_go_and_ask_on_a_terminal() 
     assert_says(run(tune(&["retention.days=4"])), (true, would_go));
     days("4");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_limit_counts_the_messages_that_only_their_first_hour_protects() {
+    let Some(scene) = Scene::begin(1).await else { return };
+    let (room, _) = scene.say().await;
+    let http = scene.minji.http(&scene.node().url());
+    patiently(LIMIT, || http.send(SendMessage { room: &room, cid: "next", text: "next", after: None }))
+        .await
+        .unwrap();
+    let said = scene.node().output(&["tune", "retention.messages=1"]);
+    assert!(said.contains("1 message would be removed"), "{said}");
+}
