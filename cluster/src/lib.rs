@@ -44,7 +44,7 @@ pub use backup::row_check::{BackupCheck, meta_row, stored_files};
 pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
 pub use madang_model::disk_space::{DiskSpace, DiskState};
-pub use operators::client::Operator;
+pub use operators::client::{OLDER_RELEASE, Operator};
 pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
 pub use peer_requests::NOT_A_MEMBER;
 pub use peers::backup::{BackupCut, BackupPart};

@@ -23,6 +23,10 @@ use crate::peers::service::ServiceId;
 /// How long a node may take to answer.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(10);
 
+/// Why a request fails that the node does not know.
+pub const OLDER_RELEASE: &str =
+    "the node runs an older release, which does not know this request: upgrade it first";
+
 /// Sends requests to one node, which answers for the cluster.
 #[derive(Debug, Clone)]
 pub struct Operator {
@@ -238,6 +242,10 @@ impl Operator {
 
 fn misfit(answer: OperatorAnswer) -> ClusterError {
     match answer {
+        // That is how every release answers a request that it does not know.
+        OperatorAnswer::Failed(why) if why.contains("cannot be read: unknown variant") => {
+            ClusterError::Unavailable { why: OLDER_RELEASE.to_owned() }
+        }
         OperatorAnswer::Failed(why) => ClusterError::Unavailable { why },
         other => ClusterError::Unavailable { why: format!("the node answers another question: {other:?}") },
     }

@@ -183,6 +183,8 @@ async fn of_three_machines_two_are_gone_and_a_new_cluster_has_every_message_of_t
         cluster.node(node).wipe();
     }
     wait_said(cluster.node(0), "see \"The majority is gone\"").await;
+    let dead = cluster.id_of(1, 0).await.unwrap().to_string();
+    assert!(cluster.node(0).output(&["remove", &dead, "--yes"]).contains("see `madang recover`"));
     assert!(cluster.report().await.nodes.iter().all(|node| node.votes == 7), "its votes are still known");
 
     let data_dir = cluster.node(0).data_dir().to_owned();

@@ -49,7 +49,11 @@ async fn ask_leader(
     let row = router.meta.now();
     let decides =
         |node: u64| row.nodes.get(&node).is_some_and(|node| node.protocol >= DECIDES_SINCE_PROTOCOL);
-    match router.groups.get(0)?.leader_now() {
+    let leader = match router.groups.get(0)?.leader_now() {
+        Leader::Node(leader) if !router.peers.is_linked(leader) => Leader::Unknown,
+        leader => leader,
+    };
+    match leader {
         Leader::Here => decide(router, controller, op).await,
         Leader::Node(leader) if decides(leader) => {
             match router.peers.ask(leader, PeerRequest::GiveUp(op)).await? {

@@ -83,7 +83,7 @@ pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
 /// Only release 0.1.0 does not know the request by which a node is found.
 fn name_first_release(error: ContactError) -> anyhow::Error {
     match error {
-        ContactError::Unavailable { address, why } if why.contains("unknown variant") => {
+        ContactError::Unavailable { address, why } if why == madang_cluster::OLDER_RELEASE => {
             too_old_for_backups(&format!("the node at {address}"), Some(1)).into()
         }
         other => other.into(),

@@ -29,9 +29,20 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
     let Some(node) = overview.nodes.iter().find(|node| node.node == args.id) else {
         bail!("the cluster has no node {}; `madang status` shows those it has", args.id);
     };
+    if node.reachable && (args.yes || !std::io::stdin().is_terminal()) {
+        note(&format!(
+            "node {0} at {1} is alive: what only it has is lost if it is removed. `madang leave {0}` moves everything away \
+             first\n",
+            args.id, node.peer
+        ));
+    }
     if !args.yes {
         if !std::io::stdin().is_terminal() {
-            bail!("nobody to ask: say `--yes` to remove node {} without being asked", args.id);
+            bail!(
+                "nobody to ask: say `--yes` to remove node {} at {} without being asked",
+                args.id,
+                node.peer
+            );
         }
         print(&confirmation_text(node, &overview))?;
         if !is_yes()? {
@@ -40,14 +51,8 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
         }
     }
     wait(async { Ok(contact.remove(args.id).await?) })?;
-    if args.yes && node.reachable {
-        note(&format!(
-            "node {} was alive: uploaded files that only it had are lost. `madang leave` moves everything away first\n",
-            args.id
-        ));
-    }
     print(&format!(
-        "node {} is removed. Its shards get new replicas on the other nodes: `madang status --watch` shows them.\n",
+        "node {} is removed. Its shards get new replicas where there are nodes enough: `madang status --watch` shows them.\n",
         args.id
     ))?;
     Ok(CommandEnd::Done)
@@ -55,10 +60,10 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
 
 /// The confirmation question: it explains the consequences and the alternative.
 fn confirmation_text(node: &NodeView, overview: &Overview) -> String {
-    let NodeView { node: id, state, reachable, votes, .. } = node;
+    let NodeView { node: id, state, reachable, votes, peer, .. } = node;
     let (nodes, wanted) = (overview.nodes.len().saturating_sub(1), usize::from(overview.replication));
     let mut text = format!(
-        "Removing node {id} ({state}) gives it up: its {votes} replicas are made anew on the other nodes from \
+        "Removing node {id} at {peer} ({state}) gives it up: its {votes} replicas are made anew on the other nodes from \
          what they hold,\nand its data folder can never join again; a machine at its address joins as a new \
          node, with an empty folder.\n"
     );

@@ -36,6 +36,7 @@ pub(super) fn format(format: &FormatView) -> String {
     if version >= newest {
         return format!("The cluster writes format {version}, the newest that its nodes know.\n");
     }
+    let when = if held_back_by.is_empty() { "now" } else { "as soon as they are new" };
     let waits = match (held_back_by.as_slice(), switches_in_ms) {
         ([], Some(in_ms)) => format!("All nodes run the new release. It switches in {}", time(*in_ms)),
         ([], None) => "All nodes run the new release. It switches when told".to_owned(),
@@ -43,7 +44,7 @@ pub(super) fn format(format: &FormatView) -> String {
     };
     format!(
         "The cluster writes format {version}, so that nodes can go back to the release before; the newest is {newest}.\n\
-         {waits}; `madang upgrade --finish` does it now, and closes the way back.\n"
+         {waits}; `madang upgrade --finish` does it {when}, and closes the way back.\n"
     )
 }
 
