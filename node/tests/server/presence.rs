@@ -164,7 +164,7 @@ async fn all_of_it_can_be_done_over_http() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_end_in_the_past_is_refused_with_its_reason_and_a_length_needs_no_clock() {
+async fn an_end_in_seconds_is_refused_a_passed_one_is_over_and_a_length_needs_none() {
     let node = TestNode::start().await;
     let mut minji = node.newcomer("minji").await;
     let room = minji.create_room("open", &[]).await;
