@@ -14,7 +14,8 @@ use std::time::Instant;
 use madang_model::StorageError;
 use madang_model::disk_space::{DiskSpace, DiskState};
 use parking_lot::Mutex;
-use rocksdb::{DB, properties};
+use rocksdb::DB;
+use rocksdb::properties::{self, PropName};
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 use limits::{Shortage, SpaceLimits};
@@ -23,6 +24,9 @@ use limits::{Shortage, SpaceLimits};
 const RESERVE: &str = "reserve";
 /// What must be free beside the bytes of a write: files grow in steps, and manifests are written too.
 const MARGIN_BYTES: u64 = 2 << 20;
+/// After a merge that found no space, RocksDB merges nothing until twice its size is free. A flush that would make the
+/// twentieth file that waits for a merge blocks until then.
+const UNMERGED_FILES_MAX: u64 = 18;
 
 /// The disk of a data folder. Clones share it. The default watches nothing and always has room.
 #[derive(Debug, Clone, Default)]
@@ -114,7 +118,13 @@ impl DataDisk {
 
     /// Whether the memtables of `db` can be flushed now, with the reserve if need be. Errors: `Full`.
     pub(crate) fn check_room_for_flush(&self, db: &DB) -> Result<(), StorageError> {
-        let bytes = db.property_int_value(properties::CUR_SIZE_ALL_MEM_TABLES).ok().flatten().unwrap_or(0);
+        let number = |name: &PropName| db.property_int_value(name).ok().flatten().unwrap_or(0);
+        let flushed = number(&properties::num_files_at_level(0));
+        if flushed >= UNMERGED_FILES_MAX && number(properties::BACKGROUND_ERRORS) > 0 {
+            let what = format!("{flushed} files in {} wait for space to be merged", db.path().display());
+            return Err(StorageError::Full { what });
+        }
+        let bytes = number(properties::CUR_SIZE_ALL_MEM_TABLES);
         self.check_room(bytes).or_else(|_| {
             self.make_room_for_recovery();
             self.check_room(bytes)

@@ -83,6 +83,30 @@ fn a_state_that_had_no_space_for_a_table_goes_on_by_itself() {
     }
 }
 
+#[test]
+fn a_flush_does_not_wait_for_a_merge_that_has_no_space() {
+    let disk = match SmallDisk::new() {
+        Ok(disk) => disk,
+        Err(reason) => return skip(format!("root and tmpfs ({reason})")),
+    };
+    let state =
+        StateStore::open(&disk.mount.join("state"), &StateOptions::default()).expect("open the state");
+    let flush = |rows: &mut dyn Iterator<Item = u64>| {
+        let mut batch = StateBatch::new();
+        rows.for_each(|row| batch.put(&row.to_be_bytes(), &noise(row)));
+        state.try_write(batch).and_then(|()| state.try_flush())
+    };
+    // Files that overlap, and take more than half of the disk.
+    for file in 0..6 {
+        flush(&mut (0..420).map(|row| row * 6 + file)).expect("there is space for it");
+    }
+    block_for("a flush is refused", LIMIT, || {
+        flush(&mut [0].into_iter()).err().filter(|error| error.to_string().contains("to be merged"))
+    });
+    disk.grow();
+    block_for("a flush works again", LIMIT, || flush(&mut [0].into_iter()).ok());
+}
+
 fn log_says_full_and_keeps_what_it_acknowledged(disk: &SmallDisk) {
     let path = disk.mount.join("log");
     let log = LogStore::open(&path, &LogOptions::default()).expect("open the log");
