@@ -96,10 +96,15 @@ fn a_flush_does_not_wait_for_a_merge_that_has_no_space() {
         rows.for_each(|row| batch.put(&row.to_be_bytes(), &noise(row)));
         state.try_write(batch).and_then(|()| state.try_flush())
     };
-    // Files that overlap, and take more than half of the disk.
-    for file in 0..6 {
-        flush(&mut (0..420).map(|row| row * 6 + file)).expect("there is space for it");
+    // Enough files for a merge, which overlap and take more than half of the disk.
+    for file in 0..8 {
+        flush(&mut (0..310).map(|row| row * 8 + file)).expect("there is space for it");
     }
+    // A flush beside that merge would find no space itself.
+    block_for("RocksDB has given the merge up", LIMIT, || {
+        let said = std::fs::read_to_string(disk.mount.join("state/LOG")).ok()?;
+        said.contains("Cancelled compaction because not enough room").then_some(())
+    });
     block_for("a flush is refused", LIMIT, || {
         flush(&mut [0].into_iter()).err().filter(|error| error.to_string().contains("to be merged"))
     });
