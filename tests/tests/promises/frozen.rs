@@ -97,8 +97,19 @@ async fn goes_on(url: &str, said: &Testimony) {
     assert_eq!(get(url, token, "/v1/tunables").await["tunables"]["joins.per_s"], 77);
 }
 
+/// What the end of an upgrade changes on purpose: a cluster that was formed before format 5 gets today's thresholds.
+fn raise_thresholds(said: &mut Testimony) {
+    for read in said.reads.iter_mut().filter(|read| read.question.path == "/v1/tunables") {
+        for name in ["typing", "presence", "receipts", "reactions", "coalesced", "heads"] {
+            if let Some(value) = read.answer.body.pointer_mut(&format!("/tunables/shed.{name}")) {
+                *value = json!(value.as_u64().unwrap() * 10);
+            }
+        }
+    }
+}
+
 async fn opens_and_goes_on(format: u64) {
-    let Some(Thawed { home, said, host }) = thaw(format) else { return };
+    let Some(Thawed { home, mut said, host }) = thaw(format) else { return };
     let node = host.start(&home.path().join(STOPPED)).await;
     assert_none("after a stop", &shown_otherwise(&node.url, &said).await);
     node.kill();
@@ -113,6 +124,9 @@ async fn opens_and_goes_on(format: u64) {
     assert!(archive(before).exists(), "format {before} is not frozen: see tests/frozen/README.md");
 
     host.operate(&["upgrade", "--finish"]);
+    if format < 5 {
+        raise_thresholds(&mut said);
+    }
     assert!(node.stop().await.success());
     let node = host.start(&data).await;
     assert_none("after the upgrade", &shown_otherwise(&node.url, &said).await);
