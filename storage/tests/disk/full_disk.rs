@@ -96,9 +96,9 @@ fn a_flush_does_not_wait_for_a_merge_that_has_no_space() {
         rows.for_each(|row| batch.put(&row.to_be_bytes(), &noise(row)));
         state.try_write(batch).and_then(|()| state.try_flush())
     };
-    // Enough files for a merge, which overlap and take more than half of the disk.
-    for file in 0..8 {
-        flush(&mut (0..310).map(|row| row * 8 + file)).expect("there is space for it");
+    // They take more than half of the disk. The first goes to the last level alone, the other eight are merged with it.
+    for file in 0..9 {
+        flush(&mut (0..280).map(|row| row * 9 + file)).expect("there is space for it");
     }
     // A flush beside that merge would find no space itself.
     block_for("RocksDB has given the merge up", LIMIT, || {
