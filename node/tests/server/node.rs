@@ -31,6 +31,10 @@ pub(crate) struct TestNode {
 }
 
 impl TestNode {
+    pub(crate) fn cluster_id(&self) -> String {
+        self.node.identity().0
+    }
+
     pub(crate) async fn start() -> Self {
         Self::start_with(|_| {}).await
     }

@@ -83,7 +83,7 @@ async fn files_move_to_a_store_and_are_read_from_there_as_long_as_somebody_names
     });
     let node = node.await;
     let minji = node.again("minji").await;
-    let bucket = store.bucket("");
+    let bucket = store.bucket(&node.cluster_id());
     let what = "only the files that a room and a user name to be left";
     ask_until(what, LIMIT, async || bucket.list().count().await == 2).await;
     let left = read(&node, &minji, &room, &preview, None).await;
