@@ -1,21 +1,33 @@
 #!/usr/bin/env bash
-# Builds the programs of an older release, once, for the tests of upgrades, and prints the folder that holds them.
+# Builds the programs of an earlier commit, once, and prints the folder that holds them.
 #
-#   deploy/release-before.sh f1c2bb5
+#   deploy/release-before.sh f1c2bb5           debug builds of madang and madang-loadtest, for the tests of upgrades
+#   deploy/release-before.sh f1c2bb5 release   madang alone with today's profile `release` (or `dist`), to be measured
 #
 # It shares the target folder, and so most dependencies. Its own packages get a version that no other tree has: cargo would
 # take those of one release for those of another.
 set -euo pipefail
-[ $# = 1 ] || { sed -n 2,4p "$0" >&2; exit 2; }
+case "$#:${2:-debug}" in [12]:debug | 2:release | 2:dist) ;; *) sed -n 2,5p "$0" >&2; exit 2 ;; esac
 here=$(cd "$(dirname "$0")" && pwd)
-commit=$1
+cd "$here/.."
+commit=$1 profile=${2:-debug}
+# A name such as HEAD~3 means another commit tomorrow.
+[[ $commit =~ ^[0-9a-f]{7,}$ ]] || commit=$(git rev-parse --quiet --verify --short=8 "$commit^{commit}" || true)
+[ -n "$commit" ] || { echo "$1 names no commit: git log --oneline lists them" >&2; exit 2; }
 out="${XDG_CACHE_HOME:-$HOME/.cache}/madang/releases/$commit"
+programs="madang-loadtest madang"
+if [ "$profile" != debug ]; then
+  profiles=$(awk '/^\[/ { inside = /^\[profile\./ } inside && !/^#/' Cargo.toml)
+  # What was built with other profiles than today's is no fair match.
+  out="$out/$profile-$(cksum <<< "$profiles" | cut -d ' ' -f 1)"
+  programs=madang
+fi
 mkdir -p "$out"
 # Several tests may ask at once.
 exec 9> "$out/.lock"
 flock 9
-if [ -x "$out/madang" ] && [ -x "$out/madang-loadtest" ]; then echo "$out"; exit 0; fi
-cd "$here/.."
+# It is the last to be put there.
+if [ -x "$out/madang" ]; then echo "$out"; exit 0; fi
 git cat-file -e "$commit^{commit}" 2>/dev/null || {
   echo "release $commit is not in this copy of the repository: git fetch --unshallow gets it" >&2
   exit 3
@@ -33,12 +45,19 @@ sed -i "/^name = \"madang/{n;s/.*/version = \"$version\"/}" Cargo.lock
 for program in node:madang loadtest:madang-loadtest; do
   sed -i "/^\[\[bin\]\]/{n;s/.*/name = \"${program#*:}-$commit\"/}" "${program%:*}/Cargo.toml"
 done
-# With a test among the targets, the dependencies have the features that `make test` has built them with.
-CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy
+if [ "$profile" = debug ]; then
+  # With a test among the targets, the dependencies have the features that `make test` has built them with.
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false "$here/with-env.sh" cargo build --quiet --locked --workspace --bins --test tidy
+else
+  rest=$(awk '/^\[/ { inside = /^\[profile\./ } !inside' Cargo.toml)
+  printf '%s\n\n%s\n' "$rest" "$profiles" > Cargo.toml
+  # With the whole workspace resolved, the dependencies have the features that `make build` has built them with.
+  "$here/with-env.sh" cargo build --quiet --profile "$profile" --locked --workspace --bin "madang-$commit"
+fi
 target=$("$here/with-env.sh" printenv CARGO_TARGET_DIR)
-for program in madang-loadtest madang; do
-  install -m 755 "$target/debug/$program-$commit" "$out/.new"
+for program in $programs; do
+  install -m 755 "$target/$profile/$program-$commit" "$out/.new"
   mv "$out/.new" "$out/$program"
-  rm "$target/debug/$program-$commit"
+  rm "$target/$profile/$program-$commit"
 done
 echo "$out"
