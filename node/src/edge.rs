@@ -9,6 +9,7 @@
 //!
 //! With TLS, its handshake comes first ([`tls`]). All later code uses a [`connection`], which is plain or under
 //! TLS. Until a connection becomes a WebSocket it is an [`http_connection`], with a permit and a time limit.
+//! That of an event stream stays one, but leaves the dispatcher too ([`handover`]).
 //!
 //! Reading order: [`handler`] (what the layer above implements), [`server`], [`tls`], [`handshake`],
 //! [`driver`], [`frame_guard`], [`session`].
@@ -30,6 +31,10 @@ pub use waiting::answer_while_waiting;
 mod connection;
 mod connection_limit;
 mod http_connection;
+
+mod body_writer;
+mod handover;
+pub use handover::lasting_response;
 
 mod tls;
 pub use tls::{CertificateSource, Tls, TlsError, TlsMeters, TlsOptions};

@@ -11,8 +11,10 @@ use actix_codec::Framed;
 use actix_http::body::MessageBody;
 use actix_http::error::DispatchError;
 use actix_http::{HttpService, Protocol, Request, Response, h1};
+use actix_service::boxed::BoxServiceFactory;
 use actix_service::{
-    IntoServiceFactory, Service, ServiceFactory, ServiceFactoryExt, boxed, fn_factory, fn_service, map_config,
+    IntoServiceFactory, Service, ServiceFactory, ServiceFactoryExt, apply_fn_factory, boxed, fn_factory,
+    fn_service, map_config,
 };
 use actix_web::dev::AppConfig;
 use madang_actors::outbound::Close;
@@ -25,11 +27,12 @@ use super::connection::Connection;
 use super::connection_limit::{ConnectionLimit, ConnectionPermit};
 use super::drain::{Drain, DrainPace, DrainStep, OtherNodes};
 use super::handler::{LastFrameWriter, SessionFactory};
+use super::handover::{DispatchedConnection, Handover};
 use super::http_connection::HttpConnection;
 use super::open_connections::{Connections, Worker};
 use super::tls::Tls;
 use super::upgrade::Upgrader;
-use super::workers::EdgeWorkers;
+use super::workers::{EdgeWorkers, WorkerService};
 
 /// The edge: serves HTTP and WebSocket on the same ports.
 pub struct EdgeServer;
@@ -67,27 +70,38 @@ impl EdgeServer {
                 .client_request_timeout(config.request_head_timeout)
                 .client_disconnect_timeout(config.close_timeout)
                 .local_addr(addr)
+                .on_connect_ext(DispatchedConnection::offer_handover)
                 .upgrade(upgrades(config.clone(), connections.clone(), sessions.clone()))
                 .finish(map_config(app, |()| AppConfig::default()));
-            let enter = move |socket| {
+            let enter = move |(socket, handover): (Socket, Handover)| {
                 // A socket without a permit is closed here, before anything is allocated for it.
                 let placed = places.take(connections.websockets()).map(|place| (socket, place));
-                enter(placed, config.http_write_timeout(), config.tls.clone(), stopping.clone())
+                enter(placed, handover, config.http_write_timeout(), config.tls.clone(), stopping.clone())
             };
-            boxed::factory(fn_service(enter).and_then(http))
+            with_handover(boxed::factory(fn_service(enter).and_then(http)))
         };
         let (addrs, workers) = EdgeWorkers::start(&config, service)?;
         Ok(EdgeHandle { addrs, connections, places, stopping, workers: Mutex::new(Some(workers)) })
     }
 }
 
+/// Lets each connection outlive its HTTP dispatcher.
+fn with_handover(http: BoxServiceFactory<(), (Socket, Handover), (), DispatchError, ()>) -> WorkerService {
+    boxed::factory(apply_fn_factory(http, |socket: Socket, http| {
+        let handover = Handover::default();
+        let dispatcher = http.call((socket, handover.clone()));
+        handover.serve(dispatcher)
+    }))
+}
+
 /// Prepares a new connection for the HTTP service.
 async fn enter(
     placed: Option<(Socket, ConnectionPermit)>,
+    handover: Handover,
     patience: Duration,
     tls: Option<Arc<Tls>>,
     stopping: CancellationToken,
-) -> Result<(HttpConnection, Protocol, Option<SocketAddr>), DispatchError> {
+) -> Result<(DispatchedConnection, Protocol, Option<SocketAddr>), DispatchError> {
     let (socket, place) = placed.ok_or(DispatchError::DisconnectTimeout)?;
     let peer = socket.peer_addr().ok();
     let connection = match tls {
@@ -98,7 +112,8 @@ async fn enter(
         },
         None => Connection::Plain(socket),
     };
-    Ok((HttpConnection::new(connection, place, patience), Protocol::Http1, peer))
+    let connection = HttpConnection::new(connection, place, patience);
+    Ok((DispatchedConnection::new(connection, handover), Protocol::Http1, peer))
 }
 
 /// Builds the upgrade service of each worker.
@@ -107,7 +122,7 @@ fn upgrades(
     connections: Arc<Connections>,
     factory: SessionFactory,
 ) -> impl ServiceFactory<
-    (Request, Framed<HttpConnection, h1::Codec>),
+    (Request, Framed<DispatchedConnection, h1::Codec>),
     Config = (),
     Response = (),
     Error = std::convert::Infallible,
@@ -117,7 +132,7 @@ fn upgrades(
         let worker = Worker::start(connections.clone(), config.supervisor.clone());
         let upgrader = Rc::new(Upgrader { config: config.clone(), worker, factory: factory.clone() });
         async move {
-            Ok(fn_service(move |(request, framed): (Request, Framed<HttpConnection, h1::Codec>)| {
+            Ok(fn_service(move |(request, framed): (Request, Framed<DispatchedConnection, h1::Codec>)| {
                 upgrader.clone().upgrade(request, framed)
             }))
         }

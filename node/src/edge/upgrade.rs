@@ -16,8 +16,8 @@ use super::connection::Connection;
 use super::driver::Driver;
 use super::frame_guard::Guard;
 use super::handler::{SessionFactory, SessionLink, WebSocketProtocol};
+use super::handover::DispatchedConnection;
 use super::handshake::Accepted;
-use super::http_connection::HttpConnection;
 use super::inbound::Frames;
 use super::open_connections::{AdmissionRefusal, ConnectionKind, Permit, Worker};
 use super::refusal::{ConnectionRefusal, REFUSAL_TIMEOUT, refuse};
@@ -41,9 +41,10 @@ impl Upgrader {
     pub(super) async fn upgrade(
         self: Rc<Self>,
         request: Request,
-        framed: Framed<HttpConnection, h1::Codec>,
+        framed: Framed<DispatchedConnection, h1::Codec>,
     ) -> Result<(), Infallible> {
         let FramedParts { io: visitor, read_buf: early, .. } = framed.into_parts();
+        let Some(visitor) = visitor.into_inner() else { return Ok(()) };
         // The permit is held until the connection is counted as a WebSocket, or its refusal is written.
         let (connection, _place) = visitor.into_parts();
         if let Err((refusal, connection)) = self.open(&request, connection, &early) {

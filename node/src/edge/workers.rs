@@ -19,7 +19,7 @@ use tokio_util::task::TaskTracker;
 use super::config::EdgeConfig;
 
 /// Makes the service of one worker and address, which serves a connection to its end.
-type WorkerService = BoxServiceFactory<(), Socket, (), DispatchError, ()>;
+pub(super) type WorkerService = BoxServiceFactory<(), Socket, (), DispatchError, ()>;
 
 /// The workers of a running edge.
 pub(super) enum EdgeWorkers {

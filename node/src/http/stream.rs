@@ -8,7 +8,6 @@ mod events;
 mod listener;
 mod poll;
 
-use std::convert::Infallible;
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -26,6 +25,7 @@ use tokio::time::{Instant, Sleep, sleep};
 
 use super::state::HttpState;
 use super::{handle, problem};
+use crate::edge::lasting_response;
 use crate::session::{SessionOutput, SessionParts};
 use events::{EventWriter, LastEvent};
 use listener::Listener;
@@ -59,7 +59,7 @@ struct StreamQuery {
 
 async fn stream(request: HttpRequest, state: web::Data<HttpState>) -> HttpResponse {
     match open(&request, &state).await {
-        Ok(stream) => response().streaming(stream),
+        Ok(stream) => lasting_response(&request, response(), stream),
         // `EventSource` gives up after any other status.
         Err(error) if error.kind.is_temporary() => {
             let wait_ms = error.retry_after_ms.unwrap_or(*RETRY_MS.end());
@@ -143,7 +143,7 @@ enum StreamPhase {
 }
 
 impl Stream for EventStream {
-    type Item = Result<Bytes, Infallible>;
+    type Item = Bytes;
 
     fn poll_next(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let this = self.get_mut();
@@ -173,6 +173,6 @@ impl Stream for EventStream {
         if this.written > STREAM_BYTES_MAX {
             this.phase = StreamPhase::Over;
         }
-        Poll::Ready(Some(Ok(piece.into())))
+        Poll::Ready(Some(piece.into()))
     }
 }

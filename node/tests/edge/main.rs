@@ -12,6 +12,7 @@ mod draining;
 mod fan_out;
 mod frames;
 mod handshake;
+mod lasting;
 mod slow_reader;
 mod tls;
 mod tls_strangers;

@@ -147,6 +147,24 @@ async fn a_ticket_opens_a_stream_of_its_session_and_ends_with_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_stream_has_the_headers_of_all_responses_and_says_that_its_connection_ends() {
+    const PAGE: &str = "https://app.example";
+    let node = TestNode::start_with(|config| config.http.allowed_origins = vec![PAGE.parse().unwrap()]).await;
+    let minji = node.newcomer("minji").await;
+    let request = Http::new().get(node.url("/v1/stream")).bearer_auth(&minji.token).header("Origin", PAGE);
+    let mut stream = EventStream::open(request).await;
+    for (name, value) in [
+        ("access-control-allow-origin", PAGE),
+        ("x-content-type-options", "nosniff"),
+        ("x-accel-buffering", "no"),
+        ("connection", "close"),
+    ] {
+        assert_eq!(stream.response.headers()[name], value, "{name}");
+    }
+    assert_eq!(stream.push("connect").await["user"], "minji");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_stops_ends_its_streams_in_order() {
     let (node, http) = (TestNode::start().await, Http::new());
     let minji = node.newcomer("minji").await;
