@@ -27,6 +27,8 @@ pub use kernel::KernelMemory;
 const KIB_EACH: f64 = 4.0;
 /// The same under TLS.
 const TLS_KIB_EACH: f64 = 12.0;
+/// The same for an event stream.
+const STREAM_KIB_EACH: f64 = 6.0;
 /// Connections that are opened at the same time, of each node.
 const AT_ONCE: usize = 64;
 /// How long the next of many connections may take.
@@ -260,6 +262,7 @@ fn report(
     let goal = |what, most, cost: &IdleCost| Goal::below(what, most, cost.bytes_each / 1024.0, "KiB");
     let mut goals = vec![goal("memory of a connection", KIB_EACH, &plain)];
     goals.extend(tls.as_ref().map(|tls| goal("memory of a connection under TLS", TLS_KIB_EACH, tls)));
+    goals.extend(streams.as_ref().map(|each| goal("memory of an event stream", STREAM_KIB_EACH, each)));
     IdleDrillReport {
         drill: "idle",
         nodes: options.nodes,
