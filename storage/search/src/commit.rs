@@ -11,26 +11,19 @@ use std::time::Instant;
 use tantivy::directory::MmapDirectory;
 use tantivy::directory::error::{OpenDirectoryError, OpenReadError, OpenWriteError};
 use tantivy::error::DataCorruption;
-use tantivy::indexer::{IndexWriterOptions, LogMergePolicy, UserOperation};
+use tantivy::indexer::IndexWriterOptions;
 use tantivy::{Index, IndexWriter, TantivyError};
 
 use crate::error::SearchError;
+use crate::merge_policy::TieredMerges;
 use crate::options::IndexOptions;
 use crate::pending::PendingChanges;
 use crate::positions::{self, ShardPositions};
 use crate::purge::Purge;
 use crate::replaced::ReplacedMessages;
-use crate::schema::{INDEX_VERSION, IndexFields, Label};
+use crate::schema::{INDEX_VERSION, IndexFields};
 use crate::segment::SegmentView;
-
-/// Segments with more messages are merged no further, so that the largest have a few million. A merge takes
-/// about 20 bytes of memory a message.
-const MERGED_MESSAGES_MAX: usize = 500_000;
-/// A segment is merged early if this share of it is deleted.
-const DELETED_SHARE_MAX: f32 = 0.2;
-
-/// So many messages are handed to the writer's thread together.
-const ADDED_AT_ONCE: usize = 64;
+use crate::segment_writer::write_segments;
 
 /// The index on the disk.
 pub(crate) struct CommittedIndex {
@@ -96,16 +89,10 @@ impl CommittedIndex {
     }
 
     fn new_writer(&self) -> tantivy::Result<IndexWriter> {
-        let options = IndexWriterOptions::builder()
-            .memory_budget_per_thread(self.writer_bytes)
-            .num_worker_threads(1)
-            .num_merge_threads(1)
-            .build();
+        // It gets whole segments, so its own thread for documents stays idle.
+        let options = IndexWriterOptions::builder().num_worker_threads(1).num_merge_threads(1).build();
         let writer = self.index.writer_with_options(options)?;
-        let mut merges = LogMergePolicy::default();
-        merges.set_max_docs_before_merge(MERGED_MESSAGES_MAX);
-        merges.set_del_docs_ratio_before_merge(DELETED_SHARE_MAX);
-        writer.set_merge_policy(Box::new(merges));
+        writer.set_merge_policy(Box::new(TieredMerges));
         Ok(writer)
     }
 
@@ -117,25 +104,18 @@ impl CommittedIndex {
     /// Writes all changes and positions, or nothing.
     pub(crate) fn commit(&mut self, pending: &PendingChanges, now: Instant) -> tantivy::Result<()> {
         let mut writer = self.take_writer()?;
-        for shard in pending.forgotten() {
-            writer.delete_term(self.fields.label(Label::Shard(*shard)));
+        let written = write_segments(&self.index, self.fields, pending.newest_first(), self.writer_bytes)?;
+        let deletes = !pending.forgotten().is_empty() || !pending.replaced().is_empty();
+        if deletes {
+            writer.delete_query(Box::new(ReplacedMessages::new(&self.fields, pending, &written)))?;
         }
-        if !pending.replaced().is_empty() {
-            writer.delete_query(Box::new(ReplacedMessages::new(&self.fields, pending.replaced())))?;
-        }
-        let mut messages = pending.messages().iter().rev().peekable();
-        while messages.peek().is_some() {
-            let some = messages.by_ref().take(ADDED_AT_ONCE);
-            let some: Vec<_> =
-                some.map(|(hit, message)| UserOperation::Add(self.fields.document(hit, message))).collect();
-            writer.run(some)?;
-        }
+        written.into_iter().try_for_each(|segment| writer.add_segment(segment))?;
         let mut prepared = writer.prepare_commit()?;
         prepared.set_payload(&positions::write(pending.positions()));
         prepared.commit()?;
         self.writer = Some(writer);
-        if !pending.forgotten().is_empty() || !pending.replaced().is_empty() {
-            self.purge.deleted(now);
+        if deletes {
+            self.purge.deleted(pending.since().unwrap_or(now));
         }
         Ok(())
     }

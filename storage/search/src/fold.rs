@@ -63,19 +63,27 @@ pub(crate) fn fold(text: &str) -> String {
 /// The same as [`fold_any`] in a fraction of its time: no character belongs to another, or becomes several.
 fn fold_ascii(text: &str) -> String {
     let (mut folded, mut gaps) = (Vec::with_capacity(text.len()), GapFolder::default());
-    let mut letter_before = None;
-    for byte in text.bytes().map(|byte| byte.to_ascii_lowercase()) {
-        let letter = matches!(byte, b'a'..=b'z' | b'0'..=b'9').then_some(byte);
-        match (std::mem::replace(&mut letter_before, letter), letter) {
-            // The inside of a word does not matter to the gaps.
-            (Some(_), Some(_)) => folded.push(byte),
-            (before, _) => {
-                gaps.before = before.map(char::from).or(gaps.before);
-                gaps.take(char::from(byte), |c| folded.push(u8::try_from(c).unwrap_or(b' ')));
-            }
-        }
+    let mut rest = text.as_bytes();
+    while let Some((first, behind)) = rest.split_first() {
+        let first = char::from(first.to_ascii_lowercase());
+        gaps.take(first, |c| folded.push(u8::try_from(c).unwrap_or(b' ')));
+        // Words with single spaces between them stay as they are.
+        let plain = if first.is_ascii_alphanumeric() { plain_bytes(behind) } else { 0 };
+        let (words, behind) = behind.split_at_checked(plain).unwrap_or_default();
+        folded.extend(words.iter().map(u8::to_ascii_lowercase));
+        gaps.before = words.last().map(|last| char::from(last.to_ascii_lowercase())).or(gaps.before);
+        rest = behind;
     }
     String::from_utf8(folded).unwrap_or_default()
+}
+
+/// How many bytes are letters, digits, or a space before one of those. The last byte of the text never counts.
+fn plain_bytes(text: &[u8]) -> usize {
+    // No branch for a space: words end too irregularly.
+    let is_plain = |(byte, next): &(&u8, &u8)| {
+        std::hint::select_unpredictable(**byte == b' ', **next, **byte).is_ascii_alphanumeric()
+    };
+    text.iter().zip(text.iter().skip(1)).take_while(is_plain).count()
 }
 
 fn fold_any(text: &str) -> String {

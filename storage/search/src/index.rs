@@ -78,7 +78,7 @@ impl SearchIndex {
     ) -> Result<(), SearchError> {
         let changes = changes.into_iter().map(|change| PreparedChange::new(shard, change)).collect();
         let mut committed = self.committed.lock();
-        if self.is_full() {
+        if self.view.read().pending.is_full(&self.options) {
             self.commit_pending(&mut committed, now)?;
         }
         self.view.write().pending.take(shard, position, changes, now);
@@ -101,8 +101,7 @@ impl SearchIndex {
     /// [`SearchError::Disk`]: nothing is lost, and a later call tries again.
     pub fn tick(&self, now: Instant) -> Result<(), SearchError> {
         let mut committed = self.committed.lock();
-        let since = self.view.read().pending.since();
-        if since.is_some_and(|since| now.saturating_duration_since(since) >= self.options.commit_every) {
+        if self.view.read().pending.is_due(&self.options, now) {
             return self.commit_pending(&mut committed, now);
         }
         committed.purge(now)?;
@@ -159,12 +158,6 @@ impl SearchIndex {
             segment.mentioned(&rooms, &mut mentioned)?;
         }
         Ok(mentioned.into_list())
-    }
-
-    fn is_full(&self) -> bool {
-        let view = self.view.read();
-        view.pending.messages().len() >= self.options.pending_messages_max
-            || view.pending.bytes() >= self.options.pending_bytes_max
     }
 
     fn commit_pending(&self, committed: &mut CommittedIndex, now: Instant) -> Result<(), SearchError> {

@@ -204,6 +204,53 @@ fn a_commit_comes_by_itself_in_time_or_when_too_much_waits() {
 }
 
 #[test]
+fn messages_that_keep_coming_share_a_commit_and_wait_no_longer_than_they_may() {
+    for (seconds, committed) in [(29, None), (30, Some(position(30)))] {
+        let mut test = TestIndex::new(IndexOptions::default());
+        for seq in 1..=seconds {
+            test.feed(seq, vec![added(seq, "apple")]);
+            test.pass(Duration::from_secs(1));
+        }
+        test.reopen_after(|_| ());
+        assert_eq!(test.index().position(SHARD), committed);
+    }
+}
+
+#[test]
+fn removals_fill_the_memory_too() {
+    let mut test = TestIndex::new(IndexOptions { pending_bytes_max: 1000, ..IndexOptions::default() });
+    test.feed(1, (0..100).map(removed).collect());
+    test.feed(2, Vec::new());
+    test.reopen_after(|_| ());
+    assert_eq!(test.index().position(SHARD), Some(position(1)));
+}
+
+#[test]
+fn a_commit_with_little_memory_writes_several_segments_and_keeps_its_edits() {
+    let mut test = TestIndex::new(IndexOptions { writer_bytes: 1, ..IndexOptions::default() });
+    test.feed(1, (1..=3).map(|seq| added(seq, "apple")).collect());
+    test.commit();
+    assert_eq!(test.files().iter().filter(|(path, _)| path.extension() == Some("term".as_ref())).count(), 3);
+    // So many that a merge begins before their commit.
+    test.feed(2, (2..=20).map(|seq| edited(seq, "pear")).collect());
+    test.commit();
+    test.feed(3, vec![removed(20)]);
+    test.commit();
+    assert_eq!((test.find("apple"), test.find("pear")), (vec![1], (2..20).rev().collect()));
+    let is_merged = |test: &TestIndex| {
+        let index = tantivy::Index::open_in_dir(test.folder().join("messages-3")).unwrap();
+        index.searchable_segment_ids().unwrap().len() < 16
+    };
+    let started = Instant::now();
+    while !is_merged(&test) {
+        assert!(started.elapsed() < Duration::from_secs(20), "the segments are not merged");
+        std::thread::yield_now();
+    }
+    test.pass(Duration::from_secs(1));
+    assert_eq!((test.find("apple"), test.find("pear")), (vec![1], (2..20).rev().collect()));
+}
+
+#[test]
 fn a_forgotten_shard_is_gone_and_may_come_back() {
     let mut test = TestIndex::new(IndexOptions::default());
     test.feed(1, vec![added(1, "apple")]);

@@ -20,8 +20,9 @@
 //!
 //! Not here: rights, the text of hits, ranking. Only this crate names `tantivy`, and no type of it is public.
 //!
-//! Reading order: `message`, `query`, `fold`, `korean`, `terms`, `spelling`, `pattern`, `mentions`, `marks`, then
-//! `options`, `pending`, `schema`, `replaced`, `commit`, `purge`, `postings`, `segment`, `index`.
+//! Reading order: `message`, `query`, `fold`, `korean`, `terms`, `trigrams`, `spelling`, `pattern`, `mentions`, `marks`,
+//! then `options`, `pending`, `schema`, `inversion`, `segment_writer`, `replaced`, `merge_policy`, `commit`, `purge`,
+//! `postings`, `segment`, `index`.
 
 mod error;
 mod message;
@@ -35,8 +36,11 @@ mod mentions;
 mod pattern;
 mod spelling;
 mod terms;
+mod trigrams;
 
 mod commit;
+mod inversion;
+mod merge_policy;
 mod pending;
 mod positions;
 mod postings;
@@ -44,6 +48,7 @@ mod purge;
 mod replaced;
 mod schema;
 mod segment;
+mod segment_writer;
 
 mod index;
 

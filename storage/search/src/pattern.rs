@@ -10,6 +10,7 @@ use crate::korean::{completions, is_syllable, with_particles, without_particle};
 use crate::query::{MENTIONED_MAX, QUERY_BYTES_MAX, QUERY_TERMS_MAX, WordReading};
 use crate::spelling::{Spelling, SpellingEnd, is_one_word};
 use crate::terms::behind_joint;
+use crate::trigrams::Trigrams;
 
 /// Quotes as keyboards, phones and languages write them.
 const QUOTES: [char; 7] = ['"', '“', '”', '„', '‟', '«', '»'];
@@ -143,6 +144,11 @@ impl Pattern {
                 self.spellings.push(spelling);
             }
         }
+    }
+
+    /// Whether one of the spellings may occur in a text with these trigrams.
+    pub(crate) fn may_be_in(&self, trigrams: &Trigrams) -> bool {
+        self.spellings.iter().any(|spelling| trigrams.may_hold(&spelling.trigrams))
     }
 
     /// Whether one of the spellings occurs.

@@ -7,11 +7,16 @@ use std::time::Instant;
 use crate::fold::fold;
 use crate::mentions::{MentionedUsers, mentions_in};
 use crate::message::{ContentKind, IndexChange, IndexPosition, IndexedMessage, MessageKey};
+use crate::options::IndexOptions;
+use crate::pattern::Pattern;
 use crate::positions::ShardPositions;
 use crate::query::{NewestHits, SearchHit, SearchRequest};
+use crate::trigrams::Trigrams;
 
 /// What a waiting message costs besides its text.
-const MESSAGE_BYTES: usize = 256;
+const MESSAGE_BYTES: usize = 384;
+/// What it costs to know that a message is replaced or removed.
+const REPLACED_BYTES: usize = 64;
 
 /// A message that waits for a commit. Its key and time are the key of the table.
 #[derive(Debug)]
@@ -20,15 +25,23 @@ pub(crate) struct PendingMessage {
     pub(crate) user: String,
     pub(crate) has: Vec<ContentKind>,
     pub(crate) folded: String,
+    trigrams: Trigrams,
     /// The users that its text mentions.
     pub(crate) mentions: Vec<String>,
+}
+
+impl PendingMessage {
+    /// Whether it mentions somebody in whose name the pattern is.
+    fn names(&self, pattern: &Pattern) -> bool {
+        self.mentions.iter().any(|user| pattern.users.contains(user))
+    }
 }
 
 /// A change with its text folded, which needs no lock.
 pub(crate) struct PreparedChange {
     key: MessageKey,
     /// `None` removes the message.
-    message: Option<(u64, PendingMessage)>,
+    message: Option<(u64, Box<PendingMessage>)>,
     /// Whether the index may hold an older version.
     is_replacing: bool,
 }
@@ -46,7 +59,9 @@ impl PreparedChange {
         let shown: BTreeSet<&String> =
             mentions_in(&text, &mentions).into_iter().map(|(_, user)| user).collect();
         let mentions = shown.into_iter().cloned().collect();
-        let message = PendingMessage { shard, user, has, folded: fold(&text), mentions };
+        let folded = fold(&text);
+        let trigrams = Trigrams::of(&folded);
+        let message = Box::new(PendingMessage { shard, user, has, folded, trigrams, mentions });
         Self { key: MessageKey { room, seq }, message: Some((at_ms, message)), is_replacing }
     }
 }
@@ -54,14 +69,15 @@ impl PreparedChange {
 /// All changes since the last commit, and how far each shard was fed.
 #[derive(Debug, Default)]
 pub(crate) struct PendingChanges {
-    messages: BTreeMap<SearchHit, PendingMessage>,
+    messages: BTreeMap<SearchHit, Box<PendingMessage>>,
     times: HashMap<MessageKey, u64>,
     /// Messages of which the committed index may hold an older version.
     replaced: Arc<HashSet<MessageKey>>,
     forgotten: BTreeSet<u16>,
     positions: ShardPositions,
     bytes: usize,
-    since: Option<Instant>,
+    /// When the first change came, and the last.
+    changed: Option<(Instant, Instant)>,
 }
 
 impl PendingChanges {
@@ -88,7 +104,7 @@ impl PendingChanges {
             }
         }
         self.positions.insert(shard, position);
-        self.since.get_or_insert(now);
+        self.changed = Some((self.since().unwrap_or(now), now));
     }
 
     pub(crate) fn forget_shard(&mut self, shard: u16, now: Instant) {
@@ -98,7 +114,7 @@ impl PendingChanges {
         }
         self.positions.remove(&shard);
         self.forgotten.insert(shard);
-        self.since.get_or_insert(now);
+        self.changed = Some((self.since().unwrap_or(now), now));
     }
 
     fn remove(&mut self, key: MessageKey) {
@@ -116,20 +132,30 @@ impl PendingChanges {
     /// The commit failed. It may be on the disk all the same, so that the next one replaces what it finds.
     pub(crate) fn not_committed(&mut self, now: Instant) {
         Arc::make_mut(&mut self.replaced).extend(self.times.keys().copied());
-        self.since = Some(now);
+        self.changed = Some((now, now));
     }
 
     /// When the oldest change came; `None` if there is nothing to commit.
     pub(crate) fn since(&self) -> Option<Instant> {
-        self.since
+        self.changed.map(|(first, _)| first)
     }
 
-    pub(crate) fn messages(&self) -> &BTreeMap<SearchHit, PendingMessage> {
-        &self.messages
+    /// Whether changes have waited long enough, or no more come.
+    pub(crate) fn is_due(&self, options: &IndexOptions, now: Instant) -> bool {
+        self.changed.is_some_and(|(first, last)| {
+            now.saturating_duration_since(first) >= options.commit_every
+                || now.saturating_duration_since(last) >= options.commit_when_quiet_for
+        })
     }
 
-    pub(crate) fn bytes(&self) -> usize {
-        self.bytes
+    /// Whether no more may wait.
+    pub(crate) fn is_full(&self, options: &IndexOptions) -> bool {
+        self.messages.len() >= options.pending_messages_max
+            || self.bytes + self.replaced.len() * REPLACED_BYTES >= options.pending_bytes_max
+    }
+
+    pub(crate) fn newest_first(&self) -> impl Iterator<Item = (&SearchHit, &PendingMessage)> {
+        self.messages.iter().rev().map(|(hit, message)| (hit, &**message))
     }
 
     pub(crate) fn replaced(&self) -> &Arc<HashSet<MessageKey>> {
@@ -146,7 +172,7 @@ impl PendingChanges {
 
     /// Offers who is mentioned in some rooms, which are in order.
     pub(crate) fn mentioned(&self, rooms: &[[u8; 16]], mentioned: &mut MentionedUsers) {
-        for (hit, message) in self.messages.iter().rev() {
+        for (hit, message) in self.newest_first() {
             for user in message.mentions.iter().filter(|_| rooms.binary_search(&hit.room).is_ok()) {
                 mentioned.offer(hit.room, user);
             }
@@ -162,10 +188,9 @@ impl PendingChanges {
             let matches = request.covers(hit)
                 && request.user.is_none_or(|user| user == message.user)
                 && request.has.iter().all(|kind| message.has.contains(kind))
-                && request.patterns.iter().all(|pattern| {
-                    pattern.is_in(&message.folded)
-                        || message.mentions.iter().any(|user| pattern.users.contains(user))
-                });
+                // First what is quick for all patterns: a common word takes long to confirm.
+                && request.patterns.iter().all(|it| it.may_be_in(&message.trigrams) || message.names(it))
+                && request.patterns.iter().all(|it| message.names(it) || it.is_in(&message.folded));
             if matches {
                 newest.offer(*hit);
             }

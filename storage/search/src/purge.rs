@@ -26,9 +26,9 @@ impl Purge {
         Self { after, due: None, merges: Vec::new() }
     }
 
-    /// A commit deleted documents.
-    pub(crate) fn deleted(&mut self, now: Instant) {
-        self.due.get_or_insert(now + self.after);
+    /// A commit deleted documents, which were removed at `since` or later.
+    pub(crate) fn deleted(&mut self, since: Instant) {
+        self.due.get_or_insert(since + self.after);
     }
 
     /// Deleted documents are overdue, or may be.

@@ -1,17 +1,17 @@
-//! Finds the committed versions of messages that a commit replaces or removes.
+//! Finds the committed versions of messages that a commit replaces or removes, also with their shard.
 //!
 //! A term for each message would be the most expensive part of the index. So messages share a term with their
 //! neighbours in the room, and the column of numbers tells them apart.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 
-use tantivy::index::SegmentReader;
+use tantivy::index::{SegmentId, SegmentMeta, SegmentReader};
 use tantivy::postings::SegmentPostings;
 use tantivy::query::{ConstScorer, EnableScoring, Explanation, Query, Scorer, Weight};
 use tantivy::schema::IndexRecordOption;
 use tantivy::{DocId, DocSet, Score, TERMINATED, TantivyError, Term};
 
-use crate::message::MessageKey;
+use crate::pending::PendingChanges;
 use crate::schema::{IndexFields, Label, SEQ};
 
 /// Matches the documents of some messages.
@@ -19,26 +19,41 @@ use crate::schema::{IndexFields, Label, SEQ};
 pub(crate) struct ReplacedMessages {
     /// The numbers that are looked for, by the term that their documents share.
     seqs: BTreeMap<Term, BTreeSet<u64>>,
+    /// The terms of the shards that are forgotten.
+    shards: Vec<Term>,
+    /// The segments of the same commit, which have the new versions. The library applies a deletion to them too.
+    spared: Vec<SegmentId>,
 }
 
 impl ReplacedMessages {
-    pub(crate) fn new(fields: &IndexFields, keys: &HashSet<MessageKey>) -> Self {
+    pub(crate) fn new(fields: &IndexFields, pending: &PendingChanges, written: &[SegmentMeta]) -> Self {
         let mut seqs: BTreeMap<Term, BTreeSet<u64>> = BTreeMap::new();
-        for key in keys {
+        for key in pending.replaced().iter() {
             seqs.entry(fields.label(Label::Near(*key))).or_default().insert(key.seq);
         }
-        Self { seqs }
+        let shards = pending.forgotten().iter().map(|shard| fields.label(Label::Shard(*shard))).collect();
+        Self { seqs, shards, spared: written.iter().map(SegmentMeta::id).collect() }
     }
 
     fn documents(&self, segment: &SegmentReader) -> tantivy::Result<Vec<DocId>> {
-        let column = segment.fast_fields().u64(SEQ)?.first_or_default_col(0);
         let mut found = Vec::new();
+        if self.spared.contains(&segment.segment_id()) {
+            return Ok(found);
+        }
+        let postings = |term: &Term| -> tantivy::Result<_> {
+            Ok(segment.inverted_index(term.field())?.read_postings(term, IndexRecordOption::Basic)?)
+        };
+        let column = segment.fast_fields().u64(SEQ)?.first_or_default_col(0);
         for (term, seqs) in &self.seqs {
-            let terms = segment.inverted_index(term.field())?;
-            let Some(mut near) = terms.read_postings(term, IndexRecordOption::Basic)? else { continue };
+            let Some(mut near) = postings(term)? else { continue };
             found.extend(documents(&mut near).filter(|doc| seqs.contains(&column.get_val(*doc))));
         }
+        for term in &self.shards {
+            let Some(mut of_shard) = postings(term)? else { continue };
+            found.extend(documents(&mut of_shard));
+        }
         found.sort_unstable();
+        found.dedup();
         Ok(found)
     }
 }

@@ -1,22 +1,21 @@
-//! The fields of the index, and messages as its documents.
+//! The fields of the index, and the labels of messages.
 //!
 //! Documents are sorted from new to old, so that a search stops as soon as it has a page.
 
 use tantivy::schema::{
     BytesOptions, Field, IndexRecordOption, NumericOptions, Schema, TextFieldIndexing, TextOptions,
 };
-use tantivy::tokenizer::{TextAnalyzer, TokenizerManager};
-use tantivy::{IndexBuilder, IndexSettings, IndexSortByField, Order, TantivyDocument, Term};
+use tantivy::{IndexBuilder, IndexSettings, IndexSortByField, Order, Term};
 
 use crate::message::{ContentKind, MessageKey};
 use crate::pending::PendingMessage;
 use crate::query::SearchHit;
-use crate::terms::FoldedTokenizer;
 
 /// The version of all that decides what stands in the index: the fields, [`crate::fold`], [`crate::terms`]. An
 /// index with another one is thrown away and fed again.
 pub(crate) const INDEX_VERSION: u32 = 3;
 
+/// Only a name in the schema: [`crate::segment_writer`] cuts the texts.
 const TOKENIZER: &str = "folded";
 
 /// So many messages of a room share the term by which one of them is found to be replaced.
@@ -37,9 +36,6 @@ pub(crate) struct IndexFields {
     pub(crate) text: Field,
     /// Whatever else is looked up exactly; see [`Label`].
     pub(crate) labels: Field,
-    at_ms: Field,
-    room: Field,
-    seq: Field,
 }
 
 /// A property of messages by which the index finds or deletes them.
@@ -56,16 +52,41 @@ pub(crate) enum Label<'a> {
     MentionsIn([u8; 16], &'a str),
 }
 
-impl Label<'_> {
+impl<'a> Label<'a> {
+    /// The labels of a message.
+    pub(crate) fn all_of(hit: &SearchHit, message: &'a PendingMessage) -> impl Iterator<Item = Self> {
+        let (key, room) = (hit.key(), hit.room);
+        let always =
+            [Self::Near(key), Self::Room(room), Self::Shard(message.shard), Self::User(&message.user)];
+        let mentions = message
+            .mentions
+            .iter()
+            .flat_map(move |user| [Self::Mentions(user), Self::MentionsIn(room, user)]);
+        always.into_iter().chain(message.has.iter().copied().map(Self::Has)).chain(mentions)
+    }
+
     pub(crate) fn bytes(self) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        self.write_to(&mut bytes);
+        bytes
+    }
+
+    /// Writes the label as it is in the index.
+    pub(crate) fn write_to(self, bytes: &mut Vec<u8>) {
+        let mut write = |kind: u8, first: &[u8], second: &[u8]| {
+            bytes.clear();
+            bytes.push(kind);
+            bytes.extend_from_slice(first);
+            bytes.extend_from_slice(second);
+        };
         match self {
-            Self::Near(key) => [&b"n"[..], &key.room, &(key.seq / NEIGHBOURS).to_be_bytes()].concat(),
-            Self::Room(room) => [&b"r"[..], &room].concat(),
-            Self::Shard(shard) => [&b"s"[..], &shard.to_be_bytes()].concat(),
-            Self::User(user) => [&b"u"[..], user.as_bytes()].concat(),
-            Self::Has(kind) => vec![b'h', kind as u8],
-            Self::Mentions(user) => [&b"@"[..], user.as_bytes()].concat(),
-            Self::MentionsIn(room, user) => [&[MENTIONS_IN][..], &room, user.as_bytes()].concat(),
+            Self::Near(key) => write(b'n', &key.room, &(key.seq / NEIGHBOURS).to_be_bytes()),
+            Self::Room(room) => write(b'r', &room, &[]),
+            Self::Shard(shard) => write(b's', &shard.to_be_bytes(), &[]),
+            Self::User(user) => write(b'u', user.as_bytes(), &[]),
+            Self::Has(kind) => write(b'h', &[kind as u8], &[]),
+            Self::Mentions(user) => write(b'@', user.as_bytes(), &[]),
+            Self::MentionsIn(room, user) => write(MENTIONS_IN, &room, user.as_bytes()),
         }
     }
 }
@@ -82,10 +103,10 @@ impl IndexFields {
         let fields = Self {
             text: schema.add_text_field("text", TextOptions::default().set_indexing_options(words)),
             labels: schema.add_bytes_field("labels", BytesOptions::default().set_indexed()),
-            at_ms: schema.add_u64_field(AT_MS, column()),
-            room: schema.add_bytes_field(ROOM, BytesOptions::default().set_fast()),
-            seq: schema.add_u64_field(SEQ, column()),
         };
+        schema.add_u64_field(AT_MS, column());
+        schema.add_bytes_field(ROOM, BytesOptions::default().set_fast());
+        schema.add_u64_field(SEQ, column());
         let newest_first = IndexSortByField { field: AT_MS.to_owned(), order: Order::Desc };
         let settings = IndexSettings {
             sort_by_field: Some(newest_first),
@@ -93,40 +114,10 @@ impl IndexFields {
             docstore_compress_dedicated_thread: false,
             ..IndexSettings::default()
         };
-        let builder = IndexBuilder::new().schema(schema.build()).settings(settings).tokenizers(tokenizers());
-        (fields, builder)
+        (fields, IndexBuilder::new().schema(schema.build()).settings(settings))
     }
 
     pub(crate) fn label(&self, label: Label<'_>) -> Term {
         Term::from_field_bytes(self.labels, &label.bytes())
     }
-
-    pub(crate) fn document(&self, hit: &SearchHit, message: &PendingMessage) -> TantivyDocument {
-        let mut document = TantivyDocument::default();
-        document.add_text(self.text, &message.folded);
-        document.add_u64(self.at_ms, hit.at_ms);
-        document.add_bytes(self.room, &hit.room);
-        document.add_u64(self.seq, hit.seq);
-        let labels = [
-            Label::Near(hit.key()),
-            Label::Room(hit.room),
-            Label::Shard(message.shard),
-            Label::User(&message.user),
-        ];
-        let mentions = message
-            .mentions
-            .iter()
-            .flat_map(|user| [Label::Mentions(user), Label::MentionsIn(hit.room, user)]);
-        for label in labels.into_iter().chain(message.has.iter().copied().map(Label::Has)).chain(mentions) {
-            document.add_bytes(self.labels, &label.bytes());
-        }
-        document
-    }
-}
-
-fn tokenizers() -> TokenizerManager {
-    // With the usual ones, since the library asks for one even where nothing is cut.
-    let tokenizers = TokenizerManager::default();
-    tokenizers.register(TOKENIZER, TextAnalyzer::from(FoldedTokenizer::default()));
-    tokenizers
 }

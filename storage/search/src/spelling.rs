@@ -8,6 +8,7 @@ use crate::fold::{CharKind, END_SIGNS};
 use crate::korean::{is_ending, is_syllable};
 use crate::postings::keep_common;
 use crate::terms::{FoldedTerm, FoldedTerms, IndexTerms};
+use crate::trigrams::Trigrams;
 
 /// So many characters are looked for before a text is cut into terms.
 const FIRST_CHARS_MAX: usize = 16;
@@ -25,6 +26,8 @@ pub(crate) struct Spelling {
     chars: usize,
     /// The first of them, as far as they are certain.
     first_chars: Vec<char>,
+    /// Those of `first_chars`: a text with the spelling has them all.
+    pub(crate) trigrams: Trigrams,
 }
 
 /// How the last word of a spelling ends.
@@ -91,12 +94,14 @@ impl Spelling {
         let chars: Vec<char> = folded.chars().filter(|c| CharKind::of(*c) != CharKind::Gap).collect();
         let certain = chars.len().saturating_sub(usize::from(matches!(end, SpellingEnd::UpTo(_))));
         let parts = terms.iter().filter(|term| term.kind == CharKind::Part).count();
+        let first_chars: Vec<char> = chars.iter().copied().take(certain.min(FIRST_CHARS_MAX)).collect();
         Self {
             slots: terms.iter().enumerate().map(slot).collect(),
             counted_terms: terms.len() - parts / 2,
             has_end_signs: folded.ends_with(END_SIGNS),
             chars: chars.len(),
-            first_chars: chars.into_iter().take(certain.min(FIRST_CHARS_MAX)).collect(),
+            trigrams: Trigrams::of(&String::from_iter(&first_chars)),
+            first_chars,
         }
     }
 

@@ -11,8 +11,6 @@
 
 use std::collections::VecDeque;
 
-use tantivy::tokenizer::{Token, TokenStream, Tokenizer};
-
 use crate::fold::{CharKind, END_SIGNS, JOINER};
 
 /// Longer words are several terms, since a term has a limited length.
@@ -56,6 +54,16 @@ impl<'a> FoldedTerm<'a> {
             TermForm::Continued => term.extend([CONTINUED].into_iter().chain(self.text.chars())),
             TermForm::Joined => term.extend(self.text.split([' ', '-'])),
         }
+    }
+
+    /// A text that begins with the term as it is in the index, and the term's length. Few terms need the buffer.
+    #[inline]
+    pub(crate) fn written<'b>(&'b self, buffer: &'b mut String) -> (&'b str, usize) {
+        if self.form == TermForm::Plain {
+            return (self.rest, self.text.len());
+        }
+        self.write_to(buffer);
+        (buffer.as_str(), buffer.len())
     }
 
     /// The text behind the term.
@@ -224,42 +232,6 @@ fn emoji_bytes(text: &str) -> usize {
         before = c;
     }
     text.len()
-}
-
-/// Gives the terms of a text that is folded already to the index.
-#[derive(Clone, Default)]
-pub(crate) struct FoldedTokenizer {
-    token: Token,
-}
-
-impl Tokenizer for FoldedTokenizer {
-    type TokenStream<'a> = FoldedTokens<'a>;
-
-    fn token_stream<'a>(&'a mut self, text: &'a str) -> FoldedTokens<'a> {
-        FoldedTokens { terms: IndexTerms::new(text), token: &mut self.token }
-    }
-}
-
-pub(crate) struct FoldedTokens<'a> {
-    terms: IndexTerms<'a>,
-    token: &'a mut Token,
-}
-
-impl TokenStream for FoldedTokens<'_> {
-    fn advance(&mut self) -> bool {
-        let Some(term) = self.terms.next() else { return false };
-        term.write_to(&mut self.token.text);
-        self.token.position = term.position as usize;
-        true
-    }
-
-    fn token(&self) -> &Token {
-        self.token
-    }
-
-    fn token_mut(&mut self) -> &mut Token {
-        self.token
-    }
 }
 
 #[cfg(test)]
