@@ -7,6 +7,7 @@ TESTS := $(ENV) tests/run.sh
 BIOME := tests/browser/node_modules/.bin/biome
 BUNDLE_PAGE = node deploy/bundle-page.mjs
 ARGS ?=
+BEFORE ?=
 DRILLS ?=
 SCENARIOS ?=
 TARGETS ?=
@@ -121,8 +122,9 @@ curves: build ## how cost grows with size, as plots (ARGS=--small to see that it
 stages: build ## where the CPU time of a send and a delivery goes, with perf (ARGS=sends-ring for one); writes docs/benchmarks.md
 	@$(LOADTEST) measure stages $(ARGS)
 
-bench-peers: build ## the same load on madang and on NATS, in turns (needs nats-server); writes docs/benchmarks.md
-	@$(LOADTEST) measure peers $(ARGS)
+bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEFORE=commit, in turns (ARGS=acks-ring for one); writes docs/benchmarks.md
+	@$(if $(BEFORE),before=$$(deploy/release-before.sh '$(BEFORE)' $(PROFILE)) &&) \
+	  $(LOADTEST) measure peers $(if $(BEFORE),--before "$$before/madang") $(ARGS)
 
 drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow"); writes docs/benchmarks.md
 	@$(LOADTEST) measure drills $(DRILLS) $(if $(ARGS),-- $(ARGS))

@@ -1,6 +1,6 @@
 //! Measurements on this machine, each written into its row of `docs/benchmarks.md`: the benches of cargo, drills and
 //! scenarios at their usual sizes, curves of cost by size, where the CPU time of a send and of a delivery goes, and the same load on
-//! another server.
+//! an earlier commit and on another server.
 //!
 //! Every scenario and drill runs as this program once more, so that none feels the memory or the sockets of the one
 //! before. `growth` is pure, as is all reading of what programs print.
@@ -26,7 +26,7 @@ mod peers;
 pub use bench::{bench, bench_names};
 pub use curves::{CurveSize, curve_names, curves};
 pub use drills::{drill_names, drills};
-pub use peers::peers;
+pub use peers::{PeersOptions, peer_load_names, peers};
 pub use scenarios::{ScenarioRun, ScenarioSize, scenario_names, scenarios};
 pub use stages::{stage_names, stages};
 

@@ -2,17 +2,30 @@
 
 use std::time::Duration;
 
+use anyhow::Context;
+
 /// Clock ticks per second in `/proc/<pid>/stat`: 100 on every Linux that Rust runs on.
 const TICKS_PER_SECOND: u64 = 100;
+/// Where the time in user mode stands there, behind the name; that in kernel mode follows.
+const OWN_TIME_FIELD: usize = 11;
+/// The same for children that have ended.
+const CHILDREN_TIME_FIELD: usize = 13;
 
 /// CPU time a process has used, in user and kernel mode together.
 pub fn cpu_time(pid: u32) -> Option<Duration> {
-    parse_stat(&std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?)
+    parse_stat(&std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?, OWN_TIME_FIELD)
 }
 
 /// CPU time this process has used.
 pub fn own_cpu_time() -> Option<Duration> {
     cpu_time(std::process::id())
+}
+
+/// CPU time of all children of this process that have ended and were waited for.
+pub(crate) fn ended_children_cpu_time() -> anyhow::Result<Duration> {
+    let stat = std::fs::read_to_string("/proc/self/stat").ok();
+    stat.and_then(|stat| parse_stat(&stat, CHILDREN_TIME_FIELD))
+        .context("CPU time is read from /proc: Linux only")
 }
 
 /// Memory that a process occupies, in bytes.
@@ -36,10 +49,10 @@ fn parse_status(status: &str, name: &str) -> Option<u64> {
     Some(kib * 1024)
 }
 
-fn parse_stat(stat: &str) -> Option<Duration> {
+fn parse_stat(stat: &str, field: usize) -> Option<Duration> {
     // The name in parentheses may hold anything, also spaces and parentheses.
     let (_, behind_name) = stat.rsplit_once(')')?;
-    let mut fields = behind_name.split_ascii_whitespace().skip(11);
+    let mut fields = behind_name.split_ascii_whitespace().skip(field);
     let user: u64 = fields.next()?.parse().ok()?;
     let kernel: u64 = fields.next()?.parse().ok()?;
     Some(Duration::from_millis((user + kernel) * 1000 / TICKS_PER_SECOND))
@@ -51,9 +64,10 @@ mod tests {
 
     #[test]
     fn user_and_kernel_time_are_added_whatever_the_name_holds() {
-        let stat = "42 (a) b) c) S 1 2 3 4 5 6 7 8 9 10 150 50 0 0 20 0";
-        assert_eq!(parse_stat(stat), Some(Duration::from_secs(2)));
-        assert_eq!(parse_stat("nonsense"), None);
+        let stat = "42 (a) b) c) S 1 2 3 4 5 6 7 8 9 10 150 50 200 100 20 0";
+        assert_eq!(parse_stat(stat, OWN_TIME_FIELD), Some(Duration::from_secs(2)));
+        assert_eq!(parse_stat(stat, CHILDREN_TIME_FIELD), Some(Duration::from_secs(3)));
+        assert_eq!(parse_stat("nonsense", OWN_TIME_FIELD), None);
     }
 
     #[test]

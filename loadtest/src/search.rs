@@ -18,4 +18,5 @@ mod report;
 
 mod run;
 
+pub(crate) use fill::wait_indexed;
 pub use run::{MessageSearchArgs, run};

@@ -128,6 +128,7 @@ impl ChatHall {
             out_of_order: totals.faults.out_of_order,
             changed: totals.faults.changed,
             disconnects: totals.disconnects,
+            server_cpu_s_before: used.servers_before.map(|before| before.as_secs_f64()),
             server_cpu_s_per_million_acks: cpu_s_per_million(used.servers, totals.acked),
             server_cpu_s_per_million_heard: cpu_s_per_million(used.servers, totals.heard),
             own_cpu_s_per_million_acks: cpu_s_per_million(used.own, totals.acked),

@@ -11,6 +11,8 @@ use crate::process::{cpu_time, own_cpu_time};
 pub(super) struct Usage {
     /// CPU time of all servers.
     pub(super) servers: Option<Duration>,
+    /// What they had used before that.
+    pub(super) servers_before: Option<Duration>,
     /// CPU time of the load test.
     pub(super) own: Option<Duration>,
     /// What the nodes sent to each other.
@@ -23,6 +25,7 @@ impl Usage {
         let servers = options.server_pids.iter().map(|pid| cpu_time(*pid)).sum::<Option<Duration>>();
         Self {
             servers: servers.filter(|_| !options.server_pids.is_empty()),
+            servers_before: None,
             own: own_cpu_time(),
             links: LinkBytes::of_all(options.nodes.iter()).await,
         }
@@ -33,6 +36,7 @@ impl Usage {
         let used = |before: Option<Duration>, after: Option<Duration>| after?.checked_sub(before?);
         Self {
             servers: used(before.servers, self.servers),
+            servers_before: before.servers,
             own: used(before.own, self.own),
             links: self.links.zip(before.links).map(|(after, before)| after - before),
         }

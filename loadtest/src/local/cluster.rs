@@ -157,6 +157,15 @@ impl LocalCluster {
         Ok(at)
     }
 
+    /// SIGTERM for all at once, and waits for their ends.
+    pub async fn stop_all(&mut self) -> anyhow::Result<()> {
+        self.nodes.iter().try_for_each(LocalNode::ask_to_stop)?;
+        for index in 0..self.nodes.len() {
+            self.ended(index).await?;
+        }
+        Ok(())
+    }
+
     /// Waits until a node that was asked to has ended in good order.
     pub async fn ended(&mut self, index: usize) -> anyhow::Result<()> {
         let node = self.node(index)?;

@@ -1,191 +1,91 @@
-//! The same load on madang and on NATS, in turns, so that both feel the same noise of the machine. Ratios are of the
-//! medians.
+//! The same load on today's nodes, on those of an earlier commit and on NATS, in turns, so that all feel the same noise
+//! of the machine. Ratios are of the medians.
+//!
+//! Work that is put off counts: CPU time is taken from the first message until the servers have stopped in order.
+//! `loads` and `figures` are pure.
+
+mod figures;
+
+mod loads;
+
+mod nodes;
 
 mod nats;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::Context;
-use serde_json::Value;
+use figures::{PeerTurn, PeerTurns};
+pub use loads::peer_load_names;
+use loads::{LOADS, PeerLoad, PeerRun};
 
-use super::program::{loadtest, run};
 use crate::benchmark_page::{BenchmarkRow, write_row};
-use crate::report::{machine_today, milliseconds};
+use crate::chat::Load;
+use crate::local::server_binary;
+use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 
-/// How often each is measured.
-const TURNS: usize = 3;
-const WARM_UP: Duration = Duration::from_secs(2);
-const TEXT_BYTES: usize = 200;
-/// Messages a second where delays are measured: so few that one has reached everybody before the next is sent.
-const DELAYS_RATE: u32 = 5;
-
-/// What is counted.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum PeerKind {
-    /// Messages that are stored. NATS writes them to the disk every two minutes, madang before each ack.
-    Acks,
-    /// Messages that arrive at somebody. NATS neither stores them nor keeps them in order between senders.
-    Deliveries,
-    /// The same, while only one user sends, at [`DELAYS_RATE`]. What matters is how long they take.
-    Delays,
+/// What is measured beside what.
+#[derive(Debug, Clone)]
+pub struct PeersOptions {
+    /// Which loads; all if none is named.
+    pub names: Vec<String>,
+    /// The `madang` of an earlier commit.
+    pub before: Option<PathBuf>,
+    /// Whether NATS takes part.
+    pub with_nats: bool,
+    /// How often each is measured.
+    pub turns: u32,
+    /// How long a turn counts.
+    pub lasts: Duration,
 }
 
-/// A load. Unless delays are measured, everybody sends the next message when the last one is done.
-#[derive(Debug, Clone, Copy)]
-struct PeerLoad {
-    kind: PeerKind,
-    row: &'static str,
-    users: usize,
-    room_size: usize,
-    text_bytes: usize,
-    warm_up: Duration,
-    lasts: Duration,
-}
-
-/// One measurement.
-#[derive(Debug, Clone, Copy, PartialEq)]
-struct PeerFigures {
-    per_s: f64,
-    p99_us: u64,
-    /// CPU time of the server for each ack or delivery.
-    cpu_us: f64,
-}
-
-impl PeerFigures {
-    fn new(count: u64, lasts: Duration, cpu: Duration, p99_us: u64) -> Self {
-        let cpu_us = cpu.as_secs_f64() * 1e6 / count.max(1) as f64;
-        Self { per_s: count as f64 / lasts.as_secs_f64(), p99_us, cpu_us }
-    }
-
-    /// The median of each figure.
-    fn median(all: &[Self]) -> Self {
-        let middle = |figure: fn(&Self) -> f64| {
-            let mut figures: Vec<f64> = all.iter().map(figure).collect();
-            figures.sort_by(f64::total_cmp);
-            figures.get(figures.len() / 2).copied().unwrap_or_default()
-        };
-        let mut waits: Vec<u64> = all.iter().map(|each| each.p99_us).collect();
-        waits.sort_unstable();
-        let p99_us = waits.get(waits.len() / 2).copied().unwrap_or_default();
-        Self { per_s: middle(|each| each.per_s), p99_us, cpu_us: middle(|each| each.cpu_us) }
-    }
-
-    fn text(&self) -> String {
-        format!("{:.0}/s, p99 {}, {:.1} µs of CPU each", self.per_s, milliseconds(self.p99_us), self.cpu_us)
-    }
-}
-
-/// Measures both, and writes the rows. `seconds` is the length of each turn.
-pub async fn peers(seconds: u32, page: &Path) -> anyhow::Result<RunOutcome> {
-    let load = |kind, row, users, room_size| PeerLoad {
-        kind,
-        row,
-        users,
-        room_size,
-        text_bytes: TEXT_BYTES,
-        warm_up: WARM_UP,
-        lasts: Duration::from_secs(u64::from(seconds)),
-    };
-    for load in [
-        load(PeerKind::Acks, "acks, 200 × 1, beside NATS JetStream", 200, 1),
-        load(PeerKind::Deliveries, "rooms of 10, 2,000 users, beside NATS", 2_000, 10),
-        load(PeerKind::Delays, "room of 5,000, 5 messages a second, beside NATS", 5_000, 5_000),
-    ] {
-        let (mut ours, mut theirs) = (Vec::new(), Vec::new());
-        for turn in 1..=TURNS {
-            ours.push(madang(load).await?);
-            let folder = tempfile::tempdir()?;
-            theirs.push(nats::measure(load, folder.path()).await?);
-            tracing::info!(turn, load = load.row, madang = ?ours.last(), nats = ?theirs.last(), "measured");
+/// Measures, prints a table for each load, and writes the rows. Faulty when today's nodes lost, doubled or swapped a
+/// delivery, or lost a connection.
+pub async fn peers(options: &PeersOptions, page: &Path) -> anyhow::Result<RunOutcome> {
+    let is_wanted =
+        |name: &str| options.names.is_empty() || options.names.iter().any(|wanted| wanted == name);
+    let mut outcome = RunOutcome::Clean;
+    for load in LOADS.iter().filter(|load| is_wanted(load.name)) {
+        let mut results = Vec::new();
+        for pace in load.paces {
+            let at = match pace {
+                Load::Open { rate } if load.paces.len() > 1 => format!("at {rate} a second: "),
+                _ => String::new(),
+            };
+            let turns = in_turns(load, *pace, options).await?;
+            println!("\n{at}{}\n{}", load.row, turns.table(load.figures));
+            results.push(format!("{at}{}", turns.row_text(load.figures)));
+            if turns.today.iter().any(|turn| turn.is_faulty) {
+                outcome = RunOutcome::Faulty;
+            }
         }
-        let (ours, theirs) = (PeerFigures::median(&ours), PeerFigures::median(&theirs));
         let row = BenchmarkRow {
             name: load.row.to_owned(),
-            result: told(load.kind, &ours, &theirs),
-            command: "make bench-peers".to_owned(),
+            result: results.join("; "),
+            command: format!("make bench-peers ARGS={}", load.name),
             machine: machine_today(),
         };
-        println!("{}: {}", row.name, row.result);
         write_row(page, &row)?;
     }
-    Ok(RunOutcome::Clean)
+    Ok(outcome)
 }
 
-fn told(kind: PeerKind, ours: &PeerFigures, theirs: &PeerFigures) -> String {
-    let ratio = match kind {
-        PeerKind::Acks | PeerKind::Deliveries => format!("{:.2} times as many", ours.per_s / theirs.per_s),
-        PeerKind::Delays => format!("{:.2} times the p99", ours.p99_us as f64 / theirs.p99_us as f64),
-    };
-    let cpu = ours.cpu_us / theirs.cpu_us;
-    format!("{ratio} at {cpu:.1} times the CPU each: madang {}; NATS {}", ours.text(), theirs.text())
-}
-
-/// The load on one node.
-async fn madang(load: PeerLoad) -> anyhow::Result<PeerFigures> {
-    let report = tempfile::NamedTempFile::new()?;
-    let pace = match load.kind {
-        PeerKind::Acks | PeerKind::Deliveries => "--closed-loop".to_owned(),
-        PeerKind::Delays => format!("--senders 1 --rate {DELAYS_RATE}"),
-    };
-    let words = format!(
-        "chat --own-nodes 1 --users {} --room-size {} {pace} --text-bytes {} --warm-up {} --duration {} \
-         --hear-rows-every 1000 --report-json",
-        load.users,
-        load.room_size,
-        load.text_bytes,
-        load.warm_up.as_secs(),
-        load.lasts.as_secs()
-    );
-    let mut words: Vec<String> = words.split(' ').map(str::to_owned).collect();
-    words.push(report.path().display().to_string());
-    let status = run(&mut loadtest(&words)?).await?;
-    anyhow::ensure!(status.success(), "the load on madang ended with {status}");
-    of_report(load.kind, &serde_json::from_slice(&std::fs::read(report.path())?)?)
-}
-
-/// Reads the report of a chat.
-fn of_report(kind: PeerKind, report: &Value) -> anyhow::Result<PeerFigures> {
-    let figure =
-        |pointer: &str| report.pointer(pointer).with_context(|| format!("the report lacks {pointer}"));
-    let number = |pointer: &str| figure(pointer)?.as_f64().with_context(|| format!("{pointer} is no number"));
-    let (per_s, waits, cpu_us) = match kind {
-        PeerKind::Acks => ("/acks_per_s", "/send/p99_us", "/server_cpu_s_per_million_acks"),
-        PeerKind::Deliveries | PeerKind::Delays => {
-            ("/heard_per_s", "/hear/p99_us", "/server_cpu_s_per_million_heard")
+async fn in_turns(load: &'static PeerLoad, pace: Load, options: &PeersOptions) -> anyhow::Result<PeerTurns> {
+    let run = PeerRun { load, pace, lasts: options.lasts };
+    let mut turns = PeerTurns::default();
+    for number in 1..=options.turns {
+        let told = |who: &str, turn: PeerTurn| {
+            eprintln!("{}, turn {number}, {who}: {}", load.name, turn.text(load.figures));
+            turn
+        };
+        turns.today.push(told("today", nodes::measure(run, &server_binary(None)).await?));
+        if let Some(before) = &options.before {
+            turns.before.push(told("before", nodes::measure(run, before).await?));
         }
-    };
-    let p99_us = figure(waits)?.as_u64().with_context(|| format!("{waits} is no whole number"))?;
-    Ok(PeerFigures { per_s: number(per_s)?, p99_us, cpu_us: number(cpu_us)? })
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn ratios_are_of_the_medians() {
-        let figures = |per_s, cpu_us| PeerFigures { per_s, p99_us: 2_000, cpu_us };
-        let ours = PeerFigures::median(&[figures(50.0, 9.0), figures(10.0, 4.0), figures(40.0, 5.0)]);
-        assert_eq!(ours, figures(40.0, 5.0));
-        let slower = PeerFigures { p99_us: 8_000, ..figures(80.0, 2.5) };
-        assert!(
-            told(PeerKind::Delays, &ours, &slower).starts_with("0.25 times the p99 at 2.0 times the CPU")
-        );
-        let told = told(PeerKind::Acks, &ours, &slower);
-        assert!(told.starts_with("0.50 times as many at 2.0 times the CPU each: madang 40/s"), "{told}");
+        if let Some(mode) = load.nats.filter(|_| options.with_nats) {
+            turns.nats.push(told("NATS", nats::measure(run, mode).await?));
+        }
     }
-
-    #[test]
-    fn a_report_without_a_figure_is_no_measurement() {
-        let report =
-            json!({ "acks_per_s": 5.0, "send": { "p99_us": 3 }, "server_cpu_s_per_million_acks": 7.5 });
-        let read = of_report(PeerKind::Acks, &report).unwrap();
-        assert_eq!(read, PeerFigures { per_s: 5.0, p99_us: 3, cpu_us: 7.5 });
-        let error = of_report(PeerKind::Deliveries, &report).unwrap_err();
-        assert_eq!(error.to_string(), "the report lacks /hear/p99_us");
-    }
+    Ok(turns)
 }

@@ -65,7 +65,7 @@ pub(super) async fn indexed(nodes: &NodeUrls) -> Option<u64> {
 }
 
 /// Waits until the indexes have taken so many messages since `before`, and nothing is left. Answers how long that took.
-pub(super) async fn wait_indexed(
+pub(crate) async fn wait_indexed(
     nodes: &NodeUrls,
     before: Option<u64>,
     messages: usize,

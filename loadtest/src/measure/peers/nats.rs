@@ -1,166 +1,207 @@
-//! The loads on NATS: a server of its own, and clients that do what those of madang do.
+//! The loads on NATS: servers of their own, and clients that do what those of madang do.
+//!
+//! Members subscribe to their room's subject, which is the cheapest way: they get a message before it is stored.
 
-use std::net::SocketAddrV4;
 use std::path::Path;
 use std::pin::pin;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use async_nats::Client;
+use async_nats::{Client, Subscriber};
 use futures_util::StreamExt;
 use tokio::task::JoinSet;
+use tokio::time::{sleep, sleep_until, timeout};
 
-use super::{DELAYS_RATE, PeerFigures, PeerKind, PeerLoad};
-use crate::chat::Payload;
+use super::figures::{PeerTurn, idle_cores};
+use super::loads::{NatsMode, PeerRun, TEXT_BYTES};
+use crate::chat::{Load, Payload, due};
 use crate::latency::Latencies;
-use crate::local::free_addresses;
+use crate::local::{LocalAddress, free_addresses};
 use crate::measure::program::Program;
-use crate::process::cpu_time;
+use crate::process::{cpu_time, ended_children_cpu_time};
 
-const STARTS_WITHIN: Duration = Duration::from_secs(10);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// Until all clients listen.
+const STARTS_WITHIN: Duration = Duration::from_secs(30);
+/// Servers without a leader do not answer.
+const ASK_WITHIN: Duration = Duration::from_secs(1);
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+/// Until all servers know who listens.
 const LISTENING_AFTER: Duration = Duration::from_secs(1);
-/// A stream that keeps all messages on the disk.
-const STREAM: &str = r#"{"name":"rooms","subjects":["room.>"],"storage":"file","num_replicas":1}"#;
 
-/// When a load begins, and when it counts.
-#[derive(Clone, Copy)]
-struct LoadTimes {
+/// One user of a load.
+struct NatsMember {
+    client: Client,
+    user: usize,
+    subject: String,
+    run: PeerRun,
+    mode: NatsMode,
+    /// When the first message is sent; texts tell time from here.
     talks: Instant,
-    counts: Instant,
-    ends: Instant,
 }
 
-/// What a client has seen while it counted: acks or deliveries, and how long they took.
-type NatsTotals = (u64, Latencies);
-
-/// Starts a server with an empty folder, and puts the load on it.
-pub(super) async fn measure(load: PeerLoad, folder: &Path) -> anyhow::Result<PeerFigures> {
-    let address = free_addresses(1)?.first().context("no address")?.http;
-    let mut command = Command::new("nats-server");
-    command.args(["--addr", &address.ip().to_string(), "--port", &address.port().to_string()]);
-    command.arg("--jetstream").arg("--store_dir").arg(folder).stdout(Stdio::null()).stderr(Stdio::null());
-    let server = Program::start(&mut command).context("it comes with Debian's package nats-server")?;
-    let first = first_client(address).await?;
-    let made = first.request("$JS.API.STREAM.CREATE.rooms", STREAM.into()).await?;
-    ensure!(!contains(&made.payload, b"\"error\""), "no stream: {:?}", made.payload);
-
+/// Starts servers with empty folders, and puts the load on them.
+pub(super) async fn measure(run: PeerRun, mode: NatsMode) -> anyhow::Result<PeerTurn> {
+    let (folder, addresses) = (tempfile::tempdir()?, free_addresses(run.load.nodes)?);
+    let servers = addresses.iter().map(|address| start(address, &addresses, folder.path()));
+    let servers = servers.collect::<anyhow::Result<Vec<Program>>>()?;
+    for address in &addresses {
+        wait_for_stream(address, addresses.len()).await?;
+    }
     let mut clients = Vec::new();
-    for _ in 0..load.users {
-        clients.push(async_nats::connect(address.to_string()).await?);
+    for (user, address) in (0..run.load.plan.users).zip(addresses.iter().cycle()) {
+        let client = async_nats::connect(address.http.to_string()).await?;
+        let prefix = if mode == NatsMode::Stored { "room" } else { "talk" };
+        let subject = format!("{prefix}.{}", run.load.plan.room_of(user));
+        clients.push((user, client.subscribe(subject.clone()).await?, client, subject));
     }
     let talks = Instant::now() + LISTENING_AFTER;
-    let counts = talks + load.warm_up;
-    let times = LoadTimes { talks, counts, ends: counts + load.lasts };
-    let mut users = JoinSet::new();
-    for (user, client) in clients.into_iter().enumerate() {
-        match load.kind {
-            PeerKind::Acks => users.spawn(send(client, user, load, times)),
-            PeerKind::Deliveries => users.spawn(talk(client, user, load, times)),
-            PeerKind::Delays => users.spawn(listen(client, user, load, times)),
-        };
+    let mut members = JoinSet::new();
+    for (user, heard, client, subject) in clients {
+        members.spawn(NatsMember { client, user, subject, run, mode, talks }.live(heard));
     }
-    tokio::time::sleep_until(times.counts.into()).await;
-    let before = cpu_time(server.pid()).context("the server has ended")?;
-    tokio::time::sleep_until(times.ends.into()).await;
-    let cpu = cpu_time(server.pid()).context("the server has ended")?.saturating_sub(before);
-    let (mut count, mut latencies) = (0, Latencies::default());
-    while let Some(seen) = users.join_next().await {
-        let (of_user, their) = seen??;
-        count += of_user;
-        latencies.merge(&their);
+    let used = || {
+        let of_servers = servers.iter().map(|server| cpu_time(server.pid())).sum::<Option<Duration>>();
+        of_servers.zip(cpu_time(std::process::id())).context("nats-server has ended")
+    };
+    sleep_until((talks + run.warm_up()).into()).await;
+    let (servers_before, own_before) = used()?;
+    sleep_until((talks + run.warm_up() + run.lasts).into()).await;
+    let (servers_after, own_after) = used()?;
+    let (mut acks, mut deliveries) = (Latencies::default(), Latencies::default());
+    while let Some(seen) = members.join_next().await {
+        let (acked, heard) = seen??;
+        acks.merge(&acked);
+        deliveries.merge(&heard);
     }
-    Ok(PeerFigures::new(count, load.lasts, cpu, latencies.summary().p99_us))
+    let others = ended_children_cpu_time()?;
+    drop(servers);
+    Ok(PeerTurn {
+        lasts: run.lasts,
+        acks: (&acks).into(),
+        deliveries: (&deliveries).into(),
+        room_size: run.load.plan.room_size,
+        cpu: ended_children_cpu_time()?.saturating_sub(others + servers_before),
+        idle_cores: idle_cores(
+            (servers_after + own_after).saturating_sub(servers_before + own_before),
+            run.lasts,
+        ),
+        is_faulty: false,
+    })
 }
 
-async fn first_client(address: SocketAddrV4) -> anyhow::Result<Client> {
+fn start(address: &LocalAddress, all: &[LocalAddress], folder: &Path) -> anyhow::Result<Program> {
+    let (ip, port) = (address.http.ip().to_string(), address.http.port().to_string());
+    let mut command = Command::new("nats-server");
+    command.args(["--addr", &ip, "--port", &port, "--jetstream", "--store_dir"]).arg(folder.join(&ip));
+    if all.len() > 1 {
+        let route = |address: &LocalAddress| format!("nats://{}", address.peer);
+        let routes: Vec<String> = all.iter().filter(|other| *other != address).map(route).collect();
+        command.args(["--server_name", &ip.replace('.', "-"), "--cluster_name", "peers"]);
+        command.args(["--cluster", &route(address), "--routes", &routes.join(",")]);
+    }
+    Program::start(command.stdout(Stdio::null()).stderr(Stdio::null()))
+        .context("it comes with Debian's package nats-server; --without-nats measures without it")
+}
+
+/// Until this server answers that there is a stream which keeps all rooms on the disk. Making it twice does no harm.
+async fn wait_for_stream(address: &LocalAddress, replicas: usize) -> anyhow::Result<()> {
+    let stream =
+        format!(r#"{{"name":"rooms","subjects":["room.>"],"storage":"file","num_replicas":{replicas}}}"#);
+    let make = async || {
+        let client = async_nats::connect(address.http.to_string()).await?;
+        let made = client.request("$JS.API.STREAM.CREATE.rooms", stream.clone().into());
+        let made = timeout(ASK_WITHIN, made).await??;
+        ensure!(!contains(&made.payload, b"\"error\""), "{:?}", made.payload);
+        anyhow::Ok(())
+    };
     let begun = Instant::now();
-    loop {
-        match async_nats::connect(address.to_string()).await {
-            Ok(client) => return Ok(client),
-            Err(error) => ensure!(begun.elapsed() < STARTS_WITHIN, "nats-server does not answer: {error}"),
-        }
-        tokio::time::sleep(LOOK_EVERY).await;
+    while let Err(error) = make().await {
+        ensure!(
+            begun.elapsed() < STARTS_WITHIN,
+            "nats-server makes no stream within {STARTS_WITHIN:?}: {error}"
+        );
+        sleep(LOOK_EVERY).await;
     }
+    Ok(())
 }
 
-/// Sends the next message when the last one is in the stream.
-async fn send(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<NatsTotals> {
-    let (subject, mut latencies) = (format!("room.{user}"), Latencies::default());
-    tokio::time::sleep_until(times.talks.into()).await;
-    for number in 0.. {
-        let sent = Instant::now();
-        let ack = client.request(subject.clone(), text(user, number, load).into()).await?;
-        ensure!(contains(&ack.payload, b"\"seq\""), "refused: {:?}", ack.payload);
-        let now = Instant::now();
-        if now >= times.ends {
-            break;
-        }
-        if now >= times.counts {
-            latencies.record(now - sent);
-        }
+impl NatsMember {
+    /// Sends and listens. Answers how long acks and deliveries took.
+    async fn live(self, heard: Subscriber) -> anyhow::Result<(Latencies, Latencies)> {
+        let (stored, (own, deliveries)) = tokio::try_join!(self.send(), self.listen(heard))?;
+        Ok((if self.mode == NatsMode::Stored { stored } else { own }, deliveries))
     }
-    Ok((latencies.summary().count, latencies))
-}
 
-/// Hears everybody in the room, and sends the next message on hearing the last own one. The server keeps nothing.
-async fn talk(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<NatsTotals> {
-    let (subject, own) = (format!("talk.{}", user / load.room_size), format!("{user} "));
-    let mut heard = client.subscribe(subject.clone()).await?;
-    client.flush().await?;
-    tokio::time::sleep_until(times.talks.into()).await;
-    let (mut latencies, mut number, mut count) = (Latencies::default(), 0, 0);
-    let mut sent = Instant::now();
-    client.publish(subject.clone(), text(user, number, load).into()).await?;
-    while let Some(message) = heard.next().await {
-        let now = Instant::now();
-        if now >= times.ends {
-            break;
-        }
-        let counts = now >= times.counts;
-        count += u64::from(counts);
-        if message.payload.starts_with(own.as_bytes()) {
-            if counts {
-                latencies.record(now - sent);
+    /// Sends when a message is due, or when the last one is in the stream.
+    async fn send(&self) -> anyhow::Result<Latencies> {
+        let (plan, mut acks) = (self.run.load.plan, Latencies::default());
+        let Some(sender) = plan.sender_number(self.user) else { return Ok(acks) };
+        sleep_until(self.talks.into()).await;
+        for number in 0.. {
+            if let Load::Open { rate } = self.run.pace {
+                sleep_until((self.talks + due(rate, plan.senders, sender, number)).min(self.ends()).into())
+                    .await;
             }
-            (sent, number) = (now, number + 1);
-            client.publish(subject.clone(), text(user, number, load).into()).await?;
-        }
-    }
-    Ok((count, latencies))
-}
-
-/// Hears the first user, who sends at a fixed rate.
-async fn listen(client: Client, user: usize, load: PeerLoad, times: LoadTimes) -> anyhow::Result<NatsTotals> {
-    const SUBJECT: &str = "talk.all";
-    let mut heard = client.subscribe(SUBJECT).await?;
-    client.flush().await?;
-    let mut due = tokio::time::interval_at(times.talks.into(), Duration::from_secs(1) / DELAYS_RATE);
-    let mut end = pin!(tokio::time::sleep_until(times.ends.into()));
-    let (mut latencies, mut number) = (Latencies::default(), 0);
-    loop {
-        tokio::select! {
-            () = &mut end => return Ok((latencies.summary().count, latencies)),
-            _ = due.tick(), if user == 0 => {
-                let payload = Payload { user, number, sent: times.talks.elapsed() };
-                client.publish(SUBJECT, payload.text(load.text_bytes).into()).await?;
-                number += 1;
+            let sent = Instant::now();
+            if sent >= self.ends() {
+                break;
             }
-            message = heard.next() => {
-                let (now, message) = (Instant::now(), message.context("nats-server has gone")?);
-                let payload = Payload::read(str::from_utf8(&message.payload)?).context("a text was changed")?;
-                if now >= times.counts {
-                    latencies.record(payload.took(times.talks, now));
+            if self.mode == NatsMode::Relayed {
+                self.client.publish(self.subject.clone(), self.text(number).into()).await?;
+                if self.answers_itself() {
+                    break;
+                }
+                continue;
+            }
+            let ack = self.client.request(self.subject.clone(), self.text(number).into()).await?;
+            ensure!(contains(&ack.payload, b"\"seq\""), "refused: {:?}", ack.payload);
+            if self.counts(sent) {
+                acks.record(sent.elapsed());
+            }
+        }
+        Ok(acks)
+    }
+
+    /// Hears the room. Answers how long the own messages took, and how long all did.
+    async fn listen(&self, mut heard: Subscriber) -> anyhow::Result<(Latencies, Latencies)> {
+        let (mut own, mut all) = (Latencies::default(), Latencies::default());
+        let mut end = pin!(sleep_until(self.ends().into()));
+        loop {
+            let message = tokio::select! {
+                () = &mut end => return Ok((own, all)),
+                message = heard.next() => message.context("nats-server has gone")?,
+            };
+            let now = Instant::now();
+            let payload = Payload::read(str::from_utf8(&message.payload)?).context("a text was changed")?;
+            let is_own = payload.user == self.user;
+            if self.counts(now) {
+                all.record(payload.took(self.talks, now));
+                if is_own {
+                    own.record(payload.took(self.talks, now));
                 }
             }
+            if is_own && self.answers_itself() {
+                self.client.publish(self.subject.clone(), self.text(payload.number + 1).into()).await?;
+            }
         }
     }
-}
 
-fn text(user: usize, number: u64, load: PeerLoad) -> String {
-    Payload { user, number, sent: Duration::ZERO }.text(load.text_bytes)
+    /// Without a stream there is no ack: in a closed loop, hearing the own message stands for it.
+    fn answers_itself(&self) -> bool {
+        self.mode == NatsMode::Relayed && matches!(self.run.pace, Load::Closed { .. })
+    }
+
+    fn text(&self, number: u64) -> String {
+        Payload { user: self.user, number, sent: self.talks.elapsed() }.text(TEXT_BYTES)
+    }
+
+    fn counts(&self, at: Instant) -> bool {
+        (self.talks + self.run.warm_up()..self.ends()).contains(&at)
+    }
+
+    fn ends(&self) -> Instant {
+        self.talks + self.run.warm_up() + self.run.lasts
+    }
 }
 
 fn contains(payload: &[u8], part: &[u8]) -> bool {

@@ -1,0 +1,130 @@
+//! The loads that servers are compared under. Pure.
+
+use std::time::Duration;
+
+use super::figures::PeerFigure::{
+    self, AckCpu, AckP50, AckP99, Acks, Deliveries, DeliveryCpu, DeliveryP50, DeliveryP99, IdleCores,
+};
+use crate::chat::{Load, Plan};
+
+pub(super) const TEXT_BYTES: usize = 200;
+const WARM_UP: Duration = Duration::from_secs(2);
+/// Everybody sends the next message when the last one is acknowledged.
+const ONE_IN_FLIGHT: &[Load] = &[Load::Closed { in_flight: 1 }];
+const PAIRS: Plan = Plan { users: 200, room_size: 2, senders: 200 };
+const HOT_ROOM: Plan = Plan { users: 5_000, room_size: 5_000, senders: 20 };
+
+/// What NATS does with a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NatsMode {
+    /// JetStream stores it on every server, and acknowledges it without a sync.
+    Stored,
+    /// It passes it on, and neither stores it nor keeps an order between senders.
+    Relayed,
+}
+
+/// A load, and what is told of it.
+#[derive(Debug)]
+pub(super) struct PeerLoad {
+    pub(super) name: &'static str,
+    pub(super) row: &'static str,
+    pub(super) nodes: usize,
+    pub(super) plan: Plan,
+    /// Each is measured on new servers.
+    pub(super) paces: &'static [Load],
+    pub(super) nats: Option<NatsMode>,
+    pub(super) figures: &'static [PeerFigure],
+}
+
+pub(super) static LOADS: [PeerLoad; 7] = [
+    PeerLoad {
+        name: "acks-ring",
+        row: "three nodes, 200 × 1 in rooms of 2",
+        nodes: 3,
+        plan: PAIRS,
+        paces: ONE_IN_FLIGHT,
+        nats: Some(NatsMode::Stored),
+        figures: &[Acks, AckCpu, AckP99],
+    },
+    PeerLoad {
+        name: "rooms-ring",
+        row: "three nodes, 1,000 messages a second in rooms of 10",
+        nodes: 3,
+        plan: Plan { users: 1_000, room_size: 10, senders: 1_000 },
+        paces: &[Load::Open { rate: 1_000.0 }],
+        nats: Some(NatsMode::Stored),
+        figures: &[AckCpu, AckP99, DeliveryP99],
+    },
+    PeerLoad {
+        name: "lone-ring",
+        row: "three nodes, a lone message",
+        nodes: 3,
+        // Many rooms, so that it does not matter which node leads one of them.
+        plan: Plan { users: 60, room_size: 2, senders: 60 },
+        paces: &[Load::Open { rate: 30.0 }],
+        nats: Some(NatsMode::Stored),
+        figures: &[AckP50, DeliveryP50],
+    },
+    PeerLoad {
+        name: "acks",
+        row: "200 × 1 in rooms of 2",
+        nodes: 1,
+        plan: PAIRS,
+        paces: ONE_IN_FLIGHT,
+        nats: Some(NatsMode::Stored),
+        figures: &[Acks, AckCpu, AckP99],
+    },
+    PeerLoad {
+        name: "deliveries",
+        row: "2,000 × 1 in rooms of 10",
+        nodes: 1,
+        plan: Plan { users: 2_000, room_size: 10, senders: 2_000 },
+        paces: ONE_IN_FLIGHT,
+        nats: Some(NatsMode::Relayed),
+        figures: &[Deliveries, DeliveryCpu, DeliveryP99],
+    },
+    PeerLoad {
+        name: "hot",
+        row: "room of 5,000, 50 messages a second",
+        nodes: 1,
+        plan: HOT_ROOM,
+        paces: &[Load::Open { rate: 50.0 }],
+        nats: Some(NatsMode::Relayed),
+        figures: &[Deliveries, DeliveryP50, DeliveryP99, IdleCores],
+    },
+    PeerLoad {
+        name: "rising",
+        row: "room of 5,000, rising load",
+        nodes: 1,
+        plan: HOT_ROOM,
+        paces: &[Load::Open { rate: 100.0 }, Load::Open { rate: 170.0 }, Load::Open { rate: 250.0 }],
+        nats: None,
+        figures: &[Deliveries, DeliveryP99, IdleCores],
+    },
+];
+
+/// The loads that can be named.
+pub fn peer_load_names() -> impl Iterator<Item = &'static str> {
+    LOADS.iter().map(|load| load.name)
+}
+
+/// A load at one of its paces.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct PeerRun {
+    pub(super) load: &'static PeerLoad,
+    pub(super) pace: Load,
+    /// How long it counts.
+    pub(super) lasts: Duration,
+}
+
+impl PeerRun {
+    /// Whether the servers' CPU time is told.
+    pub(super) fn tells_cpu(&self) -> bool {
+        self.load.figures.iter().any(|figure| matches!(figure, AckCpu | DeliveryCpu))
+    }
+
+    /// None where CPU time is told: work that a warm-up puts off would be counted, but not its messages.
+    pub(super) fn warm_up(&self) -> Duration {
+        if self.tells_cpu() { Duration::ZERO } else { WARM_UP }
+    }
+}
