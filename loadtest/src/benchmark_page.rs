@@ -8,6 +8,8 @@ use anyhow::{Context, ensure};
 /// The table stands between these two.
 const BEGIN: &str = "<!-- measurements -->";
 const END: &str = "<!-- end of measurements -->";
+/// A page with this line stays short: it gets no new rows.
+const CLOSED: &str = "<!-- only these rows -->";
 
 /// One measurement.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,16 +24,21 @@ pub struct BenchmarkRow {
     pub machine: String,
 }
 
-/// Replaces the row of that name on a page, or adds it at the end of the table.
+/// Replaces the row of that name on a page, or adds it at the end of the table. A closed page stays without it, and it
+/// is printed.
 pub fn write_row(page: &Path, row: &BenchmarkRow) -> anyhow::Result<()> {
     let shown = page.display();
     let text = std::fs::read_to_string(page).with_context(|| format!("cannot read {shown}"))?;
     let text = with_row(&text, row).with_context(|| format!("cannot write a row into {shown}"))?;
+    let Some(text) = text else {
+        println!("{shown} takes no new row; paste it there to have it renewed:\n{}", row.line());
+        return Ok(());
+    };
     std::fs::write(page, text).with_context(|| format!("cannot write {shown}"))
 }
 
-/// The page with this row in its table.
-fn with_row(page: &str, row: &BenchmarkRow) -> anyhow::Result<String> {
+/// The page with this row in its table; `None` if it takes no such row.
+fn with_row(page: &str, row: &BenchmarkRow) -> anyhow::Result<Option<String>> {
     let (before, rest) = page.split_once(BEGIN).with_context(|| format!("there is no line {BEGIN}"))?;
     let (table, after) = rest.split_once(END).with_context(|| format!("there is no line {END}"))?;
     let mut lines: Vec<String> = table.trim().lines().map(str::to_owned).collect();
@@ -40,9 +47,10 @@ fn with_row(page: &str, row: &BenchmarkRow) -> anyhow::Result<String> {
     let is_same = |line: &String| name_of(line) == name_of(&written);
     match lines.iter().skip(2).position(is_same) {
         Some(number) => lines.splice(number + 2..number + 3, [written]).for_each(drop),
+        None if page.contains(CLOSED) => return Ok(None),
         None => lines.push(written),
     }
-    Ok(format!("{before}{BEGIN}\n\n{}\n\n{END}{after}", lines.join("\n")))
+    Ok(Some(format!("{before}{BEGIN}\n\n{}\n\n{END}{after}", lines.join("\n"))))
 }
 
 /// The first cell of a line of the table.
@@ -76,15 +84,22 @@ mod tests {
 
     #[test]
     fn a_measurement_replaces_its_own_row_and_no_other() {
-        let text = with_row(PAGE, &row("storm", "7 s")).unwrap();
+        let text = with_row(PAGE, &row("storm", "7 s")).unwrap().unwrap();
         assert_eq!(text, PAGE.replace("| storm | 9 s | `make a` | m1 |", "| storm | 7 s | `make c` | m2 |"));
     }
 
     #[test]
     fn a_new_measurement_comes_last() {
-        let text = with_row(PAGE, &row("idle", "3 KiB")).unwrap();
+        let text = with_row(PAGE, &row("idle", "3 KiB")).unwrap().unwrap();
         let last = "| storm of joins | 200 /s | `make b` | m1 |\n";
         assert_eq!(text, PAGE.replace(last, &format!("{last}| idle | 3 KiB | `make c` | m2 |\n")));
+    }
+
+    #[test]
+    fn a_closed_page_has_its_rows_replaced_and_gets_no_new_one() {
+        let page = format!("{CLOSED}\n{PAGE}");
+        assert_eq!(with_row(&page, &row("idle", "3 KiB")).unwrap(), None);
+        assert!(with_row(&page, &row("storm", "7 s")).unwrap().unwrap().contains("| storm | 7 s |"));
     }
 
     #[test]
@@ -98,10 +113,10 @@ mod tests {
     proptest! {
         #[test]
         fn whatever_a_row_holds_it_stays_one_line_and_can_be_replaced(name in "\\PC{0,20}", result in "(?s).{0,40}") {
-            let first = with_row(PAGE, &row(&name, &result)).unwrap();
+            let first = with_row(PAGE, &row(&name, &result)).unwrap().unwrap();
             let added = first.lines().count() - PAGE.lines().count();
             prop_assert!(added <= 1);
-            let second = with_row(&first, &row(&name, &result)).unwrap();
+            let second = with_row(&first, &row(&name, &result)).unwrap().unwrap();
             prop_assert_eq!(first, second);
         }
     }

@@ -53,14 +53,6 @@ impl Goal {
     }
 }
 
-/// How many goals were missed, as the end of a sentence; nothing if all were met.
-pub(crate) fn missed(goals: &[Goal]) -> String {
-    match goals.iter().filter(|goal| !goal.met).count() {
-        0 => String::new(),
-        missed => format!("; {missed} of {} goals missed", goals.len()),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,27 +4,25 @@ use super::{
     CostReport, DrillReport, FailoverReport, GrowReport, IdleDrillReport, ListsReport, MembersReport,
     NotificationsReport, RecoveryReport, RollingReport, SlowReport, SteadyReport, StormReport,
 };
-use crate::goal::{Goal, missed};
 use crate::report::{count, milliseconds};
 
 impl DrillReport {
-    /// The figures that say most about the drill, and how many goals were missed.
+    /// The figures that say most about the drill.
     pub fn headline(&self) -> String {
-        let (text, goals): (String, &[Goal]) = match self {
-            Self::Failover(report) => (failover(report), &report.goals),
-            Self::Rolling(report) => (rolling(report), &report.goals),
-            Self::Grow(report) => (grow(report), &report.goals),
-            Self::Cost(report) => (cost(report), &report.goals),
-            Self::Steady(report) => (steady(report), &report.goals),
-            Self::Lists(report) => (lists(report), &report.goals),
-            Self::Members(report) => (members(report), &report.goals),
-            Self::Idle(report) => (idle(report), &report.goals),
-            Self::Storm(report) => (storm(report), &report.goals),
-            Self::Slow(report) => (slow(report), &report.goals),
-            Self::Notifications(report) => (notifications(report), &report.goals),
-            Self::Recovery(report) => (recovery(report), &report.goals),
-        };
-        format!("{text}{}", missed(goals))
+        match self {
+            Self::Failover(report) => failover(report),
+            Self::Rolling(report) => rolling(report),
+            Self::Grow(report) => grow(report),
+            Self::Cost(report) => cost(report),
+            Self::Steady(report) => steady(report),
+            Self::Lists(report) => lists(report),
+            Self::Members(report) => members(report),
+            Self::Idle(report) => idle(report),
+            Self::Storm(report) => storm(report),
+            Self::Slow(report) => slow(report),
+            Self::Notifications(report) => notifications(report),
+            Self::Recovery(report) => recovery(report),
+        }
     }
 }
 
@@ -172,6 +170,7 @@ fn recovery(report: &RecoveryReport) -> String {
 mod tests {
     use super::*;
     use crate::drill::{RecoveryStep, Return, Wrong};
+    use crate::goal::Goal;
 
     #[test]
     fn a_recovery_tells_the_return_in_the_middle_of_each_size() {
@@ -190,6 +189,6 @@ mod tests {
             wrong: Wrong::default(),
             goals: vec![Goal::none_of("complaints", 1)],
         };
-        assert_eq!(DrillReport::Recovery(report).headline(), "1.0 GB 800 ms; 1 of 1 goals missed");
+        assert_eq!(DrillReport::Recovery(report).headline(), "1.0 GB 800 ms");
     }
 }

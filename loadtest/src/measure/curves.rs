@@ -11,7 +11,6 @@ use super::growth::{CostOfOne, GrowthSizes, Point, goals};
 use super::program::{loadtest, run};
 use super::{row_flags, target_folder};
 use crate::benchmark_page::{BenchmarkRow, write_row};
-use crate::goal::missed;
 use crate::page::{Across, plot};
 use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
@@ -122,7 +121,7 @@ pub async fn curves(names: &[String], size: CurveSize, page: &Path) -> anyhow::R
             };
             all.extend(goals(&what, &line.points, curve.cost, curve.sizes));
         }
-        let result = format!("{}{}", told(curve, &lines), missed(&all));
+        let result = told(curve, &lines);
         println!("{}: {result}", curve.title);
         all.iter().for_each(|goal| print!("{}", goal.text()));
         let file = plots.join(format!("{}.svg", curve.name));

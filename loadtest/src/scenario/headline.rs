@@ -1,7 +1,6 @@
 //! The result of a run in one line, for the page of benchmarks. Pure.
 
 use super::record::{Record, shown};
-use crate::goal::missed;
 
 /// What is told of each scenario: figures stand in braces, by their names.
 const HEADLINES: [(&str, &str); 12] = [
@@ -50,11 +49,10 @@ const HEADLINES: [(&str, &str); 12] = [
 ];
 
 impl Record {
-    /// The figures that say most about the run, and how many goals were missed.
+    /// The figures that say most about the run.
     pub(crate) fn headline(&self) -> String {
         let known = HEADLINES.iter().find(|(scenario, _)| *scenario == self.scenario);
-        let text = known.map_or_else(|| self.first_figures(), |(_, text)| self.filled(text));
-        format!("{text}{}", missed(&self.goals))
+        known.map_or_else(|| self.first_figures(), |(_, text)| self.filled(text))
     }
 
     /// The text with figures in the place of their names.
@@ -113,9 +111,9 @@ mod tests {
     }
 
     #[test]
-    fn missed_goals_are_counted_and_what_was_not_measured_is_a_dash() {
+    fn goals_are_not_told_and_what_was_not_measured_is_a_dash() {
         let mut record = record("idle");
         record.goals.push(Goal::none_of("complaints", 3));
-        assert_eq!(record.headline(), "connect p99 -, - and - each; 1 of 2 goals missed");
+        assert_eq!(record.headline(), "connect p99 -, - and - each");
     }
 }
