@@ -14,7 +14,7 @@
 //! opens is held (`delivery`): its pushes wait until it has got what it missed.
 //!
 //! Delivery to a room is paced (`rooms`). A room has a write rate (`write_pacing`): with many listeners,
-//! frames that arrive during a run go out with the next one. An idle thread writes faster. Frames of a room that is
+//! each write carries several frames (`room_feed`). An idle thread writes faster. Frames of a room that is
 //! shed are gathered for a moment and go out as one, or the newest replaces all others. The hub counts each
 //! room's deliveries, as if nothing were shed (`demand`), and `shed` decides by these numbers.
 

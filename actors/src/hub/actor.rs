@@ -6,10 +6,11 @@ use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::task::{Context as TaskContext, Poll};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use actix::fut::ActorFuture;
 use actix::{Actor, AsyncContext, Context, Handler, MessageResult};
+use madang_system::ThreadLoadMeter;
 use tokio::sync::Notify;
 
 use super::backlog::Backlog;
@@ -21,13 +22,13 @@ use super::mailbox::{
     Admit, CloseSession, Deliver, DeliverUser, Handled, LeaseRenewed, LeaveUser, Notice, Reached, SetRooms,
     TransientFrame,
 };
-use super::write_pacing::{TICK, ticks_in};
+use super::write_pacing::{TICK, others_wait};
 use crate::outbound::CoarseTime;
 
 /// Writes to sessions in one turn, before the thread's other tasks run.
 const TURN_WRITES: u32 = 64;
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
-/// How often the deliveries of rooms are reported.
+/// How often the deliveries of rooms are reported, and the thread's load is measured.
 const COUNT_INTERVAL: Duration = Duration::from_millis(100);
 /// Sweeps between two cursors. Whatever a client got after its last cursor is sent again when it resumes.
 const SWEEPS_PER_CURSOR: u32 = 2;
@@ -44,8 +45,7 @@ pub struct Hub {
     pub(super) has_notice_timer: bool,
     /// Whether a timer is set for the next tick.
     pub(super) has_tick_timer: bool,
-    /// Since when no room has had anything to deliver; `None`: one has.
-    pub(super) free_since: Option<Instant>,
+    pub(super) load: ThreadLoadMeter,
     /// Whether a timer is set that reports the deliveries.
     pub(super) has_report_timer: bool,
     pub(super) sweeps: u32,
@@ -95,10 +95,9 @@ impl Hub {
     /// Sets the timer for the next tick if a room waits for one.
     fn tick_later(&mut self, ctx: &mut Context<Self>) {
         if self.machine.borrow().has_held_rooms() && !std::mem::replace(&mut self.has_tick_timer, true) {
-            let due = Instant::now() + TICK;
-            ctx.run_later(TICK, move |hub, ctx| {
+            ctx.run_later(TICK, |hub, ctx| {
                 hub.has_tick_timer = false;
-                hub.machine.borrow_mut().tick(due.elapsed());
+                hub.machine.borrow_mut().tick();
                 hub.start_turns(ctx);
                 hub.tick_later(ctx);
             });
@@ -111,8 +110,9 @@ impl Hub {
             ctx.run_later(COUNT_INTERVAL, |hub, _| {
                 hub.has_report_timer = false;
                 let mut machine = hub.machine.borrow_mut();
-                let others_wait = machine.others_wait();
-                hub.hubs.levels().count(machine.take_demands(), others_wait);
+                let load = hub.load.take();
+                machine.measured(load);
+                hub.hubs.levels().count(machine.take_demands(), others_wait(load));
             });
         }
     }
@@ -173,9 +173,6 @@ impl ActorFuture<Hub> for Pump {
             }
             TurnEnd::Idle => {
                 hub.has_turns = false;
-                if !hub.machine.borrow().has_held_rooms() {
-                    hub.free_since.get_or_insert_with(Instant::now);
-                }
                 Poll::Ready(())
             }
         }
@@ -187,12 +184,7 @@ impl Handler<Deliver> for Hub {
 
     fn handle(&mut self, message: Deliver, ctx: &mut Context<Self>) {
         self.check_leases();
-        let mut machine = self.machine.borrow_mut();
-        if let Some(since) = self.free_since.take() {
-            machine.rest(ticks_in(since.elapsed()));
-        }
-        machine.deliver(message.room, message.logged, message.frame, message.pace);
-        drop(machine);
+        self.machine.borrow_mut().deliver(message.room, message.logged, message.frame, message.pace);
         self.start_turns(ctx);
         self.count_later(ctx);
         self.tick_later(ctx);

@@ -2,7 +2,6 @@
 
 use std::convert::Infallible;
 use std::sync::Arc;
-use std::time::Duration;
 
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 
@@ -11,13 +10,10 @@ use super::machine::{HubMachine, TurnEnd};
 use super::mailbox::{DeliveryPace, Logged};
 use super::options::HubOptions;
 use super::sessions::SessionKey;
-use super::write_pacing::{GATHER_TICKS, HEAD_TICKS};
+use super::write_pacing::{GATHER_TICKS, HEAD_TICKS, load_of};
 use crate::feed_position::{FeedPos, Positions, SessionStart};
 use crate::outbound::{Outbound, frame};
 use crate::shed::{Demand, ShedTable};
-
-/// How late the ticks of a busy thread are.
-const LATE: Duration = Duration::from_millis(10);
 
 pub(super) const ROOM: RoomId = RoomId([1; 16]);
 
@@ -36,7 +32,7 @@ impl Bench {
         let machine = HubMachine::new(options, backlog.clone(), Positions::start(1), ShedTable::default());
         let mut bench = Self { machine, backlog };
         // From now on others wait for the thread.
-        bench.tick(9);
+        (0..4).for_each(|_| bench.machine.measured(load_of(100)));
         bench
     }
 
@@ -75,7 +71,7 @@ impl Bench {
 
     pub(super) fn tick(&mut self, times: u64) {
         for _ in 0..times {
-            self.machine.tick(LATE);
+            self.machine.tick();
             self.work();
         }
     }
@@ -124,7 +120,7 @@ fn gathered_frames_go_with_the_tick_as_one() {
 fn a_thread_that_nobody_waits_for_gathers_for_one_tick() {
     let mut bench = Bench::new();
     let (_, outbound) = bench.session(1);
-    bench.machine.rest(100);
+    (0..20).for_each(|_| bench.machine.measured(load_of(0)));
     bench.event(1, DeliveryPace::Gathered);
     assert_eq!(frames(&outbound), [""; 0]);
     bench.tick(1);
@@ -299,6 +295,28 @@ fn a_room_gets_writes_at_a_rate_and_what_comes_meanwhile_goes_together() {
     assert_eq!((hears("7"), bench.backlog.bytes()), (36, 0));
     bench.tick(1);
     assert!(!bench.machine.has_held_rooms());
+}
+
+#[test]
+fn a_frame_joins_a_run_at_the_next_member_and_reaches_all_in_one_round() {
+    let mut bench = Bench::with(HubOptions { room_writes_per_s: 200, ..HubOptions::default() });
+    let outbounds: Vec<Outbound> = (0..4).map(|number| bench.session(number).1).collect();
+    let heard = || outbounds.iter().map(|outbound| frames(outbound).join(" ")).collect::<Vec<_>>();
+    bench.event(1, DeliveryPace::AtOnce);
+    assert_eq!(heard(), ["1"; 4]);
+    bench.event(2, DeliveryPace::AtOnce);
+    bench.tick(2);
+    bench.event(3, DeliveryPace::AtOnce);
+    bench.tick(2);
+    assert_eq!(heard(), ["2", "2", "2 3", "2 3"]);
+    assert!(bench.machine.is_through(ROOM, 2) && !bench.machine.is_through(ROOM, 3));
+    bench.event(4, DeliveryPace::AtOnce);
+    bench.tick(2);
+    assert_eq!(heard(), ["3 4", "3 4", "", ""]);
+    assert!(bench.machine.is_through(ROOM, 3) && !bench.machine.is_through(ROOM, 4));
+    bench.tick(2);
+    assert_eq!(heard(), ["", "", "4", "4"]);
+    assert_eq!(bench.backlog.bytes(), 0);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use actix::{Addr, AsyncContext, Context};
 use bytes::Bytes;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_supervision::TaskSupervisor;
+use madang_system::ThreadLoadMeter;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -240,7 +241,7 @@ impl Hubs {
             has_turns: false,
             has_notice_timer: false,
             has_tick_timer: false,
-            free_since: None,
+            load: ThreadLoadMeter::start(),
             has_report_timer: false,
             sweeps: 0,
             lease_ends: Some(tokio::time::Instant::now()),

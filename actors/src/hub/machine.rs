@@ -10,10 +10,10 @@ mod membership;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::id::{RoomId, SessionId, UserId};
+use madang_system::ThreadLoad;
 
 pub(super) use self::membership::RoomChanges;
 use super::backlog::Backlog;
@@ -196,15 +196,14 @@ impl HubMachine {
         !self.held.is_empty()
     }
 
-    /// For so many ticks no room had anything to deliver.
-    pub(super) fn rest(&mut self, ticks: u64) {
-        self.rooms.pacing().rest(ticks);
+    /// Takes the thread's load, which the write rate of rooms follows.
+    pub(super) fn measured(&mut self, load: ThreadLoad) {
+        self.rooms.pacing().measured(load);
     }
 
-    /// Counts a tick that came so late, and resumes the rooms that were waiting for it.
-    pub(super) fn tick(&mut self, late: Duration) {
+    /// Counts a tick, and resumes the rooms that were waiting for it.
+    pub(super) fn tick(&mut self) {
         self.ticks += 1;
-        self.rooms.pacing().tick(late);
         let (rooms, work, tick) = (&mut self.rooms, &mut self.work, self.ticks);
         self.held.retain(|index| {
             let next = rooms.tick(*index, tick);
@@ -213,11 +212,6 @@ impl HubMachine {
             }
             next == AfterRun::Held
         });
-    }
-
-    /// Whether others wait for the thread.
-    pub(super) fn others_wait(&mut self) -> bool {
-        self.rooms.pacing().others_wait()
     }
 
     /// Whether there are deliveries to report.
@@ -358,7 +352,7 @@ impl HubMachine {
         if self.work.is_empty() { TurnEnd::Idle } else { TurnEnd::More }
     }
 
-    /// Continues a room's run. Returns the bytes of the run.
+    /// Continues a room's run, at most to the end of a stretch. Returns the bytes of the run.
     fn turn_room(&mut self, index: u32, looks: &mut u32) -> usize {
         let Some(room) = self.rooms.get(index) else { return 0 };
         let Some(feed) = &mut room.feed else { return 0 };
@@ -366,8 +360,7 @@ impl HubMachine {
         let bytes = feed.run_bytes();
         // Long writes count for more.
         let looks_each = LOOKS_PER_WRITE * u32::try_from(bytes / LONG_WRITE_BYTES + 1).unwrap_or(u32::MAX);
-        let rest = room.members.get(feed.next..).unwrap_or_default();
-        for member in rest {
+        for member in feed.stretch(&room.members) {
             if *looks == 0 {
                 self.work.push_back(HubWork::Room(index));
                 return bytes;
@@ -386,8 +379,9 @@ impl HubMachine {
             self.unwritten.push(*member);
             *looks = looks.saturating_sub(looks_each);
         }
-        self.backlog.remove(bytes);
-        match self.rooms.next_run(index) {
+        let (next, delivered_bytes) = self.rooms.end_stretch(index);
+        self.backlog.remove(delivered_bytes);
+        match next {
             AfterRun::Run => self.work.push_back(HubWork::Room(index)),
             AfterRun::Held => self.held.push(index),
             AfterRun::Nothing => {}

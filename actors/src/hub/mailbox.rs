@@ -26,8 +26,7 @@ pub struct Deliver {
 pub enum DeliveryPace {
     /// As soon as possible, together with other waiting frames of the room.
     AtOnce,
-    /// Gathered for a moment, up to a tenth of a second on a busy thread, or until the current run ends, and sent as
-    /// one frame.
+    /// Gathered for a moment, up to a tenth of a second on a busy thread, and sent as one frame.
     Gathered,
     /// The frame replaces the event and all events before it. Sent about once a second, unless a newer one
     /// replaces it.

@@ -1,10 +1,13 @@
 //! The frames of one room that wait to be delivered to the sessions of a thread.
 //!
-//! They go out in *runs*: all frames that wait when the hub comes to the room (up to [`RUN_FRAMES_MAX`] and
-//! [`RUN_BYTES_MAX`]) go to one member after the other, in one piece. A room may be *held* until a tick for
-//! three reasons. It has used up its write rate (`write_pacing`), perhaps in the middle of a run. Its frames
-//! are gathered, to be merged into one. Or it has a *head*, which replaces all events up to it and goes out
-//! when it is due, unless a newer one replaces it.
+//! They go out in *runs*: the hub goes round the room's members and gives each all frames of the run (up to
+//! [`RUN_FRAMES_MAX`] and [`RUN_BYTES_MAX`]) in one piece. A frame joins the run at whichever member is next, and leaves
+//! it after one full round. So a write carries all that its member lacks, and no frame waits for a round to end. The
+//! members between two places where a frame leaves, or the list ends, are a *stretch*.
+//!
+//! A room may be *held* until a tick for three reasons. It has used up its write rate (`write_pacing`), perhaps in the
+//! middle of a run. Its frames are gathered, to be merged into one. Or it has a *head*, which replaces all events up to
+//! it and goes out when it is due, unless a newer one replaces it.
 
 use std::collections::VecDeque;
 
@@ -20,13 +23,18 @@ pub(super) const RUN_BYTES_MAX: usize = 128 * 1024;
 
 /// The waiting frames of one room.
 pub(super) struct RoomFeed {
-    /// The frames that are going to one member after the other now.
+    /// The frames of the run, merged. Empty from the end of a stretch until the next [begins](Self::begin).
     pub(super) run: Vec<OutgoingFrame>,
     /// The index in the room's member list of the next one to get the run.
     pub(super) next: usize,
-    /// The number and bytes of the run's frames before they were merged.
-    made_of: (usize, usize),
-    waiting: VecDeque<OutgoingFrame>,
+    /// The frames that some member lacks, the oldest first.
+    frames: VecDeque<FeedFrame>,
+    /// So many of the first are in the run; the others wait.
+    running: usize,
+    /// So many of the first have passed the end of the member list: only members before their `joined_at` lack them.
+    wrapped: usize,
+    /// The bytes of the run's frames before they were merged.
+    run_bytes: usize,
     head: Option<FeedHead>,
     /// The tick at which the gathered frames are due; `None`: nothing is gathered.
     due: Option<u64>,
@@ -39,15 +47,21 @@ pub(super) struct RoomFeed {
     before_mark: Option<usize>,
 }
 
+struct FeedFrame {
+    frame: OutgoingFrame,
+    /// The index of the first member who got it; 0 while it waits.
+    joined_at: usize,
+}
+
 struct FeedHead {
     frame: OutgoingFrame,
     due: u64,
 }
 
-/// What follows a run.
+/// What follows a stretch or a tick.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum AfterRun {
-    /// Another run, which has begun.
+    /// The run goes on, or another begins.
     Run,
     /// The room waits for a tick.
     Held,
@@ -61,8 +75,10 @@ impl RoomFeed {
         Self {
             run: Vec::new(),
             next: 0,
-            made_of: (0, 0),
-            waiting: VecDeque::new(),
+            frames: VecDeque::new(),
+            running: 0,
+            wrapped: 0,
+            run_bytes: 0,
             head: None,
             due: None,
             goes: false,
@@ -84,7 +100,7 @@ impl RoomFeed {
             && let Some(head) = self.head.take_if(|head| head.due == 0)
         {
             // The mark counts this head: no frame may overtake it, or the mark would be passed without it.
-            self.waiting.push_back(head.frame);
+            self.queue(head.frame);
         }
         // A frame that is not logged replaces no head.
         let superfluous = if frame.at.is_some() { self.head.take() } else { None };
@@ -98,7 +114,7 @@ impl RoomFeed {
                     self.due.get_or_insert(gathered_until);
                 }
                 self.writes = self.writes.under(writes);
-                self.waiting.push_back(frame);
+                self.queue(frame);
             }
         }
         superfluous.map_or(0, |head| head.frame.bytes.len())
@@ -106,72 +122,110 @@ impl RoomFeed {
 
     /// Whether a run can begin now.
     pub(super) fn goes(&self) -> bool {
-        self.goes && self.run.is_empty() && self.writes.any()
+        self.goes && self.running == 0 && self.writes.any()
     }
 
-    /// Takes one write from the room's allowance. A room with a full run of waiting frames may always write,
+    /// Takes one write from the room's allowance. A room with more frames than fit into a run may always write,
     /// so that it does not fall further behind.
     pub(super) fn may_write(&mut self) -> bool {
-        self.writes.take() || self.waiting.len() >= RUN_FRAMES_MAX
+        self.writes.take() || self.frames.len() > RUN_FRAMES_MAX
     }
 
-    /// Whether a run is in progress.
-    pub(super) fn is_running(&self) -> bool {
-        !self.run.is_empty()
-    }
-
-    /// Handles a tick for a room that is held: continues its run, or starts one with the gathered frames or
-    /// the head that are due.
-    pub(super) fn tick(&mut self, tick: u64, pacing: WritePacing) -> AfterRun {
+    /// Handles a tick for a room that is held: the gathered frames or the head may be due.
+    pub(super) fn tick(&mut self, tick: u64, pacing: WritePacing) {
         self.writes.tick(pacing);
-        if self.is_running() {
-            return AfterRun::Run;
+        if let Some(head) = self.head.take_if(|head| head.due <= tick) {
+            self.queue(head.frame);
+            self.goes = true;
         }
-        let head = self.head.take_if(|head| head.due <= tick);
-        let is_due = head.is_some() || self.due.is_some_and(|due| due <= tick);
-        self.waiting.extend(head.map(|head| head.frame));
-        self.goes |= is_due && !self.waiting.is_empty();
-        self.next_run()
+        self.goes |= self.due.is_some_and(|due| due <= tick);
     }
 
-    /// Begins the first run, unless one is in progress. This happens at the hub's turn, not with the first
+    /// What the room does next.
+    pub(super) fn after(&self) -> AfterRun {
+        if self.running > 0 || self.goes() {
+            AfterRun::Run
+        } else if self.on_its_way() > 0 || !self.writes.is_negligible() {
+            AfterRun::Held
+        } else {
+            AfterRun::Nothing
+        }
+    }
+
+    /// Lets the waiting frames join the run, if they may go and fit. This happens at the hub's turn, not with the first
     /// frame, so that frames that come before the turn go out with it.
     pub(super) fn begin(&mut self) {
-        if !self.is_running() {
-            self.next_run();
+        while self.goes
+            && self.running < RUN_FRAMES_MAX
+            && self.run_bytes < RUN_BYTES_MAX
+            && let Some(waiting) = self.frames.get_mut(self.running)
+        {
+            waiting.joined_at = self.next;
+            self.run_bytes += waiting.frame.bytes.len();
+            self.running += 1;
+            self.run.clear();
+        }
+        if self.running == self.frames.len() {
+            (self.goes, self.due) = (false, None);
+        }
+        if self.run.is_empty() {
+            let run = self.frames.iter().take(self.running).map(|each| each.frame.clone()).collect();
+            self.run =
+                if self.together { OutgoingFrame::together(run) } else { OutgoingFrame::in_one_piece(run) };
         }
     }
 
-    /// Ends a run, and begins the next if frames wait.
-    pub(super) fn next_run(&mut self) -> AfterRun {
-        (self.run, self.next, self.made_of) = (Vec::new(), 0, (0, 0));
-        if self.waiting.is_empty() {
-            self.goes = false;
-            let stays = self.head.is_some() || !self.writes.is_negligible();
-            return if stays { AfterRun::Held } else { AfterRun::Nothing };
+    /// The members who are left of this stretch.
+    pub(super) fn stretch<'a>(&self, members: &'a [u32]) -> &'a [u32] {
+        let oldest = self.frames.front().filter(|_| self.wrapped > 0);
+        members.get(self.next..oldest.map_or(members.len(), |oldest| oldest.joined_at)).unwrap_or_default()
+    }
+
+    /// Ends a stretch: the frames that all members have now leave the run. Returns their bytes.
+    pub(super) fn end_stretch(&mut self) -> usize {
+        if self.wrapped == 0 {
+            (self.next, self.wrapped) = (0, self.running);
         }
-        if !self.goes() {
-            return AfterRun::Held;
+        let through = self.frames.iter().take(self.wrapped).take_while(|each| each.joined_at <= self.next);
+        let count = through.count();
+        let bytes: usize = self.frames.drain(..count).map(|each| each.frame.bytes.len()).sum();
+        self.running -= count;
+        self.wrapped -= count;
+        self.run_bytes -= bytes;
+        self.before_mark = self.before_mark.map(|before| before.saturating_sub(count));
+        self.run.clear();
+        if self.running == 0 {
+            self.next = 0;
         }
-        self.begin_run();
-        AfterRun::Run
+        bytes
+    }
+
+    /// The member list is about to change between two rounds; `moved` gives the new index for an old one.
+    pub(super) fn renumber(&mut self, moved: impl Fn(usize) -> usize) {
+        self.frames.iter_mut().take(self.wrapped).for_each(|each| each.joined_at = moved(each.joined_at));
     }
 
     /// The bytes of this run before its frames were merged.
     pub(super) fn run_bytes(&self) -> usize {
-        self.made_of.1
+        self.run_bytes
     }
 
-    /// All frames that a member still lacks, except a head. `reached`: the current run has already reached
-    /// the member.
-    pub(super) fn due(&self, reached: bool) -> Vec<OutgoingFrame> {
-        let run = if reached { &[] } else { self.run.as_slice() };
-        run.iter().chain(&self.waiting).cloned().collect()
+    /// All frames that the member at this index still lacks, except a head.
+    pub(super) fn due(&self, member_at: usize) -> Vec<OutgoingFrame> {
+        let lacks = |(index, each): &(usize, &FeedFrame)| {
+            let (is_ahead, is_skipped) = (member_at >= self.next, member_at < each.joined_at);
+            if *index < self.wrapped {
+                is_ahead && is_skipped
+            } else {
+                is_ahead || is_skipped || *index >= self.running
+            }
+        };
+        self.frames.iter().enumerate().filter(lacks).map(|(_, each)| each.frame.clone()).collect()
     }
 
     /// How many frames have not yet reached every member.
     pub(super) fn on_its_way(&self) -> usize {
-        self.made_of.0 + self.waiting.len() + usize::from(self.head.is_some())
+        self.frames.len() + usize::from(self.head.is_some())
     }
 
     /// Sets a mark behind the waiting frames. Returns true if there was none and frames are waiting.
@@ -188,31 +242,12 @@ impl RoomFeed {
         is_first
     }
 
-    /// Whether the run that has just ended had the last frame before the mark.
+    /// Whether the last frame before the mark has just left the run.
     pub(super) fn has_passed_mark(&mut self) -> bool {
-        let Some(before) = &mut self.before_mark else { return false };
-        *before = before.saturating_sub(self.made_of.0);
-        let passed = *before == 0;
-        if passed {
-            self.before_mark = None;
-        }
-        passed
+        self.before_mark.take_if(|before| *before == 0).is_some()
     }
 
-    fn begin_run(&mut self) {
-        let mut bytes = 0;
-        let fitting = self.waiting.iter().take(RUN_FRAMES_MAX).take_while(|frame| {
-            let fits = bytes < RUN_BYTES_MAX;
-            bytes += if fits { frame.bytes.len() } else { 0 };
-            fits
-        });
-        let count = fitting.count();
-        let run: Vec<OutgoingFrame> = self.waiting.drain(..count).collect();
-        self.made_of = (count, bytes);
-        if self.waiting.is_empty() {
-            (self.goes, self.due) = (false, None);
-        }
-        self.run =
-            if self.together { OutgoingFrame::together(run) } else { OutgoingFrame::in_one_piece(run) };
+    fn queue(&mut self, frame: OutgoingFrame) {
+        self.frames.push_back(FeedFrame { frame, joined_at: 0 });
     }
 }

@@ -117,7 +117,7 @@ impl HubRooms {
         }
         let (is_first, writes) = (room.feed.is_none(), pacing.writes(room.listeners(), pace));
         let feed = room.feed.get_or_insert_with(|| Box::new(RoomFeed::new(writes)));
-        let superfluous = feed.push(frame, pace, (tick, tick + pacing.gather_ticks(), writes));
+        let superfluous = feed.push(frame, pace, (tick, tick + writes.gather_ticks(pacing), writes));
         let fed = match (is_first || room.held, feed.goes()) {
             (true, true) => {
                 room.held = false;
@@ -142,12 +142,8 @@ impl HubRooms {
         let pacing = self.pacing;
         let Some(room) = self.slots.get_mut(index as usize) else { return AfterRun::Nothing };
         let Some(feed) = &mut room.feed else { return AfterRun::Nothing };
-        if feed.is_running() {
-            room.held = false;
-            return feed.tick(tick, pacing);
-        }
-        let next = feed.tick(tick, pacing);
-        self.comes(index, next)
+        feed.tick(tick, pacing);
+        self.comes(index)
     }
 
     /// The room has used up its write allowance: its run continues with a tick.
@@ -161,7 +157,7 @@ impl HubRooms {
     pub(super) fn due(&self, index: u32, member: u32) -> Vec<OutgoingFrame> {
         let Some(room) = self.slots.get(index as usize) else { return Vec::new() };
         let Some(feed) = &room.feed else { return Vec::new() };
-        feed.due(!room.members.get(feed.next..).unwrap_or_default().contains(&member))
+        room.members.iter().position(|other| *other == member).map(|at| feed.due(at)).unwrap_or_default()
     }
 
     /// Removes a member. Returns the room's id if it was the last one.
@@ -194,23 +190,23 @@ impl HubRooms {
         self.marked
     }
 
-    /// Ends a run, and begins the next if frames wait.
-    pub(super) fn next_run(&mut self, index: u32) -> AfterRun {
-        let Some(room) = self.slots.get_mut(index as usize) else { return AfterRun::Nothing };
-        if let Some(feed) = &mut room.feed
-            && feed.has_passed_mark()
-        {
-            self.marked -= 1;
-        }
-        let next = room.feed.as_mut().map_or(AfterRun::Nothing, |feed| feed.next_run());
-        self.comes(index, next)
+    /// Ends a stretch of a run. Returns what follows, and the bytes of the frames that all members have now.
+    pub(super) fn end_stretch(&mut self, index: u32) -> (AfterRun, usize) {
+        let feed = self.slots.get_mut(index as usize).and_then(|room| room.feed.as_mut());
+        let Some(feed) = feed else { return (AfterRun::Nothing, 0) };
+        let bytes = feed.end_stretch();
+        self.marked -= usize::from(feed.has_passed_mark());
+        (self.comes(index), bytes)
     }
 
-    /// Removes the holes between two runs, and drops the feed if nothing is left.
-    fn comes(&mut self, index: u32, next: AfterRun) -> AfterRun {
-        let Some(room) = self.slots.get_mut(index as usize) else { return next };
+    /// Removes the holes between two rounds, and drops the feed if nothing is left. Returns what follows.
+    fn comes(&mut self, index: u32) -> AfterRun {
+        let Some(room) = self.slots.get_mut(index as usize) else { return AfterRun::Nothing };
+        let Some(feed) = &mut room.feed else { return AfterRun::Nothing };
+        let next = feed.after();
         room.held = next == AfterRun::Held;
-        if room.holes > 0 {
+        if room.holes > 0 && feed.next == 0 {
+            feed.renumber(|at| room.members.iter().take(at).filter(|member| **member != HOLE).count());
             room.members.retain(|member| *member != HOLE);
             room.holes = 0;
         }

@@ -1,13 +1,15 @@
-//! Limits the writes that a thread makes for one room. A run costs one write for each listener, whatever its
-//! size. A room gets an allowance of writes each tick: with many listeners a run takes longer, and everything
-//! that arrives meanwhile goes out with the next one. So a room that suddenly becomes busy leaves time for
-//! others from its first message on, before its load is measured, and its runs are spread evenly.
+//! Limits the writes that a thread makes for one room. A round of a run costs one write for each listener, whatever
+//! its size. A room gets an allowance of writes each tick: with many listeners a round takes longer, and each write
+//! carries more. So a room that suddenly becomes busy leaves time for others from its first message on, before its
+//! load is measured, and its writes are spread evenly.
 //!
-//! The allowance follows the thread. While ticks come on time, nobody waits for it, and a run reaches all listeners
-//! within [`FREE_RUN_TICKS`]. When they come late, others wait, and the room gets less, down to a fixed rate. Pure:
-//! time is counted in the hub's ticks.
+//! The allowance follows the thread's load. While it is low, a round takes [`FREE_RUN_TICKS`]. Above
+//! [`BUSY_PERCENT`] rooms get less, down to a fixed rate. How late a tick comes would say little: timers have steps of a
+//! millisecond, and the room's own writes delay them. Pure: time is counted in the hub's ticks.
 
 use std::time::Duration;
+
+use madang_system::ThreadLoad;
 
 use super::mailbox::DeliveryPace;
 
@@ -18,20 +20,24 @@ const TICKS_PER_S: u64 = 200;
 pub(super) const GATHER_TICKS: u64 = TICKS_PER_S / 10;
 /// A head is due this many ticks after it came, or after the head that it replaces came.
 pub(super) const HEAD_TICKS: u64 = TICKS_PER_S;
-/// The longest run: the cursors of all sessions on the thread wait for frames that are being delivered.
+/// The longest round: the cursors of all sessions on the thread wait for frames that are being delivered.
 const RUN_TICKS_MAX: u64 = TICKS_PER_S;
 /// On a busy thread a room whose frames are gathered gets one write in this many.
 const GATHERED_SHARE: u64 = 4;
-/// A run takes so long on a thread that nobody else needs.
+/// A round takes so long on a thread that has time …
 const FREE_RUN_TICKS: u64 = 10;
-/// A tick that is later says that others wait for the thread …
-const ON_TIME: Duration = Duration::from_micros(1_200);
-/// … and from here on that they wait too long.
-const LATE: Duration = Duration::from_millis(2);
+/// … and so long if the room's frames are gathered: such a room writes without a pause.
+const FREE_GATHERED_RUN_TICKS: u64 = 20;
+/// Rooms get more than the fixed rate only as far as their thread stays below this load.
+const BUSY_PERCENT: u64 = 50;
+/// From this load on others wait for the thread.
+const OVERLOADED_PERCENT: u64 = 85;
 /// The spare time of a thread that nobody waits for.
 const ALL_SPARE: u64 = 256;
-/// What a tick without any delivery adds to it; one on time adds 1.
-const SPARE_PER_FREE_TICK: u64 = 4;
+/// Stands for the fixed rate when the spare time is scaled, so that it can grow from 0.
+const FIXED_SHARE: u64 = 32;
+/// After a low load for so long, all that was before is forgotten.
+const RESTED: Duration = Duration::from_secs(1);
 
 /// The write rate of rooms on one thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,13 +56,20 @@ pub(super) struct Writes {
     most: u64,
     /// What is saved up during a pause.
     saved: u64,
+    listeners: u64,
     per_busy_tick: u64,
     per_free_tick: u64,
 }
 
-/// How many ticks fit into a time.
-pub(super) fn ticks_in(time: Duration) -> u64 {
-    u64::try_from(time.as_millis() / TICK.as_millis()).unwrap_or(u64::MAX)
+/// Whether others wait for a thread with this load: it hardly ever sleeps.
+pub(super) fn others_wait(load: ThreadLoad) -> bool {
+    percent(load) >= OVERLOADED_PERCENT
+}
+
+/// From 1 to 100.
+fn percent(load: ThreadLoad) -> u64 {
+    let percent = load.busy.as_micros() * 100 / load.elapsed.as_micros().max(1);
+    u64::try_from(percent).unwrap_or(u64::MAX).clamp(1, 100)
 }
 
 impl WritePacing {
@@ -65,29 +78,16 @@ impl WritePacing {
         Self { writes_per_tick: u64::from(writes_per_s).div_ceil(TICKS_PER_S), spare: ALL_SPARE }
     }
 
-    /// Takes how late a tick came. Spare time shrinks quickly and grows slowly.
-    pub(super) fn tick(&mut self, late: Duration) {
-        if late >= LATE {
-            self.spare /= 2;
-        } else if late <= ON_TIME {
-            self.spare = (self.spare + 1).min(ALL_SPARE);
-        }
-    }
-
-    /// For so many ticks no room had anything to deliver.
-    pub(super) fn rest(&mut self, ticks: u64) {
-        let free = ticks.saturating_mul(SPARE_PER_FREE_TICK);
-        self.spare = self.spare.saturating_add(free).min(ALL_SPARE);
-    }
-
-    /// Whether others wait for the thread: it can spare less than half of its time.
-    pub(super) fn others_wait(self) -> bool {
-        self.spare < ALL_SPARE / 2
-    }
-
-    /// How many ticks gathered frames wait.
-    pub(super) fn gather_ticks(self) -> u64 {
-        GATHER_TICKS - (GATHER_TICKS - 1) * self.spare / ALL_SPARE
+    /// Takes the thread's load, about ten times a second. The spare time is scaled by how far the load is from
+    /// [`BUSY_PERCENT`], so it settles whatever a write costs and however large rooms are. It grows by a quarter at most.
+    pub(super) fn measured(&mut self, load: ThreadLoad) {
+        let (percent, share) = (percent(load), self.spare + FIXED_SHARE);
+        self.spare = if percent < BUSY_PERCENT && load.elapsed >= RESTED {
+            ALL_SPARE
+        } else {
+            let scaled = (share * BUSY_PERCENT / percent).min(share + share / 4);
+            scaled.saturating_sub(FIXED_SHARE).min(ALL_SPARE)
+        };
     }
 
     /// The allowance of a room with this many listeners. After a pause, a frame that goes at once may reach
@@ -100,9 +100,11 @@ impl WritePacing {
             (writes, DeliveryPace::Gathered) => writes.div_ceil(GATHERED_SHARE),
         };
         let per_busy_tick = per_busy_tick.max(listeners.div_ceil(RUN_TICKS_MAX));
-        let per_free_tick = per_busy_tick.max(listeners.div_ceil(FREE_RUN_TICKS));
+        let free_ticks =
+            if pace == DeliveryPace::Gathered { FREE_GATHERED_RUN_TICKS } else { FREE_RUN_TICKS };
+        let per_free_tick = per_busy_tick.max(listeners.div_ceil(free_ticks));
         let saved = if pace == DeliveryPace::AtOnce { listeners } else { 0 };
-        let mut writes = Writes { left: 0, most: 0, saved, per_busy_tick, per_free_tick };
+        let mut writes = Writes { left: 0, most: 0, saved, listeners, per_busy_tick, per_free_tick };
         writes.most = writes.per_tick(self).max(saved);
         writes.left = writes.most;
         writes
@@ -112,6 +114,12 @@ impl WritePacing {
 impl Writes {
     fn per_tick(self, pacing: WritePacing) -> u64 {
         self.per_busy_tick + (self.per_free_tick - self.per_busy_tick) * pacing.spare / ALL_SPARE
+    }
+
+    /// How many ticks gathered frames wait. Where a round takes as long, it gathers them by itself.
+    pub(super) fn gather_ticks(self, pacing: WritePacing) -> u64 {
+        let ticks = GATHER_TICKS - (GATHER_TICKS - 1) * pacing.spare / ALL_SPARE;
+        if self.listeners >= self.per_tick(pacing).saturating_mul(ticks) { 1 } else { ticks }
     }
 
     /// Switches to the rules of `now`, less the writes that were already taken.
@@ -144,13 +152,19 @@ impl Writes {
     }
 }
 
+/// A tenth of a second with this load.
+#[cfg(test)]
+pub(super) fn load_of(percent: u64) -> ThreadLoad {
+    ThreadLoad { elapsed: Duration::from_millis(100), busy: Duration::from_millis(percent) }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn busy(writes_per_s: u32) -> WritePacing {
         let mut pacing = WritePacing::new(writes_per_s);
-        (0..9).for_each(|_| pacing.tick(LATE));
+        (0..4).for_each(|_| pacing.measured(load_of(100)));
         pacing
     }
 
@@ -194,25 +208,48 @@ mod tests {
     }
 
     #[test]
-    fn a_thread_that_nobody_waits_for_reaches_all_in_a_few_ticks() {
+    fn the_rate_falls_quickly_under_load_and_returns_slowly_or_after_a_rest() {
         let mut pacing = WritePacing::new(20_000);
-        let mut writes = pacing.writes(2_500, DeliveryPace::Gathered);
-        assert_eq!((pacing.gather_ticks(), taken(&mut writes)), (1, 250));
-        let mut per_tick = Vec::new();
-        for _ in 0..9 {
-            pacing.tick(LATE);
-            writes.tick(pacing);
-            per_tick.push(taken(&mut writes));
+        let mut per_tick = |load| {
+            pacing.measured(load);
+            taken(&mut pacing.writes(2_500, DeliveryPace::Gathered))
+        };
+        assert_eq!([0, 50, 100, 100, 100, 100].map(load_of).map(&mut per_tick), [125, 125, 68, 40, 26, 25]);
+        assert_eq!([0, 0, 50].map(load_of).map(&mut per_tick), [28, 32, 32]);
+        assert_eq!(per_tick(ThreadLoad { elapsed: RESTED, busy: RESTED }), 25);
+        assert_eq!(per_tick(ThreadLoad { elapsed: RESTED, busy: RESTED / 10 }), 125);
+    }
+
+    #[test]
+    fn the_load_settles_whatever_a_write_costs_and_others_take() {
+        for (listeners, write_us, others_percent) in
+            [(2_500, 30, 0), (2_500, 10, 35), (20_000, 10, 5), (50_000, 5, 0), (50_000, 2, 30)]
+        {
+            let mut pacing = WritePacing::new(20_000);
+            let loads = [(); 40].map(|()| {
+                let writes = pacing.writes(listeners, DeliveryPace::Gathered).per_tick(pacing) * TICKS_PER_S;
+                let percent = (others_percent + writes * write_us / 10_000).min(100);
+                pacing.measured(load_of(percent));
+                percent
+            });
+            assert!(loads[20..].iter().all(|load| (47..=53).contains(load)), "{listeners}: {loads:?}");
         }
-        assert_eq!(per_tick, [137, 81, 53, 39, 32, 28, 26, 25, 25]);
-        let before = pacing;
-        pacing.tick(Duration::from_micros(1_500));
-        assert_eq!(pacing, before, "neither on time nor late");
-        assert_eq!(busy(20_000).gather_ticks(), GATHER_TICKS);
-        assert!(busy(20_000).others_wait() && !WritePacing::new(20_000).others_wait());
-        (0..4).for_each(|_| pacing.tick(ON_TIME));
-        pacing.rest(63);
-        assert_eq!(pacing, WritePacing::new(20_000));
+    }
+
+    #[test]
+    fn others_wait_only_for_a_thread_that_hardly_sleeps() {
+        assert_eq!([0, 60, 84, 85, 120].map(load_of).map(others_wait), [false, false, false, true, true]);
+    }
+
+    #[test]
+    fn frames_are_gathered_only_where_a_round_is_shorter() {
+        let ticks = |pacing: WritePacing| {
+            [1, 499, 500]
+                .map(|listeners| pacing.writes(listeners, DeliveryPace::Gathered).gather_ticks(pacing))
+        };
+        assert_eq!(ticks(busy(20_000)), [GATHER_TICKS, GATHER_TICKS, 1]);
+        assert_eq!(ticks(busy(0)), [GATHER_TICKS; 3]);
+        assert_eq!(ticks(WritePacing::new(20_000)), [1; 3]);
     }
 
     #[test]

@@ -1,8 +1,6 @@
 //! At any write rate, and with members who come and go in the middle of a run, each listener gets all events
 //! once and in order, and no cursor covers an event that a listener lacks.
 
-use std::time::Duration;
-
 use madang_model::id::ShardId;
 use proptest::prelude::*;
 
@@ -10,6 +8,7 @@ use super::delivery_pace_tests::{Bench, ROOM, frames};
 use super::mailbox::DeliveryPace;
 use super::options::HubOptions;
 use super::sessions::SessionKey;
+use super::write_pacing::load_of;
 use crate::feed_position::FeedPos;
 use crate::outbound::{CoarseTime, Outbound};
 
@@ -20,8 +19,9 @@ const LONG: u64 = 2_000;
 #[derive(Debug, Clone)]
 enum Step {
     Say(DeliveryPace),
-    /// It comes so late.
-    Tick(Duration),
+    Tick,
+    /// The thread was busy for so many percent of its time.
+    Load(u64),
     /// The hub's thread has a turn of this many writes.
     Turn(u32),
     Come,
@@ -34,7 +34,8 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![
         4 => Just(Step::Say(DeliveryPace::AtOnce)),
         4 => Just(Step::Say(DeliveryPace::Gathered)),
-        6 => (0..4_u64).prop_map(|late| Step::Tick(Duration::from_millis(late))),
+        6 => Just(Step::Tick),
+        1 => (0..=100_u64).prop_map(Step::Load),
         4 => (1..4_u32).prop_map(Step::Turn),
         2 => Just(Step::Come),
         1 => any::<prop::sample::Index>().prop_map(Step::Go),
@@ -123,7 +124,8 @@ proptest! {
                     world.last += 1;
                     world.bench.put(&world.last.to_string(), Some(world.last), pace);
                 }
-                Step::Tick(late) => world.bench.machine.tick(late),
+                Step::Tick => world.bench.machine.tick(),
+                Step::Load(percent) => world.bench.machine.measured(load_of(percent)),
                 Step::Turn(writes) => drop(world.bench.machine.turn(writes)),
                 Step::Come => world.come(),
                 Step::Go(which) if !world.listeners.is_empty() => {

@@ -20,7 +20,7 @@ pub fn suspended() -> Duration {
     })
 }
 
-fn read(clock: ClockId) -> Duration {
+pub(crate) fn read(clock: ClockId) -> Duration {
     let Timespec { tv_sec, tv_nsec } = clock_gettime(clock);
     Duration::new(u64::try_from(tv_sec).unwrap_or_default(), u32::try_from(tv_nsec).unwrap_or_default())
 }
