@@ -22,6 +22,8 @@ mod goose_user;
 
 mod run;
 
+mod steered;
+
 mod report;
 
 mod record;
@@ -33,3 +35,4 @@ pub use plan::{Load, Plan, due};
 pub use report::ChatReport;
 pub use run::run;
 pub(crate) use setup::{ChatStage, make_room};
+pub(crate) use steered::run_steered;

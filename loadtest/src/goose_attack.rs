@@ -3,13 +3,16 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{anyhow, bail};
 use goose::config::GooseConfiguration;
 use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, TransactionResult};
+use goose::test_plan::TestPlan;
 use goose::threshold::ThresholdResult;
-use goose::{GooseAttack, GooseError, client::GooseClientBuilder};
+use goose::{GooseAttack, GooseError, GooseScheduler, client::GooseClientBuilder};
+
+use crate::client::ClientError;
 
 /// Whether goose prints its tables at the end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,6 +56,13 @@ impl Sample {
     pub fn good(operation: &'static str, took: Duration) -> Self {
         Self { operation, took, failure: None }
     }
+
+    /// Something that began at `started` and has ended now, with this error or none.
+    pub fn of(operation: &'static str, started: Instant, error: Option<&ClientError>) -> Self {
+        let failure =
+            error.map(|error| (error.refusal().map_or(0, |refusal| refusal.code), error.to_string()));
+        Self { operation, took: started.elapsed(), failure }
+    }
 }
 
 /// Writes a row into goose's report.
@@ -76,12 +86,24 @@ pub fn finish(user: &mut GooseUser) {
 /// The run did not begin.
 pub async fn run(options: &AttackOptions, scenario: Scenario) -> anyhow::Result<Vec<String>> {
     let begun = Arc::new(AtomicBool::new(false));
-    let attack = GooseAttack::initialize_with_config(configuration(options)?)?
+    let scenario = scenario.register_transaction(note_begin(&begun));
+    execute(configuration(options, None)?, scenario, || begun.load(Ordering::Acquire)).await
+}
+
+/// As [`run`], for a caller who knows whether a user has begun.
+pub(crate) async fn execute(
+    configuration: GooseConfiguration,
+    scenario: Scenario,
+    has_begun: impl Fn() -> bool,
+) -> anyhow::Result<Vec<String>> {
+    let attack = GooseAttack::initialize_with_config(configuration)?
         .set_client_builder_without_cookies(GooseClientBuilder::new().without_cookies())?
-        .register_scenario(scenario.register_transaction(note_begin(&begun)));
+        // In turns, all light transactions would come at the beginning.
+        .set_scheduler(GooseScheduler::Random)
+        .register_scenario(scenario);
     match attack.execute().await {
         Ok(_) => Ok(Vec::new()),
-        Err(error) if begun.load(Ordering::Acquire) => Ok(complaints(&error)),
+        Err(error) if has_begun() => Ok(complaints(&error)),
         Err(error) => Err(anyhow!(complaints(&error).join("; ")).context("goose")),
     }
 }
@@ -110,13 +132,21 @@ fn complaints(error: &GooseError) -> Vec<String> {
     }
 }
 
-fn configuration(options: &AttackOptions) -> anyhow::Result<GooseConfiguration> {
-    let mut configuration = GooseConfiguration::parse_args_default::<&str>(&[])?;
+/// With a plan, `users` and `ramp` are not used.
+pub(crate) fn configuration(
+    options: &AttackOptions,
+    plan: Option<&TestPlan>,
+) -> anyhow::Result<GooseConfiguration> {
+    // Goose takes a plan from its command line only.
+    let line = plan.map(|plan| format!("--test-plan={plan}"));
+    let mut configuration = GooseConfiguration::parse_args_default(line.as_slice())?;
     configuration.host = Some(options.url.clone());
-    configuration.users = Some(options.users);
-    configuration.increase_rate = Some(options.ramp.max(1).to_string());
-    // Everybody connects while users are still being added; those rows count too.
-    configuration.no_reset_metrics = true;
+    if plan.is_none() {
+        configuration.users = Some(options.users);
+        configuration.increase_rate = Some(options.ramp.max(1).to_string());
+        // Everybody connects while users are still being added; those rows count too.
+        configuration.no_reset_metrics = true;
+    }
     configuration.no_telnet = true;
     configuration.no_transaction_metrics = true;
     configuration.no_scenario_metrics = true;
@@ -154,9 +184,9 @@ mod tests {
 
     #[test]
     fn reports_that_need_another_site_are_refused() {
-        assert!(configuration(&options("a.html")).is_err());
-        assert!(configuration(&options("a")).is_err());
-        assert_eq!(configuration(&options("a.md")).unwrap().report_file, ["a.md"]);
+        assert!(configuration(&options("a.html"), None).is_err());
+        assert!(configuration(&options("a"), None).is_err());
+        assert_eq!(configuration(&options("a.md"), None).unwrap().report_file, ["a.md"]);
     }
 
     /// A scenario whose users write one row and go.
@@ -192,6 +222,6 @@ mod tests {
 
     #[test]
     fn a_ramp_of_zero_still_starts_users() {
-        assert_eq!(configuration(&options("a.json")).unwrap().increase_rate.as_deref(), Some("1"));
+        assert_eq!(configuration(&options("a.json"), None).unwrap().increase_rate.as_deref(), Some("1"));
     }
 }

@@ -45,4 +45,8 @@ pub mod report;
 pub mod run_outcome;
 pub mod scenario;
 pub mod search;
+pub mod user_socket;
 mod words;
+
+/// For scenarios of one's own: the version that [`user_socket`] fits.
+pub use goose;

@@ -14,4 +14,6 @@ mod report;
 
 mod run;
 
+mod steered;
+
 pub use run::{MixedDayArgs, run};

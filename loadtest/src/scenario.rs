@@ -7,7 +7,13 @@ mod own_thread;
 
 mod timeline;
 
+mod complaints;
+
 mod parts;
+
+mod steering;
+
+mod steered_user;
 
 mod people;
 
@@ -37,7 +43,10 @@ pub(crate) use people::{Crowd, Hall};
 pub(crate) use reader::{Reader, Subscription};
 pub use record::{Better, Chart, ChartLine, Figure, Knob, Mark, Record};
 pub(crate) use record::{figure, knob, shown, times};
+pub(crate) use resource_use::WatchedProcesses;
 pub use run_options::Setting;
 pub(crate) use run_options::{Findings, Played, chart};
 pub(crate) use speakers::Speaker;
-pub(crate) use timeline::Span;
+pub(crate) use steered_user::{Routine, SteeredUser};
+pub(crate) use steering::Steering;
+pub(crate) use timeline::{Board, Span};

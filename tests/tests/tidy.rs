@@ -44,7 +44,7 @@ const HOMES: [(&str, &[&str]); 11] = [
     ("ractor_cluster::", &["cluster/link/src/carrier", "node/src/telemetry/log.rs"]),
     ("actix_web::", &["node/src", "node/tests", "node/benches"]),
     ("actix_web_actors::", &["node/src/edge"]),
-    ("goose::", &["loadtest/src"]),
+    ("goose::", &["loadtest/src", "loadtest/examples", "tests/tests/promises/load_test.rs"]),
     ("turmoil::", &["tests/sim"]),
 ];
 

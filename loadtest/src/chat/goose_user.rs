@@ -8,11 +8,8 @@ use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, Transa
 
 use super::member::ChatMember;
 use super::shared_state::ChatHall;
-use crate::client::{ClientConnection, Pushes};
 use crate::goose_attack::{Sample, finish, record};
 
-/// Pushes that may wait for one user; far more than a user of a chat that keeps up ever has.
-const FEED_MAX: usize = 100_000;
 /// Goose cannot interrupt a transaction, so none lasts longer.
 const SLICE: Duration = Duration::from_secs(1);
 /// While waiting for the last deliveries.
@@ -46,17 +43,15 @@ async fn enter(goose: &mut GooseUser, hall: &ChatHall) -> TransactionResult {
     let user = hall.entered.fetch_add(1, Ordering::Relaxed);
     let Some((role, session, last_seq)) = hall.role(user) else { return Ok(()) };
     let started = Instant::now();
-    let pushes = Pushes::Kept { max: FEED_MAX };
-    let limit = hall.options.command_timeout;
-    let url = hall.options.nodes.home(user);
-    let connected = ClientConnection::connect(url, &session.token, pushes, limit).await;
-    let (member, failure) = match connected {
-        Ok((connection, feed, _)) => (Some(ChatMember::new(role, connection, feed, last_seq)), None),
+    let connected = hall.connect(user, session).await;
+    let sample = Sample::of("connect", started, connected.as_ref().err());
+    let member = match connected {
+        Ok((connection, feed)) => Some(ChatMember::new(role, connection, feed, last_seq)),
         Err(error) => {
             let mut totals = hall.totals.lock().unwrap_or_else(PoisonError::into_inner);
             totals.disconnects += 1;
             totals.failure.get_or_insert_with(|| error.to_string());
-            (None, Some((error.refusal().map_or(0, |refusal| refusal.code), error.to_string())))
+            None
         }
     };
     if member.is_none() {
@@ -65,7 +60,7 @@ async fn enter(goose: &mut GooseUser, hall: &ChatHall) -> TransactionResult {
     let place = GooseMember { user, member: Arc::new(tokio::sync::Mutex::new(member)), told: Arc::default() };
     goose.set_session_data(place);
     hall.ready.fetch_add(1, Ordering::AcqRel);
-    record(goose, &Sample { operation: "connect", took: started.elapsed(), failure }).await
+    record(goose, &sample).await
 }
 
 /// One slice of a user's life.

@@ -98,7 +98,7 @@ pub(super) struct ChatMember {
     ledger: Ledger,
     under_way: UnderWay,
     /// Number of the next message.
-    next: u64,
+    pub(super) next: u64,
     /// No send before this, after a failure.
     not_before: Instant,
     deliveries: u64,
@@ -170,6 +170,42 @@ impl ChatMember {
         }
     }
 
+    /// Hears what has come, sends one message and waits for its answer.
+    ///
+    /// Errors: why the connection ended.
+    pub(super) async fn send_and_wait(&mut self, times: &ChatTimes) -> Result<(), ClientError> {
+        self.hear_what_waits(times)?;
+        if self.not_before > Instant::now() {
+            tokio::time::sleep_until(self.not_before.into()).await;
+        }
+        self.send(Instant::now()).await?;
+        if let Some(answer) = self.under_way.next().await {
+            self.answered(times, answer);
+        }
+        Ok(())
+    }
+
+    /// Hears everything up to this position.
+    ///
+    /// Errors: why the connection ended.
+    pub(super) async fn hear_through(&mut self, times: &ChatTimes, last: u64) -> Result<(), ClientError> {
+        self.hear_what_waits(times)?;
+        while !self.has_heard(last) {
+            match self.feed.next().await {
+                Some((at, push)) => self.hear(times, at, push),
+                None => return Err(ClientError::Disconnected(self.connection.wait_closed().await)),
+            }
+        }
+        Ok(())
+    }
+
+    fn hear_what_waits(&mut self, times: &ChatTimes) -> Result<(), ClientError> {
+        while let Some((at, push)) = self.feed.try_next() {
+            self.hear(times, at, push);
+        }
+        self.connection.closed().map_or(Ok(()), |reason| Err(ClientError::Disconnected(reason)))
+    }
+
     /// When the next message is to be sent, if one may be.
     fn next_send(&self, times: &ChatTimes) -> Option<Instant> {
         let sender = self.role.sender?;
@@ -229,9 +265,7 @@ impl ChatMember {
                 self.totals.failed += 1;
                 self.totals.failure.get_or_insert_with(|| error.to_string());
                 self.not_before = Instant::now() + error.retry_after().unwrap_or(AFTER_FAILURE);
-                let code = error.refusal().map_or(0, |refusal| refusal.code);
-                let failure = Some((code, error.to_string()));
-                self.samples.push(Sample { operation: "send", took: started.elapsed(), failure });
+                self.samples.push(Sample::of("send", started, Some(&error)));
             }
         }
     }

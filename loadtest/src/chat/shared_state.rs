@@ -13,7 +13,10 @@ use super::plan::Load;
 use super::report::ChatReport;
 use super::setup::{ChatStage, RoomStart};
 use super::usage::Usage;
-use crate::client::Session;
+use crate::client::{ClientConnection, ClientError, HttpClient, PushFeed, Pushes, Session};
+
+/// Pushes that may wait for one user; far more than a user of a chat that keeps up ever has.
+const FEED_MAX: usize = 100_000;
 
 /// What all users share.
 pub(super) struct ChatHall {
@@ -35,9 +38,13 @@ pub(super) struct ChatHall {
 }
 
 impl ChatHall {
-    pub(super) fn new(options: ChatOptions, stage: ChatStage) -> Self {
-        let ChatStage { sessions, rooms } = stage;
-        Self {
+    /// Makes the accounts and rooms.
+    pub(super) async fn open(options: ChatOptions) -> anyhow::Result<Arc<Self>> {
+        let http = HttpClient::among(&options.nodes, options.command_timeout)?;
+        eprintln!("run {}: signing {} users up", options.run_id, options.plan.users);
+        let ChatStage { sessions, rooms } =
+            ChatStage::set(&http, &options.run_id, options.plan, options.sign_ups_at_once).await?;
+        Ok(Arc::new(Self {
             last_acked: rooms.iter().map(|room| AtomicU64::new(room.last_seq)).collect(),
             options,
             sessions,
@@ -49,7 +56,19 @@ impl ChatHall {
             silent: AtomicUsize::new(0),
             totals: Mutex::default(),
             used: Mutex::default(),
-        }
+        }))
+    }
+
+    /// Connects a user to its node.
+    pub(super) async fn connect(
+        &self,
+        user: usize,
+        session: &Session,
+    ) -> Result<(ClientConnection, PushFeed), ClientError> {
+        let (url, limit) = (self.options.nodes.home(user), self.options.command_timeout);
+        let (connection, feed, _) =
+            ClientConnection::connect(url, &session.token, Pushes::Kept { max: FEED_MAX }, limit).await?;
+        Ok((connection, feed))
     }
 
     /// Starts the chat when everybody is there, and counts CPU time while it counts.
@@ -65,6 +84,11 @@ impl ChatHall {
         tokio::time::sleep_until(measured_from.into()).await;
         let before = Usage::now(&self.options).await;
         tokio::time::sleep_until(end.into()).await;
+        self.note_usage(before).await;
+    }
+
+    /// Keeps what was used since then, for the report.
+    pub(super) async fn note_usage(&self, before: Usage) {
         let after = Usage::now(&self.options).await;
         *self.used.lock().unwrap_or_else(PoisonError::into_inner) = after.since(before);
     }

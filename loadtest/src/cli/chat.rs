@@ -11,18 +11,18 @@ use crate::chat::{ChatOptions, Load, Plan};
 use crate::local::{LOAD_SETTINGS, LocalCluster};
 use crate::report::{chat_text, write_json};
 use crate::run_outcome::RunOutcome;
-use crate::scenario::Knob;
+use crate::scenario::{Knob, Steering};
 
 #[derive(Debug, Args)]
 pub(super) struct ChatArgs {
     /// Users, each with a connection
-    #[arg(long, default_value_t = 100, value_name = "N")]
+    #[arg(long, default_value_t = 100, value_name = "N", conflicts_with = "test_plan")]
     users: usize,
     /// Members of a room
     #[arg(long, default_value_t = 10, value_name = "M")]
     room_size: usize,
     /// How many of the users send; all unless given
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", conflicts_with_all = Steering::FLAGS)]
     senders: Option<usize>,
     /// Messages per second over all senders, sent on time however slow the answers are
     #[arg(long, default_value_t = 100.0, value_name = "R", conflicts_with = "closed_loop")]
@@ -31,16 +31,16 @@ pub(super) struct ChatArgs {
     #[arg(long)]
     closed_loop: bool,
     /// How many messages of a sender may wait for their acknowledgement in a closed loop
-    #[arg(long, default_value_t = 1, value_name = "N", requires = "closed_loop")]
+    #[arg(long, default_value_t = 1, value_name = "N", requires = "closed_loop", conflicts_with_all = Steering::FLAGS)]
     in_flight: usize,
     /// Bytes of a message
     #[arg(long, default_value_t = 200, value_name = "BYTES")]
     text_bytes: usize,
     /// Seconds before it counts
-    #[arg(long, default_value_t = 2.0, value_name = "S")]
+    #[arg(long, default_value_t = 2.0, value_name = "S", conflicts_with_all = Steering::FLAGS)]
     warm_up: f64,
     /// Seconds it counts
-    #[arg(long, default_value_t = 10.0, value_name = "S")]
+    #[arg(long, default_value_t = 10.0, value_name = "S", conflicts_with_all = Steering::FLAGS)]
     duration: f64,
     /// Seconds to wait for the last deliveries
     #[arg(long, default_value_t = 10.0, value_name = "S")]
@@ -51,6 +51,8 @@ pub(super) struct ChatArgs {
     /// Process id of the server, to count its CPU time; may be given more than once
     #[arg(long, value_name = "PID")]
     server_pid: Vec<u32>,
+    #[command(flatten)]
+    steering: Steering,
     #[command(flatten)]
     common: CommonArgs,
 }
@@ -74,7 +76,7 @@ impl ChatArgs {
         args.server_pid.extend(own.iter().flat_map(LocalCluster::pids));
         let options = ChatOptions {
             nodes: args.common.url.clone(),
-            plan: Plan::new(args.users, args.room_size, args.senders),
+            plan: Plan::new(args.steering.peak().unwrap_or(args.users), args.room_size, args.senders),
             load,
             text_bytes: args.text_bytes,
             warm_up: seconds("warm-up", args.warm_up)?,
@@ -87,7 +89,11 @@ impl ChatArgs {
             command_timeout: Duration::from_millis(args.common.timeout_ms),
             attack: args.common.attack(),
         };
-        let report = chat::run(&options).await?;
+        let report = if args.steering.is_wanted() {
+            chat::run_steered(&options, &args.steering).await?
+        } else {
+            chat::run(&options).await?
+        };
         print!("{}", chat_text(&report));
         if let Some(failure) = &report.failure {
             println!("one of the failures: {failure}");

@@ -1,10 +1,10 @@
 //! The flags of a scenario as they were set, read from the command line itself, for the record of the run.
 
-use clap::{ArgAction, ArgMatches, Args, Command};
+use clap::{Arg, ArgAction, ArgMatches, Args, Command};
 
 use super::common::CommonArgs;
 use crate::client::NodeUrls;
-use crate::scenario::{Knob, knob};
+use crate::scenario::{Knob, Steering, knob};
 
 /// Of what is run, not how: it differs between runs that are to be compared.
 const NOT_KNOBS: [&str; 4] = ["server_pid", "ca", "help", "version"];
@@ -15,9 +15,14 @@ pub(super) fn knobs(cli: &Command, matches: &ArgMatches) -> Vec<Knob> {
     let Some(scenario) = cli.find_subcommand(name) else { return Vec::new() };
     let common = CommonArgs::augment_args(Command::new("common"));
     let is_common = |id: &str| common.get_arguments().any(|arg| arg.get_id() == id);
+    // The default of a flag that goose's steering stands in for says nothing about the run.
+    let is_replaced = |arg: &Arg| {
+        let is_steering = |id: &str| Steering::FLAGS.contains(&id) && matches.contains_id(id);
+        scenario.get_arg_conflicts_with(arg).iter().any(|other| is_steering(other.get_id().as_str()))
+    };
     let own = scenario.get_arguments().filter(|arg| {
         let id = arg.get_id().as_str();
-        !is_common(id) && !NOT_KNOBS.contains(&id)
+        !is_common(id) && !NOT_KNOBS.contains(&id) && !is_replaced(arg)
     });
     // How many there are matters, not where.
     let started = matches.try_get_one::<u32>("own_nodes").ok().flatten().map(|count| knob("nodes", count));
@@ -63,5 +68,12 @@ mod tests {
             names.iter().all(|name| !["url", "server-pid", "senders", "report-json"].contains(name)),
             "{names:?}"
         );
+    }
+
+    #[test]
+    fn defaults_that_a_test_plan_stands_in_for_are_no_knobs() {
+        let told = set(&["chat", "--test-plan", "2,1s;0,1s"]);
+        let has = |name: &str| told.iter().any(|(known, _)| known == name);
+        assert!(has("test-plan") && has("rate") && !has("users") && !has("duration"), "{told:?}");
     }
 }

@@ -56,6 +56,19 @@ impl Mail {
         Ok(feed)
     }
 
+    /// Begins where the rooms' logs end now, as somebody does who comes in later.
+    pub(super) async fn skip_the_past(&mut self) -> Result<(), ClientError> {
+        let current = self.line.borrow().clone();
+        let Some(connection) = current else { return Ok(()) };
+        for hall in &mut self.rooms {
+            let room = connection.room(&hall.room, self.limit).await?;
+            hall.last_seq = room.last_seq;
+            let newest = self.newest.get_mut().unwrap_or_else(PoisonError::into_inner);
+            newest.extend(room.last.map(|message| (room.room, message.seq)));
+        }
+        Ok(())
+    }
+
     /// Listens until `ends` is told and everything up to there was taken.
     pub(super) async fn listen(
         &self,

@@ -88,7 +88,7 @@ impl DayPerson {
         Ok(())
     }
 
-    async fn carry_out(
+    pub(super) async fn carry_out(
         &self,
         deed: DayDeed,
         number: u64,

@@ -1,6 +1,9 @@
 //! What one person does on a day, and when. Pure; randomness is a parameter.
 
+use rand::rngs::StdRng;
 use rand::{Rng, RngExt};
+
+use super::person::{ATTEND, LOOK, REACT, READ, SEND};
 
 /// Where something is said, as a number among the person's rooms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,7 +45,7 @@ const STUMBLES_EVERY: usize = 10;
 pub(super) fn day(user: usize, messages: usize, chance: &mut impl Rng) -> Vec<(f64, DayDeed)> {
     let mut deeds: Vec<(f64, DayDeed)> = Vec::new();
     for _ in 0..messages {
-        let deed = DayDeed::Say { place: talk_place(chance), typed: chance.random_bool(0.3) };
+        let deed = say(chance);
         deeds.push((chance.random(), deed));
     }
     for _ in 0..READS {
@@ -66,6 +69,30 @@ pub(super) fn day(user: usize, messages: usize, chance: &mut impl Rng) -> Vec<(f
     deeds
 }
 
+/// Draws a deed of one kind.
+pub(super) type DrawDeed = fn(&mut StdRng) -> DayDeed;
+
+/// The same day for goose to put in order: each kind of deed with its name, and how often it is done.
+pub(super) fn weighted_deeds(messages: usize) -> Vec<(&'static str, usize, DrawDeed)> {
+    let deeds: [(_, _, DrawDeed); 5] = [
+        (SEND, messages, say),
+        (READ, READS, |chance| DayDeed::Read(place(chance))),
+        (REACT, REACTIONS, |chance| DayDeed::React(place(chance))),
+        (LOOK, LOOKS, |chance| DayDeed::Look(place(chance))),
+        (ATTEND, ATTENTIONS, |chance| DayDeed::Attend { online: chance.random() }),
+    ];
+    deeds.into()
+}
+
+/// Whether the connection is lost after such a deed: too rare for a weight, and as often as on a planned day.
+pub(super) fn stumbles_after(deed: DayDeed, chance: &mut impl Rng) -> bool {
+    matches!(deed, DayDeed::Attend { .. }) && chance.random_range(0..ATTENTIONS * STUMBLES_EVERY) == 0
+}
+
+fn say(chance: &mut impl Rng) -> DayDeed {
+    DayDeed::Say { place: talk_place(chance), typed: chance.random_bool(0.3) }
+}
+
 /// Most is said among few.
 fn talk_place(chance: &mut impl Rng) -> RoomAudience {
     match chance.random_range(0..100) {
@@ -86,7 +113,6 @@ fn place(chance: &mut impl Rng) -> RoomAudience {
 #[cfg(test)]
 mod tests {
     use rand::SeedableRng;
-    use rand::rngs::StdRng;
 
     use super::*;
 

@@ -4,12 +4,15 @@ use std::time::Duration;
 
 use super::incoming::{FILLED, HEAR, LOST, TAKEN};
 use super::person::{AGAIN, LEVEL, OPERATIONS, SEND};
-use super::run::MixedDayArgs;
 use crate::goal::Goal;
 use crate::scenario::{Better, Findings, Played, Span, figure};
 
-pub(super) fn findings(args: &MixedDayArgs, users: usize, played: Played) -> Findings {
-    let (all, end) = (played.all(), played.start + args.day_seconds);
+/// People whom goose let in; who comes again counts again.
+pub(super) const VISITS: &str = "visits";
+
+/// Of a day of that `length`, on which so many `people` were to end level, and to say so many `messages` together.
+pub(super) fn findings(length: Duration, people: u64, messages: Option<u64>, played: Played) -> Findings {
+    let (all, end) = (played.all(), played.start + length);
     let day = Span { from: played.start, to: end };
     let seconds = day.seconds();
     let mut figures = Vec::new();
@@ -29,12 +32,9 @@ pub(super) fn findings(args: &MixedDayArgs, users: usize, played: Played) -> Fin
         let each = cores * seconds * 1e3 / sends;
         figures.push(figure("servers for each message, all else included", each, "ms", Some(Better::Lower)));
     }
-    let unsaid = (users as u64 * u64::from(args.messages)).saturating_sub(played.counted(SEND));
-    let behind = (users as u64).saturating_sub(played.counted(LEVEL));
-    let goals = vec![
-        Goal::none_of("messages not said", unsaid),
-        Goal::none_of("people who do not end level", behind),
-    ];
+    let unsaid = messages.map(|messages| messages.saturating_sub(played.counted(SEND)));
+    let mut goals = Vec::from_iter(unsaid.map(|unsaid| Goal::none_of("messages not said", unsaid)));
+    goals.push(Goal::none_of("people who do not end level", people.saturating_sub(played.counted(LEVEL))));
     let mut charts = vec![
         played.often("What people do", &OPERATIONS),
         played.slowest(&OPERATIONS),
@@ -44,7 +44,7 @@ pub(super) fn findings(args: &MixedDayArgs, users: usize, played: Played) -> Fin
     charts.extend(played.used());
     let marks = vec![
         played.mark(played.start, "morning"),
-        played.mark(played.start + args.day_seconds / 2, "noon"),
+        played.mark(played.start + length / 2, "noon"),
         played.mark(end.max(played.start + Duration::from_millis(1)), "evening"),
     ];
     Findings { figures, charts, marks, goals, wrong: played.wrong }

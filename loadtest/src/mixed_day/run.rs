@@ -13,9 +13,9 @@ use super::incoming::Mail;
 use super::person::{DayPerson, Office};
 use super::report::findings;
 use crate::accounts::patiently;
-use crate::client::{ClientRoomKind, NewRoomOptions, ReconnectingClient};
+use crate::client::{ClientRoomKind, NewRoomOptions, NodeUrls, ReconnectingClient};
 use crate::flag_values::seconds;
-use crate::scenario::{Crowd, Hall, Part, PartReporter, Record, Setting};
+use crate::scenario::{Crowd, Hall, Part, PartReporter, Record, Setting, Steering};
 
 /// How long it may take to find a room or where its log ends.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -24,8 +24,8 @@ const PATIENCE: Duration = Duration::from_secs(60);
 #[derive(Debug, Clone, Args)]
 pub struct MixedDayArgs {
     /// People of the company; an even number
-    #[arg(long, default_value_t = 400, value_name = "N", value_parser = clap::value_parser!(u32).range(4..=10_000))]
-    pub(super) users: u32,
+    #[arg(long, default_value_t = 400, value_name = "N", value_parser = clap::value_parser!(u32).range(4..=10_000), conflicts_with = "test_plan")]
+    users: u32,
     /// Messages of each on that day
     #[arg(long, default_value_t = 100, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub(super) messages: u32,
@@ -44,57 +44,97 @@ pub struct MixedDayArgs {
     /// What chance decides is the same for the same number
     #[arg(long, default_value_t = 1, value_name = "N")]
     seed: u64,
+    #[command(flatten)]
+    pub(super) steering: Steering,
+}
+
+impl MixedDayArgs {
+    pub(super) fn people(&self) -> usize {
+        self.users as usize & !1
+    }
+}
+
+/// People with their accounts and rooms.
+pub(super) struct DayCompany {
+    pub(super) crowd: Crowd,
+    pub(super) office: Arc<Office>,
+    /// How long somebody may take to be level, or to get an answer through lost connections.
+    pub(super) patience: Duration,
+    nodes: NodeUrls,
+    team: usize,
+    teams: Vec<Hall>,
+    pairs: Vec<Hall>,
+    everybody: Hall,
 }
 
 /// Runs it.
 pub async fn run(args: &MixedDayArgs, setting: &Setting) -> anyhow::Result<Record> {
-    let (users, team) = (args.users as usize & !1, args.team as usize);
-    let crowd = setting.gather(users).await?;
-    let groups = (0..users).step_by(team).map(|first| first..(first + team).min(users)).collect();
-    let teams = crowd.halls(&format!("{} team", setting.run_id), groups).await?;
-    let company = crowd.hall(&format!("{} company", setting.run_id), 0..users).await?;
-    let mut pairs = Vec::new();
-    for pair in 0..users / 2 {
-        pairs.push(direct(&crowd, pair * 2).await.context("two people cannot talk")?);
+    if args.steering.is_wanted() {
+        return super::steered::run(args, setting).await;
     }
-    let office = Arc::new(Office {
-        day: args.day_seconds,
-        messages: args.messages as usize,
-        text_bytes: args.text_bytes as usize,
-        epoch: Instant::now(),
-        limit: setting.limit,
-        run_id: setting.run_id.clone(),
-        seed: args.seed,
-        home: AtomicUsize::new(0),
-        ends: watch::channel(None).0,
-    });
+    let users = args.people();
+    let company = DayCompany::found(args, setting, users).await?;
     let mut parts: Vec<Part> = Vec::new();
     for user in 0..users {
-        let session = crowd.session(user)?;
-        let rooms = [teams.get(user / team), pairs.get(user / 2), Some(&company)];
-        let mail = Mail {
-            user,
-            client: ReconnectingClient::of_node(setting.nodes.home(user), &session.token, setting.limit),
-            rooms: rooms.into_iter().flatten().cloned().collect(),
-            line: watch::channel(None).0,
-            newest: Mutex::default(),
-            epoch: office.epoch,
-            limit: setting.limit,
-        };
-        let person = DayPerson { mail, office: Arc::clone(&office) };
+        let person = company.person(user)?;
         parts.push(Box::new(move |tell| Box::pin(async move { person.live(tell).await })));
     }
+    let limit = args.day_seconds + company.patience;
+    let DayCompany { crowd, office, team, teams, pairs, everybody, .. } = company;
     let mut owned: Vec<(usize, Hall)> =
         teams.into_iter().enumerate().map(|(n, hall)| (n * team, hall)).collect();
     owned.extend(pairs.into_iter().enumerate().map(|(n, hall)| (n * 2, hall)));
-    owned.push((0, company));
-    let conducted = Arc::clone(&office);
+    owned.push((0, everybody));
     parts.push(Box::new(move |tell| {
-        Box::pin(async move { conduct(&crowd, owned, users, &conducted, tell).await })
+        Box::pin(async move { conduct(&crowd, owned, users, &office, tell).await })
     }));
-    let limit = args.day_seconds + args.drain + setting.limit;
     let played = setting.play("mixed_day", parts, limit).await?;
-    Ok(setting.record("mixed_day", findings(args, users, played)))
+    let messages = users as u64 * u64::from(args.messages);
+    Ok(setting.record("mixed_day", findings(args.day_seconds, users as u64, Some(messages), played)))
+}
+
+impl DayCompany {
+    /// Signs an even number of people up, and makes their rooms.
+    pub(super) async fn found(args: &MixedDayArgs, setting: &Setting, users: usize) -> anyhow::Result<Self> {
+        let team = args.team as usize;
+        let crowd = setting.gather(users).await?;
+        let groups = (0..users).step_by(team).map(|first| first..(first + team).min(users)).collect();
+        let teams = crowd.halls(&format!("{} team", setting.run_id), groups).await?;
+        let everybody = crowd.hall(&format!("{} company", setting.run_id), 0..users).await?;
+        let mut pairs = Vec::new();
+        for pair in 0..users / 2 {
+            pairs.push(direct(&crowd, pair * 2).await.context("two people cannot talk")?);
+        }
+        let office = Arc::new(Office {
+            day: args.day_seconds,
+            messages: args.messages as usize,
+            text_bytes: args.text_bytes as usize,
+            epoch: Instant::now(),
+            limit: setting.limit,
+            run_id: setting.run_id.clone(),
+            seed: args.seed,
+            home: AtomicUsize::new(0),
+            ends: watch::channel(None).0,
+        });
+        let (patience, nodes) = (args.drain + setting.limit, setting.nodes.clone());
+        Ok(Self { crowd, office, patience, nodes, team, teams, pairs, everybody })
+    }
+
+    /// One of them, not connected yet.
+    pub(super) fn person(&self, user: usize) -> anyhow::Result<DayPerson> {
+        let (session, limit) = (self.crowd.session(user)?, self.office.limit);
+        let rooms = [self.teams.get(user / self.team), self.pairs.get(user / 2), Some(&self.everybody)];
+        let mail = Mail {
+            user,
+            client: ReconnectingClient::of_node(self.nodes.home(user), &session.token, limit),
+            rooms: rooms.into_iter().flatten().cloned().collect(),
+            line: watch::channel(None).0,
+            newest: Mutex::default(),
+            epoch: self.office.epoch,
+            limit,
+        };
+        Ok(DayPerson { mail, office: Arc::clone(&self.office) })
+    }
 }
 
 /// The room of this person and the next.

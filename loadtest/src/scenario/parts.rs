@@ -14,16 +14,17 @@ use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, Transa
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant as Moment;
 
+use super::complaints::Complaints;
 use super::timeline::Board;
 use crate::client::ClientError;
 use crate::goose_attack::{AttackOptions, Sample, finish, record};
 
 /// Rows that may wait for goose; the board has what does not fit here.
 const ROWS_MAX: usize = 256;
+/// The same for a user who takes them only between goose's waits.
+const ROWS_ALONE_MAX: usize = 50_000;
 /// No turn of a goose user lasts longer.
 const TURN: Duration = Duration::from_secs(1);
-/// What went wrong with so many parts is told in words; the others are counted.
-const COMPLAINTS_MAX: usize = 10;
 
 /// What one user does from the beginning to the end.
 pub(crate) type Part = Box<dyn FnOnce(PartReporter) -> BoxFuture<'static, anyhow::Result<()>> + Send>;
@@ -53,6 +54,13 @@ pub(crate) struct PartReporter {
 }
 
 impl PartReporter {
+    /// Of a user who starts together with nobody, and its rows for goose.
+    pub(crate) fn alone(board: &Arc<Board>) -> (Self, mpsc::Receiver<Sample>) {
+        let (rows, told) = mpsc::channel(ROWS_ALONE_MAX);
+        let start = Start { in_place: Arc::default(), at: watch::channel(None).1 };
+        (Self { board: Arc::clone(board), rows, start, in_place: AtomicBool::new(true) }, told)
+    }
+
     /// This part is where it should be; waits until all are.
     pub(crate) async fn in_place(&mut self) -> anyhow::Result<Instant> {
         self.take_place();
@@ -79,9 +87,7 @@ impl PartReporter {
         error: &ClientError,
     ) {
         self.board.count(what, Instant::now(), 1);
-        let code = error.refusal().map_or(0, |refusal| refusal.code);
-        let failure = Some((code, error.to_string()));
-        let _ = self.rows.try_send(Sample { operation, took: due.elapsed(), failure });
+        let _ = self.rows.try_send(Sample::of(operation, due, Some(error)));
     }
 
     /// Something happened so many times, now.
@@ -111,7 +117,7 @@ pub(crate) struct ScenarioCast {
     board: Arc<Board>,
     start: Start,
     at: watch::Sender<Option<Instant>>,
-    complaints: Mutex<(usize, Vec<String>)>,
+    complaints: Complaints,
     /// No part lasts longer than this from the start.
     limit: Duration,
 }
@@ -132,7 +138,7 @@ impl ScenarioCast {
             board: Arc::clone(board),
             start: Start { in_place: Arc::default(), at: started },
             at,
-            complaints: Mutex::default(),
+            complaints: Complaints::default(),
             limit,
         })
     }
@@ -160,14 +166,7 @@ impl ScenarioCast {
         let attack = AttackOptions { users: self.size, ..attack.clone() };
         let played = crate::goose_attack::run(&attack, self.scenario()).await;
         starter.abort();
-        let complaints = played?;
-        let (all, mut words) =
-            std::mem::take(&mut *self.complaints.lock().unwrap_or_else(PoisonError::into_inner));
-        if all > words.len() {
-            words.push(format!("and {} more", all - words.len()));
-        }
-        words.extend(complaints);
-        Ok(words)
+        Ok([self.complaints.take(), played?].concat())
     }
 
     fn scenario(self: &Arc<Self>) -> Scenario {
@@ -194,7 +193,7 @@ impl ScenarioCast {
         tokio::spawn(async move {
             // A part that panicked went wrong like any other.
             if let Err(error) = played.await.unwrap_or_else(|panic| Err(panic.into())) {
-                cast.complain(&error);
+                cast.complaints.add(&error);
             }
         });
         user.set_session_data(Rows(Arc::new(tokio::sync::Mutex::new(told))));
@@ -211,14 +210,6 @@ impl ScenarioCast {
         tokio::select! {
             ended = part => ended,
             () = too_long => anyhow::bail!("not at its end {:?} after the start", self.limit),
-        }
-    }
-
-    fn complain(&self, error: &anyhow::Error) {
-        let mut complaints = self.complaints.lock().unwrap_or_else(PoisonError::into_inner);
-        complaints.0 += 1;
-        if complaints.1.len() < COMPLAINTS_MAX {
-            complaints.1.push(format!("{error:#}"));
         }
     }
 }

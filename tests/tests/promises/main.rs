@@ -16,6 +16,7 @@ mod frozen;
 mod full_disk;
 mod import;
 mod integrity;
+mod load_test;
 mod majority;
 mod network;
 mod notifications;

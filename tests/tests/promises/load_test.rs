@@ -1,0 +1,205 @@
+//! Promise: people who test with goose keep its tools. `chat` and `mixed-day` follow its test plan and its controllers,
+//! its report counts what was done, and the scenario that `docs/loadtest.md` shows works.
+
+use std::fs::{self, File};
+use std::net::SocketAddrV4;
+use std::process::{Child, Command};
+use std::time::Duration;
+
+use madang_loadtest::goose::GooseAttack;
+use madang_loadtest::goose::config::GooseConfiguration;
+use madang_loadtest::local::SCENARIO_SETTINGS;
+use madang_loadtest::meters::counted;
+use madang_test_support::{ask_until, wait_until};
+use madang_tests::address::own_address;
+use madang_tests::node::Node;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+
+#[path = "../../../loadtest/examples/own_scenario.rs"]
+#[allow(dead_code, reason = "its `main` reads the command line")]
+mod own_scenario;
+
+const WITHIN: Duration = Duration::from_secs(120);
+/// Four users, of whom three leave and come again.
+const PLAN: &str = "4,1s;4,1s;1,1s;1,1s;4,1s;4,1s;0,1s";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_chat_follows_a_test_plan_and_goose_counts_every_ack() {
+    let mut run = Run::start(&format!("chat --room-size 4 --test-plan {PLAN}")).await;
+    let (report, goose) = run.ends_with(0).await;
+    assert_eq!(goose["maximum_users"], 4);
+    assert_eq!([done(&goose, "connect"), done(&goose, "leave")], [7, 7]);
+    let acked = report["acked"].as_u64().unwrap();
+    assert_eq!([done(&goose, "send"), rows(&goose, "send")], [acked, acked]);
+    assert_eq!(report["heard"], rows(&goose, "hear"));
+    assert!(rows(&goose, "hear") > acked, "nobody heard the others: {report}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mixed_day_follows_a_test_plan_and_everybody_leaves_level() {
+    let mut run = Run::start(&format!("mixed-day --messages 20 --day-seconds 1 --test-plan {PLAN}")).await;
+    let (_, goose) = run.ends_with(0).await;
+    assert_eq!(goose["maximum_users"], 4);
+    assert_eq!([done(&goose, "connect"), rows(&goose, "level")], [7, 7]);
+    for operation in ["send", "mark read", "react", "history", "set presence", "hear"] {
+        assert!(rows(&goose, operation) > 0, "no {operation}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn controllers_raise_and_lower_the_users_of_a_chat() {
+    let report = steer("chat --rate 40").await;
+    assert_eq!((&report["users"], &report["rooms"]), (&json!(6), &json!(2)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn controllers_raise_and_lower_the_users_of_a_mixed_day() {
+    steer("mixed-day --day-seconds 10").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_steered_chat_whose_node_dies_is_faulty() {
+    let telnet = own_address().http;
+    let mut run = Run::start(&format!("chat --users 2 --telnet {telnet}")).await;
+    run.wait_for_connections(2).await;
+    run.node.take().unwrap().kill();
+    by_telnet(telnet, "shutdown").await;
+    let (report, _) = run.ends_with(1).await;
+    assert_ne!(report["wrong"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_scenario_of_the_manual_runs() {
+    let data = tempfile::tempdir().unwrap();
+    let node = Node::start(data.path(), &SCENARIO_SETTINGS).await;
+    let line = format!("--host {} --users 2 --iterations 3 --no-telnet --quiet", node.url);
+    let configuration = GooseConfiguration::parse_args_default(&line.split(' ').collect::<Vec<_>>()).unwrap();
+    let attack = GooseAttack::initialize_with_config(configuration).unwrap();
+    let metrics = attack.register_scenario(own_scenario::scenario().unwrap()).execute().await.unwrap();
+    let goose = serde_json::to_value(metrics).unwrap();
+    assert_eq!([done(&goose, "talk"), rows(&goose, "send"), rows(&goose, "history")], [6, 6, 6]);
+}
+
+#[test]
+fn the_manual_shows_that_scenario_whole_in_at_most_40_lines() {
+    let example = include_str!("../../../loadtest/examples/own_scenario.rs");
+    let shown = format!("```rust\n{example}```\n");
+    assert!(include_str!("../../../docs/loadtest.md").contains(&shown), "docs/loadtest.md lacks\n{shown}");
+    assert!(example.lines().count() <= 40);
+}
+
+/// Takes a run from 4 users to more than have signed up, down, and up again; the node tells how many there are.
+async fn steer(scenario: &str) -> Value {
+    let address = own_address();
+    let (telnet, websocket) = (address.http, address.peer);
+    let mut run =
+        Run::start(&format!("{scenario} --users 4 --telnet {telnet} --websocket {websocket}")).await;
+    run.wait_for_connections(4).await;
+    assert_eq!(by_telnet(telnet, "users 6").await, "users configured");
+    run.wait_for_connections(6).await;
+    assert_eq!(by_websocket(websocket, "users 1").await["success"], true);
+    run.wait_for_connections(1).await;
+    assert_eq!(by_websocket(websocket, "users 3").await["success"], true);
+    run.wait_for_connections(3).await;
+    by_telnet(telnet, "shutdown").await;
+    let (report, goose) = run.ends_with(0).await;
+    assert_eq!([done(&goose, "connect"), done(&goose, "leave")], [8, 8]);
+    report
+}
+
+/// The program `madang-loadtest` against a node of its own. Dropping it kills both.
+struct Run {
+    program: Child,
+    node: Option<Node>,
+    folder: TempDir,
+}
+
+impl Run {
+    async fn start(line: &str) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let node = Node::start(&folder.path().join("data"), &SCENARIO_SETTINGS).await;
+        let path = std::env::current_exe().unwrap().ancestors().nth(2).unwrap().join("madang-loadtest");
+        let output = File::create(folder.path().join("output")).unwrap();
+        let program = Command::new(path)
+            .args(line.split(' '))
+            .args(["--url", &node.url, "--report-json", "report.json", "--goose-report", "goose.json"])
+            .current_dir(folder.path())
+            .stdout(output.try_clone().unwrap())
+            .stderr(output)
+            .spawn()
+            .expect("madang-loadtest is there: `make test` builds it");
+        Self { program, node: Some(node), folder }
+    }
+
+    async fn wait_for_connections(&self, count: u64) {
+        let url = self.node.as_ref().unwrap().url.as_str();
+        let has = async || counted([url], "madang_connections").await == Some(count);
+        ask_until(&format!("{count} connections"), WITHIN, has).await;
+    }
+
+    /// Its own report, and goose's metrics.
+    async fn ends_with(&mut self, code: i32) -> (Value, Value) {
+        wait_until("the run ends", WITHIN, || self.program.try_wait().unwrap().is_some()).await;
+        assert_eq!(self.program.wait().unwrap().code(), Some(code));
+        let read = |name| serde_json::from_slice::<Value>(&fs::read(self.folder.path().join(name)).unwrap());
+        (read("report.json").unwrap(), read("goose.json").unwrap()["raw_metrics"].take())
+    }
+}
+
+impl Drop for Run {
+    fn drop(&mut self) {
+        let _ = self.program.kill();
+        let _ = self.program.wait();
+        println!("{}", fs::read_to_string(self.folder.path().join("output")).unwrap_or_default());
+    }
+}
+
+/// Requests of this name that succeeded.
+fn rows(goose: &Value, name: &str) -> u64 {
+    goose["requests"][format!("WS {name}")]["success_count"].as_u64().unwrap_or(0)
+}
+
+/// Transactions of this name that succeeded.
+fn done(goose: &Value, name: &str) -> u64 {
+    let mut all = goose["transactions"][0].as_array().unwrap().iter();
+    let found = all.find(|transaction| transaction["transaction_name"]["TransactionOnly"] == name);
+    found.unwrap_or_else(|| panic!("no {name} in {}", goose["transactions"]))["success_count"]
+        .as_u64()
+        .unwrap()
+}
+
+async fn by_telnet(address: SocketAddrV4, command: &str) -> String {
+    let mut stream = TcpStream::connect(address).await.unwrap();
+    read_through(&mut stream, "goose> ").await;
+    stream.write_all(format!("{command}\n").as_bytes()).await.unwrap();
+    read_through(&mut stream, "\n").await.trim().to_owned()
+}
+
+/// One short text frame each way (RFC 6455, 5.2); a mask of zeros changes nothing.
+async fn by_websocket(address: SocketAddrV4, command: &str) -> Value {
+    let mut stream = TcpStream::connect(address).await.unwrap();
+    let upgrade = format!(
+        "GET / HTTP/1.1\r\nHost: {address}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\
+         Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
+    );
+    stream.write_all(upgrade.as_bytes()).await.unwrap();
+    read_through(&mut stream, "\r\n\r\n").await;
+    let request = json!({ "request": command }).to_string();
+    let head = [0x81, 0x80 | u8::try_from(request.len()).unwrap(), 0, 0, 0, 0];
+    stream.write_all(&[&head, request.as_bytes()].concat()).await.unwrap();
+    stream.read_u16().await.unwrap();
+    serde_json::from_str(&read_through(&mut stream, "}").await).unwrap()
+}
+
+/// Empty if the stream ends before: after `shutdown` the program may be gone before it has answered.
+async fn read_through(stream: &mut TcpStream, end: &str) -> String {
+    let mut text = String::new();
+    while !text.ends_with(end) {
+        let Ok(byte) = stream.read_u8().await else { return String::new() };
+        text.push(char::from(byte));
+    }
+    text
+}
