@@ -34,6 +34,10 @@ zstd=$(crate_dir zstd-sys)
 key=$(printf '%s\n' "$(basename "$rocks")" "$(basename "$lz4")" "$(basename "$zstd")" \
   "$(g++ -dumpfullversion)" "$units" "$unused" "${flags[*]}" | sha256sum | cut -c1-16)
 out="${XDG_CACHE_HOME:-$HOME/.cache}/madang/rocksdb-$key"
+# Several builds may ask at once.
+mkdir -p "$out"
+exec 9> "$out/.lock"
+flock 9
 if [ -f "$out/librocksdb.a" ]; then echo "$out"; exit 0; fi
 
 work=$(mktemp -d)
@@ -57,7 +61,6 @@ for unit in "$work"/*.cc; do
 done
 wait
 for unit in "$work"/*.cc; do [ -f "${unit%.cc}.o" ] || { echo "$(basename "$unit") did not compile" >&2; exit 1; }; done
-mkdir -p "$out"
 ar crs "$work/librocksdb.a" "$work"/*.o
 mv "$work/librocksdb.a" "$out/librocksdb.a"
 echo "$out"
