@@ -13,6 +13,8 @@ pub(super) const BATCH_BYTES_MAX: usize = 256 * 1024;
 /// What an envelope counts beside its payload: its header, and its entries in queues and maps. Both sides
 /// must count alike, so it is part of the protocol.
 pub(super) const ENVELOPE_BYTES: usize = 256;
+/// The id of a request whose answer nobody wants. Older releases answer it, and that answer is dropped.
+pub(super) const UNANSWERED: u64 = 0;
 /// The longest reason for a failed request, in characters; longer ones are cut.
 const WHY_CHARS_MAX: usize = 1_024;
 

@@ -151,6 +151,14 @@ impl PeerLinks {
         }
     }
 
+    /// Sends a request whose answer nobody wants; it is handled at most once.
+    ///
+    /// # Errors
+    /// Nothing was sent.
+    pub fn post(&self, node: u64, lane: Lane, service: u8, payload: Bytes) -> Result<(), LinkError> {
+        self.shared.table.session(node, lane)?.post(service, payload)
+    }
+
     /// Sends a message without an answer; it is delivered at most once.
     ///
     /// # Errors

@@ -12,7 +12,7 @@ use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use super::budget::PeerBudget;
-use super::envelope::{Envelope, EnvelopeBatch};
+use super::envelope::{Envelope, EnvelopeBatch, UNANSWERED};
 use super::error::LinkError;
 use super::handshake::{LinkTerms, LinkToken};
 use super::identity::Lane;
@@ -161,6 +161,13 @@ impl LinkSession {
         Ok(PendingRequest { session: Arc::clone(self), id, answer: waiting })
     }
 
+    /// Queues a request whose answer nobody wants.
+    pub(super) fn post(&self, service: u8, payload: Bytes) -> Result<(), LinkError> {
+        self.enqueue(&payload, |state| {
+            state.window.push(Envelope::Request(UNANSWERED, service, payload.clone()))
+        })
+    }
+
     /// Queues a message.
     pub(super) fn tell(&self, service: u8, payload: Bytes) -> Result<(), LinkError> {
         self.enqueue(&payload, |state| state.window.push(Envelope::Tell(service, payload.clone())))
@@ -199,7 +206,7 @@ impl LinkSession {
         let SessionState { window, pending, owed_bytes, beat, .. } = &mut *state;
         // Skips requests that have timed out: no caller waits for their answer.
         let envelopes = window.next(|envelope| match envelope {
-            Envelope::Request(id, ..) => pending.contains_key(id),
+            Envelope::Request(id, ..) => *id == UNANSWERED || pending.contains_key(id),
             _ => true,
         });
         if envelopes.is_empty() && *beat == Beat::Given && *owed_bytes < self.owed_bytes_max() {

@@ -59,6 +59,11 @@ impl PeerTransport for LinkTransport {
         Box::pin(async move { answer.await.map_err(|error| TransportError { node, why: error.to_string() }) })
     }
 
+    fn post(&self, to: ReplicaId, group: GroupId, call: RaftCall, request: Bytes) {
+        // It may be lost.
+        let _ = self.links.post(to.node(), Lane::Raft, number::RAFT, envelope(group, call, to, &request));
+    }
+
     fn pace(&self, bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
         let pace = Arc::clone(&self.pace.read());
         Box::pin(async move {

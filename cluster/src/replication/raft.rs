@@ -35,6 +35,8 @@ mod membership_change;
 #[cfg(test)]
 mod membership_change_tests;
 mod network;
+#[cfg(test)]
+mod network_tests;
 mod restored;
 mod row_cache;
 mod running_transfers;

@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::{LinkSession, RequestOutcome, SessionLife};
 use crate::budget::BudgetShare;
-use crate::envelope::{Envelope, EnvelopeBatch};
+use crate::envelope::{Envelope, EnvelopeBatch, UNANSWERED};
 use crate::error::LinkError;
 use crate::request_handler::RequestHandler;
 
@@ -67,6 +67,9 @@ impl LinkSession {
     }
 
     fn answer(&self, id: u64, outcome: Result<Bytes, String>) {
+        if id == UNANSWERED {
+            return;
+        }
         let envelope = match outcome {
             Ok(payload) if payload.len() > self.payload_bytes_max => Envelope::failed(
                 id,

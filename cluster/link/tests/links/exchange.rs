@@ -52,6 +52,19 @@ async fn requests_and_messages_of_one_lane_arrive_in_the_order_of_calls() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_posted_request_is_handled_and_not_answered() {
+    let (one, two) = pair(calm()).await;
+    one.links.post(2, Lane::Raft, GATED, "posted".into()).unwrap();
+    let asked = one.links.request(2, Lane::Raft, GATED, "asked".into(), SOON);
+    two.door.gate.add_permits(1);
+    assert_eq!(asked.await.unwrap(), "asked");
+    assert_eq!(one.asks(2, Lane::Raft, ECHO, "last").await.unwrap(), "last");
+    assert_eq!(two.door.count(&Heard::Request(1, Lane::Raft, "posted".into())), 1);
+    let meters = one.links.meters().raft;
+    assert_eq!((meters.sent_envelopes, meters.received_envelopes), (3, 2));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_cannot_be_sent_fails_at_once_and_says_so() {
     let (one, _two) = pair(calm()).await;
     let began = Instant::now();

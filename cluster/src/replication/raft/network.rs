@@ -1,20 +1,23 @@
 //! Sends raft requests to other nodes. Requests and answers are bytes here; [`PeerTransport`] delivers them.
 
-use std::future::Future;
+use std::future::{Future, ready};
 use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use futures_util::stream::BoxStream;
+use futures_util::{Stream, StreamExt};
 use madang_model::GroupId;
 use madang_rules::replica_id::ReplicaId;
 use openraft::EmptyNode;
 use openraft::alias::SnapshotOf;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
-use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
+use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use serde::Serialize;
@@ -89,6 +92,9 @@ pub(crate) trait PeerTransport: Send + Sync + 'static {
         timeout: Duration,
     ) -> RaftAnswer;
 
+    /// Sends a request that needs no answer, and may be lost.
+    fn post(&self, to: ReplicaId, group: GroupId, call: RaftCall, request: Bytes);
+
     /// Waits until `bytes` of a snapshot may be sent, so that transfers leave bandwidth for other traffic.
     fn pace(&self, bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>>;
 
@@ -114,6 +120,8 @@ impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
         }
     }
 }
+
+type AppendAnswers<'s> = BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>;
 
 /// A peer of one group.
 pub(super) struct RaftPeer {
@@ -172,6 +180,29 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
         Ok(self.call(RaftCall::Append, &rpc, option.hard_ttl()).await?)
+    }
+
+    /// One request after the other. What only says how far the log is committed needs no answer once the follower has
+    /// taken entries: if it is lost, the next heartbeat says it again. Heartbeats and probes begin streams of their own.
+    fn stream_append<'s, S>(
+        &'s mut self,
+        requests: S,
+        option: RPCOption,
+    ) -> BoxFuture<'s, Result<AppendAnswers<'s>, RPCError<TypeConfig>>>
+    where
+        S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
+    {
+        let (transport, to, group) = (Arc::clone(&self.transport), self.to, self.group);
+        let mut has_taken_entries = false;
+        let answered = requests.filter(move |request| {
+            let is_commit = request.entries.is_empty() && has_taken_entries;
+            has_taken_entries |= !request.entries.is_empty();
+            if is_commit && let Ok(request) = encode(request) {
+                transport.post(to, group, RaftCall::Append, request);
+            }
+            ready(!is_commit)
+        });
+        stream_append_sequential(self, answered, option)
     }
 
     async fn vote(

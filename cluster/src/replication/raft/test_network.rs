@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -37,6 +37,10 @@ pub(super) struct TestNetwork {
     pub(super) cut: Mutex<Option<[u64; 2]>>,
     /// How many requests for a pre-vote were answered.
     pub(super) pre_votes: AtomicUsize,
+    /// How many requests were sent that need no answer.
+    pub(super) posts: AtomicUsize,
+    /// Whether they are lost.
+    pub(super) loses_posts: AtomicBool,
     /// How many snapshot transfers were started. They are small: one part each.
     pub(super) copies: AtomicUsize,
     /// A write lock on this blocks all snapshot transfers.
@@ -65,6 +69,13 @@ impl PeerTransport for Wire {
             wires.pre_votes.fetch_add(usize::from(call == RaftCall::PreVote), Ordering::SeqCst);
             if is_cut() { Err(failed("the answer is lost".to_owned())) } else { Ok(answer) }
         })
+    }
+
+    fn post(&self, to: ReplicaId, group: GroupId, call: RaftCall, request: Bytes) {
+        self.wires.posts.fetch_add(1, Ordering::SeqCst);
+        if !self.wires.loses_posts.load(Ordering::SeqCst) {
+            tokio::spawn(self.call(to, group, call, request, Duration::MAX));
+        }
     }
 
     fn pace(&self, _: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {

@@ -1,0 +1,46 @@
+//! How followers learn that an entry is committed.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use madang_test_support::wait_until;
+
+use super::test_network::{LIMIT, Node, TestNetwork, three, write};
+use crate::options::RaftOptions;
+
+/// Writes until a commit was sent without asking for an answer; a slow follower learns it with the entry instead.
+async fn all_apply_what_is_written(wires: &TestNetwork, [leader, followers @ ..]: &[Node; 3]) {
+    let before = wires.posts.load(Ordering::SeqCst);
+    for _ in 0..100 {
+        write(&leader.group).await;
+        let applied = leader.group.applied().now();
+        let all_have_it = || followers.iter().all(|node| node.group.applied().now() == applied);
+        wait_until("all have applied it", LIMIT, all_have_it).await;
+        if wires.posts.load(Ordering::SeqCst) > before {
+            return;
+        }
+    }
+    panic!("every commit asked for an answer");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn followers_learn_of_a_commit_without_a_heartbeat_and_without_answering() {
+    let wires = Arc::new(TestNetwork::default());
+    let options = RaftOptions {
+        heartbeat_ms: 60_000,
+        election_min_ms: 200_000,
+        election_max_ms: 300_000,
+        ..RaftOptions::default()
+    };
+    let nodes = three(&wires, &options).await;
+    all_apply_what_is_written(&wires, &nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_heartbeat_makes_up_for_a_commit_that_was_lost() {
+    let wires = Arc::new(TestNetwork::default());
+    let options = RaftOptions { election_min_ms: 60_000, election_max_ms: 61_000, ..RaftOptions::default() };
+    let nodes = three(&wires, &options).await;
+    wires.loses_posts.store(true, Ordering::SeqCst);
+    all_apply_what_is_written(&wires, &nodes).await;
+}
