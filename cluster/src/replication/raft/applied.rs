@@ -18,23 +18,30 @@ pub(crate) struct AppliedPosition {
 /// The applied position, updated by the state machine after each write.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AppliedWatch {
-    to: Arc<watch::Sender<AppliedPosition>>,
+    to: Arc<Mutex<AppliedPosition>>,
+    /// The entries whose events are in the feed too.
+    fed: Arc<watch::Sender<u64>>,
     /// Changes far less often than `to`, so tasks that follow leadership do not wake at each write.
     term: Arc<watch::Sender<u64>>,
     changed_at: Arc<Mutex<Option<Instant>>>,
 }
 
 impl AppliedWatch {
-    /// Publishes a new position.
+    /// Publishes a new position: the rows are written.
     pub(super) fn publish(&self, to: AppliedPosition) {
         *self.changed_at.lock() = Some(Instant::now());
-        self.to.send_replace(to);
+        *self.to.lock() = to;
         self.term.send_if_modified(|term| std::mem::replace(term, to.term) != to.term);
+    }
+
+    /// The events up to that position are in the feed. Wakes those who wait for it.
+    pub(super) fn finish(&self) {
+        self.fed.send_replace(self.now().entries);
     }
 
     /// The current position.
     pub(crate) fn now(&self) -> AppliedPosition {
-        *self.to.borrow()
+        *self.to.lock()
     }
 
     /// When something was last applied.
@@ -47,9 +54,26 @@ impl AppliedWatch {
         self.term.subscribe()
     }
 
-    /// Waits until `entries` entries are applied.
+    /// Waits until `entries` entries are applied and their events are in the feed. Session leases rely on both.
     pub(crate) async fn reached(&self, entries: u64) {
         // Fails only if all senders are dropped, and `self` holds one.
-        let _ = self.to.subscribe().wait_for(|to| to.entries >= entries).await;
+        let _ = self.fed.subscribe().wait_for(|fed| *fed >= entries).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt;
+
+    use super::*;
+
+    #[test]
+    fn a_barrier_is_not_passed_between_the_rows_and_their_events() {
+        let applied = AppliedWatch::default();
+        applied.publish(AppliedPosition { entries: 3, term: 1 });
+        assert_eq!(applied.now().entries, 3);
+        assert!(applied.reached(3).now_or_never().is_none());
+        applied.finish();
+        assert!(applied.reached(3).now_or_never().is_some());
     }
 }

@@ -52,6 +52,15 @@ struct PendingWrite {
 impl GroupMachine {
     pub(crate) fn open(
         state: Arc<GroupState>,
+        feed_source: FeedSource,
+        shown: AppliedWatch,
+        fault_switch: FaultSwitch,
+    ) -> Result<Self, StorageError> {
+        Self::load(state, feed_source, shown, fault_switch).inspect(|machine| machine.shown.finish())
+    }
+
+    fn load(
+        state: Arc<GroupState>,
         mut voice: FeedSource,
         shown: AppliedWatch,
         fault_switch: FaultSwitch,
@@ -75,7 +84,7 @@ impl GroupMachine {
         Ok(machine)
     }
 
-    /// Publishes the applied position to waiting readers.
+    /// Publishes the applied position.
     fn show(&self) {
         if let Some(log_id) = &self.applied {
             self.shown.publish(AppliedPosition {
@@ -115,6 +124,7 @@ impl GroupMachine {
         if let Some(shard) = self.state.shard() {
             self.feed_source.publish(shard, events);
         }
+        self.shown.finish();
         Ok(())
     }
 }
@@ -181,12 +191,13 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
         let switched = madang_system::blocking(move || state.switch(generation)).await;
         switched.map_err(io::Error::other)?.map_err(io::Error::other)?;
         let (voice, shown) = (self.feed_source.clone(), self.shown.clone());
-        *self = Self::open(Arc::clone(&self.state), voice, shown, self.fault).map_err(io::Error::other)?;
+        *self = Self::load(Arc::clone(&self.state), voice, shown, self.fault).map_err(io::Error::other)?;
         tracing::info!(shard = ?self.state.shard().map(|shard| shard.0), "a snapshot of another node is installed");
         // Listeners missed all events between the old and the new rows.
         if let Some(shard) = self.state.shard() {
             self.feed_source.publish(shard, vec![ShardEvent::Skipped]);
         }
+        self.shown.finish();
         Ok(())
     }
 
