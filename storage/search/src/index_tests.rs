@@ -244,7 +244,9 @@ fn a_commit_with_little_memory_writes_several_segments_and_keeps_its_edits() {
     let started = Instant::now();
     while !is_merged(&test) {
         assert!(started.elapsed() < Duration::from_secs(20), "the segments are not merged");
-        std::thread::yield_now();
+        // The library gives a merge up if one of its segments has become empty meanwhile. The next commit begins another.
+        test.feed(3, vec![removed(20)]);
+        test.commit();
     }
     test.pass(Duration::from_secs(1));
     assert_eq!((test.find("apple"), test.find("pear")), (vec![1], (2..20).rev().collect()));
