@@ -29,6 +29,8 @@ pub struct ClusterOptions {
     pub text_bytes_max: usize,
     /// The most raft entries of one shard that may wait for agreement at the same time.
     pub entries_in_flight_max: usize,
+    /// How long a command may wait for others on a busy node, in milliseconds; 0: not at all.
+    pub gather_ms: u64,
     /// How long a command may wait for its answer, in milliseconds.
     pub command_timeout_ms: u64,
     /// How long a read may wait to become current before it is served as stale, in milliseconds. During an
@@ -153,6 +155,7 @@ impl Default for ClusterOptions {
             batch_bytes_max: 256 * 1024,
             text_bytes_max: 16 << 10,
             entries_in_flight_max: 2,
+            gather_ms: 10,
             command_timeout_ms: 3_000,
             read_wait_ms: 1_500,
             checkpoint_interval_ms: 60_000,

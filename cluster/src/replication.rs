@@ -3,6 +3,9 @@
 pub(crate) mod batcher;
 pub(crate) mod checkpoint;
 mod early_answer;
+mod gathering;
+#[cfg(test)]
+mod gathering_tests;
 pub(crate) mod group_handle;
 pub(crate) mod groups;
 pub(crate) mod growth;
@@ -12,4 +15,5 @@ pub(crate) mod known_meta;
 pub(crate) mod leader_calls;
 pub(crate) mod metrics;
 pub(crate) mod raft;
+pub(crate) mod turns;
 pub(crate) mod write_sums;

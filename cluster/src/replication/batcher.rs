@@ -1,5 +1,5 @@
 //! Puts many commands into one raft entry. All commands that wait in front of a shard go into its next entry,
-//! up to a limit. So they share the cost of agreement and of the fsync, and no command waits for a timer.
+//! up to a limit. So they share the cost of agreement and of the fsync. A busy node lets them gather first (`turns`).
 //!
 //! Invariant: commands enter the log in the order in which they were submitted.
 
@@ -10,8 +10,9 @@ use madang_rules::fault_switch::FaultSwitch;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use super::early_answer::guess;
+use super::group_handle::GroupResources;
+use super::turns::{TurnTicket, Turns};
 use crate::error::ClusterError;
-use crate::options::ClusterOptions;
 use crate::replication::metrics::CommandCounters;
 use crate::replication::raft::RaftGroup;
 
@@ -25,6 +26,12 @@ pub type OnAnswer = Box<dyn FnOnce(CommandAnswer) + Send>;
 /// A waiting command, and the callback for its answer.
 struct Pending {
     command: Command,
+    waiter: Waiter,
+}
+
+/// Waits for the answer to one command.
+struct Waiter {
+    ticket: TurnTicket,
     then: OnAnswer,
 }
 
@@ -36,6 +43,7 @@ pub(crate) struct Batcher {
     /// A permit for each entry that may be on its way.
     entries: Arc<Semaphore>,
     entries_max: u32,
+    turns: Arc<Turns>,
     counters: Arc<CommandCounters>,
 }
 
@@ -46,7 +54,8 @@ pub(crate) struct BatcherPause {
 
 impl Batcher {
     /// Starts the task that empties the queue.
-    pub(crate) fn start(group: RaftGroup, options: &ClusterOptions, counters: Arc<CommandCounters>) -> Self {
+    pub(crate) fn start(group: RaftGroup, resources: &GroupResources) -> Self {
+        let GroupResources { options, turns, counters, .. } = resources;
         let limit = options.queue_commands_max;
         let entries_in_flight_max = match options.fault_switch {
             // An early answer is computed from the applied rows, so no other entry may be on its way.
@@ -66,10 +75,10 @@ impl Batcher {
         };
         options
             .supervisor()
-            .start_vital("batcher", run(group, waiting, limits, Arc::clone(&counters)))
+            .start_vital("batcher", run(group, waiting, limits, Arc::clone(counters)))
             .detach();
         let entries_max = u32::try_from(entries_in_flight_max).unwrap_or(u32::MAX);
-        Self { queue, limit, entries, entries_max, counters }
+        Self { queue, limit, entries, entries_max, turns: Arc::clone(turns), counters: Arc::clone(counters) }
     }
 
     /// Waits until every entry on its way is applied or has failed, and lets no other begin until the answer is
@@ -82,17 +91,18 @@ impl Batcher {
 
     /// Enqueues a command. If that is impossible, `then` gets the error at once.
     pub(crate) fn submit(&self, command: Command, then: OnAnswer) {
-        let (refused, error) = match self.queue.try_send(Pending { command, then }) {
-            Ok(()) => return self.counters.submitted(),
-            Err(mpsc::error::TrySendError::Full(refused)) => {
-                (refused, ClusterError::Overloaded { limit: self.limit })
+        let error = match self.queue.try_reserve() {
+            Ok(place) => {
+                place.send(Pending { command, waiter: Waiter { ticket: self.turns.enter(), then } });
+                return self.counters.submitted();
             }
-            Err(mpsc::error::TrySendError::Closed(refused)) => {
-                (refused, ClusterError::Unavailable { why: "the shard is stopping".to_owned() })
+            Err(mpsc::error::TrySendError::Full(())) => ClusterError::Overloaded { limit: self.limit },
+            Err(mpsc::error::TrySendError::Closed(())) => {
+                ClusterError::Unavailable { why: "the shard is stopping".to_owned() }
             }
         };
         self.counters.refused(&error);
-        (refused.then)(Err(error));
+        then(Err(error));
     }
 
     /// Enqueues a command and returns the receiver of its answer. If the receiver is dropped, the command is
@@ -119,6 +129,7 @@ async fn run(
     counters: Arc<CommandCounters>,
 ) {
     while let Some(first) = waiting.recv().await {
+        first.waiter.ticket.turn().await;
         // Whoever else is ready comes first, and may bring more commands. On a busy node an entry has more of them then,
         // on an idle one nobody is ready.
         tokio::task::yield_now().await;
@@ -148,20 +159,22 @@ fn fill(
     first: Pending,
     waiting: &mut mpsc::Receiver<Pending>,
     limits: &BatchLimits,
-) -> (Vec<Command>, Vec<OnAnswer>) {
+) -> (Vec<Command>, Vec<Waiter>) {
     let mut bytes = first.command.op.approx_bytes();
-    let (mut commands, mut answers) = (vec![first.command], vec![first.then]);
+    let (mut commands, mut answers) = (vec![first.command], vec![first.waiter]);
     while commands.len() < limits.commands && bytes < limits.bytes {
         let Ok(next) = waiting.try_recv() else { break };
         bytes += next.command.op.approx_bytes();
         commands.push(next.command);
-        answers.push(next.then);
+        answers.push(next.waiter);
     }
     (commands, answers)
 }
 
-fn give(answers: Vec<OnAnswer>, outcomes: Result<Vec<Outcome>, ClusterError>, counters: &CommandCounters) {
-    let give = |then: OnAnswer, answer: CommandAnswer| {
+fn give(answers: Vec<Waiter>, outcomes: Result<Vec<Outcome>, ClusterError>, counters: &CommandCounters) {
+    let give = |Waiter { ticket, then }: Waiter, answer: CommandAnswer| {
+        // First, or the caller's next command would seem to have come beside this one.
+        drop(ticket);
         counters.answered(&answer);
         then(answer);
     };

@@ -20,6 +20,7 @@ use crate::replication::known_leader::{KnownLeader, Leader};
 use crate::replication::leader_calls::LeaderCalls;
 use crate::replication::metrics::CommandCounters;
 use crate::replication::raft::{GroupParts, GroupState, PeerTransport, RaftGroup};
+use crate::replication::turns::Turns;
 
 /// What all groups on this node share.
 pub(crate) struct GroupResources {
@@ -27,6 +28,7 @@ pub(crate) struct GroupResources {
     pub(crate) state: StateStore,
     pub(crate) transport: Arc<dyn PeerTransport>,
     pub(crate) options: ClusterOptions,
+    pub(crate) turns: Arc<Turns>,
     pub(crate) counters: Arc<CommandCounters>,
 }
 
@@ -168,7 +170,7 @@ impl GroupHandle {
             supervisor: resources.options.supervisor().clone(),
         })
         .await?;
-        let batcher = Batcher::start(group.clone(), &resources.options, Arc::clone(&resources.counters));
+        let batcher = Batcher::start(group.clone(), resources);
         let replica = Replica { group, batcher };
         *self.replica.write() = Some(replica.clone());
         self.leader.follow_replica(Some(id));

@@ -36,6 +36,7 @@ use crate::replication::group_handle::{GroupResources, Replica};
 use crate::replication::groups::Groups;
 use crate::replication::identity::{Beginning, Identity};
 use crate::replication::known_meta::KnownMeta;
+use crate::replication::turns::Turns;
 use crate::router::ClusterRouter;
 
 /// How long a seed may take to answer.
@@ -104,6 +105,7 @@ fn assemble(
         log,
         state,
         transport: Arc::clone(&transport) as _,
+        turns: Arc::new(Turns::new(Duration::from_millis(options.gather_ms))),
         options,
         counters: Arc::default(),
     };

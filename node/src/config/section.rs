@@ -355,6 +355,9 @@ section! {
         batch_commands_max: usize = 512, number("commands", 1, 65_536), Restart;
         /// Entries of one shard in flight at the same time.
         entries_in_flight: usize = 2, number("entries", 1, 64), Restart;
+        /// How long a busy node may gather commands, so that they share raft entries, syncs and frames. That saves
+        /// processor time and delays messages by up to so much. A quiet node never waits. 0: off.
+        gather_ms: u64 = 10, number("milliseconds", 0, 100), Restart;
         /// How often a leader sends a heartbeat. Use a multiple of 100 ms, at which the timers of all shards fire.
         heartbeat_ms: u64 = 200, number("milliseconds", 100, 60_000), Restart;
         /// If a leader is silent while its link stays open, a follower starts an election after election_max_ms plus a

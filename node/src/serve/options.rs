@@ -106,6 +106,7 @@ pub(super) fn cluster(config: &Config, secret: Option<&SecretText>) -> Result<Cl
         text_bytes_max: config.limits.text_bytes_max,
         batch_commands_max: raft.batch_commands_max,
         entries_in_flight_max: raft.entries_in_flight,
+        gather_ms: raft.gather_ms,
         checkpoint_interval_ms: raft.checkpoint_ms,
         checkpoint_log_bytes: raft.checkpoint_bytes,
         disk_check: DiskCheckOptions {

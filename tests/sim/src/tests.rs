@@ -11,8 +11,9 @@ use crate::world::SeedRun;
 const KEPT_SEEDS: &str = include_str!("../seeds.txt");
 /// Three nodes, with a suspension, a partition and a restart.
 const REPLAYED_SEED: u64 = 1;
-/// The first seeds to try with a broken promise.
-const CONTROL_SEEDS: std::ops::Range<u64> = 1..6;
+/// The seeds to try with a broken promise, until one finds it. Which do changes with the code: a fault must fall between an
+/// ack and its commit.
+const CONTROL_SEEDS: std::ops::Range<u64> = 1..21;
 
 #[derive(Parser)]
 struct TestArguments {

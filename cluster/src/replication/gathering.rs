@@ -1,0 +1,108 @@
+//! Decides when the commands that were submitted on a node go into the logs of their groups. Pure.
+//!
+//! Most of what a raft entry costs does not depend on its size: syncs, frames and the waking of threads. So a busy node
+//! gathers commands, and all its groups propose them in one turn. The turn begins when the first has waited long enough,
+//! or when no more are expected: clients that each wait for their answer are not kept waiting once they are all back.
+//!
+//! A node gathers only while that pays. A command on a quiet node, or of a single client that waits for each answer,
+//! does not wait.
+
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+/// With so many commands a turn begins at once: more would save little.
+pub(super) const COMMANDS_ENOUGH: usize = 256;
+/// A node gathers from this much credit on. Each command that comes while another is under way adds one.
+const CREDIT_NEEDED: u32 = 32;
+const CREDIT_MAX: u32 = 128;
+/// The credit that it costs if a command has waited alone.
+const IN_VAIN: u32 = 16;
+/// After so long without a command all credit is gone.
+const QUIET: Duration = Duration::from_millis(100);
+
+/// The number of a turn.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Turn(u64);
+
+/// What follows for a submitted command.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum TurnStep {
+    /// It goes at once, alone.
+    AtOnce,
+    /// It waits for this turn.
+    Waits(Turn),
+    /// The turn that others wait for begins, with this command.
+    Begins,
+}
+
+/// The commands of one node.
+#[derive(Debug, Default)]
+pub(super) struct Gathering {
+    wait_max: Duration,
+    next: Turn,
+    /// When the next turn begins at the latest, and how many commands wait for it; `None`: none.
+    waiting: Option<(Instant, usize)>,
+    /// Commands that are submitted and not answered.
+    under_way: usize,
+    /// How many commands a turn waits for.
+    expected: usize,
+    credit: u32,
+    /// When the last command came.
+    last_at: Option<Instant>,
+}
+
+impl Gathering {
+    /// No command waits longer than `wait_max`.
+    pub(super) fn new(wait_max: Duration) -> Self {
+        Self { wait_max, ..Self::default() }
+    }
+
+    /// A command is submitted.
+    pub(super) fn submitted(&mut self, now: Instant) -> TurnStep {
+        if self.last_at.replace(now).is_none_or(|last| now >= last + QUIET) {
+            self.credit = 0;
+        }
+        self.credit = CREDIT_MAX.min(self.credit + u32::from(self.under_way > 0));
+        self.under_way += 1;
+        if self.under_way > self.expected {
+            // There are more senders than were known, perhaps many more.
+            self.expected = 2 * self.under_way;
+        }
+        let (until, before) = self.waiting.unwrap_or((now + self.wait_max, 0));
+        if self.credit >= CREDIT_NEEDED && now < until && before + 1 < self.expected.min(COMMANDS_ENOUGH) {
+            self.waiting = Some((until, before + 1));
+            return TurnStep::Waits(self.next);
+        }
+        self.begin();
+        if before == 0 { TurnStep::AtOnce } else { TurnStep::Begins }
+    }
+
+    /// A command was answered, or given up.
+    pub(super) fn answered(&mut self) {
+        self.under_way = self.under_way.saturating_sub(1);
+    }
+
+    /// When a turn begins at the latest. `None`: it has begun.
+    pub(super) fn begins_at(&self, turn: Turn) -> Option<Instant> {
+        self.waiting.filter(|_| turn == self.next).map(|(until, _)| until)
+    }
+
+    /// That time has come. Returns whether the turn begins by this.
+    pub(super) fn time_is_up(&mut self, turn: Turn) -> bool {
+        let Some((until, commands)) = self.waiting.filter(|_| turn == self.next) else { return false };
+        if commands == 1 {
+            self.credit = self.credit.saturating_sub(IN_VAIN);
+        }
+        // The second half of the time has brought nothing, so these are all senders.
+        if self.last_at.is_some_and(|last| last + self.wait_max / 2 < until) {
+            self.expected = self.under_way;
+        }
+        self.begin();
+        true
+    }
+
+    fn begin(&mut self) {
+        (self.next, self.waiting) = (Turn(self.next.0 + 1), None);
+    }
+}
