@@ -21,7 +21,6 @@ use crate::hub::Hubs;
 use crate::metrics::ActorMeter;
 use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
-use crate::restartable_ref::RestartableRef;
 use crate::room::TailBudget;
 use crate::rooms::RoomActors;
 use crate::session_ends::SessionEnds;
@@ -103,8 +102,7 @@ impl Actors {
         let devices = Devices::new(cluster.clone(), connected_users.clone());
         let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, &audiences, &options);
         let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
-        let shards: Vec<_> = cluster.slots().all().map(|_| Arc::new(RestartableRef::shut())).collect();
-        let rooms = RoomActors::new(&*cluster, shards.iter().cloned(), &options);
+        let rooms = RoomActors::new(cluster.slots(), &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let (budget, board) = (TailBudget::new(options.tails_bytes_max), HotRoomBoard::default());
         let heats = HotRoomReporter::new(cluster.clone(), board.clone(), hubs.levels().clone());
@@ -126,7 +124,7 @@ impl Actors {
         };
         let arguments = SupervisorArguments {
             cluster,
-            shards,
+            rooms: rooms.clone(),
             audiences,
             hubs,
             encoder,

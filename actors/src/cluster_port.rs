@@ -6,8 +6,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::{
-    Cluster, ClusterError, EventPage, Freshness, Leader, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
-    ShardReader,
+    Cluster, ClusterError, EventPage, Freshness, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
+    PeerService, ServiceId, ShardReader,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, PresenceRow, RoomKind, UserRoomRow};
@@ -109,8 +109,12 @@ pub trait ClusterPort: Proposer + PeerNodes {
     /// Supervises the tasks of the whole node.
     fn supervisor(&self) -> &TaskSupervisor;
 
-    /// Maps rooms and users to shards.
-    fn slots(&self) -> SlotMap;
+    /// The map from slots to shards, which splits change.
+    fn known_shards(&self) -> &KnownShards;
+    /// Maps rooms and users to shards now.
+    fn slots(&self) -> SlotMap {
+        self.known_shards().now()
+    }
 
     /// Subscribes to the events that are applied in a shard from now on.
     fn feed(&self, shard: ShardId) -> Result<broadcast::Receiver<FeedBatch>, ClusterError>;
@@ -293,8 +297,8 @@ impl ClusterPort for Cluster {
         Self::supervisor(self)
     }
 
-    fn slots(&self) -> SlotMap {
-        Self::slots(self)
+    fn known_shards(&self) -> &KnownShards {
+        Self::known_shards(self)
     }
 
     fn feed(&self, shard: ShardId) -> Result<broadcast::Receiver<FeedBatch>, ClusterError> {

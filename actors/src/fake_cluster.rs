@@ -9,7 +9,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::{
-    ClusterError, EventPage, Freshness, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
+    ClusterError, EventPage, Freshness, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService,
+    ServiceId,
 };
 use madang_model::id::{Cid, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
@@ -49,7 +50,7 @@ pub(crate) struct FakeCluster {
     links: Mutex<BTreeMap<u64, Weak<Self>>>,
     linked: watch::Sender<BTreeSet<u64>>,
     services: Mutex<HashMap<ServiceId, Arc<dyn PeerService>>>,
-    slots: SlotMap,
+    shards: KnownShards,
     /// Shards whose feed is requested.
     pub(crate) wanted: Mutex<BTreeSet<ShardId>>,
     feeds: Vec<broadcast::Sender<FeedBatch>>,
@@ -101,9 +102,10 @@ impl FakeCluster {
             links: Mutex::default(),
             linked: watch::Sender::default(),
             services: Mutex::default(),
-            slots,
+            shards: KnownShards::new(slots),
             wanted: Mutex::default(),
-            feeds: slots.all().map(|_| broadcast::channel(FEED_BATCHES).0).collect(),
+            // Also for the shards that tests split off.
+            feeds: (0..shards.max(16)).map(|_| broadcast::channel(FEED_BATCHES).0).collect(),
             rooms: Mutex::default(),
             lists: Mutex::default(),
             entered: Mutex::default(),
@@ -150,7 +152,7 @@ impl FakeCluster {
         log.push(event.clone());
         let seq = event.seq;
         // Published under the lock, so that the feed has the order of the log.
-        self.publish(self.slots.of_room(&room), ShardEvent::Room(event));
+        self.publish(self.slots().of_room(&room), ShardEvent::Room(event));
         seq
     }
 
@@ -172,7 +174,7 @@ impl FakeCluster {
             }
             row.clone()
         };
-        self.publish(self.slots.of_user(&user), ShardEvent::Presence { user, row });
+        self.publish(self.slots().of_user(&user), ShardEvent::Presence { user, row });
     }
 
     pub(crate) fn publish(&self, shard: ShardId, event: ShardEvent) {
@@ -366,8 +368,8 @@ impl ClusterPort for FakeCluster {
         &self.supervisor
     }
 
-    fn slots(&self) -> SlotMap {
-        self.slots
+    fn known_shards(&self) -> &KnownShards {
+        &self.shards
     }
 
     fn feed(&self, shard: ShardId) -> Result<broadcast::Receiver<FeedBatch>, ClusterError> {

@@ -6,6 +6,7 @@ mod cursor;
 mod session_cursor;
 
 use madang_model::id::ShardId;
+use madang_rules::slots::SlotMap;
 
 pub use cursor::Cursors;
 pub use session_cursor::SessionStart;
@@ -22,28 +23,67 @@ pub struct FeedPos {
 
 /// A position in the feed of every shard. 0 is the beginning of a feed and also means "not known": a client
 /// that resumes from there misses nothing.
+///
+/// The feed of a shard that is split off goes on from its parent's. So the position of the parent also stands for a shard
+/// that is not among these, and must not go beyond the split before they have [grown](Self::grow).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Positions(Box<[u64]>);
+pub struct Positions {
+    /// The map with which the cluster began.
+    first: SlotMap,
+    by_shard: Vec<u64>,
+}
 
 impl Positions {
-    /// The beginning of the feeds of this many shards.
+    /// The beginning of the feeds of a cluster that began with this many shards.
     pub fn start(shards: u16) -> Self {
-        Self(vec![0; usize::from(shards)].into())
+        Self { first: SlotMap::new(shards), by_shard: vec![0; usize::from(shards)] }
+    }
+
+    /// The beginning of the feeds of all these shards.
+    pub fn start_of(slots: SlotMap) -> Self {
+        let mut positions = Self::start(slots.first_shards());
+        positions.grow(slots.shards());
+        positions
+    }
+
+    /// The number of shards.
+    pub fn count(&self) -> u16 {
+        u16::try_from(self.by_shard.len()).unwrap_or(u16::MAX)
     }
 
     /// All shards.
-    pub fn shards(&self) -> impl Iterator<Item = ShardId> {
-        (0..=u16::MAX).take(self.0.len()).map(ShardId)
+    pub fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
+        (0..self.count()).map(ShardId)
     }
 
     /// The position in a shard's feed.
     pub fn of(&self, shard: ShardId) -> u64 {
-        self.0.get(usize::from(shard.0)).copied().unwrap_or(0)
+        let mut line = std::iter::successors(Some(shard), |shard| self.first.parent(*shard));
+        line.find_map(|shard| self.by_shard.get(usize::from(shard.0))).copied().unwrap_or(0)
     }
 
-    /// Advances in a shard's feed, never backwards. Returns whether that changed anything.
+    /// Has at least so many shards from now on.
+    pub fn grow(&mut self, shards: u16) {
+        for shard in self.count()..shards {
+            self.by_shard.push(self.of(ShardId(shard)));
+        }
+    }
+
+    /// Has exactly so many shards from now on, and covers nothing more than before.
+    pub fn fit(&mut self, shards: u16) {
+        self.grow(shards);
+        while self.count() > shards
+            && let Some(parent) = self.first.parent(ShardId(self.count() - 1))
+            && let Some(of_child) = self.by_shard.pop()
+            && let Some(of_parent) = self.by_shard.get_mut(usize::from(parent.0))
+        {
+            *of_parent = of_child.min(*of_parent);
+        }
+    }
+
+    /// Advances in the feed of one of its shards, never backwards. Returns whether that changed anything.
     pub fn advance(&mut self, shard: ShardId, pos: u64) -> bool {
-        match self.0.get_mut(usize::from(shard.0)) {
+        match self.by_shard.get_mut(usize::from(shard.0)) {
             Some(known) if *known < pos => {
                 *known = pos;
                 true
@@ -59,14 +99,15 @@ impl Positions {
 
     /// Advances to `others` wherever that is ahead.
     pub fn advance_all(&mut self, others: &Self) {
-        for (known, other) in self.0.iter_mut().zip(&others.0) {
-            *known = (*known).max(*other);
+        self.grow(others.count());
+        for shard in self.shards() {
+            self.advance(shard, others.of(shard));
         }
     }
 
     /// Whether it is as far as `other` in every feed.
     pub fn covers(&self, other: &Self) -> bool {
-        self.0.len() == other.0.len() && self.0.iter().zip(&other.0).all(|(here, there)| here >= there)
+        self.count() >= other.count() && self.shards().all(|shard| self.of(shard) >= other.of(shard))
     }
 }
 
@@ -94,5 +135,20 @@ mod tests {
         one.advance_all(&two);
         assert!(one.covers(&two));
         assert!(!one.covers(&Positions::start(3)));
+    }
+
+    #[test]
+    fn a_new_shard_begins_where_its_parent_was_and_goes_back_into_it_by_the_lower_position() {
+        let mut positions = Positions::start(2);
+        positions.advance(ShardId(1), 7);
+        assert_eq!([0, 1, 2, 3, 7].map(|shard| positions.of(ShardId(shard))), [0, 7, 0, 7, 7]);
+        let before = positions.clone();
+        positions.grow(4);
+        positions.advance(ShardId(1), 20);
+        positions.advance(ShardId(3), 9);
+        assert_eq!([1, 3, 5, 7].map(|shard| positions.of(ShardId(shard))), [20, 9, 20, 9]);
+        assert!(positions.covers(&before) && !before.covers(&positions));
+        positions.fit(2);
+        assert_eq!(positions.by_shard, [0, 9]);
     }
 }

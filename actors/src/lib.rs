@@ -61,6 +61,8 @@ mod fake_encoder;
 #[cfg(test)]
 mod routing_tests;
 #[cfg(test)]
+mod split_tests;
+#[cfg(test)]
 mod supervision_tests;
 #[cfg(test)]
 mod test_node;

@@ -4,15 +4,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::{ClusterError, EventPage, LogPage, TRACED};
+use madang_cluster::{ClusterError, EventPage, GrowingTable, KnownShards, Leader, LogPage, TRACED};
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_rules::command::{Outcome, RoomOp};
 use madang_rules::slots::SlotMap;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
+use ractor::ActorRef;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 use tokio::time::Instant;
 use tracing::Instrument;
 
-use crate::cluster_port::{ClusterPort, ShardLog};
+use crate::cluster_port::ShardLog;
 use crate::error::ActorError;
 use crate::options::ActorOptions;
 use crate::reply::{ReplyTo, within};
@@ -62,8 +63,9 @@ async fn client_gone() {
 pub struct RoomActors(Arc<RoomsShared>);
 
 struct RoomsShared {
-    slots: SlotMap,
-    lanes: Vec<ShardLane>,
+    /// The shards that have a lane. A new shard's rooms use that of its parent until its router runs.
+    shards: KnownShards,
+    lanes: GrowingTable<ShardLane>,
     commands_max: usize,
     forwarded_max: usize,
     reads_max: usize,
@@ -73,7 +75,8 @@ struct RoomsShared {
 
 /// The address and limits of one shard.
 struct ShardLane {
-    router: Arc<RestartableRef<ShardMessage>>,
+    router: RestartableRef<ShardMessage>,
+    leader: watch::Receiver<Leader>,
     commands: Arc<Semaphore>,
     /// For commands from other nodes.
     forwarded: Arc<Semaphore>,
@@ -83,30 +86,43 @@ struct ShardLane {
 }
 
 impl RoomActors {
-    pub(crate) fn new(
-        cluster: &dyn ClusterPort,
-        gates: impl IntoIterator<Item = Arc<RestartableRef<ShardMessage>>>,
-        options: &ActorOptions,
-    ) -> Self {
-        let (commands_max, reads_max) = (options.shard_commands_max.max(1), options.shard_reads_max.max(1));
-        let forwarded_max = options.shard_forwarded_max.max(1);
-        let lane = |gate| ShardLane {
-            router: gate,
-            commands: Arc::new(Semaphore::new(commands_max)),
-            forwarded: Arc::new(Semaphore::new(forwarded_max)),
-            reads: Arc::new(Semaphore::new(reads_max)),
-            typing: Arc::new(Semaphore::new(TYPING_MAX)),
-        };
-        let (slots, lanes) = (cluster.slots(), gates.into_iter().map(lane).collect());
+    pub(crate) fn new(slots: SlotMap, options: &ActorOptions) -> Self {
         Self(Arc::new(RoomsShared {
-            slots,
-            lanes,
-            commands_max,
-            forwarded_max,
-            reads_max,
+            shards: KnownShards::new(slots),
+            lanes: GrowingTable::default(),
+            commands_max: options.shard_commands_max.max(1),
+            forwarded_max: options.shard_forwarded_max.max(1),
+            reads_max: options.shard_reads_max.max(1),
             answer_timeout_ms: options.answer_timeout_ms,
             leader_wait_ms: options.leader_wait_ms,
         }))
+    }
+
+    /// Sends the requests of a shard's rooms to this router from now on.
+    pub(crate) fn open_lane(
+        &self,
+        shard: ShardId,
+        router: ActorRef<ShardMessage>,
+        leader: watch::Receiver<Leader>,
+    ) {
+        let permits = |count| Arc::new(Semaphore::new(count));
+        let new = || ShardLane {
+            router: RestartableRef::shut(),
+            leader,
+            commands: permits(self.0.commands_max),
+            forwarded: permits(self.0.forwarded_max),
+            reads: permits(self.0.reads_max),
+            typing: permits(TYPING_MAX),
+        };
+        if let Some(lane) = self.0.lanes.get_or(shard.0, new) {
+            lane.router.open(router);
+            self.0.shards.raise(shard.0.saturating_add(1));
+        }
+    }
+
+    /// A shard's router has ended.
+    pub(crate) fn close_lane(&self, shard: ShardId) {
+        self.lane(shard).iter().for_each(|lane| lane.router.close());
     }
 
     /// Submits a command to a room, on whichever node leads it. Order: accepted commands of one caller to one
@@ -130,7 +146,7 @@ impl RoomActors {
         op: RoomOp,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
-            room,
+            self.shard_of(&room),
             |lane| &lane.commands,
             ("the shard's commands", self.0.commands_max),
             |answer, permit| ShardMessage::Submit {
@@ -194,7 +210,7 @@ impl RoomActors {
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         let limit = self.0.forwarded_max;
         self.enter(
-            room,
+            self.shard_for_peer(&room),
             |lane| &lane.forwarded,
             ("the shard's forwarded commands", limit),
             |answer, permit| ShardMessage::DecideForPeer {
@@ -213,7 +229,7 @@ impl RoomActors {
         typing: Typing,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
-            room,
+            self.shard_of(&room),
             |lane| &lane.typing,
             TYPING,
             |answer, permit| ShardMessage::Typing {
@@ -232,7 +248,7 @@ impl RoomActors {
         typing: Typing,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         self.enter(
-            room,
+            self.shard_of(&room),
             |lane| &lane.typing,
             TYPING,
             |answer, permit| ShardMessage::TypingForPeer {
@@ -245,13 +261,13 @@ impl RoomActors {
     /// Sends a request to its shard's router, if one of the permits that `places` selects is free.
     fn enter(
         &self,
-        room: RoomId,
+        shard: ShardId,
         places: impl Fn(&ShardLane) -> &Arc<Semaphore>,
         (what, limit): (&'static str, usize),
         message: impl FnOnce(ReplyTo<Outcome>, OwnedSemaphorePermit) -> ShardMessage,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         let (answer, receiver) = ReplyTo::new();
-        let Some(lane) = self.lane(self.0.slots.of_room(&room)) else {
+        let Some(lane) = self.lane(shard) else {
             answer.send(Err(no_such_shard()));
             return receiver;
         };
@@ -311,7 +327,7 @@ impl RoomActors {
         room: RoomId,
         wanted: PageRequest,
     ) -> Result<EventPage, ActorError> {
-        let lane = self.lane(self.0.slots.of_room(&room)).ok_or_else(no_such_shard)?;
+        let lane = self.lane(self.shard_of(&room)).ok_or_else(no_such_shard)?;
         let Ok(permit) = lane.reads.clone().try_acquire_owned() else {
             return Err(ActorError::Overloaded { what: "the shard's reads", limit: self.0.reads_max });
         };
@@ -324,7 +340,7 @@ impl RoomActors {
     /// Makes a room's owner panic as a bug would.
     #[cfg(test)]
     pub(crate) fn fail_room(&self, room: RoomId) {
-        let lane = self.lane(self.0.slots.of_room(&room)).unwrap();
+        let lane = self.lane(self.shard_of(&room)).unwrap();
         lane.router.cast(ShardMessage::Route { room, message: RoomMessage::Fail });
     }
 
@@ -334,8 +350,21 @@ impl RoomActors {
         self.lane(shard).unwrap().router.cast(ShardMessage::Fail);
     }
 
+    fn shard_of(&self, room: &RoomId) -> ShardId {
+        self.0.shards.now().of_room(room)
+    }
+
+    /// Another node may have sent a command just before it knew of a split. The old shard still takes it until it has logged
+    /// the split, and refuses it afterwards.
+    fn shard_for_peer(&self, room: &RoomId) -> ShardId {
+        let slots = self.0.shards.now();
+        let shard = slots.of_room(room);
+        let is_unled = || self.lane(shard).is_some_and(|lane| *lane.leader.borrow() == Leader::Unknown);
+        slots.parent(shard).filter(|_| shard.0 + 1 == slots.shards() && is_unled()).unwrap_or(shard)
+    }
+
     fn lane(&self, shard: ShardId) -> Option<&ShardLane> {
-        self.0.lanes.get(usize::from(shard.0))
+        self.0.lanes.get(shard.0)
     }
 }
 

@@ -8,6 +8,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_cluster::{GrowingTable, KnownShards};
 use madang_model::id::{ShardId, UserId};
 use madang_rules::slots::SlotMap;
 use parking_lot::RwLock;
@@ -24,9 +25,10 @@ const SUSPENSION_MIN: Duration = Duration::from_millis(20);
 /// The leases of this node. Clones share them.
 #[derive(Debug, Clone)]
 pub struct SessionLeases {
-    slots: SlotMap,
+    /// The shards that have a lease of their own. It follows the cluster's map by [`Self::split_off`].
+    shards: KnownShards,
     /// By shard: when its lease ends or ended; `None`: there was none yet.
-    ends: Arc<[watch::Sender<Option<Instant>>]>,
+    ends: Arc<GrowingTable<watch::Sender<Option<Instant>>>>,
     waking: Arc<RwLock<LastWaking>>,
 }
 
@@ -62,12 +64,25 @@ impl SessionLeases {
     /// Without any lease yet.
     pub(crate) fn new(slots: SlotMap) -> Self {
         let waking = Arc::new(RwLock::new(LastWaking { at: None, suspended: madang_system::suspended() }));
-        Self { slots, ends: slots.all().map(|_| watch::Sender::default()).collect(), waking }
+        Self { shards: KnownShards::new(slots), ends: Arc::default(), waking }
+    }
+
+    /// The shards that have a lease of their own.
+    pub(crate) fn slots(&self) -> SlotMap {
+        self.shards.now()
+    }
+
+    /// The next shard gets a lease of its own: what is left of its parent's, which was for its users too.
+    pub(crate) fn split_off(&self, parent: ShardId, child: ShardId) {
+        if let (Some(parent), Some(child)) = (self.of(parent), self.of(child)) {
+            child.send_replace(*parent.borrow());
+        }
+        self.shards.raise(child.0.saturating_add(1));
     }
 
     /// When the lease of the user's shard ends or ended; `None`: there was none since the node started.
     pub fn end(&self, user: &UserId) -> Option<Instant> {
-        self.of(self.slots.of_user(user))?.borrow().map(|end| self.real_end(end))
+        self.of(self.slots().of_user(user))?.borrow().map(|end| self.real_end(end))
     }
 
     /// Whether the user's shard has a lease now.
@@ -77,13 +92,20 @@ impl SessionLeases {
 
     /// Waits a while until it has. Returns whether it has.
     pub async fn wait(&self, user: &UserId) -> bool {
-        let Some(mut end) = self.of(self.slots.of_user(user)).map(watch::Sender::subscribe) else {
-            return false;
+        let renewed = async {
+            let mut splits = self.shards.watch();
+            while let Some(mut end) = self.of(self.slots().of_user(user)).map(watch::Sender::subscribe) {
+                if self.holds(user) {
+                    return true;
+                }
+                tokio::select! {
+                    _ = end.changed() => {}
+                    _ = splits.changed() => {}
+                }
+            }
+            false
         };
-        matches!(
-            timeout(RENEWED_WITHIN, end.wait_for(|end| holds(end.map(|end| self.real_end(end))))).await,
-            Ok(Ok(_))
-        )
+        timeout(RENEWED_WITHIN, renewed).await.unwrap_or(false)
     }
 
     /// All sessions of the shard that ended before `as_of` are closed. Returns whether the lease had expired.
@@ -95,13 +117,14 @@ impl SessionLeases {
     /// The shards without a lease at `now`, and when the next lease ends.
     pub(crate) fn expired(&self, now: Instant) -> (ExpiredLeases, Option<Instant>) {
         let (mut expired, mut next) = (Vec::new(), None::<Instant>);
-        for (shard, end) in self.slots.all().zip(self.ends.iter()) {
-            match end.borrow().filter(|end| now < self.real_end(*end)) {
+        let slots = self.slots();
+        for shard in slots.all() {
+            match self.of(shard).and_then(|end| *end.borrow()).filter(|end| now < self.real_end(*end)) {
                 Some(end) => next = Some(next.map_or(end, |next| next.min(end))),
                 None => expired.push(shard),
             }
         }
-        (ExpiredLeases((!expired.is_empty()).then_some((self.slots, expired))), next)
+        (ExpiredLeases((!expired.is_empty()).then_some((slots, expired))), next)
     }
 
     /// When a lease ends that would last until `end` if the machine had not been suspended.
@@ -119,7 +142,7 @@ impl SessionLeases {
     }
 
     fn of(&self, shard: ShardId) -> Option<&watch::Sender<Option<Instant>>> {
-        self.ends.get(usize::from(shard.0))
+        self.ends.get_or(shard.0, watch::Sender::default)
     }
 }
 

@@ -25,7 +25,7 @@ mod peer_requests;
 pub(crate) use peer_requests::RoomsForPeers;
 
 mod actor;
-pub(crate) use actor::{ShardArguments, ShardRouter};
+pub(crate) use actor::ShardRouter;
 
 #[cfg(test)]
 mod command_route_tests;

@@ -39,12 +39,13 @@ use crate::peers::overview::Overview;
 use crate::peers::service::{PeerService, ServiceId};
 use crate::placement::controller::{Shortfalls, Standing};
 use crate::placement::drain::drain;
-use crate::reads::reader::{Freshness, LocalReader, ShardReader};
+use crate::reads::reader::ShardReader;
 use crate::replication::batcher::OnAnswer;
 use crate::replication::checkpoint;
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::identity::Beginning;
 use crate::replication::known_leader::Leader;
+use crate::replication::known_shards::KnownShards;
 use crate::replication::metrics::ClusterMetrics;
 use crate::start;
 
@@ -115,7 +116,12 @@ impl Cluster {
         self.parts.router.clock.keep(|keeper, at| keeper.ahead_ms(at)).map_or(0, i64::unsigned_abs)
     }
 
-    /// Maps rooms and users to shards.
+    /// The map of [`Self::slots`] with its changes, for whoever keeps something for each shard.
+    pub fn known_shards(&self) -> &KnownShards {
+        self.parts.router.groups.known_shards()
+    }
+
+    /// Maps rooms and users to shards. A split changes it before anything that follows the split can be seen on this node.
     pub fn slots(&self) -> SlotMap {
         self.parts.router.groups.slots()
     }
@@ -224,9 +230,9 @@ impl Cluster {
         self.parts.router.submit(shard, op, then);
     }
 
-    /// Sends a command to the shard's leader, on whichever node it is, and waits for the answer. Errors:
-    /// `Unavailable`, `Overloaded` (nothing was done); `Timeout`, `Interrupted`, `Lost` (it may have been
-    /// done).
+    /// Sends a command to the shard's leader, on whichever node it is, and waits for the answer. It follows its room or
+    /// user into a new shard, unless it is a sweep. Errors: `Unavailable`, `Overloaded` (nothing was done); `Timeout`,
+    /// `Interrupted`, `Lost` (it may have been done).
     pub fn propose(&self, shard: ShardId, op: Op) -> BoxFuture<'_, Result<Outcome, ClusterError>> {
         let span = tracing::info_span!(target: TRACED, "propose", %shard);
         self.parts.router.propose(shard, op).instrument(span).boxed()
@@ -244,31 +250,13 @@ impl Cluster {
     /// Reads a shard. The reader shows everything that any node acknowledged before this call. If the shard's
     /// leader cannot be asked, it says that its data may be stale.
     pub fn reader(&self, shard: ShardId) -> BoxFuture<'_, Result<ShardReader, ClusterError>> {
-        self.read(shard).instrument(tracing::info_span!(target: TRACED, "read", %shard)).boxed()
-    }
-
-    async fn read(&self, shard: ShardId) -> Result<ShardReader, ClusterError> {
-        let (handle, reads) = (self.parts.router.groups.shard(shard)?, &self.parts.reads);
-        let elsewhere = reads.elsewhere(handle.id().0)?;
-        if handle.voter().is_none() {
-            return Ok(ShardReader::there(elsewhere));
-        }
-        let (local, freshness) = reads.reader(handle.id().0).await?;
-        Ok(ShardReader::here(local, elsewhere, freshness))
+        self.parts.reads.reader(shard).instrument(tracing::info_span!(target: TRACED, "read", %shard)).boxed()
     }
 
     /// Reads what has been applied to a shard so far, without asking the leader whether there is more: at
     /// least what the shard's feed has shown on this node.
     pub fn reader_now(&self, shard: ShardId) -> Result<ShardReader, ClusterError> {
-        let handle = self.parts.router.groups.shard(shard)?;
-        let elsewhere = self.parts.reads.elsewhere(handle.id().0)?;
-        Ok(match handle.voter() {
-            Some(replica) => {
-                let local = LocalReader::new(Arc::clone(replica.group.state()));
-                ShardReader::here(local, elsewhere, Freshness::Current)
-            }
-            None => ShardReader::there(elsewhere),
-        })
+        self.parts.reads.reader_now(shard)
     }
 
     /// Reads the shard that holds a room, like [`Self::reader`].
@@ -284,7 +272,9 @@ impl Cluster {
     /// Says whether this node needs a shard's feed. Without a voter of the shard on this node, the feed is
     /// silent until it is needed. With one, this changes nothing.
     pub fn want_feed(&self, shard: ShardId, wanted: bool) {
-        self.parts.feeds.want(shard, wanted);
+        if let Ok(handle) = self.parts.router.groups.shard(shard) {
+            handle.feed_wanted.send_if_modified(|before| std::mem::replace(before, wanted) != wanted);
+        }
     }
 
     /// Whether this node holds a replica of a shard.
@@ -309,9 +299,9 @@ impl Cluster {
         Ok(self.parts.router.groups.shard(shard)?.feed_complete_at.subscribe())
     }
 
-    /// Reads on this node have shown nothing that was written after this time, in any shard.
+    /// Reads on this node have shown nothing of the time after this, in any shard.
     pub fn heard_at(&self) -> Option<Instant> {
-        let shards = self.parts.router.groups.all().iter().filter(|group| group.shard().is_some());
+        let shards = self.parts.router.groups.all().filter(|group| group.shard().is_some());
         shards.filter_map(GroupHandle::heard_at).max()
     }
 
@@ -369,7 +359,7 @@ impl Cluster {
     pub fn metrics(&self) -> ClusterMetrics {
         let progress = self.parts.router.groups.replicas().map(|(_, replica)| replica.group.progress());
         let metrics = ClusterMetrics::new(&self.parts.router.groups.resources().counters, progress);
-        let groups = self.parts.router.groups.all().iter();
+        let groups = self.parts.router.groups.all();
         ClusterMetrics {
             groups_without_leader: groups.filter(|group| group.leader_now() == Leader::Unknown).count(),
             nodes: self.parts.router.meta.now().alive().count(),

@@ -56,6 +56,11 @@ pub enum ClusterError {
 }
 
 impl ClusterError {
+    /// A shard was split while it was asked. Nothing was done, and the same succeeds with the new map.
+    pub fn just_split() -> Self {
+        Self::Unavailable { why: "a shard has just been split: try again".to_owned() }
+    }
+
     /// Whether the command may have been carried out nevertheless.
     pub fn may_have_happened(&self) -> bool {
         matches!(self, Self::Timeout { .. } | Self::Interrupted { .. } | Self::Lost { .. })

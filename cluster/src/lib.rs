@@ -68,6 +68,7 @@ pub use reads::reader::{
 pub use replication::batcher::{CommandAnswer, OnAnswer};
 pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;
+pub use replication::known_shards::{GrowingTable, KnownShards};
 pub use replication::metrics::ClusterMetrics;
 pub use start::recovery::{RecoveredShard, Recovery};
 pub use start::restore::Restore;

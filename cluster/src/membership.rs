@@ -10,4 +10,5 @@ pub(crate) mod known_peers;
 pub(crate) mod leader_news;
 pub(crate) mod members;
 pub(crate) mod meta_follower;
+mod new_shards;
 pub(crate) mod old_copy;

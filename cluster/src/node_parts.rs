@@ -20,7 +20,7 @@ pub(crate) struct NodeParts {
     pub(crate) beginning: Beginning,
     pub(crate) router: Arc<ClusterRouter>,
     pub(crate) membership: Arc<Membership>,
-    pub(crate) reads: CurrentReads,
+    pub(crate) reads: Arc<CurrentReads>,
     pub(crate) feeds: RemoteFeeds,
     pub(crate) loads: ClientLoads,
     pub(crate) services: Services,

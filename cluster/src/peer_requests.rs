@@ -19,7 +19,8 @@ use crate::node_parts::NodeParts;
 use crate::operators::requests;
 use crate::options::PeerOptions;
 use crate::peers::message::{
-    OperatorAnswer, OperatorRequest, PeerAnswer, PeerFailure, PeerRequest, PeerTold, decode, encode, number,
+    OperatorAnswer, OperatorRequest, PeerAnswer, PeerFailure, PeerRequest, PeerTold, decode,
+    decode_with_shards, encode, encode_with_shards, number,
 };
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
 use crate::peers::settings::PeerSettings;
@@ -153,7 +154,8 @@ async fn raft(parts: Arc<NodeParts>, payload: Bytes) -> Result<Bytes, String> {
 /// Commands are enqueued during the call itself, in the order in which they were sent. The future only waits
 /// for the answer.
 fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
-    let answer = match decode(&payload) {
+    let shards = parts.router.groups.known_shards().clone();
+    let answer = match decode_with_shards(&payload, &shards) {
         // An older release passes these on like any command.
         Ok(PeerRequest::Propose { command: Command { op: Op::Meta(op), .. }, .. })
             if matches!(op, MetaOp::Remove { .. } | MetaOp::Join { .. }) =>
@@ -181,7 +183,7 @@ fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'stati
     };
     async move {
         let answer = answer.await.unwrap_or_else(|error| PeerAnswer::Failed(PeerFailure::from(error)));
-        encode(&answer).map_err(|error| error.to_string())
+        encode_with_shards(&answer, &shards).map_err(|error| error.to_string())
     }
     .boxed()
 }
@@ -194,8 +196,9 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
                 return Err(ClusterError::Unavailable { why: "this node's rows are wrong".to_owned() });
             }
             // The reader on the other node counts as current, so it must not get stale data.
-            match parts.reads.reader(group).await? {
+            match parts.reads.local_reader(group).await? {
                 (local, Freshness::Current) => {
+                    let local = local.within(parts.router.groups.slots());
                     query.answer(&local).await.map(|found| PeerAnswer::Found(Box::new(found)))
                 }
                 (_, Freshness::Stale) => Err(stale()),

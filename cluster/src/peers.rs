@@ -26,8 +26,12 @@ use madang_link::{Lane, PeerLinks};
 use tokio::sync::watch;
 
 use crate::error::ClusterError;
+use crate::replication::known_shards::KnownShards;
 use disks::NodeDisks;
-use message::{OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, encode, number};
+use message::{
+    OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, decode_with_shards, encode,
+    encode_with_shards, number,
+};
 use settings::PeerLimits;
 
 /// How long a program at an address may take to answer.
@@ -39,13 +43,26 @@ pub(crate) struct Peers {
     linked: watch::Sender<BTreeSet<u64>>,
     settings: Arc<PeerLimits>,
     disks: NodeDisks,
+    shards: KnownShards,
     /// How long a node may take to answer.
     timeout: Duration,
 }
 
 impl Peers {
-    pub(crate) fn new(links: PeerLinks, settings: Arc<PeerLimits>, timeout: Duration) -> Self {
-        Self { links, linked: watch::Sender::default(), settings, disks: NodeDisks::default(), timeout }
+    pub(crate) fn new(
+        links: PeerLinks,
+        settings: Arc<PeerLimits>,
+        shards: KnownShards,
+        timeout: Duration,
+    ) -> Self {
+        Self {
+            links,
+            linked: watch::Sender::default(),
+            settings,
+            disks: NodeDisks::default(),
+            shards,
+            timeout,
+        }
     }
 
     pub(crate) fn links(&self) -> &PeerLinks {
@@ -91,9 +108,9 @@ impl Peers {
     /// Sends a request to another node. Errors: [`ClusterError::may_have_happened`] tells whether the request
     /// may have been carried out.
     pub(crate) async fn ask(&self, node: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
-        let request = encode(&request)?;
+        let request = encode_with_shards(&request, &self.shards)?;
         let answer = self.links.request(node, Lane::Bulk, number::CLUSTER, request, self.timeout).await?;
-        match decode(&answer)? {
+        match decode_with_shards(&answer, &self.shards)? {
             PeerAnswer::Failed(failure) => Err(failure.into()),
             answer => Ok(answer),
         }

@@ -1,5 +1,7 @@
-//! Which nodes hold which shard, and how replicas and leadership move between them.
+//! Which nodes hold which shard, how replicas and leadership move between them, and how shards are split.
 
 pub(crate) mod controller;
 pub(crate) mod drain;
+pub(crate) mod leftovers;
 pub mod ring;
+pub(crate) mod split;

@@ -12,6 +12,7 @@ pub(crate) mod growth;
 pub(crate) mod identity;
 pub(crate) mod known_leader;
 pub(crate) mod known_meta;
+pub(crate) mod known_shards;
 pub(crate) mod leader_calls;
 pub(crate) mod metrics;
 pub(crate) mod raft;

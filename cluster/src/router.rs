@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_model::id::{ShardId, UserId};
-use madang_rules::command::{AccountOp, Command, MetaOp, Op, Outcome, RoomOp};
+use madang_rules::command::{AccountOp, Command, MetaOp, Op, Outcome, Refusal, RoomOp};
 use madang_rules::meta::{MetaRow, RetentionLimits, Tunables};
+use madang_rules::ownership::slot_of_op;
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
@@ -116,6 +117,13 @@ impl ClusterRouter {
             let why = "retention works once the upgrade of this cluster is finished: see `madang upgrade`";
             return Err(ClusterError::Misfit(why.to_owned()));
         }
+        if matches!(op, MetaOp::WantShards { .. })
+            && self.meta.format_version() < MetaRow::SPLITS_SINCE_FORMAT
+        {
+            let why =
+                "shards can be added once the upgrade of this cluster is finished: see `madang upgrade`";
+            return Err(ClusterError::Misfit(why.to_owned()));
+        }
         self.propose_to(madang_model::GroupId::META.0, Op::Meta(op)).await
     }
 
@@ -135,13 +143,14 @@ impl ClusterRouter {
     async fn propose_to(&self, group: u16, op: Op) -> Result<Outcome, ClusterError> {
         let after_ms = self.groups.options().command_timeout_ms;
         let deadline = Instant::now() + Duration::from_millis(after_ms);
-        let (handle, repeatable) = (self.groups.get(group)?, is_repeatable(&op));
-        let mut leader = handle.leader();
-        let mut unsure = None;
+        let (repeatable, mut unsure) = (is_repeatable(&op), None);
         loop {
+            let handle = self.groups.get(self.group_of(&op, group)?)?;
+            let mut leader = handle.leader();
             let at = *leader.borrow_and_update();
             let tried = timeout_at(deadline, self.hand_over(handle, at, self.stamped(op.clone()))).await;
             let error = match tried {
+                Ok(Ok(Err(Refusal::OtherShard))) => ClusterError::just_split(),
                 Ok(Ok(outcome)) => return Ok(outcome),
                 Ok(Err(error)) => error,
                 Err(_) => return Err(ClusterError::Timeout { after_ms }),
@@ -158,6 +167,15 @@ impl ClusterRouter {
                 return Err(unsure.unwrap_or_else(|| no_leader(handle)));
             }
         }
+    }
+
+    /// The group that takes a command now which was meant for `group`. Errors: it is a sweep, whose rows were found in the
+    /// other group; the new shard's leader looks for them itself.
+    fn group_of(&self, op: &Op, group: u16) -> Result<u16, ClusterError> {
+        let slots = self.groups.slots();
+        let slot = slots.has_grown().then(|| slot_of_op(op)).flatten();
+        let now = slot.map_or(group, |slot| MetaRow::shard_group(slots.of_slot(slot)).0);
+        if now != group && matches!(op, Op::Sweep(_)) { Err(ClusterError::just_split()) } else { Ok(now) }
     }
 
     /// Sends a command to this leader, once.
@@ -244,6 +262,7 @@ fn is_repeatable(op: &Op) -> bool {
         | Op::Sweep(_)
         | Op::Reindex(_)
         | Op::NameIdentity { .. }
+        | Op::Split(_)
         | Op::Noticed(_) => true,
         Op::Room { op, .. } => matches!(
             op,

@@ -50,7 +50,7 @@ pub use memory::{MemoryLimits, SharedMemory};
 pub use rocks::passes_with_space;
 pub use space::DataDisk;
 pub use state::{
-    CheckProgress, Direction, DiskCheck, KeyBuilder, KeyRange, KeyReader, RoomPage, RoomPageLimit,
-    RowVisitor, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore, StateView, prefix_end,
-    room_log_key,
+    CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader, RoomPage,
+    RoomPageLimit, RowVisitor, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore, StateView,
+    prefix_end, room_log_key,
 };

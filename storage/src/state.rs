@@ -37,5 +37,5 @@ pub use disk_check::{CheckProgress, DiskCheck};
 pub use key::{KeyBuilder, KeyReader, prefix_end};
 pub use options::StateOptions;
 pub use room_log::{RoomPage, RoomPageLimit, room_log_key};
-pub use scan::{Direction, KeyRange, RowVisitor, ScanEnd, ScanLimit};
+pub use scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 pub use store::{StateStore, StateView};

@@ -13,7 +13,7 @@ use madang_actors::cluster_port::{
 use madang_actors::presence::Observers;
 use madang_actors::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
-    ClusterError, EventPage, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
+    ClusterError, EventPage, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
@@ -31,6 +31,7 @@ const SHARDS: u16 = 16;
 
 /// One node's view of the cluster. With two nodes, the first one leads the even shards.
 pub(crate) struct BenchCluster {
+    shards: KnownShards,
     me: Weak<Self>,
     supervisor: TaskSupervisor,
     node: u64,
@@ -57,6 +58,7 @@ impl BenchCluster {
             leader => watch::Sender::new(Leader::Node(leader)),
         };
         Arc::new_cyclic(|me| Self {
+            shards: KnownShards::new(SlotMap::new(SHARDS)),
             me: me.clone(),
             supervisor: TaskSupervisor::default(),
             node,
@@ -182,8 +184,8 @@ impl ClusterPort for BenchCluster {
         &self.supervisor
     }
 
-    fn slots(&self) -> SlotMap {
-        SlotMap::new(SHARDS)
+    fn known_shards(&self) -> &KnownShards {
+        &self.shards
     }
 
     fn feed(&self, _: ShardId) -> Result<broadcast::Receiver<FeedBatch>, ClusterError> {

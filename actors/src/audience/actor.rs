@@ -101,9 +101,9 @@ impl Actor for Audience {
             hubs: parts.hubs.clone(),
             connected_users: parts.connected_users.clone(),
             sessions_per_user_max: parts.sessions_per_user_max,
-            leases: seats.leases.clone(),
+            leases: parts.audiences.session_leases().clone(),
         };
-        let lease = LeaseRenewal::start(&tasks, parts.shard, ends);
+        let lease = LeaseRenewal::start(&tasks, parts.shard, ends, parts.audiences.clone());
         let (reads, reach) = (Arc::new(Semaphore::new(READS_AT_ONCE)), FeedProgress::default());
         let (receipts, sizes) = (PendingReceipts::default(), ChangedCounts::default());
         let mut state = AudienceState {
@@ -275,6 +275,8 @@ impl AudienceState {
     }
 
     fn tails(&mut self, look: Option<LookId>, tails: &LogEnds, myself: &ActorRef<AudienceMessage>) {
+        // The position may be from after a split.
+        self.parts.audiences.slots();
         // Stored first: whoever finds that a room has begun reads it.
         self.audience.looked_up_at.fetch_max(tails.pos, Ordering::AcqRel);
         for tail in &tails.rooms {
@@ -302,11 +304,11 @@ impl AudienceState {
     /// Requests the feed as long as this node has a listener to a room of the shard, or a connected user
     /// whose rows are in the shard.
     fn look_who_listens(&mut self) {
+        let slots = self.parts.audiences.slots();
         // The lock is held until the request is made: a listener that comes meanwhile makes its own request
         // afterwards.
         let table = self.audience.table.lock();
         let (cluster, shard) = (&self.parts.cluster, self.parts.shard);
-        let slots = cluster.slots();
         let listens =
             !table.is_empty() || self.parts.connected_users.any_user(|user| slots.of_user(user) == shard);
         let listeners = if listens { ListenerState::Some } else { ListenerState::None };
@@ -433,10 +435,13 @@ impl AudienceState {
     fn read_tails(
         &self,
         look: Option<LookId>,
-        rooms: Vec<RoomId>,
+        mut rooms: Vec<RoomId>,
         wait_ms: u64,
         myself: &ActorRef<AudienceMessage>,
     ) {
+        // Those that a split has taken since are looked up by the new audience.
+        let slots = self.parts.audiences.slots();
+        rooms.retain(|room| !slots.has_grown() || slots.of_room(room) == self.parts.shard);
         let (now, reads, myself) = (self.reader_now(), self.reads.clone(), myself.clone());
         tokio::spawn(async move {
             let _turn = reads.acquire_owned().await;

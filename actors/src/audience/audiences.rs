@@ -1,4 +1,7 @@
 //! The entry point to the audiences of all shards.
+//!
+//! Invariant: nothing says how far a shard has come, neither a position nor a lease, before [`Audiences::slots`] has given
+//! the rooms and users of its splits to the new shards. The new audience begins where the old one was, and heals from the logs.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -7,9 +10,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_cluster::GrowingTable;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::slots::SlotMap;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 
 use super::machine::AudienceMachine;
@@ -27,8 +31,8 @@ pub struct Audiences(Arc<AudiencesShared>);
 
 struct AudiencesShared {
     cluster: Arc<dyn ClusterPort>,
-    slots: SlotMap,
-    shards: Vec<Arc<ShardAudience>>,
+    shards: GrowingTable<Arc<ShardAudience>>,
+    /// Their map is that of the audiences.
     leases: SessionLeases,
 }
 
@@ -44,27 +48,58 @@ pub(crate) struct ShardAudience {
     pub(super) looked_up_at: AtomicU64,
     /// Notified when rooms were looked up.
     pub(super) looked_up: Notify,
-    /// Those of all shards.
-    pub(super) leases: SessionLeases,
 }
 
 impl Audiences {
     /// Creates the audiences of all shards, without listeners.
     pub fn new(cluster: Arc<dyn ClusterPort>) -> Self {
-        let slots = cluster.slots();
-        let leases = SessionLeases::new(slots);
-        let seats = |_| {
-            Arc::new(ShardAudience {
-                actor: RestartableRef::shut(),
-                table: Mutex::default(),
-                reached: AtomicU64::new(0),
-                looked_up_at: AtomicU64::new(0),
-                looked_up: Notify::new(),
-                leases: leases.clone(),
-            })
-        };
-        let shards = slots.all().map(seats).collect();
-        Self(Arc::new(AudiencesShared { cluster, slots, shards, leases }))
+        let leases = SessionLeases::new(cluster.slots());
+        Self(Arc::new(AudiencesShared { cluster, shards: GrowingTable::default(), leases }))
+    }
+
+    /// The map by which rooms and users belong to audiences: the cluster's, which this follows first. Not to be called while a
+    /// table is locked.
+    pub(crate) fn slots(&self) -> SlotMap {
+        loop {
+            let slots = self.0.leases.slots();
+            if slots == self.0.cluster.slots() {
+                return slots;
+            }
+            self.split_next(slots);
+        }
+    }
+
+    /// Makes the audience of the shard that follows those of `before`, unless somebody else has.
+    fn split_next(&self, before: SlotMap) {
+        let (child, after) = (ShardId(before.shards()), before.with_shards(before.shards() + 1));
+        let Some(parent) = before.parent(child) else { return };
+        let (Some(old), Some(new)) = (self.of_shard(parent), self.of_shard(child)) else { return };
+        let Some(mut table) = self.table_by(before, old) else { return };
+        *new.table.lock() = table.split_off(|room| after.of_room(room) == child);
+        new.reached.store(old.reached.load(Ordering::Acquire), Ordering::Release);
+        new.looked_up_at.store(old.looked_up_at.load(Ordering::Acquire), Ordering::Release);
+        self.0.cluster.want_feed(child);
+        self.0.leases.split_off(parent, child);
+        old.looked_up.notify_waiters();
+    }
+
+    /// Locks the table of an audience that was chosen by this map; `None`: there is a newer map.
+    fn table_by<'a>(
+        &self,
+        slots: SlotMap,
+        audience: &'a ShardAudience,
+    ) -> Option<MutexGuard<'a, AudienceMachine>> {
+        Some(audience.table.lock()).filter(|_| self.0.leases.slots() == slots)
+    }
+
+    /// Locks the table that has a room.
+    fn table_of(&self, room: &RoomId) -> Option<MutexGuard<'_, AudienceMachine>> {
+        loop {
+            let slots = self.slots();
+            if let Some(table) = self.table_by(slots, self.of_shard(slots.of_room(room))?) {
+                return Some(table);
+            }
+        }
     }
 
     /// The leases that the audiences renew.
@@ -76,7 +111,8 @@ impl Audiences {
     /// order. Earlier events are in the log. Returns at once: for rooms without a listener it reads one row
     /// each, all of a shard together. Where this node has no replica, the audience does that later.
     pub fn listen(&self, hub: HubId, rooms: &[RoomId]) {
-        for (shard, rooms) in self.by_shard(rooms) {
+        let slots = self.slots();
+        for (shard, rooms) in by_shard(slots, rooms) {
             let Some(seats) = self.of_shard(shard) else { continue };
             let unheard: Vec<RoomId> = {
                 let table = seats.table.lock();
@@ -87,7 +123,10 @@ impl Audiences {
             // earlier.
             let heads = self.heads(shard, &unheard);
             let unknown: Vec<RoomId> = {
-                let mut table = seats.table.lock();
+                let Some(mut table) = self.table_by(slots, seats) else {
+                    self.listen(hub, &rooms);
+                    continue;
+                };
                 let is_unknown = |room: &RoomId| table.add_listener(hub, *room, heads.get(room).copied());
                 let unknown = rooms.into_iter().filter(is_unknown).collect();
                 // Requested while the lock is held: nothing that saw an empty table can release the feed
@@ -119,53 +158,48 @@ impl Audiences {
         }
     }
 
-    /// Groups these rooms by shard. A user may be in thousands of rooms: each is looked up once.
-    fn by_shard(&self, rooms: &[RoomId]) -> BTreeMap<ShardId, Vec<RoomId>> {
-        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
-        for room in rooms {
-            by_shard.entry(self.0.slots.of_room(room)).or_default().push(*room);
-        }
-        by_shard
-    }
-
     /// A hub stops listening to `room`. Returns at once.
     pub fn unlisten(&self, hub: HubId, room: RoomId) {
-        if let Some(seats) = self.of_shard(self.0.slots.of_room(&room)) {
-            seats.table.lock().remove_listener(hub, room);
+        if let Some(mut table) = self.table_of(&room) {
+            table.remove_listener(hub, room);
         }
     }
 
     /// Waits until the logs of these rooms include the point where listening began: a later read of the log
     /// returns everything that is not pushed. Returns at once for rooms of which this node has a replica.
     async fn begun(&self, rooms: &[RoomId]) {
-        for (shard, mine) in self.by_shard(rooms) {
-            let Some(seats) = self.of_shard(shard) else { continue };
-            loop {
-                let looked_up = seats.looked_up.notified();
-                tokio::pin!(looked_up);
-                // Enabled before the check, or a change in between would be missed.
-                looked_up.as_mut().enable();
-                let begun = {
-                    let table = seats.table.lock();
-                    mine.iter().all(|room| table.has_begun(room))
-                };
-                if begun {
-                    break;
+        'by_newest_map: loop {
+            let slots = self.slots();
+            for (shard, mine) in by_shard(slots, rooms) {
+                let Some(seats) = self.of_shard(shard) else { continue };
+                loop {
+                    let looked_up = seats.looked_up.notified();
+                    tokio::pin!(looked_up);
+                    // Enabled before the check, or a change in between would be missed.
+                    looked_up.as_mut().enable();
+                    let begun = self
+                        .table_by(slots, seats)
+                        .map(|table| mine.iter().all(|room| table.has_begun(room)));
+                    match begun {
+                        Some(true) => break,
+                        Some(false) => looked_up.await,
+                        None => continue 'by_newest_map,
+                    }
                 }
-                looked_up.await;
             }
+            return;
         }
     }
 
     /// Whether a hub on this node listens to the room.
     pub(crate) fn is_heard(&self, room: &RoomId) -> bool {
-        self.of_shard(self.0.slots.of_room(room)).is_some_and(|seats| seats.table.lock().is_heard(room))
+        self.table_of(room).is_some_and(|table| table.is_heard(room))
     }
 
     /// Sends a frame that is not logged to all listeners of these rooms on this node. Under overload such
     /// frames are dropped first.
     pub fn broadcast(&self, rooms: Vec<RoomId>, frame: &Bytes) {
-        for (shard, rooms) in self.by_shard(&rooms) {
+        for (shard, rooms) in by_shard(self.slots(), &rooms) {
             if let Some(seats) = self.of_shard(shard) {
                 seats.actor.cast(AudienceMessage::Broadcast { rooms, frame: frame.clone() });
             }
@@ -180,17 +214,43 @@ impl Audiences {
 
     /// One position of each shard's audience.
     fn positions(&self, of: impl Fn(&ShardAudience) -> &AtomicU64) -> Positions {
-        let mut positions = Positions::start(self.0.slots.shards());
-        for (shard, audience) in self.0.slots.all().zip(&self.0.shards) {
-            positions.advance(shard, of(audience).load(Ordering::Acquire));
+        loop {
+            // Without following the cluster, which locks tables: the caller may hold what their holders wait for.
+            let slots = self.0.leases.slots();
+            let mut positions = Positions::start_of(slots);
+            for shard in slots.all() {
+                positions.advance(
+                    shard,
+                    self.of_shard(shard).map_or(0, |audience| of(audience).load(Ordering::Acquire)),
+                );
+            }
+            if self.0.leases.slots() == slots {
+                return positions;
+            }
         }
-        positions
     }
 
     /// One shard's audience.
     pub(crate) fn of_shard(&self, shard: ShardId) -> Option<&Arc<ShardAudience>> {
-        self.0.shards.get(usize::from(shard.0))
+        self.0.shards.get_or(shard.0, || {
+            Arc::new(ShardAudience {
+                actor: RestartableRef::shut(),
+                table: Mutex::default(),
+                reached: AtomicU64::new(0),
+                looked_up_at: AtomicU64::new(0),
+                looked_up: Notify::new(),
+            })
+        })
     }
+}
+
+/// Groups these rooms by shard. A user may be in thousands of rooms: each is looked up once.
+fn by_shard(slots: SlotMap, rooms: &[RoomId]) -> BTreeMap<ShardId, Vec<RoomId>> {
+    let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
+    for room in rooms {
+        by_shard.entry(slots.of_room(room)).or_default().push(*room);
+    }
+    by_shard
 }
 
 impl Interest for Audiences {
@@ -203,7 +263,7 @@ impl Interest for Audiences {
     }
 
     fn user_came(&self, user: &UserId) {
-        let shard = self.0.slots.of_user(user);
+        let shard = self.slots().of_user(user);
         // With the lock, for the same reason as in `listen`.
         let _table = self.of_shard(shard).map(|seats| seats.table.lock());
         self.0.cluster.want_feed(shard);

@@ -8,6 +8,7 @@ use madang_supervision::TaskGuard;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+use super::audiences::Audiences;
 use crate::session_ends::SessionEnds;
 use crate::supervisor::LinkedTasks;
 
@@ -29,9 +30,14 @@ pub(super) struct LeaseRenewal {
 }
 
 impl LeaseRenewal {
-    pub(super) fn start(tasks: &LinkedTasks, shard: ShardId, ends: SessionEnds) -> Self {
+    pub(super) fn start(
+        tasks: &LinkedTasks,
+        shard: ShardId,
+        ends: SessionEnds,
+        audiences: Audiences,
+    ) -> Self {
         let (summary, changes) = watch::channel(FeedSummary::default());
-        Self { summary, _task: tasks.start("session lease", run(shard, ends, changes)) }
+        Self { summary, _task: tasks.start("session lease", run(shard, ends, audiences, changes)) }
     }
 
     /// The feed has brought all that was acknowledged before this time.
@@ -50,7 +56,12 @@ impl LeaseRenewal {
     }
 }
 
-async fn run(shard: ShardId, ends: SessionEnds, mut changes: watch::Receiver<FeedSummary>) {
+async fn run(
+    shard: ShardId,
+    ends: SessionEnds,
+    audiences: Audiences,
+    mut changes: watch::Receiver<FeedSummary>,
+) {
     let mut done = FeedSummary::default();
     while changes.changed().await.is_ok() {
         let now = *changes.borrow_and_update();
@@ -66,6 +77,8 @@ async fn run(shard: ShardId, ends: SessionEnds, mut changes: watch::Receiver<Fee
             ends.hubs.handled().await;
         }
         done = now;
+        // The users that a split has taken must not get this renewal.
+        audiences.slots();
         if now.complete_at.is_some_and(|at| ends.leases.renew(shard, at)) {
             ends.hubs.lease_renewed();
         }

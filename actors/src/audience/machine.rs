@@ -135,6 +135,17 @@ impl AudienceMachine {
         }
     }
 
+    /// Takes out the rooms that a split has given to another shard. Its audience looks them up when it starts.
+    pub(super) fn split_off(&mut self, is_given: impl Fn(&RoomId) -> bool) -> Self {
+        let (given, kept) = std::mem::take(&mut self.rooms).into_iter().partition(|(room, _)| is_given(room));
+        let of = |rooms: BTreeMap<RoomId, HeardRoom>| {
+            let healing = rooms.values().filter(|room| room.state == ListenState::Healing).count();
+            Self { rooms, healing }
+        };
+        *self = of(kept);
+        of(given)
+    }
+
     /// Whether no room has a listener.
     pub(super) fn is_empty(&self) -> bool {
         self.rooms.is_empty()

@@ -14,7 +14,7 @@ use madang_rules::event::SessionEnd;
 use madang_supervision::TaskGuard;
 use tokio::sync::{Notify, mpsc};
 
-use super::audiences::ShardAudience;
+use super::audiences::{Audiences, ShardAudience};
 use crate::cluster_port::ClusterPort;
 use crate::feed_position::FeedPos;
 use crate::frame_encoder::FrameEncoder;
@@ -29,6 +29,7 @@ use crate::views::{RoomViewer, Unreadable};
 pub(crate) struct UserEventParts {
     pub(crate) shard: ShardId,
     pub(crate) cluster: Arc<dyn ClusterPort>,
+    pub(crate) audiences: Audiences,
     pub(crate) hubs: Hubs,
     pub(crate) encoder: Arc<dyn FrameEncoder>,
     pub(crate) viewer: Arc<dyn RoomViewer>,
@@ -170,9 +171,11 @@ impl Task {
     async fn reached(&self, through: u64) {
         self.set_right().await;
         if !self.catch_up.due.load(Ordering::Acquire) {
+            // First: the position does not hold for what a split has taken.
+            let shards = self.parts.audiences.slots().shards();
             // Stored before the hubs are listed: a hub that starts meanwhile reads it or is told.
             self.audience.reached.fetch_max(through, Ordering::AcqRel);
-            self.parts.hubs.reached(FeedPos { shard: self.parts.shard, pos: through });
+            self.parts.hubs.reached(FeedPos { shard: self.parts.shard, pos: through }, shards);
         }
     }
 
@@ -193,7 +196,12 @@ impl UserEventParts {
     /// newer.
     async fn pass_on(&self, moved: RoomListChange) {
         let RoomListChange { user, room, state, pos } = moved;
-        match self.list_entry(&user, &room, pos).await {
+        let entry = self.list_entry(&user, &room, pos).await;
+        if self.audiences.slots().of_user(&user) != self.shard {
+            // The audience of the new shard looks the user up.
+            return;
+        }
+        match entry {
             // A newer change follows in the queue, or was lost and is looked up.
             Ok(Some(row)) if row.pos > pos => {}
             Ok(Some(row)) if row.pos == pos => self.follow(&user, vec![(room, row)], 0).await,
@@ -254,7 +262,12 @@ impl UserEventParts {
                 }
             }
             Some(MemberState::Joined) => {
-                let admission = self.admission(user, room, row).await?;
+                let slots = self.cluster.slots();
+                let admission = match self.admission(user, room, row).await {
+                    // The room's shard may have been split meanwhile.
+                    Err(_) if self.cluster.slots() != slots => self.admission(user, room, row).await,
+                    admission => admission,
+                }?;
                 self.hubs.admit(&Admit { user: user.clone(), room, seq: row.room_seq, admission });
             }
         }
@@ -274,9 +287,8 @@ impl UserEventParts {
     /// of the rooms that the hubs have for the user.
     async fn catch_up(&self, told: u64) -> Result<(), ClusterError> {
         let mut failed = None;
-        for (user, _) in
-            self.connected_users.users_where(|user| self.cluster.slots().of_user(user) == self.shard)
-        {
+        let slots = self.audiences.slots();
+        for (user, _) in self.connected_users.users_where(|user| slots.of_user(user) == self.shard) {
             let rooms = async { self.cluster.reader_now(self.shard)?.rooms_of(&user).await };
             match rooms.await {
                 // Each session drops what was in the list when it opened.

@@ -7,6 +7,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use madang_rules::slots::SlotMap;
 use sha2::{Digest, Sha256};
 
 use super::Positions;
@@ -22,33 +23,34 @@ const NUMBER_BYTES_MAX: usize = 10;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Cursors {
     cluster: [u8; MARK_BYTES],
-    shards: u16,
+    slots: SlotMap,
 }
 
 impl Cursors {
-    /// For the cluster with this id and this many shards.
-    pub fn new(cluster_id: &str, shards: u16) -> Self {
-        Self { cluster: mark(cluster_id.as_bytes()), shards }
+    /// For the cluster with this id and these shards.
+    pub fn new(cluster_id: &str, slots: SlotMap) -> Self {
+        Self { cluster: mark(cluster_id.as_bytes()), slots }
     }
 
     /// The beginning of all feeds.
     pub fn start(&self) -> Positions {
-        Positions::start(self.shards)
+        Positions::start_of(self.slots)
     }
 
     /// The text that a client keeps.
     pub fn text(&self, positions: &Positions) -> String {
         let mut bytes = vec![VERSION];
         bytes.extend(self.cluster);
-        positions.0.iter().for_each(|pos| put(&mut bytes, *pos));
+        positions.by_shard.iter().for_each(|pos| put(&mut bytes, *pos));
         bytes.extend(mark(&bytes));
         URL_SAFE_NO_PAD.encode(bytes)
     }
 
-    /// The positions in a text; `None`: it is no cursor of this cluster.
+    /// The positions in a text; `None`: it is no cursor of this cluster. They are for the shards that the node knew
+    /// which wrote it, and these may be fewer or more than here.
     pub fn read(&self, text: &str) -> Option<Positions> {
         // A longer text is no cursor, and is refused before it is decoded.
-        let bytes_max = 1 + 2 * MARK_BYTES + usize::from(self.shards) * NUMBER_BYTES_MAX;
+        let bytes_max = 1 + 2 * MARK_BYTES + usize::from(self.slots.shards_max()) * NUMBER_BYTES_MAX;
         if text.len() > bytes_max * 4 / 3 + 3 {
             return None;
         }
@@ -61,8 +63,13 @@ impl Cursors {
         if *cluster != self.cluster {
             return None;
         }
-        let numbers = (0..self.shards).map(|_| take(&mut rest)).collect::<Option<Box<[u64]>>>()?;
-        rest.is_empty().then_some(Positions(numbers))
+        let mut by_shard = Vec::new();
+        while !rest.is_empty() {
+            by_shard.push(take(&mut rest)?);
+        }
+        let (first, most) = (self.slots.first_shards(), self.slots.shards_max());
+        let is_possible = (usize::from(first)..=usize::from(most)).contains(&by_shard.len());
+        is_possible.then(|| Positions { first: SlotMap::new(first), by_shard })
     }
 }
 
@@ -113,11 +120,11 @@ mod tests {
     const CLUSTER: &str = "000102030405060708090a0b0c0d0e0f";
 
     fn cursors() -> Cursors {
-        Cursors::new(CLUSTER, 4)
+        Cursors::new(CLUSTER, SlotMap::new(4))
     }
 
     fn at(numbers: &[u64]) -> Positions {
-        Positions(numbers.into())
+        Positions { first: SlotMap::new(4), by_shard: numbers.into() }
     }
 
     proptest! {
@@ -164,11 +171,28 @@ mod tests {
     const GOLDEN: &str = "AdZd-J8AAawC____________AY_zDYc";
 
     #[test]
-    fn another_clusters_cursor_and_another_number_of_shards_are_none() {
+    fn another_clusters_cursor_and_one_with_too_few_shards_are_none() {
         let text = cursors().text(&at(&[1, 2, 3, 4]));
-        assert_eq!(Cursors::new("another", 4).read(&text), None);
-        assert_eq!(Cursors::new(CLUSTER, 3).read(&text), None);
-        assert_eq!(Cursors::new(CLUSTER, 5).read(&text), None);
+        assert_eq!(Cursors::new("another", SlotMap::new(4)).read(&text), None);
+        assert_eq!(Cursors::new(CLUSTER, SlotMap::new(5)).read(&text), None);
+    }
+
+    #[test]
+    fn a_cursor_from_before_or_after_a_split_is_read() {
+        let grown = Cursors::new(CLUSTER, SlotMap::new(4).with_shards(6));
+        for positions in [at(&[1, 2, 3, 4]), at(&[1, 2, 3, 4, 5, 6, 7])] {
+            assert_eq!(grown.read(&cursors().text(&positions)), Some(positions));
+        }
+    }
+
+    #[test]
+    fn a_cursor_of_256_shards_fits_into_a_header() {
+        let cursors = Cursors::new(CLUSTER, SlotMap::new(8).with_shards(256));
+        let mut positions = cursors.start();
+        for shard in positions.shards() {
+            positions.advance(shard, 10_000_000_000);
+        }
+        assert_eq!(cursors.text(&positions).len(), 1_719);
     }
 
     #[test]
@@ -180,7 +204,7 @@ mod tests {
 
     #[test]
     fn a_cursor_of_sixteen_shards_is_short() {
-        let cursors = Cursors::new(CLUSTER, 16);
+        let cursors = Cursors::new(CLUSTER, SlotMap::new(16));
         let mut positions = cursors.start();
         for shard in 0..16 {
             positions.advance(ShardId(shard), 1_000_000);

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     fn positions(numbers: [u64; 2]) -> Positions {
-        Positions(numbers.into())
+        Positions { by_shard: numbers.into(), ..Positions::start(2) }
     }
 
     fn at(shard: u16, pos: u64) -> FeedPos {

@@ -194,8 +194,10 @@ impl Handler<Deliver> for Hub {
 impl Handler<Reached> for Hub {
     type Result = ();
 
-    fn handle(&mut self, Reached(at): Reached, _: &mut Context<Self>) {
-        self.machine.borrow_mut().reached(at);
+    fn handle(&mut self, Reached { at, shards }: Reached, _: &mut Context<Self>) {
+        let mut machine = self.machine.borrow_mut();
+        machine.count_shards(shards);
+        machine.reached(at);
     }
 }
 

@@ -24,6 +24,11 @@ impl DeliveredPositions {
         Self { through: reached.clone(), handed: reached.clone(), marked: None, pushed: reached }
     }
 
+    /// Positions are for so many shards from now on.
+    pub(super) fn count_shards(&mut self, shards: u16) {
+        self.handed.grow(shards);
+    }
+
     /// Everything up to this position was received by this hub.
     pub(super) fn handed(&mut self, at: FeedPos) {
         self.handed.advance(at.shard, at.pos);

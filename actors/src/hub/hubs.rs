@@ -125,9 +125,9 @@ impl Hubs {
     }
 
     /// Everything up to this position of a feed was sent to all hubs.
-    pub(crate) fn reached(&self, at: FeedPos) {
+    pub(crate) fn reached(&self, at: FeedPos, shards: u16) {
         for hub in self.all().iter() {
-            hub.addr.do_send(Reached(at));
+            hub.addr.do_send(Reached { at, shards });
         }
     }
 

@@ -165,6 +165,11 @@ impl HubMachine {
         self.rooms.is_through(room, seq)
     }
 
+    /// Positions are for so many shards from now on.
+    pub(super) fn count_shards(&mut self, shards: u16) {
+        self.delivered_positions.count_shards(shards);
+    }
+
     /// Everything up to this position was received by this hub.
     pub(super) fn reached(&mut self, at: FeedPos) {
         self.delivered_positions.handed(at);

@@ -46,7 +46,12 @@ pub struct Logged {
 /// as it concerns this thread's sessions.
 #[derive(Debug, Clone, Copy, Message)]
 #[rtype(result = "()")]
-pub struct Reached(pub FeedPos);
+pub struct Reached {
+    /// The position.
+    pub at: FeedPos,
+    /// How many shards there are. The position says nothing of those among them that were split off.
+    pub shards: u16,
+}
 
 /// From any thread: a frame for all of a user's sessions on this thread.
 #[derive(Debug, Clone, Message)]

@@ -151,7 +151,11 @@ impl OwnerState {
         let counted = CommandGuard::new(&self.in_flight);
         let then = move |outcome: CommandAnswer| {
             drop((permit, counted));
-            answer.send(outcome.map_err(Into::into));
+            answer.send(match outcome {
+                // Like a change of leader: nothing was done, and the next try finds the room.
+                Ok(Err(Refusal::OtherShard)) => Err(ClusterError::NotLeader { leader: None }.into()),
+                outcome => outcome.map_err(Into::into),
+            });
         };
         self.around.cluster.submit(self.around.shard, Op::Room { room: self.room, user, op }, Box::new(then));
     }

@@ -26,14 +26,6 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// The router of one shard. The node's supervisor starts and restarts it.
 pub(crate) struct ShardRouter;
 
-/// What a router starts with.
-pub(crate) struct ShardArguments {
-    /// What its rooms share.
-    pub(crate) around: Arc<ShardContext>,
-    /// Rooms with an owner at most.
-    pub(crate) awake_max: usize,
-}
-
 /// The state of a running router.
 pub(crate) struct ShardState {
     around: Arc<ShardContext>,
@@ -53,16 +45,15 @@ pub(crate) struct ShardState {
 impl Actor for ShardRouter {
     type Msg = ShardMessage;
     type State = ShardState;
-    type Arguments = ShardArguments;
+    type Arguments = Arc<ShardContext>;
 
     async fn pre_start(
         &self,
         myself: ActorRef<ShardMessage>,
-        arguments: ShardArguments,
+        around: Arc<ShardContext>,
     ) -> Result<ShardState, ActorProcessingErr> {
-        let ShardArguments { around, awake_max } = arguments;
         let options = &around.options;
-        let machine = RoomOwners::new(awake_max, options.room_queue_max, options.room_idle_ms);
+        let machine = RoomOwners::new(awake_max(&around), options.room_queue_max, options.room_idle_ms);
         let feed = around.cluster.feed(around.shard)?;
         let to = myself.clone();
         let feed = forward_feed(feed, None, options.feed_batches_ahead_max, move |fed| {
@@ -133,6 +124,7 @@ impl Actor for ShardRouter {
             ShardMessage::Fed(FeedMessage::Skipped(_) | FeedMessage::Complete(_)) => {}
             ShardMessage::Sweep => {
                 let now_ms = state.now_ms();
+                state.machine.limit_awake(awake_max(&state.around));
                 put_to_sleep(state.machine.sweep(now_ms));
             }
             #[cfg(test)]
@@ -175,6 +167,14 @@ impl ShardState {
                 RouterStep::There(_, pass, submit) if submit.answer.is_abandoned() => {
                     self.commands.answered(pass);
                 }
+                // Later commands of a room that a split has taken went to the new shard's router.
+                RouterStep::Here(room, submit) if !self.has_room(&room) => {
+                    submit.answer.send(Err(self.refusal(TurnedAway::Overtaken)));
+                }
+                RouterStep::There(_, pass, submit) if !self.has_room(&pass.room) => {
+                    self.commands.answered(pass);
+                    submit.answer.send(Err(self.refusal(TurnedAway::Overtaken)));
+                }
                 step => self.take(step, myself).await,
             }
         }
@@ -198,6 +198,11 @@ impl ShardState {
             RouterStep::Waits => {}
             RouterStep::TurnAway(submit, why) => submit.answer.send(Err(self.refusal(why))),
         }
+    }
+
+    fn has_room(&self, room: &RoomId) -> bool {
+        let slots = self.around.cluster.slots();
+        !slots.has_grown() || slots.of_room(room) == self.around.shard
     }
 
     fn refusal(&self, why: TurnedAway) -> ActorError {
@@ -326,6 +331,11 @@ impl ShardState {
     fn now_ms(&self) -> u64 {
         u64::try_from(self.around.epoch.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
+}
+
+/// A shard's share of the rooms that may have an owner.
+fn awake_max(around: &ShardContext) -> usize {
+    around.options.rooms_active_max.div_ceil(around.cluster.slots().shards().into())
 }
 
 fn put_to_sleep(owners: Vec<ActorRef<RoomMessage>>) {

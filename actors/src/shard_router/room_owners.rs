@@ -46,6 +46,11 @@ impl<O: Clone, M> RoomOwners<O, M> {
         Self { rooms: HashMap::new(), awake: 0, awake_max: awake_max.max(1), queue_max, idle_ms }
     }
 
+    /// Changes how many owners there may be. Those above that hibernate when others start.
+    pub(super) fn limit_awake(&mut self, awake_max: usize) {
+        self.awake_max = awake_max.max(1);
+    }
+
     /// Takes a message for a room's owner.
     pub(super) fn route(&mut self, room: RoomId, message: M, now_ms: u64) -> Routed<O, M> {
         match self.rooms.get_mut(&room) {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use madang_model::id::ShardId;
-use madang_supervision::RestartBackoff;
+use madang_supervision::{RestartBackoff, TaskGuard};
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
 
 use super::mailbox::{Child, SupervisorMessage};
@@ -17,9 +17,9 @@ use crate::hot_rooms::HotRoomBoard;
 use crate::hub::Hubs;
 use crate::options::ActorOptions;
 use crate::presence::{ConnectedUsers, PresenceHandle};
-use crate::restartable_ref::RestartableRef;
 use crate::room::{ShardContext, TailBudget};
-use crate::shard_router::{ShardArguments, ShardMessage, ShardRouter};
+use crate::rooms::RoomActors;
+use crate::shard_router::ShardRouter;
 use crate::typing::TypingRelay;
 use crate::views::RoomViewer;
 
@@ -29,8 +29,8 @@ pub(crate) struct Supervisor;
 /// What the supervisor starts with.
 pub(crate) struct SupervisorArguments {
     pub(crate) cluster: Arc<dyn ClusterPort>,
-    /// The addresses of the shards' routers, by shard.
-    pub(crate) shards: Vec<Arc<RestartableRef<ShardMessage>>>,
+    /// Has the addresses of the shards' routers.
+    pub(crate) rooms: RoomActors,
     /// Also has the addresses of the audience actors.
     pub(crate) audiences: Audiences,
     pub(crate) hubs: Hubs,
@@ -53,6 +53,9 @@ pub(crate) struct SupervisorState {
     backoffs: HashMap<Child, RestartBackoff>,
     children: HashMap<ActorId, Child>,
     epoch: Instant,
+    /// So many shards have their actors.
+    shards: u16,
+    _splits: TaskGuard,
 }
 
 impl Actor for Supervisor {
@@ -65,13 +68,20 @@ impl Actor for Supervisor {
         myself: ActorRef<SupervisorMessage>,
         parts: SupervisorArguments,
     ) -> Result<SupervisorState, ActorProcessingErr> {
+        let (mut splits, to) = (parts.cluster.known_shards().watch(), myself.clone());
+        let splits = parts.cluster.supervisor().start_vital("new shards", async move {
+            while splits.changed().await.is_ok() && to.cast(SupervisorMessage::NewShards).is_ok() {}
+        });
+        let slots = parts.audiences.slots();
         let mut state = SupervisorState {
             parts,
             backoffs: HashMap::new(),
             children: HashMap::new(),
             epoch: Instant::now(),
+            shards: slots.shards(),
+            _splits: splits,
         };
-        for shard in state.parts.cluster.slots().all() {
+        for shard in slots.all() {
             state.start(Child::Shard(shard), &myself).await?;
             state.start(Child::Audience(shard), &myself).await?;
         }
@@ -85,10 +95,12 @@ impl Actor for Supervisor {
         state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
         match message {
-            SupervisorMessage::Start(child) => {
-                if let Err(error) = state.start(child, &myself).await {
-                    tracing::error!(?child, %error, "an actor cannot be started");
-                    state.start_later(child, &myself);
+            SupervisorMessage::Start(child) => state.start_or_retry(child, &myself).await,
+            SupervisorMessage::NewShards => {
+                let slots = state.parts.audiences.slots();
+                for shard in slots.all().skip(std::mem::replace(&mut state.shards, slots.shards()).into()) {
+                    state.start_or_retry(Child::Shard(shard), &myself).await;
+                    state.start_or_retry(Child::Audience(shard), &myself).await;
                 }
             }
         }
@@ -127,6 +139,13 @@ impl Actor for Supervisor {
 }
 
 impl SupervisorState {
+    async fn start_or_retry(&mut self, child: Child, myself: &ActorRef<SupervisorMessage>) {
+        if let Err(error) = self.start(child, myself).await {
+            tracing::error!(?child, %error, "an actor cannot be started");
+            self.start_later(child, myself);
+        }
+    }
+
     async fn start(&mut self, child: Child, myself: &ActorRef<SupervisorMessage>) -> Result<(), SpawnErr> {
         let id = match child {
             Child::Shard(shard) => {
@@ -134,8 +153,8 @@ impl SupervisorState {
                 let (actor, _) =
                     ShardRouter::spawn_linked(None, ShardRouter, arguments, myself.get_cell()).await?;
                 let id = actor.get_id();
-                if let Some(gate) = self.parts.shards.get(usize::from(shard.0)) {
-                    gate.open(actor);
+                if let Ok(leader) = self.parts.cluster.leader(shard) {
+                    self.parts.rooms.open_lane(shard, actor, leader);
                 }
                 id
             }
@@ -162,11 +181,7 @@ impl SupervisorState {
 
     fn shut(&self, child: Child) {
         match child {
-            Child::Shard(shard) => {
-                if let Some(gate) = self.parts.shards.get(usize::from(shard.0)) {
-                    gate.close();
-                }
-            }
+            Child::Shard(shard) => self.parts.rooms.close_lane(shard),
             Child::Audience(shard) => {
                 if let Some(seats) = self.parts.audiences.of_shard(shard) {
                     seats.actor.close();
@@ -175,26 +190,24 @@ impl SupervisorState {
         }
     }
 
-    fn shard(&self, shard: ShardId) -> ShardArguments {
-        let options = &self.parts.options;
-        let around = ShardContext {
+    fn shard(&self, shard: ShardId) -> Arc<ShardContext> {
+        Arc::new(ShardContext {
             shard,
             cluster: self.parts.cluster.clone(),
-            options: options.clone(),
+            options: self.parts.options.clone(),
             budget: self.parts.budget.clone(),
             board: self.parts.board.clone(),
             counters: self.parts.counters.clone(),
             typing: self.parts.typing.clone(),
             epoch: self.epoch,
-        };
-        let shards = self.parts.shards.len().max(1);
-        ShardArguments { around: Arc::new(around), awake_max: options.rooms_active_max.div_ceil(shards) }
+        })
     }
 
     fn audience(&self, shard: ShardId, seats: Arc<crate::audience::ShardAudience>) -> AudienceArguments {
         let parts = AudienceParts {
             shard,
             cluster: self.parts.cluster.clone(),
+            audiences: self.parts.audiences.clone(),
             hubs: self.parts.hubs.clone(),
             encoder: self.parts.encoder.clone(),
             viewer: self.parts.viewer.clone(),

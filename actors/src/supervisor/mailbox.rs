@@ -7,6 +7,8 @@ use madang_model::id::ShardId;
 pub(crate) enum SupervisorMessage {
     /// From a timer: restart this child.
     Start(Child),
+    /// From the cluster: start the actors of the shards that have none. Repeats do nothing.
+    NewShards,
 }
 
 /// Local only: it is never sent to another node.

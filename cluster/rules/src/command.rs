@@ -17,6 +17,8 @@ mod golden_newcomer_tests;
 #[cfg(test)]
 mod golden_notification_tests;
 #[cfg(test)]
+mod golden_split_tests;
+#[cfg(test)]
 mod golden_tests;
 mod import;
 mod message;
@@ -162,6 +164,9 @@ pub enum Op {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         tokens_until_ms: Option<u64>,
     },
+    /// Give half of the shard's slots to a new shard; proposed by the shard's leader. From format 10 on.
+    #[serde(rename = "150")]
+    Split(crate::split::SplitOp),
     /// An operation of the staff, or a report to it; applied in the staff shard.
     #[serde(rename = "60")]
     Staff {

@@ -15,6 +15,8 @@ use super::rows::{RowSet, audit_key, event_key, room_key};
 use super::time::{BACK_MAX_MS, ShardClock};
 use crate::command::{Refusal, StampedBy};
 use crate::event::{LogChange, RoomEvent, ShardEvent};
+use crate::slots::Slot;
+use crate::split::HeldSlots;
 
 /// Counters over all rooms and users of a shard.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +31,16 @@ pub struct ShardCounters {
     /// The time of the newest command. `None` before the first command stamped with the cluster's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time: Option<ShardClock>,
+    /// `None`: the shard has all slots with which the cluster began it. From format 10 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub held: Option<HeldSlots>,
+}
+
+impl ShardCounters {
+    /// Whether a split has given the slot to another shard. `slot` is called only after a split.
+    pub fn has_given_away(&self, slot: impl FnOnce() -> Option<Slot>) -> bool {
+        self.held.is_some_and(|held| slot().is_some_and(|slot| !held.slots.contains(slot)))
+    }
 }
 
 impl Row for ShardCounters {

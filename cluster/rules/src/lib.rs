@@ -3,7 +3,8 @@
 //!
 //! Reading order: `rows.rs` (reads and writes of a batch), `shard.rs` (applies one command), `room.rs`
 //! (rooms), `account.rs` (accounts), `staff.rs` (staff, reports, suspensions), `effect.rs` (effects from
-//! other shards), `time.rs` (correction of wrong timestamps), `meta.rs` (META).
+//! other shards), `time.rs` (correction of wrong timestamps), `slots.rs`, `ownership.rs` and `split.rs` (what a shard
+//! holds, and how it is split), `meta.rs` (META).
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
@@ -17,12 +18,14 @@ pub mod event;
 pub mod fault_switch;
 pub mod meta;
 pub mod notice;
+pub mod ownership;
 mod reindex;
 pub mod replica_id;
 pub mod room;
 pub mod rows;
 pub mod shard;
 pub mod slots;
+pub mod split;
 pub mod staff;
 pub mod sweep;
 pub mod time;

@@ -4,8 +4,8 @@
 //! `shared_certificate.rs` their certificate for clients; `heat.rs`, `shed.rs` and `joins.rs` hold the limits for busy
 //! rooms, `retention.rs` those for old messages; `tunable.rs` has names and bounds of all tunable settings, `tuning.rs`
 //! who changed them, `first_tunables.rs` their values in a new cluster;
-//! `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups. Like
-//! every state machine it is pure: the controller computes where a shard *should* be, META only accepts changes that
+//! `node.rs` changes the membership of nodes; `placement.rs` changes the replicas of groups; `growth.rs` adds
+//! shards. Like every state machine it is pure: the controller computes where a shard *should* be, META only accepts changes that
 //! still fit.
 //!
 //! Invariants: a node id is never given twice; a node that is gone never comes back; the version grows with
@@ -13,6 +13,7 @@
 
 mod cluster_key;
 mod first_tunables;
+mod growth;
 mod heat;
 mod joins;
 mod live_key;
@@ -32,6 +33,7 @@ use madang_model::StorageError;
 use madang_model::row::table;
 
 pub use cluster_key::ClusterKey;
+pub use growth::ShardGrowth;
 pub use heat::HeatLimits;
 pub use joins::JoinLimits;
 pub use live_key::LiveKey;
@@ -101,6 +103,9 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         }
         MetaOp::RequestCertificate => row.certificate_requests = row.certificate_requests.wrapping_add(1),
         MetaOp::SetCertificate { certificate } => set_certificate(&mut row, certificate)?,
+        MetaOp::WantShards { shards } => growth::want(&mut row, *shards)?,
+        MetaOp::BeginSplit { child, was } => growth::begin_split(&mut row, *child, was)?,
+        MetaOp::EndSplit { child } => growth::end_split(&mut row, *child),
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
     if row != before {
@@ -137,6 +142,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         origin: None,
         live_key: None,
         certificate_requests: 0,
+        growth: None,
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -157,7 +163,8 @@ pub fn restored(
     let (tunables, key, tuned) = (before.tunables.clone(), before.key.clone(), before.tuned.clone());
     let certificate = before.certificate.clone();
     let origin = Some(before.first_cluster());
-    Ok(MetaRow { machine_version: format, tunables, key, certificate, tuned, origin, ..row })
+    let growth = before.growth.map(|growth| ShardGrowth { wanted: shards, is_splitting: false, ..growth });
+    Ok(MetaRow { machine_version: format, tunables, key, certificate, tuned, origin, growth, ..row })
 }
 
 fn tune(row: &mut MetaRow, tunables: &Tunables) -> Result<(), MetaRefusal> {

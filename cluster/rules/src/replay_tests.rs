@@ -10,6 +10,7 @@ mod notifications;
 mod people;
 mod permissions;
 mod scope;
+mod splits;
 
 use madang_model::row::{EventRow, Row, table};
 use proptest::prelude::*;

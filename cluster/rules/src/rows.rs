@@ -150,7 +150,8 @@ pub fn waiting_file_key(at_ms: u64, room: &RoomId, file: &FileId) -> Vec<u8> {
     [at_ms.to_be_bytes().as_slice(), &room.0, &file.0].concat()
 }
 
-/// The key of the size of all files in [`SHARD`](madang_model::row::table::SHARD).
+/// The key of the size of all files in [`SHARD`](madang_model::row::table::SHARD). After a split only the sum over all shards
+/// is right, with wrapping.
 pub const FILES_KEY: &[u8] = b"files";
 
 /// The key of one send of a user in a room. User ids contain no byte 0, so the parts are unambiguous.

@@ -10,6 +10,8 @@ use super::time::ClockStep;
 use super::{account, effect, notice, reindex, room, staff, sweep};
 use crate::command::{Command, Op, Outcome, Refusal, Reply, StampedBy};
 use crate::event::ShardEvent;
+use crate::ownership::slot_of_op;
+use crate::split;
 
 /// Applies one command. Errors: only if the state cannot be read or written; then the shard must stop, and
 /// the rows of the batch must not be written.
@@ -20,6 +22,9 @@ pub fn apply(
     command: &Command,
 ) -> Result<Outcome, StorageError> {
     let Command { at_ms, by, .. } = *command;
+    if counters.has_given_away(|| slot_of_op(&command.op)) {
+        return Ok(Err(Refusal::OtherShard));
+    }
     if by == StampedBy::Cluster && counters.time.get_or_insert_default().advance(at_ms) == ClockStep::Back {
         // Wakes the leader's sweeper, which corrects the timestamps written while the clock was ahead.
         events.push(ShardEvent::Sweep);
@@ -41,6 +46,10 @@ pub fn apply(
             for id in ids {
                 turn.rows.remove(table::OUTBOX, id.to_be_bytes().to_vec());
             }
+            Ok(None)
+        }
+        Op::Split(op) => {
+            split::decide(&mut turn, op);
             Ok(None)
         }
         Op::Meta(_) => Err(Refusal::WrongGroup.into()),

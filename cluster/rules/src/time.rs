@@ -12,6 +12,7 @@ use madang_model::row::{
 use serde::{Deserialize, Serialize};
 
 use super::command_scope::{CommandScope, CommandStop};
+use crate::ownership::slot_of_row;
 
 /// A clock may go back by this much without having been wrong: leadership moves between nodes, and their
 /// clocks agree only as exactly as they can measure the difference.
@@ -173,7 +174,8 @@ pub(super) fn correct_rows(
     let now_ms = turn.at_ms;
     let Some(correction) = turn.shard_time().and_then(|time| time.correction(now_ms)) else { return Ok(()) };
     for key in keys {
-        if let Some(row) = turn.rows.bytes_of(table, key)?
+        if !turn.counters.has_given_away(|| slot_of_row(table, key))
+            && let Some(row) = turn.rows.bytes_of(table, key)?
             && let Some(row) = correction.of(table, &row)?
         {
             turn.rows.put(table, key.to_vec(), row);

@@ -77,10 +77,11 @@ async fn mark(
     backups: &Arc<NodeBackups>,
     (cut, by): (u64, u64),
 ) -> Result<BackupCut, ClusterError> {
-    let nodes = router.groups.all().iter().map(|handle| leader_of(router, handle));
+    let groups = router.groups.all();
+    let nodes = groups.clone().map(|handle| leader_of(router, handle));
     let nodes = nodes.collect::<Result<Vec<u64>, ClusterError>>()?;
     let mut led: BTreeMap<u64, Vec<u16>> = BTreeMap::new();
-    for (handle, node) in router.groups.all().iter().zip(&nodes) {
+    for (handle, node) in groups.zip(&nodes) {
         led.entry(*node).or_default().push(handle.id().0);
     }
     let pauses = led.iter().map(|(node, groups)| {

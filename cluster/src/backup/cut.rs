@@ -1,11 +1,12 @@
 //! Keeps the rows of a node as they were at one moment, until the backup has them.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use madang_model::GroupId;
 use madang_model::row::FileHash;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_storage::{StateStore, StateView};
@@ -28,8 +29,7 @@ pub(super) struct NodeCut {
     pub(super) id: u64,
     /// The place that the backup is for.
     pub(super) by: u64,
-    /// Group → the prefix of its keys.
-    prefixes: BTreeMap<u16, Vec<u8>>,
+    groups: BTreeSet<u16>,
     jobs: Sender<CutJob>,
     used: Mutex<Instant>,
     /// The parts that were answered last, to be fetched.
@@ -41,7 +41,7 @@ impl NodeCut {
     pub(super) async fn mark(
         (id, by): (u64, u64),
         store: StateStore,
-        prefixes: BTreeMap<u16, Vec<u8>>,
+        groups: BTreeSet<u16>,
         fault: FaultSwitch,
     ) -> Result<Self, ClusterError> {
         let (jobs, waiting) = channel();
@@ -51,7 +51,7 @@ impl NodeCut {
         let failed = |error: io::Error| ClusterError::Unavailable { why: format!("a thread: {error}") };
         spawned.map_err(failed)?;
         is_marked.await.map_err(|_| gone())?;
-        Ok(Self { id, by, prefixes, jobs, used: Mutex::new(Instant::now()), read: Mutex::default() })
+        Ok(Self { id, by, groups, jobs, used: Mutex::new(Instant::now()), read: Mutex::default() })
     }
 
     /// How long nobody has needed it.
@@ -68,9 +68,9 @@ impl NodeCut {
     /// The parts of a group that follow the key `after`.
     pub(super) async fn parts(&self, group: u16, after: Bytes) -> Result<Vec<BackupPart>, ClusterError> {
         let why = || ClusterError::Misfit(format!("the backup has no group {group} on this node"));
-        let prefix = self.prefixes.get(&group).ok_or_else(why)?.clone();
+        let group = GroupId(*self.groups.get(&group).ok_or_else(why)?);
         let (done, read) = oneshot::channel();
-        let job = move |view: &StateView<'_>| drop(done.send(parts::read(view, &prefix, &after)));
+        let job = move |view: &StateView<'_>| drop(done.send(parts::read(view, group, &after)));
         self.jobs.send(Box::new(job)).map_err(|_| gone())?;
         let parts = read.await.map_err(|_| gone())??;
         *self.used.lock() = Instant::now();

@@ -1,11 +1,9 @@
 //! What a node does for a backup of the groups that it leads: it pauses them, marks their rows, and answers with them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
-use madang_storage::KeyBuilder;
 use parking_lot::Mutex;
 use tokio::time::timeout;
 
@@ -122,13 +120,9 @@ impl NodeBackups {
         let late =
             || ClusterError::Unavailable { why: "the shards went on before all had paused".to_owned() };
         let paused = self.paused.lock().take_if(|paused| paused.cut == cut).ok_or_else(late)?;
-        let prefix = |paused: &PausedGroup| {
-            let state = paused.replica.group.state();
-            (paused.group, KeyBuilder::shard_prefix(state.shard_number(), state.generation()))
-        };
-        let prefixes: BTreeMap<u16, Vec<u8>> = paused.groups.iter().map(prefix).collect();
+        let groups = paused.groups.iter().map(|paused| paused.group).collect();
         let fault = router.groups.options().fault_switch;
-        let marked = NodeCut::mark((cut, paused.by), router.groups.state().clone(), prefixes, fault).await?;
+        let marked = NodeCut::mark((cut, paused.by), router.groups.state().clone(), groups, fault).await?;
         let groups = paused.groups.into_iter().map(|paused| {
             // Commands go on from here.
             drop(paused.pause);

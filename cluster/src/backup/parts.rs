@@ -5,15 +5,15 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
-use madang_model::StorageError;
 use madang_model::row::FileHash;
+use madang_model::{GroupId, StorageError};
 use madang_rules::slots::hash;
-use madang_storage::{Direction, KeyRange, ScanLimit, StateView, prefix_end};
+use madang_storage::StateView;
 use sha2::{Digest, Sha256};
 
 use super::kept_rows::kept;
 use crate::peers::backup::BackupPart;
-use crate::replication::raft::GroupState;
+use crate::replication::raft::{GroupState, RowLayout};
 
 /// The size of a part on average, before compression, in bytes.
 const PART_BYTES: u64 = 256 << 10;
@@ -37,18 +37,15 @@ pub(super) struct PackedPart {
     pub(super) packed: Bytes,
 }
 
-/// Reads the parts that follow the key `after`; none: that was all. `prefix` is that of the group's keys.
+/// Reads the parts of a group that follow the key `after`; none: that was all.
 pub(super) fn read(
     view: &StateView<'_>,
-    prefix: &[u8],
+    group: GroupId,
     after: &[u8],
 ) -> Result<Vec<PackedPart>, StorageError> {
-    let from = if after.is_empty() { prefix.to_vec() } else { [prefix, after, &[0]].concat() };
-    let range = KeyRange { from, to: prefix_end(prefix) };
     let (mut parts, mut rows, mut failed) = (Vec::new(), Vec::new(), None);
     let (mut part_bytes, mut all_bytes) = (0, 0);
-    view.scan(&range, Direction::Ascending, ScanLimit::NONE, &mut |key, value| {
-        let key = key.get(prefix.len()..).unwrap_or_default();
+    RowLayout::load(group, |key| view.get(key))?.scan_all(view, after, &mut |key, value| {
         if GroupState::is_applied_row(key) {
             // It changes with every entry, and the restored group gets its own.
             return ControlFlow::Continue(());
@@ -110,6 +107,7 @@ pub fn unpack_part(packed: &[u8]) -> io::Result<Vec<BackupRow>> {
 mod tests {
     use std::collections::BTreeSet;
 
+    use madang_model::row::table;
     use madang_storage::{StateBatch, StateOptions, StateStore};
 
     use super::*;
@@ -118,7 +116,7 @@ mod tests {
     fn parts(store: &StateStore) -> Vec<PackedPart> {
         let (view, mut all, mut after) = (store.view(), Vec::new(), Bytes::new());
         loop {
-            let next = read(&view, b"group", &after).unwrap();
+            let next = read(&view, GroupId(1), &after).unwrap();
             let Some(last) = next.last() else { return all };
             after = last.about.last_key.clone();
             all.extend(next);
@@ -134,18 +132,19 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let store = StateStore::open(folder.path(), &StateOptions::default()).unwrap();
         let mut batch = StateBatch::new();
-        let key = |number: u32| [b"group".as_slice(), &number.to_be_bytes()].concat();
+        let key =
+            |number: u32| [[0, 0, 0, 0, 0, 0, table::ROOM_LOG].as_slice(), &number.to_be_bytes()].concat();
         for number in 0..20_000 {
             batch.put(&key(number * 2), &[u8::try_from(number % 251).unwrap(); 1_000]);
         }
-        batch.put(b"grouq", b"of another group");
+        batch.put(&[0, 1, 0, 0, 0, 0, table::ROOM_LOG], b"of another group");
         store.write(batch).unwrap();
         let before = parts(&store);
         let rows: Vec<BackupRow> =
             before.iter().flat_map(|part| unpack_part(&part.packed).unwrap()).collect();
         assert!(
             rows.iter()
-                .map(|(key, _)| key.to_vec())
+                .map(|(key, _)| key[1..].to_vec())
                 .eq((0..20_000_u32).map(|n| (n * 2).to_be_bytes().to_vec()))
         );
         assert_eq!(before.iter().map(|part| part.about.rows).sum::<u64>(), 20_000);

@@ -41,7 +41,7 @@ impl ReplicaChecks {
 /// Compares until the cluster stops, or this node is found to be wrong.
 pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>, stop: CancellationToken) {
     let plan = router.upgrade().map(|router| {
-        let groups = u16::try_from(router.groups.all().len()).unwrap_or(u16::MAX);
+        let groups = router.groups.slots().shards() + 1;
         (groups, Duration::from_millis(router.groups.options().compare_every_ms))
     });
     let Some((groups, every)) = plan.filter(|(_, every)| !every.is_zero()) else { return };

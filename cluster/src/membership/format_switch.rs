@@ -79,6 +79,7 @@ mod tests {
             origin: None,
             live_key: None,
             certificate_requests: 0,
+            growth: None,
         }
     }
 

@@ -16,6 +16,8 @@ const TELL_EVERY: Duration = Duration::from_secs(3);
 
 /// Records that `node` leads these groups and no others.
 pub(crate) fn heard(groups: &Groups, node: u64, leads: &[u16]) {
+    // The last group has the number of shards as its number.
+    groups.known_shards().raise(leads.iter().copied().max().unwrap_or(0));
     for handle in groups.all() {
         if leads.contains(&handle.id().0) {
             handle.known_leader().claim(node);
@@ -27,7 +29,7 @@ pub(crate) fn heard(groups: &Groups, node: u64, leads: &[u16]) {
 
 /// Tells these nodes which groups this one leads.
 pub(crate) fn tell(router: &ClusterRouter, nodes: impl IntoIterator<Item = u64>) {
-    let led = router.groups.all().iter().filter(|handle| handle.leader_now() == Leader::Here);
+    let led = router.groups.all().filter(|handle| handle.leader_now() == Leader::Here);
     router.peers.tell(nodes, &PeerTold::Leads(led.map(|handle| handle.id().0).collect()));
 }
 

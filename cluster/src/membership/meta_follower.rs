@@ -14,6 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::format_version;
 use super::members::Membership;
+use super::new_shards::{self, NewReplicas};
 use crate::error::ClusterError;
 use crate::reads::reader::LocalReader;
 use crate::replication::group_handle::GroupHandle;
@@ -25,6 +26,11 @@ const REMEMBERED: &str = "cluster";
 /// How long to wait before a failed change is tried again.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
+/// How often a replica that waits for its split looks whether that is applied.
+const SPLIT_LOOK_EVERY: Duration = Duration::from_millis(5);
+/// How often to look for seeds otherwise: a new replica leaves some if it replays old splits.
+const SEEDS_LOOK_EVERY: Duration = Duration::from_secs(5);
+
 /// Follows until the cluster stops.
 pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
     // All versions up to this one have been carried out on this node.
@@ -33,9 +39,11 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
     let mut seen = 0;
     loop {
         let Some(applied) = applied(&membership) else { return };
+        let Some(pause) = open_new_shards(&membership).await else { return };
         tokio::select! {
             () = stop.cancelled() => return,
             () = applied.reached(seen + 1) => {}
+            () = tokio::time::sleep(pause) => continue,
         }
         seen = applied.now().entries;
         let Some(membership) = membership.upgrade() else { return };
@@ -48,6 +56,13 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
             tokio::time::sleep(RETRY_AFTER).await;
         }
     }
+}
+
+/// Goes on with the shards that wait for their split. Returns how soon to do it again; `None`: the node has stopped.
+async fn open_new_shards(membership: &Weak<Membership>) -> Option<Duration> {
+    let router = Arc::clone(&membership.upgrade()?.router);
+    let opened = new_shards::open(&router, &router.meta.now()).await;
+    Some(if matches!(opened, Ok(NewReplicas::Waiting)) { SPLIT_LOOK_EVERY } else { SEEDS_LOOK_EVERY })
 }
 
 fn applied(membership: &Weak<Membership>) -> Option<AppliedWatch> {
@@ -79,10 +94,11 @@ pub(crate) async fn take(membership: &Membership, row: MetaRow) -> Result<(), Cl
         tracing::warn!(node = me, "this node was removed from the cluster: it takes no part any more");
     }
     membership.transport.set_pace(row.tunables.move_bytes_per_second);
+    router.groups.known_shards().raise(row.shards);
     router.meta.update(&row);
     membership.update_links();
     let mut result = Ok(());
-    for handle in router.groups.all().iter().skip(1) {
+    for handle in router.groups.all().skip(1).take(row.slots().first_shards().into()) {
         let group = handle.id();
         let done = match row.replica(group, me) {
             Some(replica) => open(&router.groups, handle, replica, row.placed(group.0) == [me]).await,
@@ -93,7 +109,11 @@ pub(crate) async fn take(membership: &Membership, row: MetaRow) -> Result<(), Cl
         }
         result = result.and(done);
     }
-    if router.awaits_renewal() { Ok(()) } else { result }
+    let opened = new_shards::open(router, &row).await;
+    if let Err(error) = &opened {
+        tracing::warn!(%error, "a replica of a shard that was split off cannot be opened or removed");
+    }
+    if router.awaits_renewal() { Ok(()) } else { result.and(opened.map(drop)) }
 }
 
 /// Opens the replica on this node. If it is the only one, the group may have to be formed first.

@@ -29,7 +29,7 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         let group = handle.id().0;
         group_view(group, &told, row.placed(group), &wanted)
     };
-    let groups: Vec<GroupView> = router.groups.all().iter().map(view).collect();
+    let groups: Vec<GroupView> = router.groups.all().map(view).collect();
     let damaged = |id: u64| told.get(&id).is_some_and(|all| all.iter().any(|status| status.damaged));
     let nodes = row.alive().map(|(id, node)| NodeView {
         node: id,

@@ -19,6 +19,7 @@ use super::overview::Overview;
 use super::settings::PeerSettings;
 use crate::error::ClusterError;
 use crate::reads::reader::{Query, QueryAnswer};
+use crate::replication::known_shards::KnownShards;
 use crate::replication::raft::MembershipChange;
 use crate::replication::write_sums::SumsByEntries;
 
@@ -32,6 +33,9 @@ pub(crate) mod number {
     /// [`super::PeerTold`].
     pub(crate) const TOLD: u8 = 3;
 }
+
+/// No MessagePack begins with this byte. From format 10 on.
+const SHARDS_FOLLOW: u8 = 0xc1;
 
 /// A request to another node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -294,6 +298,7 @@ pub struct FormatView {
 pub(crate) struct ClusterView {
     #[serde(with = "serde_id")]
     pub(crate) cluster_id: [u8; 16],
+    /// The number with which it began.
     pub(crate) shards: u16,
     /// The node that answers.
     pub(crate) node: u64,
@@ -351,6 +356,30 @@ impl From<PeerFailure> for ClusterError {
 pub(crate) fn encode<T: Serialize>(message: &T) -> Result<Bytes, ClusterError> {
     let bytes = rmp_serde::to_vec(message).map_err(|error| odd("cannot be written", &error))?;
     Ok(bytes.into())
+}
+
+/// Encodes a [`PeerRequest`] or a [`PeerAnswer`]. After a split it begins with the number of shards that this node knows.
+pub(crate) fn encode_with_shards<T: Serialize>(
+    message: &T,
+    shards: &KnownShards,
+) -> Result<Bytes, ClusterError> {
+    let (slots, mut bytes) = (shards.now(), Vec::with_capacity(128));
+    if slots.has_grown() {
+        bytes.push(SHARDS_FOLLOW);
+        bytes.extend(slots.shards().to_be_bytes());
+    }
+    rmp_serde::encode::write(&mut bytes, message).map_err(|error| odd("cannot be written", &error))?;
+    Ok(bytes.into())
+}
+
+/// Decodes what [`encode_with_shards`] wrote, and learns of the shards.
+pub(crate) fn decode_with_shards<T: DeserializeOwned>(
+    bytes: &[u8],
+    shards: &KnownShards,
+) -> Result<T, ClusterError> {
+    let [SHARDS_FOLLOW, high, low, message @ ..] = bytes else { return decode(bytes) };
+    shards.raise(u16::from_be_bytes([*high, *low]));
+    decode(message)
 }
 
 /// Decodes a message.

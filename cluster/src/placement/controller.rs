@@ -1,7 +1,8 @@
 //! Moves replicas to where the ring wants them, by safe single steps, and spreads leaders over the nodes. Runs
 //! on every node and acts on META's leader. Reading order: `majority.rs` (can the groups spare a node? pure), `plan.rs`
 //! (what is the next step? pure), `absent_nodes.rs` (who is away for so long that others stand in for it? pure),
-//! `damaged_nodes.rs` (which node with damaged rows is renewed? pure), `run.rs` (asks all nodes how their groups stand,
+//! `damaged_nodes.rs` (which node with damaged rows is renewed? pure), `splits.rs` (which shard is split next? pure),
+//! `run.rs` (asks all nodes how their groups stand,
 //! carries the steps out), `give_up.rs` (removes and replaces nodes for operators).
 
 mod absent_nodes;
@@ -10,6 +11,7 @@ pub(crate) mod give_up;
 mod majority;
 mod plan;
 mod run;
+mod splits;
 
 pub(crate) use damaged_nodes::{may_renew, spent_renewals};
 pub(crate) use majority::Standing;

@@ -32,7 +32,7 @@ pub(crate) async fn drain(router: &ClusterRouter, limit: Duration) {
         tracing::info!("the cluster could not be told that this node stops: the others may stop too");
     }
     // META last: the other groups need it.
-    for handle in router.groups.all().iter().rev() {
+    for handle in router.groups.all().rev() {
         let handed_over = timeout_at(deadline, hand_over_lead(router, handle)).await;
         if handed_over.is_err() {
             tracing::info!(group = handle.id().0, "nobody took over in time: there will be an election");

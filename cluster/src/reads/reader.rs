@@ -1,7 +1,10 @@
 //! Typed reads of one shard: from this node's rows if it has a usable replica, otherwise from another node.
 //!
-//! Reading order: `local.rs` (the rows on this node), `query.rs` (a read as a value that can be sent), this
-//! file, then the reads by subject: `rooms.rs`, `messages.rs` and `message_reads.rs`, `contacts.rs`,
+//! Invariant: a split never makes an answer wrong. A read of one room or user goes on in the new shard; a read of several
+//! rooms or of the whole shard fails, and succeeds with a reader that is chosen by the new map.
+//!
+//! Reading order: `local.rs` (the rows on this node), `query.rs` (a read as a value that can be sent), `scope.rs`,
+//! this file, then the reads by subject: `rooms.rs`, `messages.rs` and `message_reads.rs`, `contacts.rs`,
 //! `staff.rs`, `webhooks.rs`.
 
 pub(crate) mod contact_reads;
@@ -17,6 +20,7 @@ mod notifications;
 mod query;
 pub(crate) mod room_reads;
 mod rooms;
+mod scope;
 mod staff;
 pub(crate) mod staff_reads;
 mod unread;
@@ -28,12 +32,13 @@ use std::sync::Arc;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_model::StorageError;
-use madang_model::id::{IdentityId, RoomId, SessionId, UserId};
+use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
     AccountIdentityRow, DirectBlocksRow, IdentityRow, MemberRow, PresenceRow, RoomRow, SessionRow,
     UserRoomRow, UserRow,
 };
 use madang_rules::event::RoomEvent;
+use madang_rules::slots::SlotMap;
 
 use crate::error::ClusterError;
 
@@ -48,6 +53,7 @@ pub use webhooks::WebhookPosition;
 
 use crate::reads::reader::log_page::{EventPage, LogEnds, LogPage};
 pub(crate) use query::{Query, QueryAnswer};
+use scope::QueryPlace;
 
 /// Whether a read shows everything that was acknowledged before it began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,10 +64,19 @@ pub enum Freshness {
     Stale,
 }
 
-/// Sends queries to a node that holds a replica.
+/// What a reader of one shard needs besides the rows on this node.
 pub(crate) trait RemoteReader: Send + Sync {
-    /// Sends a query and returns its answer.
+    /// The shard.
+    fn shard(&self) -> ShardId;
+
+    /// The newest map that this node knows.
+    fn slots(&self) -> SlotMap;
+
+    /// Sends a query to a node that holds a replica, and returns its answer.
     fn ask(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>>;
+
+    /// A current reader of any shard.
+    fn reader(&self, shard: ShardId) -> BoxFuture<'static, Result<ShardReader, ClusterError>>;
 }
 
 /// Reads one shard. The data is at least as new as the time of the reader's creation, unless the reader is
@@ -69,15 +84,20 @@ pub(crate) trait RemoteReader: Send + Sync {
 #[derive(Clone)]
 pub struct ShardReader {
     source: ReadSource,
+    elsewhere: Arc<dyn RemoteReader>,
+    /// The map by which the shard was chosen.
+    slots: SlotMap,
     freshness: Freshness,
 }
 
 #[derive(Clone)]
 enum ReadSource {
     /// The rows on this node; other nodes, if one turns out to be damaged or they go away.
-    Here(LocalReader, Arc<dyn RemoteReader>),
+    Here(LocalReader),
     /// Other nodes; the rows on this one, of which some are damaged, if nobody else answers.
-    There(Arc<dyn RemoteReader>, Option<LocalReader>),
+    There(Option<LocalReader>),
+    /// Not known yet: the shard is being split off.
+    Later,
 }
 
 /// Sends a query and unwraps the matching answer.
@@ -93,17 +113,30 @@ macro_rules! ask {
 impl ShardReader {
     /// Reads this node's replica. Once rows on this node are known to be damaged, other nodes are asked first.
     pub(crate) fn here(local: LocalReader, elsewhere: Arc<dyn RemoteReader>, freshness: Freshness) -> Self {
+        let (local, slots) = (local.within(elsewhere.slots()), elsewhere.slots());
         let store = local.state().store();
         let source = match store.damage() {
-            None => ReadSource::Here(local, elsewhere),
-            Some(_) if store.is_condemned() => ReadSource::There(elsewhere, None),
-            Some(_) => ReadSource::There(elsewhere, Some(local)),
+            None => ReadSource::Here(local),
+            Some(_) if store.is_condemned() => ReadSource::There(None),
+            Some(_) => ReadSource::There(Some(local)),
         };
-        Self { source, freshness }
+        Self { source, elsewhere, slots, freshness }
     }
 
     pub(crate) fn there(elsewhere: Arc<dyn RemoteReader>) -> Self {
-        Self { source: ReadSource::There(elsewhere, None), freshness: Freshness::Current }
+        let slots = elsewhere.slots();
+        Self { source: ReadSource::There(None), elsewhere, slots, freshness: Freshness::Current }
+    }
+
+    /// Reads a shard that is being split off, once it can be read.
+    pub(crate) fn later(elsewhere: Arc<dyn RemoteReader>) -> Self {
+        Self { source: ReadSource::Later, ..Self::there(elsewhere) }
+    }
+
+    /// The same reader for a caller that has chosen the shard by an earlier map.
+    #[must_use]
+    pub fn chosen_by(self, slots: SlotMap) -> Self {
+        Self { slots, ..self }
     }
 
     /// Whether the data may be outdated.
@@ -122,13 +155,17 @@ impl ShardReader {
     }
 
     /// The newest seq of each room, in order, read from this node without waiting; 0 if the room does not
-    /// exist. `None` if this node has no replica, or these rows are damaged or gone.
+    /// exist. `None` if this node has no replica, or these rows are damaged, gone or in another shard.
     pub fn newest_seqs_here(&self, rooms: &[RoomId]) -> Option<Result<Vec<u64>, ClusterError>> {
-        let (ReadSource::Here(local, _) | ReadSource::There(_, Some(local))) = &self.source else {
+        let (ReadSource::Here(local) | ReadSource::There(Some(local))) = &self.source else {
             return None;
         };
         let heads = Some(local.newest_seqs(rooms)).filter(|heads| !is_damaged(heads))?;
         local.check_rows_are_here().ok()?;
+        let (slots, shard) = (self.elsewhere.slots(), self.elsewhere.shard());
+        if slots.has_grown() && rooms.iter().any(|room| slots.of_room(room) != shard) {
+            return None;
+        }
         Some(heads.map(|heads| heads.into_iter().map(|(_, seq)| seq).collect()))
     }
 
@@ -211,26 +248,49 @@ impl ShardReader {
     fn ask(&self, query: Query) -> BoxFuture<'_, Result<QueryAnswer, ClusterError>> {
         // Boxed, so that calling crates do not compile the body again.
         async move {
-            let found = match &self.source {
-                ReadSource::Here(local, elsewhere) => {
-                    let found = query.answer(local).await;
-                    let is_gone = found.is_err() && local.check_rows_are_here().is_err();
-                    if is_gone || is_damaged(&found) { elsewhere.ask(query).await.or(found) } else { found }
-                }
-                ReadSource::There(elsewhere, None) => elsewhere.ask(query).await,
-                ReadSource::There(elsewhere, Some(local)) => match elsewhere.ask(query.clone()).await {
-                    // Each row has a checksum, so what is found here is right.
-                    Err(_) => query.answer(local).await,
-                    found => found,
-                },
-            }?;
-            // Outdated data is still valid, but something that is missing may exist by now.
-            if self.freshness == Freshness::Stale && found.is_nothing() {
-                return Err(stale());
+            let found = self.ask_source(&query).await;
+            // After the read, since the map knows of each split that the read has met.
+            let now = self.elsewhere.slots();
+            let place = now.has_grown().then(|| query.scope().place(self.elsewhere.shard(), self.slots, now));
+            match place {
+                None | Some(QueryPlace::Here) => found,
+                Some(QueryPlace::Moved(shard)) => self.ask_current(shard, query).await,
+                Some(QueryPlace::Divided) => Err(ClusterError::just_split()),
             }
-            Ok(found)
         }
         .boxed()
+    }
+
+    async fn ask_source(&self, query: &Query) -> Result<QueryAnswer, ClusterError> {
+        let elsewhere = || self.elsewhere.ask(query.clone());
+        let found = match &self.source {
+            ReadSource::Here(local) => {
+                let found = query.answer(local).await;
+                let is_gone = found.is_err() && local.check_rows_are_here().is_err();
+                if is_gone || is_damaged(&found) { elsewhere().await.or(found) } else { found }
+            }
+            ReadSource::There(None) => elsewhere().await,
+            ReadSource::There(Some(local)) => match elsewhere().await {
+                // Each row has a checksum, so what is found here is right.
+                Err(_) => query.answer(local).await,
+                found => found,
+            },
+            ReadSource::Later => self.ask_current(self.elsewhere.shard(), query.clone()).await,
+        }?;
+        // Outdated data is still valid, but something that is missing may exist by now.
+        if self.freshness == Freshness::Stale && found.is_nothing() {
+            return Err(stale());
+        }
+        Ok(found)
+    }
+
+    /// Asks a new reader. The caller may have seen that this one is current, so that one must be.
+    async fn ask_current(&self, shard: ShardId, query: Query) -> Result<QueryAnswer, ClusterError> {
+        let reader = self.elsewhere.reader(shard).await?;
+        if reader.freshness == Freshness::Stale && self.freshness == Freshness::Current {
+            return Err(stale());
+        }
+        reader.ask(query).await
     }
 }
 

@@ -8,16 +8,18 @@ use std::pin::pin;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use madang_model::id::ShardId;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
 
 use crate::error::ClusterError;
 use crate::peers::message::{PeerAnswer, PeerRequest};
-use crate::reads::reader::{Freshness, LocalReader, RemoteReader};
+use crate::reads::reader::{Freshness, LocalReader, RemoteReader, ShardReader};
 use crate::remote_reads::remote_read::RemoteRead;
 use crate::replication::group_handle::{GroupHandle, Replica};
 use crate::replication::known_leader::Leader;
+use crate::replication::known_shards::GrowingTable;
 use crate::router::ClusterRouter;
 
 /// How long to wait after an error before the leader is asked again, unless the leader changes.
@@ -41,35 +43,77 @@ struct BarrierQueue {
 
 /// Current reads of the replicas on this node, and of those elsewhere.
 pub(crate) struct CurrentReads {
-    router: Arc<ClusterRouter>,
+    pub(super) router: Arc<ClusterRouter>,
+    me: Weak<Self>,
     /// By group number.
-    barriers: Vec<Arc<Barrier>>,
-    /// By group number.
-    elsewhere: Vec<Arc<dyn RemoteReader>>,
+    barriers: GrowingTable<Arc<Barrier>>,
+    /// By shard.
+    elsewhere: GrowingTable<Arc<dyn RemoteReader>>,
 }
 
 impl CurrentReads {
-    pub(crate) fn new(router: Arc<ClusterRouter>) -> Self {
-        let barriers = router.groups.all().iter().map(|_| Arc::default()).collect();
-        let remote = |handle: &GroupHandle| -> Arc<dyn RemoteReader> {
-            Arc::new(RemoteRead::new(Arc::downgrade(&router), handle.id().0))
-        };
-        let elsewhere = router.groups.all().iter().map(remote).collect();
-        Self { router, barriers, elsewhere }
+    pub(crate) fn new(router: Arc<ClusterRouter>) -> Arc<Self> {
+        let (barriers, elsewhere) = Default::default();
+        Arc::new_cyclic(|me| Self { router, me: me.clone(), barriers, elsewhere })
     }
 
-    /// Reads a group's rows on other nodes.
-    pub(crate) fn elsewhere(&self, group: u16) -> Result<Arc<dyn RemoteReader>, ClusterError> {
-        let missing = || ClusterError::Misfit(format!("there is no group {group}"));
-        self.elsewhere.get(usize::from(group)).cloned().ok_or_else(missing)
+    /// See [`Cluster::reader`](crate::Cluster::reader).
+    pub(crate) async fn reader(&self, shard: ShardId) -> Result<ShardReader, ClusterError> {
+        let (slots, handle) = (self.router.groups.slots(), self.router.groups.shard(shard)?);
+        if self.is_being_split_off(handle) {
+            let mut leader = handle.leader();
+            let is_led = leader.wait_for(|leader| *leader != Leader::Unknown);
+            drop(timeout_at(handle.known_since + ELECTED_WITHIN, is_led).await);
+        }
+        if handle.voter().is_none() {
+            return Ok(ShardReader::there(self.elsewhere(shard)?).chosen_by(slots));
+        }
+        let began = Instant::now();
+        let (local, freshness) = self.local_reader(handle.id().0).await?;
+        if freshness == Freshness::Current {
+            handle.note_current(began);
+        }
+        Ok(ShardReader::here(local, self.elsewhere(shard)?, freshness).chosen_by(slots))
+    }
+
+    /// See [`Cluster::reader_now`](crate::Cluster::reader_now).
+    pub(crate) fn reader_now(&self, shard: ShardId) -> Result<ShardReader, ClusterError> {
+        let (handle, elsewhere) = (self.router.groups.shard(shard)?, self.elsewhere(shard)?);
+        Ok(match handle.voter() {
+            Some(replica) => {
+                let local = LocalReader::new(Arc::clone(replica.group.state()));
+                ShardReader::here(local, elsewhere, Freshness::Current)
+            }
+            None if self.is_being_split_off(handle) => ShardReader::later(elsewhere),
+            None => ShardReader::there(elsewhere),
+        })
     }
 
     /// A reader of this node's replica, once the replica is current. If that cannot be confirmed in time, the
     /// read is stale.
-    pub(crate) async fn reader(&self, group: u16) -> Result<(LocalReader, Freshness), ClusterError> {
+    pub(crate) async fn local_reader(&self, group: u16) -> Result<(LocalReader, Freshness), ClusterError> {
         let replica = self.router.groups.get(group)?.here()?;
         let freshness = self.wait(group, &replica).await;
         Ok((LocalReader::new(Arc::clone(replica.group.state())), freshness))
+    }
+
+    /// Whether a shard is so new that it may have no replica yet. Reads wait for its first leader.
+    fn is_being_split_off(&self, handle: &GroupHandle) -> bool {
+        handle.id().0 > self.router.groups.slots().first_shards()
+            && handle.leader_now() == Leader::Unknown
+            && handle.known_since.elapsed() < ELECTED_WITHIN
+    }
+
+    fn elsewhere(&self, shard: ShardId) -> Result<Arc<dyn RemoteReader>, ClusterError> {
+        let new = || -> Arc<dyn RemoteReader> {
+            Arc::new(RemoteRead {
+                reads: self.me.clone(),
+                shards: self.router.groups.known_shards().clone(),
+                shard,
+            })
+        };
+        let missing = || ClusterError::Misfit(format!("there is no shard {shard}"));
+        self.elsewhere.get_or(shard.0, new).cloned().ok_or_else(missing)
     }
 
     /// Waits until this node's replica shows everything that any node acknowledged before the call. If that
@@ -78,7 +122,7 @@ impl CurrentReads {
         if replica.group.holds_lease() {
             return Freshness::Current;
         }
-        let Some(barrier) = self.barriers.get(usize::from(group)) else { return Freshness::Stale };
+        let Some(barrier) = self.barriers.get_or(group, Arc::default) else { return Freshness::Stale };
         let (answer, freshness) = oneshot::channel();
         let starts = {
             let mut waiting = barrier.0.lock();

@@ -15,8 +15,8 @@ use std::time::Duration;
 use madang_model::id::ShardId;
 use madang_rules::event::{FeedBatch, ShardEvent};
 use parking_lot::Mutex;
+use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
-use tokio::sync::{broadcast, watch};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
@@ -57,31 +57,13 @@ pub(crate) enum FeedWait {
 #[derive(Default)]
 struct FeedWatchers(Mutex<HashMap<(u64, u16), FeedWatcher>>);
 
-/// The feeds that this node pulls from others, and those that others pull from it.
+/// The feeds that other nodes pull from this one.
+#[derive(Default)]
 pub(crate) struct RemoteFeeds {
     watchers: FeedWatchers,
-    /// By shard: whether this node needs its feed.
-    wanted: Vec<watch::Sender<bool>>,
 }
 
 impl RemoteFeeds {
-    pub(crate) fn new(shards: u16) -> Self {
-        let wanted = (0..shards).map(|_| watch::Sender::new(false)).collect();
-        Self { watchers: FeedWatchers::default(), wanted }
-    }
-
-    /// Sets whether this node needs a shard's feed.
-    pub(crate) fn want(&self, shard: ShardId, wanted: bool) {
-        if let Some(sender) = self.wanted.get(usize::from(shard.0)) {
-            sender.send_if_modified(|before| std::mem::replace(before, wanted) != wanted);
-        }
-    }
-
-    /// Whether this node needs a shard's feed, and changes of that.
-    pub(crate) fn watch_wanted(&self, shard: ShardId) -> Option<watch::Receiver<bool>> {
-        self.wanted.get(usize::from(shard.0)).map(watch::Sender::subscribe)
-    }
-
     /// Answers a node that pulls a shard's feed from this one.
     pub(crate) async fn answer(
         &self,
@@ -103,12 +85,9 @@ struct FeedWatcher {
 }
 
 /// Confirms the feed of one shard. Pulls it from other nodes while it is needed and this node has no voter.
-pub(crate) async fn run(
-    router: Weak<ClusterRouter>,
-    shard: ShardId,
-    mut wanted: watch::Receiver<bool>,
-    stop: CancellationToken,
-) {
+pub(crate) async fn run(router: Weak<ClusterRouter>, shard: ShardId, stop: CancellationToken) {
+    let wanted = |router: Arc<ClusterRouter>| Some(router.groups.shard(shard).ok()?.feed_wanted.subscribe());
+    let Some(mut wanted) = router.upgrade().and_then(wanted) else { return };
     let mut pull = FeedPull::default();
     let rounds = async {
         loop {

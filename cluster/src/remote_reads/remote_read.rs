@@ -1,43 +1,55 @@
 //! Reads of shards for which this node has no voter.
 
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_model::id::ShardId;
+use madang_rules::meta::MetaRow;
+use madang_rules::slots::SlotMap;
 use tokio::time::Instant;
 
 use crate::error::ClusterError;
 use crate::peers::message::{PeerAnswer, PeerRequest};
-use crate::reads::reader::{Query, QueryAnswer, RemoteReader};
+use crate::reads::reader::{Query, QueryAnswer, RemoteReader, ShardReader};
+use crate::remote_reads::read_barrier::CurrentReads;
 use crate::replication::known_leader::Leader;
+use crate::replication::known_shards::KnownShards;
 use crate::router::ClusterRouter;
 
 /// Sends queries to the leader of a group, or to another node with a replica while the leader is unknown or
 /// fails.
 pub(crate) struct RemoteRead {
-    router: Weak<ClusterRouter>,
-    group: u16,
-}
-
-impl RemoteRead {
-    pub(crate) fn new(router: Weak<ClusterRouter>, group: u16) -> Self {
-        Self { router, group }
-    }
+    pub(super) reads: Weak<CurrentReads>,
+    pub(super) shards: KnownShards,
+    pub(super) shard: ShardId,
 }
 
 impl RemoteReader for RemoteRead {
+    fn shard(&self) -> ShardId {
+        self.shard
+    }
+
+    fn slots(&self) -> SlotMap {
+        self.shards.now()
+    }
+
+    fn reader(&self, shard: ShardId) -> BoxFuture<'static, Result<ShardReader, ClusterError>> {
+        let reads = self.reads.upgrade();
+        async move { reads.ok_or_else(stopping)?.reader(shard).await }.boxed()
+    }
+
     fn ask(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>> {
-        let (router, group) = (self.router.clone(), self.group);
+        let (reads, group) = (self.reads.clone(), MetaRow::shard_group(self.shard).0);
         async move {
-            let stopping = || ClusterError::Unavailable { why: "the node is stopping".to_owned() };
-            let router = router.upgrade().ok_or_else(stopping)?;
+            let router = Arc::clone(&reads.upgrade().ok_or_else(stopping)?.router);
             let mut failure =
                 ClusterError::Unavailable { why: "no node that holds the shard is linked".to_owned() };
             for node in who_to_ask(&router, group)? {
                 // A read can be repeated.
                 match router.peers.ask(node, PeerRequest::Read { group, query: query.clone() }).await {
                     Ok(PeerAnswer::Found(found)) => {
-                        *router.groups.get(group)?.read_remotely_at.lock() = Some(Instant::now());
+                        router.groups.get(group)?.note_current(Instant::now());
                         return Ok(*found);
                     }
                     Ok(other) => failure = other.misfit(),
@@ -48,6 +60,10 @@ impl RemoteReader for RemoteRead {
         }
         .boxed()
     }
+}
+
+fn stopping() -> ClusterError {
+    ClusterError::Unavailable { why: "the node is stopping".to_owned() }
 }
 
 /// The linked nodes with a replica of a group, the leader first.

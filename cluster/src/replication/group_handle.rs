@@ -17,6 +17,7 @@ use crate::error::ClusterError;
 use crate::options::ClusterOptions;
 use crate::replication::batcher::Batcher;
 use crate::replication::known_leader::{KnownLeader, Leader};
+use crate::replication::known_shards::KnownShards;
 use crate::replication::leader_calls::LeaderCalls;
 use crate::replication::metrics::CommandCounters;
 use crate::replication::raft::{GroupParts, GroupState, PeerTransport, RaftGroup};
@@ -28,6 +29,7 @@ pub(crate) struct GroupResources {
     pub(crate) state: StateStore,
     pub(crate) transport: Arc<dyn PeerTransport>,
     pub(crate) options: ClusterOptions,
+    pub(crate) shards: KnownShards,
     pub(crate) turns: Arc<Turns>,
     pub(crate) counters: Arc<CommandCounters>,
 }
@@ -54,8 +56,12 @@ pub(crate) struct GroupHandle {
     pub(crate) emptied: AtomicU64,
     /// All that was acknowledged before this time is in the feed, or a skip is.
     pub(crate) feed_complete_at: watch::Sender<Option<Instant>>,
-    /// When another node last answered a read of this group.
-    pub(crate) read_remotely_at: Mutex<Option<Instant>>,
+    /// Whether this node needs the feed also without a voter.
+    pub(crate) feed_wanted: watch::Sender<bool>,
+    /// The newest time as of which a read of this group was current. Also one that finds nothing new tells of that time.
+    pub(crate) current_at: Mutex<Option<Instant>>,
+    /// Since when this node knows the group.
+    pub(crate) known_since: Instant,
 }
 
 impl GroupHandle {
@@ -70,7 +76,9 @@ impl GroupHandle {
             delivered: watch::Sender::new(0),
             emptied: AtomicU64::new(0),
             feed_complete_at: watch::Sender::default(),
-            read_remotely_at: Mutex::default(),
+            feed_wanted: watch::Sender::new(false),
+            current_at: Mutex::default(),
+            known_since: Instant::now(),
         }
     }
 
@@ -101,10 +109,16 @@ impl GroupHandle {
         self.replica().filter(|replica| replica.group.has_vote())
     }
 
-    /// Reads of this group on this node have shown nothing that was written after this time.
+    /// Reads of this group on this node have shown nothing of the time after this.
     pub(crate) fn heard_at(&self) -> Option<Instant> {
         let applied = self.replica().and_then(|replica| replica.group.applied().changed_at());
-        applied.max(*self.read_remotely_at.lock())
+        applied.max(*self.current_at.lock())
+    }
+
+    /// A read of this group shows all that was acknowledged before this time.
+    pub(crate) fn note_current(&self, as_of: Instant) {
+        let mut known = self.current_at.lock();
+        *known = (*known).max(Some(as_of));
     }
 
     /// Records that every effect in the outbox up to `through` has reached its target.
@@ -165,6 +179,7 @@ impl GroupHandle {
             transport: Arc::clone(&resources.transport),
             feed: self.feed.clone(),
             calls: self.calls(),
+            shards: resources.shards.clone(),
             options: resources.options.raft.clone(),
             fault: resources.options.fault_switch,
             supervisor: resources.options.supervisor().clone(),

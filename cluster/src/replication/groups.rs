@@ -12,15 +12,15 @@ use tokio::sync::Notify;
 
 use super::group_handle::{GroupHandle, GroupResources, Replica};
 use super::known_leader::Leader;
+use super::known_shards::{GrowingTable, KnownShards};
 use crate::error::ClusterError;
 use crate::options::ClusterOptions;
 
 /// All groups.
 pub(crate) struct Groups {
     resources: GroupResources,
-    slots: SlotMap,
     /// By group number.
-    handles: Vec<GroupHandle>,
+    handles: GrowingTable<GroupHandle>,
     /// Notified whenever a group's leader changes.
     leaders_changed: Arc<Notify>,
     /// Whether all nodes understand that rows are damaged.
@@ -29,22 +29,21 @@ pub(crate) struct Groups {
 
 impl Groups {
     /// The groups, without replicas yet.
-    pub(crate) fn new(resources: GroupResources, slots: SlotMap) -> Self {
-        let leaders_changed = Arc::new(Notify::new());
-        let handle =
-            |group| GroupHandle::new(GroupId(group), &resources.options, Arc::clone(&leaders_changed));
-        let handles = (0..=slots.shards()).map(handle).collect();
-        Self { resources, slots, handles, leaders_changed, reports_damage: AtomicBool::new(false) }
+    pub(crate) fn new(resources: GroupResources) -> Self {
+        let (handles, leaders_changed) = (GrowingTable::default(), Arc::new(Notify::new()));
+        Self { resources, handles, leaders_changed, reports_damage: AtomicBool::new(false) }
     }
 
-    pub(crate) fn all(&self) -> &[GroupHandle] {
-        &self.handles
+    /// By group number.
+    pub(crate) fn all(&self) -> impl DoubleEndedIterator<Item = &GroupHandle> + Clone {
+        (0..=self.slots().shards()).filter_map(|group| self.get(group).ok())
     }
 
-    /// A group by its number. Errors: `Misfit`, if there is no such group.
+    /// A group by its number. Errors: `Unavailable`, if this node knows no such group.
     pub(crate) fn get(&self, group: u16) -> Result<&GroupHandle, ClusterError> {
-        let missing = || ClusterError::Misfit(format!("there is no group {group}"));
-        self.handles.get(usize::from(group)).ok_or_else(missing)
+        let new = || GroupHandle::new(GroupId(group), self.options(), Arc::clone(&self.leaders_changed));
+        let known = if group <= self.slots().shards() { self.handles.get_or(group, new) } else { None };
+        known.ok_or_else(|| ClusterError::Unavailable { why: format!("this node knows no group {group}") })
     }
 
     /// The group of a shard. Errors: as [`Self::get`].
@@ -54,7 +53,7 @@ impl Groups {
 
     /// The groups of which this node holds a replica.
     pub(crate) fn replicas(&self) -> impl Iterator<Item = (GroupId, Replica)> {
-        self.handles.iter().filter_map(|handle| Some((handle.id(), handle.replica()?)))
+        self.all().filter_map(|handle| Some((handle.id(), handle.replica()?)))
     }
 
     /// Whether this node leads the shard.
@@ -82,7 +81,11 @@ impl Groups {
     }
 
     pub(crate) fn slots(&self) -> SlotMap {
-        self.slots
+        self.resources.shards.now()
+    }
+
+    pub(crate) fn known_shards(&self) -> &KnownShards {
+        &self.resources.shards
     }
 
     pub(crate) fn resources(&self) -> &GroupResources {

@@ -20,7 +20,7 @@ pub(crate) struct Identity {
     pub(crate) cluster_id: [u8; 16],
     /// A random number that distinguishes this data from any other with the same node id.
     pub(crate) incarnation: u64,
-    /// The number of shards of the cluster.
+    /// The number of shards with which the cluster began.
     pub(crate) shards: u16,
 }
 

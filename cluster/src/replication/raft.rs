@@ -2,6 +2,7 @@
 //! accepts batches of commands, returns their outcomes and writes rows to the state store.
 //!
 //! Reading order: `types.rs`, `runtime.rs` (timers of its tasks), `entry.rs` (encoding of entries),
+//! `row_layout.rs` and `split_rows.rs` (where rows are, also after a split),
 //! `group_state.rs` (a group's rows) with `activity_cache.rs`, `log.rs` (openraft's log on our log store),
 //! `state_machine.rs` (applies entries), `applied.rs` (the applied position), `feed_source.rs` (publishes
 //! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
@@ -39,12 +40,16 @@ mod network;
 mod network_tests;
 mod restored;
 mod row_cache;
+mod row_layout;
 mod running_transfers;
 mod runtime;
 mod snapshot;
 mod snapshot_transfer;
 #[cfg(test)]
 mod snapshot_transfer_tests;
+mod split_rows;
+#[cfg(test)]
+mod split_rows_tests;
 mod state_machine;
 mod stopped;
 #[cfg(test)]
@@ -58,4 +63,6 @@ pub(crate) use group_status::GroupProgress;
 pub(crate) use membership_change::MembershipChange;
 pub(crate) use network::{PeerTransport, RaftAnswer as TransportAnswer, RaftCall, TransportError};
 pub(crate) use restored::RestoredGroup;
+pub(crate) use row_layout::{KeyPrefix, RowLayout, SharedRows, choose_within};
+pub(crate) use split_rows::ShardSeed;
 pub(crate) use stopped::StoppedReplica;

@@ -8,7 +8,6 @@ use madang_model::row::{AccountState, FileHash, Row, UserRow, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::meta::{META_KEY, MetaRow};
 use madang_rules::rows::user_key;
-use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore};
 
 use super::restore::Restore;
@@ -113,7 +112,7 @@ impl Recovery {
         let meta = ([&[table::SHARD], META_KEY].concat().into(), self.meta.encode()?.into());
         let restore = Restore::begin(log.clone(), state, &[meta]).await?;
         carry_count_over(self.logs.iter(), &log);
-        let (slots, mut files) = (SlotMap::new(self.meta.shards), BTreeMap::new());
+        let (slots, mut files) = (self.meta.slots(), BTreeMap::new());
         let by_group = || self.meta.groups().zip(&self.replicas);
         let lost = by_group().filter(|(_, replica)| replica.is_none());
         let mut lost: BTreeMap<u16, BTreeSet<UserId>> =

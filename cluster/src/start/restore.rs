@@ -70,7 +70,8 @@ impl Restore {
         // No older release has run in this cluster, so none can come back.
         let formed = meta::restored(&before, (cluster_id, reads), node, wall_ms());
         let row = formed.map_err(|refusal| ClusterError::Misfit(refusal.to_string()))?;
-        let identity = Identity { node: ONLY_NODE, cluster_id, incarnation, shards: row.shards };
+        let identity =
+            Identity { node: ONLY_NODE, cluster_id, incarnation, shards: row.slots().first_shards() };
         Ok(Self { log, state, identity, row })
     }
 

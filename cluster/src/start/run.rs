@@ -36,6 +36,7 @@ use crate::replication::group_handle::{GroupResources, Replica};
 use crate::replication::groups::Groups;
 use crate::replication::identity::{Beginning, Identity};
 use crate::replication::known_meta::KnownMeta;
+use crate::replication::known_shards::KnownShards;
 use crate::replication::turns::Turns;
 use crate::router::ClusterRouter;
 
@@ -96,23 +97,25 @@ fn assemble(
 ) -> NodeParts {
     let identity = place.identity;
     let row = place.row.clone().unwrap_or_else(|| unheard(&identity));
+    let shards = KnownShards::new(SlotMap::new(identity.shards).with_shards(row.shards));
     let settings: Arc<PeerLimits> = Arc::default();
     let pace = row.tunables.move_bytes_per_second;
     let transport = Arc::new(LinkTransport::new(links.clone(), Arc::clone(&settings), pace));
     let timeout = Duration::from_millis(options.command_timeout_ms);
-    let peers = Arc::new(Peers::new(links, settings, timeout));
+    let peers = Arc::new(Peers::new(links, settings, shards.clone(), timeout));
     let resources = GroupResources {
         log,
         state,
         transport: Arc::clone(&transport) as _,
         turns: Arc::new(Turns::new(Duration::from_millis(options.gather_ms))),
         options,
+        shards,
         counters: Arc::default(),
     };
-    let clock = ClusterClock::open(&resources, identity.shards, place.beginning);
+    let clock = ClusterClock::open(&resources, row.shards, place.beginning);
     let router = Arc::new(ClusterRouter {
         identity,
-        groups: Arc::new(Groups::new(resources, SlotMap::new(identity.shards))),
+        groups: Arc::new(Groups::new(resources)),
         peers: Arc::clone(&peers),
         meta: KnownMeta::new(row),
         clock,
@@ -122,7 +125,7 @@ fn assemble(
         beginning: place.beginning,
         membership: Arc::new(Membership::new(Arc::clone(&router), transport, stamp)),
         reads: CurrentReads::new(Arc::clone(&router)),
-        feeds: RemoteFeeds::new(identity.shards),
+        feeds: RemoteFeeds::default(),
         loads: ClientLoads::new(identity.node, peers),
         services: Services::default(),
         backups: Arc::default(),
@@ -213,6 +216,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         origin: None,
         live_key: None,
         certificate_requests: 0,
+        growth: None,
     }
 }
 

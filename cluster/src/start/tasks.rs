@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, Weak};
 
+use madang_model::id::ShardId;
 use tokio_util::sync::CancellationToken;
 
 use crate::integrity::{disk_check, replica_check};
@@ -14,7 +15,7 @@ use crate::membership::{
 };
 use crate::node_parts::NodeParts;
 use crate::peers::disks;
-use crate::placement::controller;
+use crate::placement::{controller, leftovers, split};
 use crate::remote_reads::remote_feed;
 use crate::replication::checkpoint;
 use crate::router::ClusterRouter;
@@ -51,17 +52,17 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "replica check", router, move |router, stop| {
         replica_check::run(router, Arc::clone(&checks), stop)
     });
-    for shard in router.groups.slots().all() {
-        start(router, Delivering::NAME, router, move |router, stop| {
-            task::run::<Delivering>(router, shard, stop)
-        });
-        start(router, Sweeping::NAME, router, move |router, stop| task::run::<Sweeping>(router, shard, stop));
-        if let Some(wanted) = parts.feeds.watch_wanted(shard) {
-            start(router, "remote feed", router, move |router, stop| {
-                remote_feed::run(router, shard, wanted.clone(), stop)
-            });
-        }
-    }
+    start(router, "split", router, split::run);
+    start(router, "leftovers", &router.groups, leftovers::run);
+    let weak = Arc::downgrade(router);
+    let of_shard = move |shard| weak.upgrade().iter().for_each(|router| start_of_shard(router, shard));
+    router.groups.known_shards().for_each(router.groups.options().supervisor(), of_shard).detach();
+}
+
+fn start_of_shard(router: &Arc<ClusterRouter>, shard: ShardId) {
+    start(router, Delivering::NAME, router, move |router, stop| task::run::<Delivering>(router, shard, stop));
+    start(router, Sweeping::NAME, router, move |router, stop| task::run::<Sweeping>(router, shard, stop));
+    start(router, "remote feed", router, move |router, stop| remote_feed::run(router, shard, stop));
 }
 
 /// Starts a task that works on `part`, and is started again after a panic. It ends by itself with the node.

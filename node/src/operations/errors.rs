@@ -117,6 +117,7 @@ fn refused(refusal: &Refusal) -> ErrorKind {
         | Refusal::ReportTaken
         | Refusal::ReportNotTaken
         | Refusal::ReportClosed => ErrorKind::Conflict,
+        Refusal::OtherShard => ErrorKind::Unavailable,
         Refusal::AlreadyFormed | Refusal::WrongGroup | Refusal::OtherIdentity | Refusal::Meta(_) => {
             ErrorKind::Internal
         }

@@ -285,7 +285,7 @@ async fn start_actors(
     let audiences = Audiences::new(Arc::new(cluster.clone()));
     let hubs = Hubs::new(options::hubs(config), Some(Arc::new(audiences.clone())));
     let encoder: Arc<dyn FrameEncoder> =
-        Arc::new(JsonFrames::new(Cursors::new(&cluster.cluster_id(), cluster.slots().shards())));
+        Arc::new(JsonFrames::new(Cursors::new(&cluster.cluster_id(), cluster.slots())));
     let parts = ActorParts {
         cluster: Arc::new(cluster.clone()),
         hubs: hubs.clone(),

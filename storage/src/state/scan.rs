@@ -61,6 +61,20 @@ pub enum ScanEnd {
 /// Called for each row with key and payload.
 pub type RowVisitor<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
 
+/// What a scan does with a row, judged by its key. Rows that it skips do not count towards its limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeyChoice {
+    /// Passes it to the visitor.
+    Visit,
+    /// Skips it.
+    Skip,
+    /// Skips all rows whose keys begin with the same so many bytes: by one seek, if the scan ascends.
+    SkipPrefix(usize),
+}
+
+/// Chooses the rows of a scan.
+pub type KeyFilter<'a> = dyn Fn(&[u8]) -> KeyChoice + 'a;
+
 /// Read options that limit a scan to the range, so that neither seeks nor read-ahead of RocksDB leave it.
 pub(super) fn bounded(range: &KeyRange) -> ReadOptions {
     let mut options = ReadOptions::default();
@@ -76,6 +90,7 @@ pub(super) fn walk(
     rows: &mut DBRawIterator<'_>,
     direction: Direction,
     limit: ScanLimit,
+    filter: &KeyFilter<'_>,
     visit: &mut RowVisitor<'_>,
 ) -> Result<ScanEnd, StorageError> {
     match direction {
@@ -84,6 +99,21 @@ pub(super) fn walk(
     }
     let (mut items, mut bytes) = (0_usize, 0_usize);
     while let Some((key, value)) = rows.item() {
+        match (filter(key), direction) {
+            (KeyChoice::Visit, _) => {}
+            (KeyChoice::SkipPrefix(bytes), Direction::Ascending) => {
+                let end = prefix_end(key.get(..bytes).unwrap_or(key));
+                if end.is_empty() {
+                    break;
+                }
+                rows.seek(end);
+                continue;
+            }
+            (KeyChoice::Skip | KeyChoice::SkipPrefix(_), _) => {
+                step(rows, direction);
+                continue;
+            }
+        }
         let payload = record::open(value, &|| format!("row under {key:02x?}"))?;
         bytes = bytes.saturating_add(payload.len());
         if items > 0 && (items >= limit.items || bytes > limit.bytes) {
@@ -93,11 +123,15 @@ pub(super) fn walk(
         if visit(key, payload).is_break() {
             return Ok(ScanEnd::Stopped);
         }
-        match direction {
-            Direction::Ascending => rows.next(),
-            Direction::Descending => rows.prev(),
-        }
+        step(rows, direction);
     }
     rows.status().map_err(|error| failure("scan the state", &error))?;
     Ok(ScanEnd::Exhausted)
+}
+
+fn step(rows: &mut DBRawIterator<'_>, direction: Direction) {
+    match direction {
+        Direction::Ascending => rows.next(),
+        Direction::Descending => rows.prev(),
+    }
 }

@@ -11,7 +11,7 @@ use super::damage::{CONDEMNED, DAMAGED, Damage};
 use super::disk_check::{DiskCheck, LinkFolder};
 use super::key::ROOM_PREFIX_BYTES;
 use super::options::StateOptions;
-use super::scan::{Direction, KeyRange, RowVisitor, ScanEnd, ScanLimit};
+use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 use crate::fence::Fence;
 use crate::rocks;
 use crate::rocks::{failure, passes_with_space};
@@ -153,8 +153,20 @@ impl StateStore {
         limit: ScanLimit,
         visit: &mut RowVisitor<'_>,
     ) -> Result<ScanEnd, StorageError> {
+        self.scan_where(range, direction, limit, &|_| KeyChoice::Visit, visit)
+    }
+
+    /// Like [`Self::scan`], for the rows that `filter` chooses.
+    pub fn scan_where(
+        &self,
+        range: &KeyRange,
+        direction: Direction,
+        limit: ScanLimit,
+        filter: &KeyFilter<'_>,
+        visit: &mut RowVisitor<'_>,
+    ) -> Result<ScanEnd, StorageError> {
         let mut rows = self.handle.db.raw_iterator_opt(self.reading(scan::bounded(range)));
-        self.handle.noting(scan::walk(&mut rows, direction, limit, visit))
+        self.handle.noting(scan::walk(&mut rows, direction, limit, filter, visit))
     }
 
     /// A snapshot of the state, for exports of several ranges that must be consistent. While it exists,
@@ -256,8 +268,20 @@ impl StateView<'_> {
         limit: ScanLimit,
         visit: &mut RowVisitor<'_>,
     ) -> Result<ScanEnd, StorageError> {
+        self.scan_where(range, direction, limit, &|_| KeyChoice::Visit, visit)
+    }
+
+    /// Like [`Self::scan`], for the rows that `filter` chooses.
+    pub fn scan_where(
+        &self,
+        range: &KeyRange,
+        direction: Direction,
+        limit: ScanLimit,
+        filter: &KeyFilter<'_>,
+        visit: &mut RowVisitor<'_>,
+    ) -> Result<ScanEnd, StorageError> {
         let mut rows = self.snapshot.raw_iterator_opt(scan::bounded(range));
-        self.handle.noting(scan::walk(&mut rows, direction, limit, visit))
+        self.handle.noting(scan::walk(&mut rows, direction, limit, filter, visit))
     }
 }
 

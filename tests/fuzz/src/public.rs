@@ -51,7 +51,7 @@ pub(crate) fn tokens_and_ids(text: &str) {
         assert!(!ticket.opens(&[7; 32], Some(text), 0));
         assert_eq!(SignedTicket::parse(&ticket.to_string()), Some(ticket));
     }
-    let cursors = Cursors::new("cluster", 3);
+    let cursors = Cursors::new("cluster", madang_rules::slots::SlotMap::new(3));
     if let Some(positions) = cursors.read(text) {
         assert_eq!(cursors.read(&cursors.text(&positions)), Some(positions));
     }

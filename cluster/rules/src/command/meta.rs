@@ -15,7 +15,7 @@ pub enum MetaOp {
         /// A random id of the cluster.
         #[serde(with = "serde_id")]
         cluster_id: [u8; 16],
-        /// The number of shards; never changes.
+        /// The number of shards to begin with.
         shards: u16,
         /// The wanted number of replicas of each shard.
         replication: u8,
@@ -123,6 +123,27 @@ pub enum MetaOp {
     /// Have a new certificate for clients ordered now. From format 6 on.
     #[serde(rename = "24")]
     RequestCertificate,
+    /// Have shards split until there are so many. The number that there is now ends that. From format 10 on.
+    #[serde(rename = "25")]
+    WantShards {
+        /// The number.
+        shards: u16,
+    },
+    /// Add the next shard, on the replicas of the one that is split for it. Neither moves until the split has ended.
+    /// From format 10 on.
+    #[serde(rename = "26")]
+    BeginSplit {
+        /// The number of the new shard.
+        child: u16,
+        /// The replicas that the controller saw.
+        was: Vec<u64>,
+    },
+    /// A majority of the new shard's replicas has its rows. From format 10 on.
+    #[serde(rename = "27")]
+    EndSplit {
+        /// The number of the new shard.
+        child: u16,
+    },
 }
 
 /// What a node reports about itself.

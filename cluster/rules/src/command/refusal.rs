@@ -71,6 +71,10 @@ pub enum Refusal {
     #[serde(rename = "15")]
     #[error("this group does not decide that")]
     WrongGroup,
+    /// A split has given the command's room or user to another shard: it is to be sent there. From format 10 on.
+    #[serde(rename = "150")]
+    #[error("its shard has just been split: try again")]
+    OtherShard,
     /// The feature is switched off for this room or the whole cluster, or the room is too large for it.
     #[serde(rename = "90")]
     #[error("this is switched off here, or the room is too large for it")]
@@ -384,6 +388,13 @@ pub enum MetaRefusal {
         reads: u32,
         /// The format in use.
         needed: u32,
+    },
+    /// Shards are never merged. From format 10 on.
+    #[serde(rename = "17")]
+    #[error("this cluster has {now} shards, and their number can only grow")]
+    FewerShards {
+        /// The number of shards.
+        now: u16,
     },
     /// The node started with an old copy of its folder.
     #[serde(rename = "16")]

@@ -58,7 +58,7 @@ fn what_time_a_shard_has_keeps_its_bytes() {
         assert_eq!(counters.encode().unwrap(), bytes);
         counters
     };
-    assert_eq!(of("93010203"), ShardCounters { pos: 1, outbox: 2, audit: 3, time: None });
+    assert_eq!(of("93010203"), ShardCounters { pos: 1, outbox: 2, audit: 3, ..ShardCounters::default() });
     assert!(of("940102039204c0").time.is_some());
     assert!(of("940102039204930a0602").time.is_some());
 }

@@ -27,7 +27,7 @@ pub(super) fn place(row: &mut MetaRow, group: u16, replicas: &[u64], was: &[u64]
     if now == replicas {
         return Ok(());
     }
-    if now != was {
+    if now != was || row.is_being_split(group) {
         return Err(MetaRefusal::Moved { group });
     }
     row.set_placed(group, replicas.to_vec());

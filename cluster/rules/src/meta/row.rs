@@ -11,8 +11,8 @@ use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{
-    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, SharedCertificate,
-    ShedLimits, TuningChange,
+    ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, ShardGrowth,
+    SharedCertificate, ShedLimits, TuningChange,
 };
 use crate::command::serde_id;
 use crate::replica_id::ReplicaId;
@@ -28,7 +28,7 @@ pub struct MetaRow {
     pub cluster_id: [u8; 16],
     /// Grows with every change, so that readers know which of two copies is newer.
     pub version: u64,
-    /// The number of shards; never changes.
+    /// The number of shards; only grows.
     pub shards: u16,
     /// The wanted number of replicas of each shard; there are fewer if there are not enough nodes.
     pub replication: u8,
@@ -66,6 +66,9 @@ pub struct MetaRow {
     /// How often operators have asked for a new certificate. From format 6 on.
     #[serde(default)]
     pub certificate_requests: u64,
+    /// `None`: no operator has asked for more shards. From format 10 on.
+    #[serde(default)]
+    pub growth: Option<ShardGrowth>,
 }
 
 /// The row is an array, so a field at its end is left out only together with all that follow. The derived form
@@ -80,6 +83,7 @@ impl Serialize for MetaRow {
             self.origin.is_some(),
             self.live_key.is_some(),
             self.certificate_requests != 0,
+            self.growth.is_some(),
         ];
         let later_fields = is_set.iter().rposition(|is_set| *is_set).map_or(0, |last| last + 1);
         let mut row = serializer.serialize_struct("MetaRow", 10 + later_fields)?;
@@ -113,6 +117,9 @@ impl Serialize for MetaRow {
         }
         if later_fields > 6 {
             row.serialize_field("certificate_requests", &self.certificate_requests)?;
+        }
+        if later_fields > 7 {
+            row.serialize_field("growth", &self.growth)?;
         }
         row.end()
     }

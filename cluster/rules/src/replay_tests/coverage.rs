@@ -158,6 +158,7 @@ kinds! {
     "remove what has expired": Op::Sweep(SweepOp::Expire { .. }),
     "file a user": Op::Reindex(ReindexOp::User { .. }),
     "file a room": Op::Reindex(ReindexOp::Room { .. }),
+    "split": Op::Split(_),
     "what is META's": Op::Meta(_),
 }
 

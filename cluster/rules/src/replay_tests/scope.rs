@@ -67,7 +67,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         }
         Op::NameIdentity { identity, .. } => table == table::IDENTITY && key == identity.0,
         Op::Noticed(_) => table == table::SHARD && key == NOTICED_KEY,
-        Op::Sweep(SweepOp::TimesCorrected) | Op::OutboxDone(_) | Op::Meta(_) => false,
+        Op::Sweep(SweepOp::TimesCorrected) | Op::OutboxDone(_) | Op::Split(_) | Op::Meta(_) => false,
     }
 }
 

@@ -38,7 +38,7 @@ pub(super) fn add(
     let bytes = details.bytes();
     turn.rows.save(table::FILE, key, &FileRow { user, at_ms, state: FileState::Waiting, details })?;
     turn.rows.mark(table::WAITING_FILE, waiting_file_key(at_ms, place.room, file));
-    count(turn, place.room, place.user, |total| total.saturating_add(bytes))
+    count(turn, place.room, place.user, i128::from(bytes))
 }
 
 /// The file that a new message names. Refuses if it is not the sender's, or if another message names it.
@@ -203,7 +203,7 @@ fn keep_as_evidence(
     if turn.rows.has(table::FILE, &file_key(&room, file))? {
         return Ok(());
     }
-    count(turn, &room, &row.user, |total| total.saturating_add(bytes))?;
+    count(turn, &room, &row.user, i128::from(bytes))?;
     Ok(turn.rows.save(table::FILE, file_key(&room, file), &FileRow { state: FileState::Evidence, ..row })?)
 }
 
@@ -218,7 +218,7 @@ fn remove(
         turn.rows.remove(table::WAITING_FILE, waiting_file_key(row.at_ms, room, file));
     }
     let bytes = row.details.bytes();
-    count(turn, room, &row.user, |total| total.saturating_sub(bytes))
+    count(turn, room, &row.user, -i128::from(bytes))
 }
 
 /// Changes how many bytes the shard stores for a user in a room, and for everybody. The user's shard hears of
@@ -227,15 +227,20 @@ fn count(
     turn: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
-    change: impl Fn(u64) -> u64,
+    change: i128,
 ) -> Result<(), CommandStop> {
-    let mut of = |table: u8, key: Vec<u8>| {
+    let bounded = |bytes: i128| bytes.clamp(0, u64::MAX.into());
+    // The files of a new shard stay in the total of the one that it was split from, so its own may go below zero.
+    let wrapping = |bytes: i128| bytes.rem_euclid(1 << u64::BITS);
+    let of_shard: fn(i128) -> i128 = if turn.counters.held.is_some() { wrapping } else { bounded };
+    let mut of = |table: u8, key: Vec<u8>, fit: fn(i128) -> i128| {
         let known: FileTotalRow = turn.rows.load(table, &key)?.unwrap_or_default();
-        let total = FileTotalRow { bytes: change(known.bytes), version: known.version + 1 };
+        let bytes = u64::try_from(fit(i128::from(known.bytes) + change)).unwrap_or_default();
+        let total = FileTotalRow { bytes, version: known.version + 1 };
         turn.rows.save(table, key, &total).map(|()| total)
     };
-    of(table::SHARD, FILES_KEY.to_vec())?;
-    let total = of(table::FILE_TOTAL, member_key(room, user))?;
+    of(table::SHARD, FILES_KEY.to_vec(), of_shard)?;
+    let total = of(table::FILE_TOTAL, member_key(room, user), bounded)?;
     Ok(turn.effect(Effect::Files { user: user.clone(), room: *room, total })?)
 }
 

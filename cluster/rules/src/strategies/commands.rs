@@ -8,6 +8,8 @@ use madang_model::row::{
 use proptest::prelude::*;
 
 use crate::command::{Command, MarkerMove, MessageOp, MetaOp, Op, ReindexOp, RoomOp, StandsIn, SweepOp};
+use crate::slots::{SLOTS, SlotRange};
+use crate::split::SplitOp;
 
 /// The seqs that commands refer to; most of them exist.
 pub(super) const SEQS: std::ops::Range<u64> = 0..40;
@@ -206,6 +208,8 @@ pub fn commands() -> impl Strategy<Value = Vec<Command>> {
         1 => prop::collection::vec(0..40_u64, 0..8).prop_map(Op::OutboxDone),
         1 => (0..60_u64).prop_map(Op::Noticed),
         1 => super::accounts::name_identity().boxed(),
+        // It gives no slot away, so that the commands behind it still do something.
+        1 => Just(Op::Split(SplitOp { child: 0, kept: SlotRange { from: 0, to: SLOTS }, given: SlotRange { from: SLOTS, to: SLOTS } })),
         1 => Just(Op::Meta(MetaOp::Remove { node: 1 })),
     ];
     let command = (0..1_000_u64, clock(), op).prop_map(|(at_ms, cluster_ms, op)| match cluster_ms {

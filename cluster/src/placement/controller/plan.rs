@@ -155,7 +155,10 @@ impl PlanInput<'_> {
 /// The wanted nodes of each group according to the ring; the first one is the preferred leader.
 pub(crate) fn targets(meta: &MetaRow) -> BTreeMap<u16, Vec<u64>> {
     let counted = counted(meta);
-    ring::targets(meta.shards, meta.replication, &ring_nodes(meta, |id, _| counted.contains(&id)))
+    let mut targets =
+        ring::targets(meta.shards, meta.replication, &ring_nodes(meta, |id, _| counted.contains(&id)));
+    super::splits::hold_moves(meta, &mut targets);
+    targets
 }
 
 /// The same with META, for which it depends on who votes there now. Without its leader's report, all nodes.
@@ -205,7 +208,7 @@ pub(crate) fn plan(
         );
     }
     let mut targets = targets(meta);
-    let groups = meta.groups().filter_map(|number| {
+    let groups = meta.groups().filter(|number| !meta.is_being_split(*number)).filter_map(|number| {
         let target = targets.remove(&number).unwrap_or_default();
         usable(number).map(|report| GroupPlan::shard(&sight, report, target))
     });

@@ -18,6 +18,7 @@ use super::damaged_nodes::{leading_nothing, renewal, spent_renewals};
 use super::give_up::applied_row;
 use super::majority::Standing;
 use super::plan::{PlacementStep, plan};
+use super::splits;
 use crate::error::ClusterError;
 use crate::peers::group_statuses;
 use crate::peers::message::{PeerAnswer, PeerRequest};
@@ -96,7 +97,18 @@ async fn look(router: &ClusterRouter, state: &ControllerState, absences: &mut Ab
         }
     }
     steps.retain(|step| !matches!(step, PlacementStep::Remove { node } if leaving.contains(node)));
-    let busy = !steps.is_empty();
+    let split = splits::next_step(row, reachable, reports);
+    if let Some(op) = split.clone() {
+        // These would change the shard that is split, or lengthen its pause. Later rounds plan them again.
+        steps.retain(|step| {
+            !matches!(step, PlacementStep::Place { .. } | PlacementStep::TransferLeadership { .. })
+        });
+        tracing::info!(step = ?op, "splitting");
+        if let Err(error) = decide(router, op).await {
+            tracing::debug!(%error, "a split waits");
+        }
+    }
+    let busy = !steps.is_empty() || split.is_some() || row.split().is_some();
     for step in steps {
         let _turn = match step {
             PlacementStep::SetVoters { .. } => {

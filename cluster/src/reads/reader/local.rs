@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use madang_model::StorageError;
-use madang_model::id::{IdentityId, RoomId, SessionId, UserId};
+use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
     AccountIdentityRow, DirectBlocksRow, Effect, EventRow, IdentityRow, LeftRoomsRow, MemberRow, OutboxRow,
     PresenceRow, RoomActivity, RoomRow, Row, SessionRow, UserRoomRow, UserRow, table,
@@ -17,11 +17,12 @@ use madang_rules::event::RoomEvent;
 use madang_rules::rows::{
     event_key, identity_key, member_key, room_key, session_key, user_key, user_prefix, user_room_key,
 };
+use madang_rules::slots::{SlotMap, SlotRange};
 use madang_storage::{Direction, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, prefix_end};
 
 use crate::error::ClusterError;
 use crate::reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};
-use crate::replication::raft::GroupState;
+use crate::replication::raft::{GroupState, KeyPrefix, choose_within};
 
 /// Fewer rooms are read from their rows: it takes little time, and the lists of most people take no memory then.
 const CACHED_FROM_ROOMS: usize = 4;
@@ -32,12 +33,20 @@ pub(crate) struct LocalReader {
     state: Arc<GroupState>,
     store: StateStore,
     copy: Option<u64>,
+    /// Lists have only rows of these slots; `None`: all rows.
+    slots: Option<SlotRange>,
 }
 
 impl LocalReader {
     pub(crate) fn new(state: Arc<GroupState>) -> Self {
         let (store, copy) = (state.store().clone(), state.copy());
-        Self { state, store, copy }
+        Self { slots: state.layout().slots(), state, store, copy }
+    }
+
+    /// A reader of the rows that the shard has by this map, which may know of a split that is not applied here yet.
+    pub(crate) fn within(self, slots: SlotMap) -> Self {
+        let range = self.state.shard().filter(|_| slots.has_grown()).map(|shard| slots.range(shard));
+        Self { slots: range.or(self.slots), ..self }
     }
 
     /// Errors: the rows have been replaced or removed since this reader was made. Called after each read.
@@ -52,7 +61,7 @@ impl LocalReader {
 
     /// A reader that fails with `NotInMemory` instead of waiting for the disk.
     pub(super) fn in_memory(&self) -> Self {
-        Self { state: Arc::clone(&self.state), store: self.store.in_memory(), copy: self.copy }
+        Self { state: Arc::clone(&self.state), store: self.store.in_memory(), ..*self }
     }
 
     /// A room's row.
@@ -121,7 +130,7 @@ impl LocalReader {
         limit: usize,
         bytes_max: usize,
     ) -> Result<EventPage, ClusterError> {
-        let (store, home, generation) = (&self.store, self.state.shard_number(), self.state.generation());
+        let (store, (home, generation)) = (&self.store, self.room_logs());
         let limit = RoomPageLimit { items: limit, bytes: bytes_max };
         let oldest =
             || Ok::<_, ClusterError>(self.room(room)?.map_or(0, |row| row.retention.expired.through + 1));
@@ -219,6 +228,12 @@ impl LocalReader {
         self.load(table::SHARD, key)
     }
 
+    /// The shard number and the generation in the keys of rooms' logs.
+    pub(super) fn room_logs(&self) -> (ShardId, u32) {
+        let KeyPrefix { shard, generation } = self.state.layout().prefix_of(table::ROOM_LOG);
+        (ShardId(shard), generation)
+    }
+
     /// The group's state.
     pub(super) fn state(&self) -> &GroupState {
         &self.state
@@ -287,16 +302,23 @@ impl LocalReader {
         let mut rows = Vec::new();
         let mut broken = None;
         let limit = ScanLimit { items: limit, bytes: usize::MAX };
-        self.store.scan(range, direction, limit, &mut |key, value| match read(key, value) {
-            Ok(row) => {
-                rows.push(row);
-                ControlFlow::Continue(())
-            }
-            Err(error) => {
-                broken = Some(error);
-                ControlFlow::Break(())
-            }
-        })?;
+        let filter = |key: &[u8]| choose_within(self.slots, key);
+        self.store.scan_where(
+            range,
+            direction,
+            limit,
+            &filter,
+            &mut |key, value| match read(key, value) {
+                Ok(row) => {
+                    rows.push(row);
+                    ControlFlow::Continue(())
+                }
+                Err(error) => {
+                    broken = Some(error);
+                    ControlFlow::Break(())
+                }
+            },
+        )?;
         self.check_rows_are_here()?;
         broken.map_or(Ok(rows), |error| Err(error.into()))
     }

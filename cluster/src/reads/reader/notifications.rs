@@ -118,13 +118,13 @@ impl ShardReader {
     }
 
     /// Whether a user has an unread entry or a waiting notification about a room. `None` if this node has no
-    /// replica, or these rows are damaged.
+    /// replica, or these rows are damaged or in another shard.
     pub fn is_called_here(&self, user: &UserId, room: &RoomId) -> Option<Result<bool, ClusterError>> {
         match &self.source {
-            ReadSource::Here(local, _) => {
-                Some(is_called(local, user, room)).filter(|found| !is_damaged(found))
-            }
-            ReadSource::There(..) => None,
+            ReadSource::Here(local) => Some(is_called(local, user, room)).filter(|found| {
+                !is_damaged(found) && self.elsewhere.slots().of_user(user) == self.elsewhere.shard()
+            }),
+            ReadSource::There(_) | ReadSource::Later => None,
         }
     }
 

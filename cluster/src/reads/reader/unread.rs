@@ -115,8 +115,8 @@ impl LocalReader {
         after: u64,
         limit: RoomPageLimit,
     ) -> Result<Option<Vec<CountableMessage>>, ClusterError> {
-        let (state, items) = (self.state(), limit.items);
-        let page = state.store().page_after(state.shard_number(), state.generation(), *room, after, limit)?;
+        let ((shard, generation), items) = (self.room_logs(), limit.items);
+        let page = self.state().store().page_after(shard, generation, *room, after, limit)?;
         self.check_rows_are_here()?;
         if page.more && page.events.len() < items {
             return Ok(None);

@@ -34,6 +34,7 @@ use super::state_machine::GroupMachine;
 use super::types::{Outcomes, TypeConfig};
 use crate::error::ClusterError;
 use crate::options::RaftOptions;
+use crate::replication::known_shards::KnownShards;
 use crate::replication::leader_calls::LeaderCalls;
 
 /// The parts of a group.
@@ -45,6 +46,7 @@ pub(crate) struct GroupParts {
     pub(crate) transport: Arc<dyn PeerTransport>,
     pub(crate) feed: broadcast::Sender<FeedBatch>,
     pub(crate) calls: Arc<LeaderCalls>,
+    pub(crate) shards: KnownShards,
     pub(crate) options: RaftOptions,
     pub(crate) fault: FaultSwitch,
     pub(crate) supervisor: TaskSupervisor,
@@ -85,6 +87,7 @@ impl RaftGroup {
             transport,
             feed,
             calls,
+            shards,
             options,
             fault: fault_switch,
             supervisor,
@@ -92,7 +95,7 @@ impl RaftGroup {
         let state = Arc::new(GroupState::open(state, id)?);
         let applied = AppliedWatch::default();
         let voice = FeedSource::new(replica, feed, calls);
-        let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), fault_switch)?;
+        let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;
         let mut log = GroupLog::new(log, id);
         let network = GroupNetwork { transport: Arc::clone(&transport), group: id };
         let patience = options.patience();
@@ -138,6 +141,15 @@ impl RaftGroup {
             return Ok(());
         }
         self.raft.trigger().elect(false).await.map_err(unavailable)
+    }
+
+    /// Asks for pre-votes, if this replica has never voted: a group that is split off needs a leader at once.
+    pub(crate) async fn elect_first_leader(&self) -> Result<(), ClusterError> {
+        if self.progress().term > 0 {
+            return Ok(());
+        }
+        let has_others = self.members().voters.len() > 1;
+        self.raft.trigger().elect(has_others).await.map_err(unavailable)
     }
 
     /// Proposes a batch; the order of calls is the order in the log. The answer arrives when the batch is

@@ -1,38 +1,35 @@
 //! The state of one group in the node's shared state store: the keys of its rows, atomic writes of batches,
 //! and the export and replacement of all rows.
 //!
-//! Keys are `[shard u16][generation u32][table u8][key]`, big-endian; META uses the highest shard number. A
-//! received snapshot is written under a new generation, and one atomic write switches to it. So a crash
+//! A received snapshot is written under a new generation (`row_layout.rs`), and one atomic write switches to it. So a crash
 //! leaves either the old or the new state, never a mixture.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{Row, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::ownership::GROUP_TABLES;
 use madang_rules::rows::{Base, RowKey};
-use madang_storage::{Direction, KeyBuilder, KeyRange, ScanLimit, StateBatch, StateStore, prefix_end};
-use parking_lot::Mutex;
+use madang_rules::split::SplitOp;
+use madang_storage::{StateBatch, StateStore, prefix_end};
+use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
 
 use super::activity_cache::ActivityCache;
+use super::row_layout::{KeyPrefix, POINTER_GENERATION, RowLayout, SharedRows};
 use super::running_transfers::RunningTransfers;
+use super::split_rows::ShardSeed;
 use super::types::{LogId, StoredMembership};
 use crate::replication::write_sums::{SumsByEntries, WriteSums};
 
-/// The shard number of META's rows.
-const META_SHARD: ShardId = ShardId(u16::MAX);
-
 /// Key of [`Applied`] in [`table::SHARD`].
 const APPLIED_KEY: &[u8] = b"applied";
-/// The generation that holds the number of a group's current generation.
-const POINTER_GENERATION: u32 = u32::MAX;
-
 /// An exported row: table and key, value.
 pub(crate) type StoredRow = (Vec<u8>, Vec<u8>);
 
@@ -58,12 +55,16 @@ impl Row for Applied {
     const NAME: &'static str = "applied row";
 }
 
+/// A split that was applied, with the rows of its own with which the new shard begins.
+pub(super) type AppliedSplit = (SplitOp, Vec<(Bytes, Bytes)>);
+
 /// The rows of one group.
 pub(crate) struct GroupState {
     store: StateStore,
-    /// The shard number in the keys; for META its special number.
-    shard_number: ShardId,
-    generation: AtomicU32,
+    group: GroupId,
+    layout: RwLock<RowLayout>,
+    /// Held while rows are written or replaced.
+    writing: Mutex<()>,
     /// Grows before and after all rows are replaced, so it is odd meanwhile.
     switches: AtomicU64,
     is_removed: AtomicBool,
@@ -77,13 +78,12 @@ pub(crate) struct GroupState {
 
 impl GroupState {
     pub(crate) fn open(store: StateStore, group: GroupId) -> Result<Self, StorageError> {
-        let home = group.0.checked_sub(1).map_or(META_SHARD, ShardId);
-        let pointer = store.get(&pointer_key(home))?;
-        let generation = pointer.and_then(|bytes| bytes.try_into().ok()).map_or(0, u32::from_be_bytes);
+        let layout = RowLayout::load(group, |key| store.get(key))?;
         Ok(Self {
             store,
-            shard_number: home,
-            generation: AtomicU32::new(generation),
+            group,
+            layout: RwLock::new(layout),
+            writing: Mutex::default(),
             switches: AtomicU64::new(0),
             is_removed: AtomicBool::new(false),
             transfers: Arc::default(),
@@ -94,7 +94,7 @@ impl GroupState {
 
     /// The shard; `None`: META.
     pub(crate) fn shard(&self) -> Option<ShardId> {
-        (self.shard_number != META_SHARD).then_some(self.shard_number)
+        self.group.0.checked_sub(1).map(ShardId)
     }
 
     pub(crate) fn store(&self) -> &StateStore {
@@ -106,13 +106,9 @@ impl GroupState {
         self.sums.lock().all()
     }
 
-    /// The shard number in the group's keys.
-    pub(crate) fn shard_number(&self) -> ShardId {
-        self.shard_number
-    }
-
-    pub(crate) fn generation(&self) -> u32 {
-        self.generation.load(Ordering::Acquire)
+    /// Where its rows are.
+    pub(crate) fn layout(&self) -> RowLayout {
+        *self.layout.read()
     }
 
     /// Names the copy of the rows that reads see. A read is right only if this is the same before and after it. `None`:
@@ -124,7 +120,7 @@ impl GroupState {
 
     /// The full key of a row of this group.
     pub(crate) fn key(&self, table: u8, key: &[u8]) -> Vec<u8> {
-        key_in(self.shard_number, self.generation(), table, key)
+        self.layout().prefix_of(table).key(table, key)
     }
 
     /// A row of the group itself.
@@ -134,6 +130,11 @@ impl GroupState {
 
     pub(crate) fn applied(&self) -> Result<Option<Applied>, StorageError> {
         self.load(APPLIED_KEY)
+    }
+
+    /// Whether the rows have this split behind them.
+    pub(crate) fn has_applied(&self, op: &SplitOp) -> Result<bool, StorageError> {
+        Ok(self.load(COUNTERS_KEY)?.is_some_and(|counters| op.is_applied(&counters)))
     }
 
     /// The applied position that would survive a power cut; the log before it is not needed.
@@ -159,10 +160,27 @@ impl GroupState {
         writes: &BTreeMap<RowKey, Option<Vec<u8>>>,
         applied: &Applied,
         counters: &ShardCounters,
+        splits: &[AppliedSplit],
     ) -> Result<(), StorageError> {
-        let mut batch = StateBatch::default();
+        let _writing = self.writing.lock();
+        if self.is_removed.load(Ordering::SeqCst) {
+            return Err(StorageError::Closed);
+        }
+        let (mut batch, mut layout) = (StateBatch::default(), self.layout());
+        for (op, rows) in splits {
+            let prefix = layout.prefix_of(table::ROOM);
+            let seed = ShardSeed {
+                shard: op.child,
+                shared: SharedRows { prefix, slots: op.given },
+                rows: rows.clone(),
+            };
+            batch.put(&seed.key(), &seed.encode()?);
+            layout.shared = Some(SharedRows { prefix, slots: op.kept });
+            let (key, pointer) = layout.pointer()?;
+            batch.put(&key, &pointer);
+        }
         for ((table, key), value) in writes {
-            let key = self.key(*table, key);
+            let key = layout.prefix_of(*table).key(*table, key);
             match value {
                 Some(value) => batch.put(&key, value),
                 None => batch.delete(&key),
@@ -176,65 +194,94 @@ impl GroupState {
             .begin_write(rooms.filter_map(|(_, key)| key.as_slice().try_into().ok().map(RoomId)));
         let written = self.store.try_write(batch);
         self.activity.lock().end_write();
+        if written.is_ok() && !splits.is_empty() {
+            *self.layout.write() = layout;
+        }
         written
     }
 
     /// Passes all rows of one snapshot to `take`, without the generation in their keys, until it returns
     /// false.
     pub(crate) fn export(&self, take: &mut dyn FnMut(StoredRow) -> bool) -> Result<(), StorageError> {
-        let prefix = KeyBuilder::shard_prefix(self.shard_number, self.generation());
-        self.store.scan(
-            &KeyRange::prefix(&prefix),
-            Direction::Ascending,
-            ScanLimit::NONE,
-            &mut |key, value| {
-                let key = key.get(prefix.len()..).unwrap_or_default().to_vec();
-                if take((key, value.to_vec())) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-            },
-        )?;
-        Ok(())
+        let view = self.store.view();
+        RowLayout::load(self.group, |key| view.get(key))?.scan_all(&view, &[], &mut |key, value| {
+            if take((key.to_vec(), value.to_vec())) {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
+        })
     }
 
     /// Prepares a new generation for rows from another node. Answers its number.
     pub(crate) fn begin_stage(&self) -> Result<u32, StorageError> {
-        let fresh = self.generation().wrapping_add(1) % POINTER_GENERATION;
+        let fresh = self.layout().own.generation.wrapping_add(1) % POINTER_GENERATION;
         let mut batch = StateBatch::default();
         // Deletes what an interrupted transfer may have left under this generation.
-        delete_generation(&mut batch, self.shard_number, fresh);
+        delete_prefix(&mut batch, &self.prefix_in(fresh).bytes());
         self.store.write(batch)?;
         Ok(fresh)
     }
 
     /// Writes rows from another node. They are not visible before [`Self::switch`].
     pub(crate) fn stage(&self, generation: u32, rows: Vec<(Bytes, Bytes)>) -> Result<(), StorageError> {
-        let prefix = KeyBuilder::shard_prefix(self.shard_number, generation);
         let mut batch = StateBatch::default();
-        for (key, value) in rows {
-            batch.put(&[prefix.as_slice(), &key].concat(), &value);
-        }
+        put_under(&mut batch, self.prefix_in(generation), &rows);
         self.store.write(batch)
     }
 
     /// The applied position of the rows staged under `generation`.
     pub(crate) fn staged(&self, generation: u32) -> Result<Option<Applied>, StorageError> {
-        let bytes = self.store.get(&key_in(self.shard_number, generation, table::SHARD, APPLIED_KEY))?;
-        bytes.map(|bytes| Applied::decode(&bytes)).transpose()
+        self.load_staged(generation, APPLIED_KEY)
+    }
+
+    /// A row of the group itself among them.
+    pub(super) fn load_staged<R: Row>(&self, generation: u32, key: &[u8]) -> Result<Option<R>, StorageError> {
+        let bytes = self.store.get(&self.prefix_in(generation).key(table::SHARD, key))?;
+        bytes.map(|bytes| R::decode(&bytes)).transpose()
     }
 
     /// Replaces all rows by those staged under `generation`.
     pub(crate) fn switch(&self, generation: u32) -> Result<(), StorageError> {
-        let mut batch = StateBatch::default();
-        batch.put(&pointer_key(self.shard_number), &generation.to_be_bytes());
-        delete_generation(&mut batch, self.shard_number, self.generation());
-        self.switches.fetch_add(1, Ordering::SeqCst);
-        self.activity.lock().begin_replacing();
-        let written =
-            self.store.write(batch).inspect(|()| self.generation.store(generation, Ordering::Release));
-        self.activity.lock().end_write();
-        self.switches.fetch_add(1, Ordering::SeqCst);
-        written?;
+        let writing = self.writing.lock();
+        let (mut batch, before) = (StateBatch::default(), self.layout());
+        match before.shared {
+            None => delete_prefix(&mut batch, &before.own.bytes()),
+            Some(shared) => {
+                GROUP_TABLES.iter().for_each(|table| delete_prefix(&mut batch, &before.own.key(*table, &[])));
+                shared.leave(&mut batch)?;
+            }
+        }
+        self.replace(batch, RowLayout { own: self.prefix_in(generation), shared: None })?;
+        drop(writing);
         // The log up to this position may already be purged, so the switch must be durable.
         self.store.flush()
+    }
+
+    /// Begins with the rows of a seed. Only for a group that has none, and does not run.
+    pub(crate) fn adopt(&self, seed: &ShardSeed) -> Result<(), StorageError> {
+        let (mut batch, own) = (StateBatch::default(), self.layout().own);
+        put_under(&mut batch, own, &seed.rows);
+        batch.delete(&seed.key());
+        self.replace(batch, RowLayout { own, shared: Some(seed.shared) })?;
+        // The group's log begins behind these rows, and cannot write them again.
+        self.store.flush()
+    }
+
+    /// Writes a batch together with another layout.
+    fn replace(&self, mut batch: StateBatch, layout: RowLayout) -> Result<(), StorageError> {
+        let (key, pointer) = layout.pointer()?;
+        batch.put(&key, &pointer);
+        self.switches.fetch_add(1, Ordering::SeqCst);
+        self.activity.lock().begin_replacing();
+        let written = self.store.write(batch).inspect(|()| *self.layout.write() = layout);
+        self.activity.lock().end_write();
+        self.switches.fetch_add(1, Ordering::SeqCst);
+        written
+    }
+
+    fn prefix_in(&self, generation: u32) -> KeyPrefix {
+        KeyPrefix { generation, ..self.layout().own }
     }
 
     /// Removes all rows, because this node no longer holds the group. Readers that are still active fail.
@@ -251,17 +298,11 @@ impl Base for GroupState {
     }
 }
 
-fn key_in(home: ShardId, generation: u32, table: u8, key: &[u8]) -> Vec<u8> {
-    let mut full = KeyBuilder::new(home, generation, table).finish();
-    full.extend_from_slice(key);
-    full
+fn put_under(batch: &mut StateBatch, prefix: KeyPrefix, rows: &[(Bytes, Bytes)]) {
+    let prefix = prefix.bytes();
+    rows.iter().for_each(|(key, value)| batch.put(&[prefix.as_slice(), key].concat(), value));
 }
 
-fn delete_generation(batch: &mut StateBatch, home: ShardId, generation: u32) {
-    let prefix = KeyBuilder::shard_prefix(home, generation);
-    batch.delete_range(&prefix, &prefix_end(&prefix));
-}
-
-fn pointer_key(home: ShardId) -> Vec<u8> {
-    key_in(home, POINTER_GENERATION, table::SHARD, b"generation")
+fn delete_prefix(batch: &mut StateBatch, prefix: &[u8]) {
+    batch.delete_range(prefix, &prefix_end(prefix));
 }

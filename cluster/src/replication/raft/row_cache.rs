@@ -15,7 +15,7 @@ use madang_rules::rows::{Base, RowKey, RowSet};
 use madang_storage::passes_with_space;
 use parking_lot::Mutex;
 
-use super::group_state::{Applied, GroupState};
+use super::group_state::{Applied, AppliedSplit, GroupState};
 
 /// The cached tables: every send reads and writes a row in each of them.
 const TABLES: [u8; 2] = [table::ROOM, table::MEMBER];
@@ -43,9 +43,10 @@ impl CachedRows {
         rows: RowSet<'_>,
         applied: &Applied,
         counters: &ShardCounters,
+        splits: &[AppliedSplit],
     ) -> Result<(), StorageError> {
         let writes = rows.into_writes();
-        while let Err(error) = self.state.write(&writes, applied, counters) {
+        while let Err(error) = self.state.write(&writes, applied, counters, splits) {
             if !passes_with_space(&error) {
                 return Err(error);
             }

@@ -8,10 +8,12 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use bytes::Bytes;
 use futures_util::stream;
 use madang_model::GroupId;
+use madang_model::row::table;
 use madang_rules::command::{Command, CommandBatch};
 use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::replica_id::ReplicaId;
+use madang_rules::slots::SlotMap;
 use madang_rules::strategies::commands;
 use madang_storage::{StateOptions, StateStore};
 use madang_test_support::wait_until;
@@ -35,31 +37,37 @@ use super::state_machine::GroupMachine;
 use super::test_network::{GROUP, LIMIT, TestNetwork, open, three, write};
 use super::types::{GroupEntry, LogId, SnapshotMeta};
 use crate::options::RaftOptions;
+use crate::replication::known_shards::KnownShards;
 
 /// Each case uses its own shard in the two stores.
 const CASES: u32 = 40;
 
 /// One node's replica of a shard.
-struct Replica {
-    state: Arc<GroupState>,
+pub(super) struct Replica {
+    pub(super) state: Arc<GroupState>,
     machine: GroupMachine,
     feed: broadcast::Receiver<FeedBatch>,
     entries: u64,
 }
 
 impl Replica {
-    fn open(store: &StateStore, group: GroupId) -> Self {
+    pub(super) fn open(store: &StateStore, group: GroupId) -> Self {
         let state = Arc::new(GroupState::open(store.clone(), group).unwrap());
         let (sender, feed) = broadcast::channel(1_024);
         let voice = FeedSource::new(ReplicaId::new(1, 0), sender, Arc::default());
-        let machine =
-            GroupMachine::open(Arc::clone(&state), voice, AppliedWatch::default(), FaultSwitch::None)
-                .unwrap();
+        let machine = GroupMachine::open(
+            Arc::clone(&state),
+            voice,
+            AppliedWatch::default(),
+            KnownShards::new(SlotMap::new(1)),
+            FaultSwitch::None,
+        )
+        .unwrap();
         Self { state, machine, feed, entries: 0 }
     }
 
     /// Applies the commands, `size` in each entry. Answers the published events.
-    async fn run(&mut self, commands: &[Command], size: usize) -> Vec<ShardEvent> {
+    pub(super) async fn run(&mut self, commands: &[Command], size: usize) -> Vec<ShardEvent> {
         let mut entries = Vec::new();
         for batch in commands.chunks(size) {
             let at = LogId { leader_id: LeaderId { term: 1, node_id: 1 }, index: self.entries };
@@ -76,7 +84,7 @@ impl Replica {
     }
 
     /// Installs a copy of another replica's rows, in the same parts as over the network.
-    async fn install(&mut self, from: &Self) {
+    pub(super) async fn install(&mut self, from: &Self) {
         let generation = self.state.begin_stage().unwrap();
         let mut parts = read_parts(Arc::clone(&from.state));
         let mut number = 0;
@@ -95,7 +103,7 @@ impl Replica {
     }
 
     /// All rows except the applied position, which depends on how the commands were batched.
-    fn rows(&self) -> Vec<StoredRow> {
+    pub(super) fn rows(&self) -> Vec<StoredRow> {
         let mut rows = Vec::new();
         let mut take = |row: StoredRow| {
             rows.push(row);
@@ -120,7 +128,7 @@ async fn check(stores: [&StateStore; 2], group: GroupId, commands: &[Command], c
     assert_eq!(one.rows(), other.rows(), "after the copy");
     // A restarted node finds its previous state.
     let again = GroupState::open(stores[1].clone(), group).unwrap();
-    assert_eq!(again.generation(), other.state.generation());
+    assert_eq!(again.layout(), other.state.layout());
 }
 
 #[test]
@@ -146,8 +154,10 @@ async fn a_large_copy_comes_in_several_parts() {
     let dir = tempfile::tempdir().unwrap();
     let store = StateStore::open(dir.path(), &StateOptions::default()).unwrap();
     let state = Arc::new(GroupState::open(store, GroupId(1)).unwrap());
-    let row = |n: u64| (Bytes::copy_from_slice(&n.to_be_bytes()), Bytes::from(vec![7; 10_000]));
-    state.stage(state.generation(), (0..100).map(row).collect()).unwrap();
+    let row = |n: u64| {
+        (Bytes::from([&[table::ROOM_LOG], n.to_be_bytes().as_slice()].concat()), Bytes::from(vec![7; 10_000]))
+    };
+    state.stage(state.layout().own.generation, (0..100).map(row).collect()).unwrap();
     let mut parts = read_parts(Arc::clone(&state));
     let mut sizes = Vec::new();
     while let Some(rows) = parts.recv().await {

@@ -8,24 +8,28 @@
 use std::io;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
 use madang_model::StorageError;
-use madang_rules::command::{CommandBatch, Outcome};
+use madang_rules::command::{CommandBatch, Op};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::event::ShardEvent;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::rows::{Base, RowSet};
+use madang_rules::split::SplitOp;
 use madang_rules::{meta, shard};
 use openraft::entry::RaftPayload;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
+use openraft::vote::RaftLeaderId;
 use openraft::{EntryPayload, OptionalSend};
 
 use super::applied::{AppliedPosition, AppliedWatch};
 use super::feed_source::FeedSource;
-use super::group_state::{Applied, GroupState};
+use super::group_state::{Applied, AppliedSplit, GroupState};
 use super::row_cache::CachedRows;
 use super::snapshot::{ExportBuilder, SnapshotRows};
 use super::types::{LogId, Outcomes, SnapshotMeta, StoredMembership, TypeConfig};
+use crate::replication::known_shards::KnownShards;
 
 /// Rows are written when they reach this many bytes, also in the middle of a long replay.
 const WRITE_BYTES_MAX: usize = 1 << 20;
@@ -39,6 +43,7 @@ pub(crate) struct GroupMachine {
     applied: Option<LogId>,
     membership: StoredMembership,
     counters: ShardCounters,
+    shards: KnownShards,
     fault: FaultSwitch,
 }
 
@@ -47,6 +52,7 @@ pub(crate) struct GroupMachine {
 struct PendingWrite {
     answers: Vec<(ApplyResponder<TypeConfig>, Outcomes)>,
     events: Vec<ShardEvent>,
+    splits: Vec<AppliedSplit>,
 }
 
 impl GroupMachine {
@@ -54,20 +60,23 @@ impl GroupMachine {
         state: Arc<GroupState>,
         feed_source: FeedSource,
         shown: AppliedWatch,
+        shards: KnownShards,
         fault_switch: FaultSwitch,
     ) -> Result<Self, StorageError> {
-        Self::load(state, feed_source, shown, fault_switch).inspect(|machine| machine.shown.finish())
+        Self::load(state, feed_source, shown, shards, fault_switch).inspect(|machine| machine.shown.finish())
     }
 
     fn load(
         state: Arc<GroupState>,
         mut voice: FeedSource,
         shown: AppliedWatch,
+        shards: KnownShards,
         fault_switch: FaultSwitch,
     ) -> Result<Self, StorageError> {
         let (applied, membership) = state.applied()?.map_or_else(Default::default, Applied::into_parts);
         voice.on_members(&membership, &mut Vec::new());
         let counters = state.load(COUNTERS_KEY)?.unwrap_or_default();
+        tell_splits(&shards, &counters);
         state.sums.lock().restart(applied.as_ref().map_or(0, |log_id| log_id.index + 1));
         let rows = Arc::new(CachedRows::new(Arc::clone(&state)));
         let machine = Self {
@@ -78,6 +87,7 @@ impl GroupMachine {
             applied,
             membership,
             counters,
+            shards,
             fault: fault_switch,
         };
         machine.show();
@@ -97,25 +107,43 @@ impl GroupMachine {
     fn run(
         &mut self,
         rows: &mut RowSet<'_>,
-        events: &mut Vec<ShardEvent>,
+        waiting: &mut PendingWrite,
         batch: &CommandBatch,
     ) -> Result<Outcomes, StorageError> {
-        let outcomes: Result<Vec<Outcome>, StorageError> = batch
-            .commands
-            .iter()
-            .map(|command| match self.state.shard() {
-                None => meta::apply(rows, command),
-                Some(_) => shard::apply(rows, &mut self.counters, events, command),
-            })
-            .collect();
-        outcomes.map(Outcomes)
+        let mut outcomes = Vec::with_capacity(batch.commands.len());
+        for command in batch.commands.iter() {
+            let held = self.counters.held;
+            outcomes.push(match self.state.shard() {
+                None => meta::apply(rows, command)?,
+                Some(_) => shard::apply(rows, &mut self.counters, &mut waiting.events, command)?,
+            });
+            if let Op::Split(op) = &command.op
+                && self.counters.held != held
+            {
+                tell_splits(&self.shards, &self.counters);
+                waiting.splits.push((*op, self.first_rows(op, rows)?));
+            }
+        }
+        Ok(Outcomes(outcomes))
+    }
+
+    /// The rows of its own with which a new shard begins. It has the members of this one, and its log begins behind these
+    /// rows, before any term: so a replica that lacks them gets a snapshot.
+    fn first_rows(&self, op: &SplitOp, rows: &RowSet<'_>) -> Result<Vec<(Bytes, Bytes)>, StorageError> {
+        let log_id = Some(LogId::new(openraft::alias::LeaderIdOf::<TypeConfig>::new(0, 0), 1));
+        let membership = StoredMembership::new(log_id, self.membership.membership().clone());
+        let applied = GroupState::applied_row(&Applied::new(log_id, membership))?;
+        let first = op.first_rows(rows, &self.counters)?.into_iter();
+        let first =
+            first.map(|((table, key), value)| ([&[table], key.as_slice()].concat().into(), value.into()));
+        Ok(first.chain([applied]).collect())
     }
 
     /// Writes the rows, sends the answers, then publishes the events. The order matters: nothing may be
     /// reported before it is in the state.
     async fn write(&self, rows: RowSet<'_>, waiting: &mut PendingWrite) -> Result<(), StorageError> {
         let applied = Applied::new(self.applied, self.membership.clone());
-        self.rows.write(rows, &applied, &self.counters).await?;
+        self.rows.write(rows, &applied, &self.counters, &std::mem::take(&mut waiting.splits)).await?;
         self.show();
         for (responder, outcomes) in waiting.answers.drain(..) {
             responder.send(outcomes);
@@ -127,6 +155,11 @@ impl GroupMachine {
         self.shown.finish();
         Ok(())
     }
+}
+
+/// Tells the node of the splits that rows with these counters have behind them, before anybody can see the rows.
+fn tell_splits(shards: &KnownShards, counters: &ShardCounters) {
+    shards.raise(counters.held.map_or(0, |held| held.shards));
 }
 
 impl RaftStateMachine<TypeConfig> for GroupMachine {
@@ -159,7 +192,7 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
             self.applied = Some(log_id);
             let outcomes = match &entry.payload {
                 EntryPayload::Normal(batch) => {
-                    self.run(&mut rows, &mut waiting.events, batch).map_err(io::Error::other)?
+                    self.run(&mut rows, &mut waiting, batch).map_err(io::Error::other)?
                 }
                 EntryPayload::Blank | EntryPayload::Membership(_) => Outcomes::default(),
             };
@@ -187,11 +220,14 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
         let SnapshotRows::Staged(generation) = export else {
             return Err(io::Error::other("rows of this node are not installed on it"));
         };
+        let counters = self.state.load_staged(generation, COUNTERS_KEY).map_err(io::Error::other)?;
+        tell_splits(&self.shards, &counters.unwrap_or_default());
         let state = Arc::clone(&self.state);
         let switched = madang_system::blocking(move || state.switch(generation)).await;
         switched.map_err(io::Error::other)?.map_err(io::Error::other)?;
         let (voice, shown) = (self.feed_source.clone(), self.shown.clone());
-        *self = Self::load(Arc::clone(&self.state), voice, shown, self.fault).map_err(io::Error::other)?;
+        *self = Self::load(Arc::clone(&self.state), voice, shown, self.shards.clone(), self.fault)
+            .map_err(io::Error::other)?;
         tracing::info!(shard = ?self.state.shard().map(|shard| shard.0), "a snapshot of another node is installed");
         // Listeners missed all events between the old and the new rows.
         if let Some(shard) = self.state.shard() {

@@ -11,6 +11,7 @@ use madang_model::GroupId;
 use madang_rules::command::{Command, CommandBatch, Op};
 use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::replica_id::ReplicaId;
+use madang_rules::slots::SlotMap;
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_supervision::TaskSupervisor;
 use madang_test_support::wait_until;
@@ -23,6 +24,7 @@ use super::membership_change::MembershipChange;
 use super::network::{PeerTransport, RaftAnswer, RaftCall, TransportError};
 use crate::options::RaftOptions;
 use crate::replication::known_leader::Leader;
+use crate::replication::known_shards::KnownShards;
 
 pub(super) const GROUP: GroupId = GroupId(1);
 pub(super) const LIMIT: Duration = Duration::from_secs(30);
@@ -137,6 +139,7 @@ async fn start(
         transport: Arc::new(Wire { from: replica.node(), wires: Arc::clone(wires) }),
         feed: broadcast::Sender::new(16),
         calls: Arc::default(),
+        shards: KnownShards::new(SlotMap::new(1)),
         options: options.clone(),
         fault: FaultSwitch::None,
         supervisor: TaskSupervisor::default(),

@@ -77,8 +77,12 @@ impl SessionShared {
         let service = self.parts.operations.service();
         // With the lease comes the feed of the user's shard. Without one the session still opens, to read.
         service.session_leases().wait(&caller.user).await;
+        let since = match cursor {
+            Some(cursor) => Some(service.read_cursor(cursor).await),
+            None => None,
+        };
         let RoomSubscriptions { list, freshness, is_complete } = self.subscribe_to_all_rooms(caller).await?;
-        let (list_pos, since) = (list.pos(), cursor.map(|cursor| service.cursors().read(cursor)));
+        let list_pos = list.pos();
         let incomplete = (!is_complete).then(|| list.joined());
         let resumed = match &since {
             None => None,

@@ -157,7 +157,7 @@ impl Service {
         if cluster_bytes_max > 0 {
             let mut used = bytes;
             for shard in self.0.cluster.slots().all() {
-                used = used.saturating_add(readers.of(shard).await?.file_bytes().await?);
+                used = used.wrapping_add(readers.of(shard).await?.file_bytes().await?);
             }
             if used > cluster_bytes_max {
                 let what = "the size of all files on this server together";

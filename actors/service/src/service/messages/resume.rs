@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::feed_position::{Cursors, Positions};
@@ -15,6 +16,7 @@ use madang_cluster::{Freshness, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{MemberState, UserRoomRow};
 use madang_rules::event::RoomEvent;
+use madang_rules::slots::SlotMap;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
@@ -28,6 +30,9 @@ const FIRST_PAGE_EVENTS: usize = 20;
 const PAGE_EVENTS: usize = 200;
 /// The approximate size of an event besides its text.
 const EVENT_BYTES: usize = 128;
+
+/// How long a node may take to hear of a split that another one knows.
+const SPLIT_HEARD_WITHIN: Duration = Duration::from_secs(1);
 
 /// The most that a session may have missed. Above that the answer is [`Resumed::Limited`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,7 +91,18 @@ impl<E: Into<ServiceError>> From<E> for SearchEnd {
 impl Service {
     /// The encoder of this cluster's cursors.
     pub fn cursors(&self) -> Cursors {
-        Cursors::new(&self.0.cluster.cluster_id(), self.0.cluster.slots().shards())
+        Cursors::new(&self.0.cluster.cluster_id(), self.0.cluster.slots())
+    }
+
+    /// The positions in a cursor, for the shards that this node knows; `None`: it is no cursor of this cluster. If it is from
+    /// a node that knew of more shards, this one is about to hear of them.
+    pub async fn read_cursor(&self, cursor: &str) -> Option<Positions> {
+        let mut positions = self.cursors().read(cursor)?;
+        let mut splits = self.0.cluster.known_shards().watch();
+        let heard = splits.wait_for(|slots| slots.shards() >= positions.count());
+        drop(tokio::time::timeout(SPLIT_HEARD_WITHIN, heard).await);
+        positions.fit(self.0.cluster.slots().shards());
+        Some(positions)
     }
 
     /// What the caller missed since a cursor. The caller must already listen to all joined rooms of `list`,
@@ -98,8 +114,16 @@ impl Service {
         list: RoomList,
         limits: ResumeLimits,
     ) -> Resumed {
-        let search = Search { service: self, readers: self.readers(), caller, since, limits };
-        match search.run(list).await {
+        let found = loop {
+            let slots = self.0.cluster.slots();
+            let search = Search { service: self, readers: self.readers(), caller, since, limits };
+            let found = search.run(slots, &list).await;
+            // Positions that were read across a split may be of either half.
+            if self.0.cluster.slots() == slots {
+                break found;
+            }
+        };
+        match found {
             Ok(missed) => Resumed::Missed(missed),
             Err(SearchEnd::Answer(answer)) => answer,
             Err(SearchEnd::Failed(error)) => {
@@ -136,12 +160,12 @@ struct MissedRange {
 }
 
 impl Search<'_> {
-    async fn run(&self, list: RoomList) -> Result<MissedEvents, SearchEnd> {
-        let slots = self.service.0.cluster.slots();
+    async fn run(&self, slots: SlotMap, list: &RoomList) -> Result<MissedEvents, SearchEnd> {
         let mut told = self.since.clone();
+        told.grow(slots.shards());
         let home = slots.of_user(&self.caller.user);
         let reader = self.current(home).await?;
-        let RoomList { pos, rooms: list } = list;
+        let (pos, list) = (list.pos, &list.rooms);
         if pos < self.since.of(home) {
             // The list may be of a replica that has only just begun to vote, and is behind.
             let is_ahead = reader.log_ends(Vec::new()).await?.pos < self.since.of(home);
@@ -154,7 +178,7 @@ impl Search<'_> {
         }
 
         let (moved, stayed): (Vec<_>, Vec<_>) =
-            list.into_iter().partition(|(_, row)| row.pos > self.since.of(home));
+            list.iter().cloned().partition(|(_, row)| row.pos > self.since.of(home));
         if moved.len() > self.limits.moves_max {
             return Err(SearchEnd::Answer(Resumed::Limited));
         }

@@ -7,6 +7,7 @@ use madang_actors::views::RoomView;
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, UserRoomRow};
+use madang_rules::slots::SlotMap;
 use tokio::task::coop;
 
 use super::list_order::RoomOrderMetrics;
@@ -128,7 +129,20 @@ impl UserRoomList {
     /// [`RoomList::joined`]. The user's shard hears of that a moment later, or when a fault is over. Also returns whether
     /// all shards have answered.
     pub async fn take_left(&self, list: &mut RoomList) -> (Vec<(RoomId, u64)>, bool) {
-        let (slots, mut joined) = (self.cluster.slots(), list.joined());
+        let mut joined = list.joined();
+        let (left, is_complete) = loop {
+            let slots = self.cluster.slots();
+            let (left, is_complete) = self.left_of(slots, &joined).await;
+            if is_complete || self.cluster.slots() == slots {
+                break (left, is_complete);
+            }
+        };
+        list.rooms.retain(|(room, _)| !left.contains(room));
+        joined.retain(|(room, _)| left.contains(room));
+        (joined, is_complete)
+    }
+
+    async fn left_of(&self, slots: SlotMap, joined: &[(RoomId, u64)]) -> (Vec<RoomId>, bool) {
         let mut by_shard: BTreeMap<ShardId, Vec<(RoomId, u64)>> = BTreeMap::new();
         joined.iter().for_each(|entry| by_shard.entry(slots.of_room(&entry.0)).or_default().push(*entry));
         by_shard.retain(|shard, _| {
@@ -139,10 +153,7 @@ impl UserRoomList {
         });
         let answers: Vec<_> = stream::iter(asked).buffer_unordered(READS_AT_ONCE).collect().await;
         let is_complete = answers.iter().all(Result::is_ok);
-        let left: Vec<RoomId> = answers.into_iter().flatten().flatten().collect();
-        list.rooms.retain(|(room, _)| !left.contains(room));
-        joined.retain(|(room, _)| left.contains(room));
-        (joined, is_complete)
+        (answers.into_iter().flatten().flatten().collect(), is_complete)
     }
 
     /// Whether the session has not been ended.
@@ -153,7 +164,14 @@ impl UserRoomList {
 
     /// The position of the shard's feed.
     async fn pos(&self) -> Result<u64, ServiceError> {
-        Ok(self.reader()?.log_ends(Vec::new()).await?.pos)
+        loop {
+            let slots = self.cluster.slots();
+            let ends = self.reader()?.log_ends(Vec::new()).await;
+            // Across a split it may be the position of the other half.
+            if self.cluster.slots() == slots {
+                return Ok(ends?.pos);
+            }
+        }
     }
 
     fn reader(&self) -> Result<ShardReader, ServiceError> {

@@ -1,0 +1,101 @@
+//! The slot to which each row and each command belongs. A split divides a shard by it.
+//!
+//! Invariant: a command reads and writes only rows of its own slot, and those of [`GROUP_TABLES`].
+
+use madang_model::id::{IdentityId, RoomId};
+use madang_model::row::{EffectTarget, table};
+
+use crate::command::{Op, ReindexOp, SweepOp};
+use crate::slots::Slot;
+use crate::sweep::Swept;
+
+/// The tables whose rows belong to the raft group and to no slot, in ascending order. They stay with a shard that is split.
+pub const GROUP_TABLES: [u8; 3] = [table::SHARD, table::OUTBOX, table::AUDIT];
+
+/// The length of the time with which some keys begin.
+const TIME_BYTES: usize = size_of::<u64>();
+
+/// Whether the keys of a table begin with the id of the room to which the rows belong.
+pub fn is_keyed_by_room(table: u8) -> bool {
+    use table::*;
+    matches!(table, ROOM | MEMBER | DIRECT_BLOCKS | FILE | ROOM_PICTURE) || ROOM_TABLES.contains(&table)
+}
+
+/// The slot of a row; `None`: it belongs to the group.
+pub fn slot_of_row(table: u8, key: &[u8]) -> Option<Slot> {
+    use table::*;
+    match table {
+        USER
+        | SESSION
+        | USER_ROOM
+        | LEFT_ROOM
+        | LEFT_ROOMS
+        | PRESENCE
+        | CONTACT
+        | BLOCK
+        | CONTACT_SETTINGS
+        | SUSPENDED
+        | MENTION
+        | MENTION_AT
+        | MENTIONS
+        | SAVED
+        | USER_FILES
+        | USER_FILES_SUM
+        | PICTURE
+        | NOTIFICATION_SETTINGS
+        | INBOX
+        | PUSH_DUE
+        | DELETED_ACCOUNT
+        | ACCOUNT_IDENTITY
+        | BOTS
+        | OWNER_SUSPENDED => user_first(key),
+        STAFF | REPORT | REPORT_QUEUE | SUSPENSION | SIGN_UP_LINKS | SIGN_UP_USE | DEFAULT_ROOMS => {
+            Some(Slot::of_staff())
+        }
+        NAME | HIDDEN_NAME => key.rsplit(|byte| *byte == 0).next().map(Slot::of_user_name),
+        DIRECTORY => key.last_chunk().map(|id| Slot::of_room(&RoomId(*id))),
+        WAITING_FILE => room_first(key.get(TIME_BYTES..)?),
+        PUSH_QUEUE => user_first(key.get(TIME_BYTES..)?),
+        IDENTITY => key.first_chunk().map(|id| Slot::of_identity(&IdentityId(*id))),
+        SWEEP => match Swept::under(key) {
+            Swept::Room(_) | Swept::RoomLink | Swept::Poll => room_first(key),
+            Swept::Account => user_first(key),
+            Swept::Invitation => Some(Slot::of_staff()),
+        },
+        _ if is_keyed_by_room(table) => room_first(key),
+        _ => None,
+    }
+}
+
+/// The slot of a command; `None`: it is for the group as a whole.
+pub fn slot_of_op(op: &Op) -> Option<Slot> {
+    match op {
+        Op::Room { room, .. } | Op::Reindex(ReindexOp::Room { room, .. }) => Some(Slot::of_room(room)),
+        Op::User { user, .. } | Op::Reindex(ReindexOp::User { user, .. }) => Some(Slot::of_user(user)),
+        Op::NameIdentity { identity, .. } => Some(Slot::of_identity(identity)),
+        Op::Staff { .. } => Some(Slot::of_staff()),
+        Op::Effect(effect) => Some(match effect.target() {
+            EffectTarget::Room(room) => Slot::of_room(room),
+            EffectTarget::User(user) => Slot::of_user(user),
+        }),
+        Op::Sweep(op) => match op {
+            SweepOp::Members { room, .. }
+            | SweepOp::Files { room, .. }
+            | SweepOp::Expire { room, .. }
+            | SweepOp::ReportedFile { room, .. } => Some(Slot::of_room(room)),
+            SweepOp::Account { user, .. } => Some(Slot::of_user(user)),
+            SweepOp::Rows { under, .. } | SweepOp::Done { under } => slot_of_row(table::SWEEP, under),
+            // Each of its rows is judged alone.
+            SweepOp::CorrectTimes { .. } | SweepOp::TimesCorrected => None,
+        },
+        Op::OutboxDone(_) | Op::Noticed(_) | Op::Split(_) | Op::Meta(_) => None,
+    }
+}
+
+fn room_first(key: &[u8]) -> Option<Slot> {
+    key.first_chunk().map(|id| Slot::of_room(&RoomId(*id)))
+}
+
+fn user_first(key: &[u8]) -> Option<Slot> {
+    key.split(|byte| *byte == 0).next().map(Slot::of_user_name)
+}

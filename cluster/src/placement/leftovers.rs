@@ -1,0 +1,45 @@
+//! Deletes the rows that a replica has left among those of its sibling shards, when it was moved away or replaced.
+
+use std::sync::Weak;
+use std::time::Duration;
+
+use madang_storage::StateStore;
+use tokio_util::sync::CancellationToken;
+
+use crate::error::ClusterError;
+use crate::replication::groups::Groups;
+use crate::replication::raft::SharedRows;
+
+/// How often to look for such rows.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+/// The pause between two steps, which leaves the disk and the processor to others.
+const PAUSE: Duration = Duration::from_millis(20);
+
+/// Runs until the cluster stops.
+pub(crate) async fn run(groups: Weak<Groups>, stop: CancellationToken) {
+    let rounds = async {
+        loop {
+            tokio::time::sleep(LOOK_EVERY).await;
+            let Some(groups) = groups.upgrade() else { return };
+            if groups.slots().has_grown()
+                && let Err(error) = delete_all(groups.state()).await
+            {
+                tracing::debug!(%error, "rows of a shard that has left this node still take space");
+            }
+        }
+    };
+    stop.run_until_cancelled(rounds).await;
+}
+
+async fn delete_all(store: &StateStore) -> Result<(), ClusterError> {
+    for rows in SharedRows::leftovers(store)? {
+        let mut next = Some(Vec::new());
+        while let Some(from) = next {
+            let store = store.clone();
+            let deleted = madang_system::blocking(move || rows.delete_some(&store, from)).await;
+            next = deleted.map_err(|error| ClusterError::Unavailable { why: error.to_string() })??;
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+    Ok(())
+}
