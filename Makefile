@@ -15,7 +15,7 @@ TARGETS ?=
 PROFILE = $(or $(MADANG_PROFILE),release)
 LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
 
-.PHONY: help run dev build-node build dist install check test test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring docs logs-named
+.PHONY: help run dev build-node build dist install check test test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -112,6 +112,9 @@ replay: logs-named build ## play chat logs against a node of its own and compare
 replay-ring: logs-named build ## the same against three nodes, each killed and started again meanwhile (MADANG_KILL_EVERY=5)
 	@$(LOADTEST) replay --own-nodes 3 --kill-every $(or $(MADANG_KILL_EVERY),5) --log "$(LOG)" $(ARGS)
 
+replay-grow: logs-named build ## the same while 3 nodes and 8 shards become 9 and 32 (ARGS="--kill-every 10")
+	@$(LOADTEST) replay --own-nodes 3 --grow-to-nodes 9 --grow-to-shards 32 --log "$(LOG)" $(ARGS)
+
 bench: build ## measure one node, and three against one (ARGS="sends idle" for some); writes docs/benchmarks.md
 	@$(LOADTEST) measure bench $(ARGS)
 
@@ -126,7 +129,7 @@ bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEF
 	@$(if $(BEFORE),before=$$(deploy/release-before.sh '$(BEFORE)' $(PROFILE)) &&) \
 	  $(LOADTEST) measure peers $(if $(BEFORE),--before "$$before/madang") $(ARGS)
 
-drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow"); writes docs/benchmarks.md
+drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow split scale"); writes docs/benchmarks.md
 	@$(LOADTEST) measure drills $(DRILLS) $(if $(ARGS),-- $(ARGS))
 
 bench-compare: build ## the scenarios at small sizes, compared with the run before (SCENARIOS="hot_room idle" NODES=3 TOLERANCE=20)

@@ -35,6 +35,10 @@ mod cost;
 
 mod steady;
 
+mod split;
+
+mod scale;
+
 mod holder_process;
 
 mod populated_cluster;
@@ -76,6 +80,8 @@ pub use notifications::{NotificationsOptions, NotificationsReport};
 pub use push_service::StubAnswers;
 pub use recovery::{RecoveryOptions, RecoveryReport, RecoveryStep, Return};
 pub use rolling::{RestartReport, RollingOptions, RollingReport};
+pub use scale::{ScaleOptions, ScalePoint, ScaleReport};
 pub use slow::{Growth, SlowOptions, SlowReport};
+pub use split::{MeasuredSplit, SplitDrillOptions, SplitDrillReport};
 pub use steady::{SteadyOptions, SteadyReport};
 pub use storm::{OneStorm, StormOptions, StormReport};

@@ -39,6 +39,7 @@ pub mod mixed_day;
 mod page;
 pub mod presence_flap;
 pub mod process;
+mod program;
 pub mod reconnect_storm;
 pub mod replay;
 pub mod report;

@@ -12,6 +12,8 @@ mod node;
 
 mod cluster_status;
 
+mod operator_command;
+
 mod cluster;
 
 pub use address::{LocalAddress, free_addresses};

@@ -5,8 +5,6 @@
 //! Every scenario and drill runs as this program once more, so that none feels the memory or the sockets of the one
 //! before. `growth` is pure, as is all reading of what programs print.
 
-mod program;
-
 mod cargo_bench;
 
 mod drills;

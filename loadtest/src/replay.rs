@@ -33,8 +33,11 @@ mod record;
 
 mod kills;
 
+mod growth;
+
 pub use compare::{Differences, EntryKind, OrderRule, RoomEntry, compare};
 pub use file_report::{FileReport, ReplayReport};
+pub use growth::{GrownCluster, ReplayGrowth, run_growing};
 pub use kills::{KillCount, kill_in_turn};
 pub use resumed_steps::steps_done;
 pub use run::{ReplayOptions, run};

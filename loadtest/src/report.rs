@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use crate::chat::ChatReport;
 use crate::latency::LatencySummary;
-use crate::replay::ReplayReport;
+use crate::replay::{GrownCluster, ReplayReport};
 
 /// Tells on standard error how far it is, until dropped.
 #[derive(Debug)]
@@ -112,6 +112,11 @@ pub fn replay_text(report: &ReplayReport) -> String {
             let _ = writeln!(text, "{}: stopped: {error}", file.file);
         }
     }
+    text + &replay_totals(report)
+}
+
+fn replay_totals(report: &ReplayReport) -> String {
+    let mut text = String::new();
     let _ = writeln!(
         text,
         "\n{} steps by {} users in {:.1} s: {:.0}/s; {}",
@@ -123,9 +128,29 @@ pub fn replay_text(report: &ReplayReport) -> String {
     );
     let _ = writeln!(
         text,
-        "{} reconnects, {} retries, {} repeated answers",
-        report.reconnects, report.retries, report.dups
+        "{} reconnects, {} retries, {} repeated answers; {} given up, {} resets; longest wait for an ack {}",
+        report.reconnects,
+        report.retries,
+        report.dups,
+        report.given_up,
+        report.resets,
+        milliseconds(report.send.max_us)
     );
+    if let Some(GrownCluster { nodes: [nodes, to_nodes], shards: [shards, to_shards], took_ms, kills }) =
+        report.growth
+    {
+        let late = if took_ms > report.play_ms {
+            "; the logs ended first: give it more, or a lower --speed"
+        } else {
+            ""
+        };
+        let _ = writeln!(
+            text,
+            "{nodes} → {to_nodes} nodes and {shards} → {to_shards} shards in {:.1} s, with {}{late}",
+            took_ms as f64 / 1000.0,
+            count(kills, "kill")
+        );
+    }
     text.push_str(&wrong_text(&report.wrong));
     let _ = writeln!(text, "run {}: {} differences", report.run_id, report.differences);
     text

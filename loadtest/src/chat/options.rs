@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::chat::plan::{Load, Plan};
-use crate::client::NodeUrls;
+use crate::client::{ClientRoomKind, NodeUrls};
 use crate::goose_attack::AttackOptions;
 
 /// What the command line says.
@@ -13,6 +13,8 @@ pub struct ChatOptions {
     pub nodes: NodeUrls,
     /// Who is where.
     pub plan: Plan,
+    /// Direct rooms, for a plan with rooms of two; otherwise they are open.
+    pub room_kind: ClientRoomKind,
     /// How much is sent.
     pub load: Load,
     /// Bytes of a text.

@@ -55,6 +55,8 @@ pub struct ChatReport {
     pub disconnects: u64,
     /// CPU time that all servers had used when it began to count.
     pub server_cpu_s_before: Option<f64>,
+    /// CPU time of each server while it counted.
+    pub cpu_s_by_server: Vec<f64>,
     /// CPU time of all servers.
     pub server_cpu_s_per_million_acks: Option<f64>,
     /// The same per delivery.

@@ -7,7 +7,7 @@ use futures_util::StreamExt;
 
 use super::plan::Plan;
 use crate::accounts::{Applicant, enter_all, patiently};
-use crate::client::{ClientError, HttpClient, NewRoomOptions, Session};
+use crate::client::{ClientError, ClientRoomKind, HttpClient, NewRoomOptions, Session};
 
 /// How long each step may take.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -33,11 +33,22 @@ pub(crate) struct RoomStart {
 }
 
 impl ChatStage {
-    /// Makes the accounts and rooms of a plan; `run_id` begins their names.
+    /// Makes the accounts and open rooms of a plan; `run_id` begins their names.
     pub(crate) async fn set(
         http: &HttpClient,
         run_id: &str,
         plan: Plan,
+        sign_ups_at_once: usize,
+    ) -> anyhow::Result<Self> {
+        Self::set_with(http, run_id, plan, ClientRoomKind::Open, sign_ups_at_once).await
+    }
+
+    /// The same, with direct rooms if `kind` says so.
+    pub(super) async fn set_with(
+        http: &HttpClient,
+        run_id: &str,
+        plan: Plan,
+        kind: ClientRoomKind,
         sign_ups_at_once: usize,
     ) -> anyhow::Result<Self> {
         let sessions = enter_all(http, &Applicant::crowd(run_id, plan.users), sign_ups_at_once, PATIENCE)
@@ -49,7 +60,13 @@ impl ChatStage {
                 .filter_map(|user| Some(http.numbered(user).with_token(&sessions.get(user)?.token)))
                 .collect();
             let title = format!("{run_id} chat {number}");
-            async move { make_room(&members, &title).await }
+            let last = plan.members_of(number).next_back().and_then(|user| sessions.get(user));
+            async move {
+                match (kind, members.first(), last) {
+                    (ClientRoomKind::Direct, Some(first), Some(last)) => make_direct(first, &last.user).await,
+                    _ => make_room(&members, &title).await,
+                }
+            }
         };
         let mut making = futures_util::stream::iter((0..plan.rooms()).map(make)).buffered(ROOMS_AT_ONCE);
         let mut rooms = Vec::new();
@@ -59,6 +76,18 @@ impl ChatStage {
         drop(making);
         Ok(Self { sessions, rooms })
     }
+}
+
+async fn make_direct(one: &HttpClient, other: &str) -> Result<RoomStart, ClientError> {
+    let wanted = NewRoomOptions {
+        kind: ClientRoomKind::Direct,
+        title: None,
+        topic: None,
+        members: &[],
+        with: Some(other),
+    };
+    let room = patiently(PATIENCE, || one.create_room(&wanted)).await?;
+    Ok(RoomStart { room: room.room, last_seq: room.last_seq })
 }
 
 /// An open room, made by the first of its members and entered by the others.

@@ -42,8 +42,14 @@ impl ChatHall {
     pub(super) async fn open(options: ChatOptions) -> anyhow::Result<Arc<Self>> {
         let http = HttpClient::among(&options.nodes, options.command_timeout)?;
         eprintln!("run {}: signing {} users up", options.run_id, options.plan.users);
-        let ChatStage { sessions, rooms } =
-            ChatStage::set(&http, &options.run_id, options.plan, options.sign_ups_at_once).await?;
+        let ChatStage { sessions, rooms } = ChatStage::set_with(
+            &http,
+            &options.run_id,
+            options.plan,
+            options.room_kind,
+            options.sign_ups_at_once,
+        )
+        .await?;
         Ok(Arc::new(Self {
             last_acked: rooms.iter().map(|room| AtomicU64::new(room.last_seq)).collect(),
             options,
@@ -119,7 +125,7 @@ impl ChatHall {
     pub(super) fn report(&self) -> anyhow::Result<ChatReport> {
         let Some(times) = *self.times.borrow() else { bail!("the chat was interrupted before it began") };
         let totals = self.totals.lock().unwrap_or_else(PoisonError::into_inner);
-        let used = *self.used.lock().unwrap_or_else(PoisonError::into_inner);
+        let used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
         let measured = times.end - times.measured_from;
         let per_s = |count: u64| count as f64 / measured.as_secs_f64().max(f64::MIN_POSITIVE);
         let share = |used: f64, count: u64| Some(used / count as f64).filter(|share| share.is_finite());
@@ -153,6 +159,7 @@ impl ChatHall {
             changed: totals.faults.changed,
             disconnects: totals.disconnects,
             server_cpu_s_before: used.servers_before.map(|before| before.as_secs_f64()),
+            cpu_s_by_server: used.by_server.iter().map(Duration::as_secs_f64).collect(),
             server_cpu_s_per_million_acks: cpu_s_per_million(used.servers, totals.acked),
             server_cpu_s_per_million_heard: cpu_s_per_million(used.servers, totals.heard),
             own_cpu_s_per_million_acks: cpu_s_per_million(used.own, totals.acked),

@@ -8,6 +8,7 @@ use clap::Args;
 use super::common::CommonArgs;
 use crate::chat;
 use crate::chat::{ChatOptions, Load, Plan};
+use crate::client::ClientRoomKind;
 use crate::local::{LOAD_SETTINGS, LocalCluster};
 use crate::report::{chat_text, write_json};
 use crate::run_outcome::RunOutcome;
@@ -77,6 +78,7 @@ impl ChatArgs {
         let options = ChatOptions {
             nodes: args.common.url.clone(),
             plan: Plan::new(args.steering.peak().unwrap_or(args.users), args.room_size, args.senders),
+            room_kind: ClientRoomKind::Open,
             load,
             text_bytes: args.text_bytes,
             warm_up: seconds("warm-up", args.warm_up)?,

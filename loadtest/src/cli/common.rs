@@ -69,7 +69,16 @@ impl CommonArgs {
         &mut self,
         settings: &[(&str, &str)],
     ) -> anyhow::Result<Option<LocalCluster>> {
-        let own = self.own.start(settings).await?;
+        self.start_own_with_spare(settings, 0).await
+    }
+
+    /// The same, and so many more nodes are prepared to join later.
+    pub(super) async fn start_own_with_spare(
+        &mut self,
+        settings: &[(&str, &str)],
+        spare: usize,
+    ) -> anyhow::Result<Option<LocalCluster>> {
+        let own = self.own.start(settings, spare).await?;
         if let Some((cluster, count)) = &own {
             self.url = cluster.nodes(*count)?;
         }

@@ -5,6 +5,7 @@ mod connections;
 mod members;
 mod notifications;
 mod recovery;
+mod shards;
 mod steady;
 
 use std::path::PathBuf;
@@ -16,6 +17,7 @@ use self::connections::{IdleDrillArgs, SlowArgs, StormArgs};
 use self::members::MembersArgs;
 use self::notifications::NotificationsArgs;
 use self::recovery::RecoveryArgs;
+use self::shards::{ScaleArgs, SplitDrillArgs};
 use self::steady::SteadyArgs;
 use super::common::fresh_run_id;
 use super::row::RowArgs;
@@ -64,6 +66,10 @@ enum DrillName {
     /// Fill a node, kill it with -9 in the midst of sends and start it again: how long until it serves, and how does
     /// that grow with what it holds?
     Recovery(RecoveryArgs),
+    /// Fill a shard and split it while people talk: how long is the pause, and does it grow with the messages?
+    Split(SplitDrillArgs),
+    /// Put the same load on more and more nodes: what does a message cost in CPU time, and in bytes between them?
+    Scale(ScaleArgs),
 }
 
 #[derive(Debug, Args)]
@@ -226,6 +232,8 @@ impl DrillName {
             Self::Slow(args) => args.chosen(),
             Self::Notifications(args) => args.chosen(),
             Self::Recovery(args) => args.chosen(),
+            Self::Split(args) => args.chosen(),
+            Self::Scale(args) => args.chosen(),
         }
     }
 }

@@ -27,15 +27,16 @@ impl OwnNodesArgs {
         self.own_nodes.and_then(|count| usize::try_from(count).ok())
     }
 
-    /// Starts them, and tells how many there are; `None` if none are wanted.
+    /// Starts them, and tells how many there are; `None` if none are wanted. So many more are `spare`: they can join later.
     pub(super) async fn start(
         &self,
         settings: &[(&str, &str)],
+        spare: usize,
     ) -> anyhow::Result<Option<(LocalCluster, usize)>> {
         let Some(count) = self.count() else { return Ok(None) };
         let madang = server_binary(self.madang.clone());
-        let mut cluster = LocalCluster::prepare_with(&madang, count, KeepFiles::No, settings)?;
-        if let Err(error) = cluster.start_all().await {
+        let mut cluster = LocalCluster::prepare_with(&madang, count + spare, KeepFiles::No, settings)?;
+        if let Err(error) = cluster.start_first(count).await {
             cluster.keep_files();
             bail!(error);
         }

@@ -13,7 +13,7 @@ use super::common::CommonArgs;
 use crate::client::Restarts;
 use crate::local::{LocalCluster, REPLAY_SETTINGS};
 use crate::replay;
-use crate::replay::{KillCount, ReplayOptions, ReplayReport, kill_in_turn};
+use crate::replay::{KillCount, ReplayGrowth, ReplayOptions, ReplayReport, kill_in_turn, run_growing};
 use crate::report::{replay_text, write_json};
 use crate::run_outcome::RunOutcome;
 use crate::scenario::Knob;
@@ -36,9 +36,17 @@ pub(super) struct ReplayArgs {
     #[arg(long)]
     tolerate_restarts: bool,
     /// Kill one of the own nodes after the other with -9 and start it again, each so many seconds after the cluster is
-    /// well; an error if the play is over before each was killed once
+    /// well; an error if the play is over before each was killed once. While the cluster grows: so many seconds after the
+    /// last one is back, and no such error
     #[arg(long, value_name = "S", requires = "own_nodes", value_parser = clap::value_parser!(u64).range(1..=3_600))]
     kill_every: Option<u64>,
+    /// Let more nodes join the own ones from the first line on, until there are so many. The rooms are read back when the
+    /// cluster has grown
+    #[arg(long, value_name = "N", requires = "own_nodes", value_parser = clap::value_parser!(u16).range(1..=64))]
+    grow_to_nodes: Option<u16>,
+    /// Split the shards of the own nodes meanwhile, with `madang shards`, until there are so many
+    #[arg(long, value_name = "N", requires = "own_nodes", value_parser = clap::value_parser!(u16).range(1..=1_024))]
+    grow_to_shards: Option<u16>,
     /// Give up a command after so many seconds of trying
     #[arg(long, default_value_t = 120, value_name = "S")]
     give_up_after: u64,
@@ -52,7 +60,10 @@ impl ReplayArgs {
         if !self.speed.is_finite() || self.speed < 0.0 {
             bail!("--speed must be 0 or more");
         }
-        let mut cluster = self.common.start_own(&REPLAY_SETTINGS).await?;
+        let first = self.common.own.count().unwrap_or(0);
+        let last = self.grow_to_nodes.map_or(first, usize::from);
+        ensure!(last >= first, "--grow-to-nodes must be at least {first}, as --own-nodes");
+        let mut cluster = self.common.start_own_with_spare(&REPLAY_SETTINGS, last - first).await?;
         let outcome = self.play(cluster.as_mut(), knobs).await;
         if let Some(cluster) = &mut cluster
             && !matches!(outcome, Ok(RunOutcome::Clean))
@@ -64,10 +75,12 @@ impl ReplayArgs {
 
     async fn play(&self, cluster: Option<&mut LocalCluster>, knobs: Vec<Knob>) -> anyhow::Result<RunOutcome> {
         let options = self.options();
-        let report = match (cluster, self.kill_every) {
-            (Some(cluster), Some(seconds)) => {
-                play_through_kills(&options, cluster, Duration::from_secs(seconds)).await?
+        let report = match (cluster, self.kill_every.map(Duration::from_secs)) {
+            (Some(cluster), kill_every) if self.grow_to_nodes.or(self.grow_to_shards).is_some() => {
+                run_growing(&options, cluster, ReplayGrowth { shards: self.grow_to_shards, kill_every })
+                    .await?
             }
+            (Some(cluster), Some(every)) => play_through_kills(&options, cluster, every).await?,
             _ => replay::run(&options).await?,
         };
         print!("{}", replay_text(&report));

@@ -15,7 +15,7 @@ use tokio::sync::Mutex;
 use super::backoff::Backoff;
 use super::connection::{ClientConnection, Goodbye, PushFeed, Pushes};
 use super::error::ClientError;
-use super::model::Welcome;
+use super::model::{ClientResume, Welcome};
 use super::nodes::{NodeUrls, Rotation};
 
 /// A connection that was just made, its pushes, and the answer to `connect`.
@@ -73,6 +73,8 @@ pub struct RetryCounts {
     pub reconnects: u64,
     /// Attempts after the first, of any command.
     pub retries: u64,
+    /// Resumes that were answered with `reset`.
+    pub resets: u64,
 }
 
 /// The connection that the client holds for its callers.
@@ -96,6 +98,7 @@ pub struct ReconnectingClient {
     shared: Mutex<SharedConnection>,
     reconnects: AtomicU64,
     retries: AtomicU64,
+    resets: AtomicU64,
 }
 
 impl ReconnectingClient {
@@ -109,6 +112,7 @@ impl ReconnectingClient {
             shared: Mutex::default(),
             reconnects: AtomicU64::new(0),
             retries: AtomicU64::new(0),
+            resets: AtomicU64::new(0),
         }
     }
 
@@ -122,6 +126,7 @@ impl ReconnectingClient {
         RetryCounts {
             reconnects: self.reconnects.load(Ordering::Relaxed),
             retries: self.retries.load(Ordering::Relaxed),
+            resets: self.resets.load(Ordering::Relaxed),
         }
     }
 
@@ -138,7 +143,10 @@ impl ReconnectingClient {
     /// One attempt to connect, with the cursor if one was kept.
     pub async fn connect(&self, pushes: Pushes) -> Result<NewConnection, ClientError> {
         let (cursor, limit) = (self.cursor.lock().clone(), self.policy.command_timeout);
-        ClientConnection::resume(self.address(), &self.token, cursor.as_deref(), pushes, limit).await
+        let (connection, feed, welcome) =
+            ClientConnection::resume(self.address(), &self.token, cursor.as_deref(), pushes, limit).await?;
+        self.resets.fetch_add(u64::from(welcome.resume == Some(ClientResume::Reset)), Ordering::Relaxed);
+        Ok((connection, feed, welcome))
     }
 
     /// Repeats an attempt, [`Self::connect`] and whatever belongs to it, until it succeeds.

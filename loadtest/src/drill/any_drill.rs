@@ -16,11 +16,14 @@ use super::members::{MembersOptions, MembersReport};
 use super::notifications::{NotificationsOptions, NotificationsReport};
 use super::recovery::{RecoveryOptions, RecoveryReport};
 use super::rolling::{RollingOptions, RollingReport};
+use super::scale::{ScaleOptions, ScaleReport};
 use super::slow::{SlowOptions, SlowReport};
+use super::split::{SplitDrillOptions, SplitDrillReport};
 use super::steady::{SteadyOptions, SteadyReport};
 use super::storm::{StormOptions, StormReport};
 use crate::drill::{
-    cost, failover, grow, idle, lists, members, notifications, recovery, rolling, slow, steady, storm,
+    cost, failover, grow, idle, lists, members, notifications, recovery, rolling, scale, slow, split, steady,
+    storm,
 };
 use crate::goal::Goal;
 
@@ -51,6 +54,10 @@ pub enum Drill {
     Notifications(NotificationsOptions),
     /// A node that holds much comes back.
     Recovery(RecoveryOptions),
+    /// A full shard is split.
+    Split(SplitDrillOptions),
+    /// The same load on more and more nodes.
+    Scale(ScaleOptions),
 }
 
 /// What came of it.
@@ -81,6 +88,10 @@ pub enum DrillReport {
     Notifications(NotificationsReport),
     /// Of `recovery`.
     Recovery(RecoveryReport),
+    /// Of `split`.
+    Split(Box<SplitDrillReport>),
+    /// Of `scale`.
+    Scale(ScaleReport),
 }
 
 /// Runs a drill. Its nodes end with it, whatever happens: also at Ctrl-C and SIGTERM.
@@ -107,6 +118,8 @@ async fn run_undisturbed(drill: &Drill) -> anyhow::Result<DrillReport> {
         Drill::Slow(options) => DrillReport::Slow(slow::run(options).await?),
         Drill::Notifications(options) => DrillReport::Notifications(notifications::run(options).await?),
         Drill::Recovery(options) => DrillReport::Recovery(recovery::run(options).await?),
+        Drill::Split(options) => DrillReport::Split(Box::new(split::run(options).await?)),
+        Drill::Scale(options) => DrillReport::Scale(scale::run(options).await?),
     })
 }
 
@@ -126,6 +139,8 @@ impl DrillReport {
             Self::Slow(report) => report.drill,
             Self::Notifications(report) => report.drill,
             Self::Recovery(report) => report.drill,
+            Self::Split(report) => report.drill,
+            Self::Scale(report) => report.drill,
         }
     }
 
@@ -144,6 +159,8 @@ impl DrillReport {
             Self::Slow(report) => &report.wrong,
             Self::Notifications(report) => &report.wrong,
             Self::Recovery(report) => &report.wrong,
+            Self::Split(report) => &report.wrong,
+            Self::Scale(report) => &report.wrong,
         }
     }
 
@@ -162,6 +179,8 @@ impl DrillReport {
             Self::Slow(report) => (report.text(), &report.goals),
             Self::Notifications(report) => (report.text(), &report.goals),
             Self::Recovery(report) => (report.text(), &report.goals),
+            Self::Split(report) => (report.text(), &report.goals),
+            Self::Scale(report) => (report.text(), &report.goals),
         };
         let _ = write!(text, "{}", self.wrong().text());
         for goal in goals {

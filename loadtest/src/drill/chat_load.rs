@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::all_clients::CrowdOptions;
 use super::faults::Wrong;
 use crate::chat::{ChatOptions, ChatReport, Faults, Load};
+use crate::client::ClientRoomKind;
 use crate::goose_attack::{AttackOptions, Tables};
 use crate::local::LocalCluster;
 
@@ -35,6 +36,7 @@ impl ChatLoad {
         Ok(ChatOptions {
             nodes: list,
             plan: crowd.plan,
+            room_kind: ClientRoomKind::Open,
             load: self.load,
             text_bytes: crowd.text_bytes,
             warm_up: self.warm_up,

@@ -68,6 +68,23 @@ impl Wrong {
         self.explain(complaints.iter().cloned());
     }
 
+    /// Adds all that another run found.
+    pub(super) fn add(&mut self, other: Self) {
+        self.hearings += other.hearings;
+        self.logs += other.logs;
+        self.gaps += other.gaps;
+        self.duplicates += other.duplicates;
+        self.heard_out_of_order += other.heard_out_of_order;
+        self.changed += other.changed;
+        self.lost_acks += other.lost_acks;
+        self.logged_twice += other.logged_twice;
+        self.misplaced += other.misplaced;
+        self.logged_out_of_order += other.logged_out_of_order;
+        self.holes += other.holes;
+        self.complaints += other.complaints;
+        self.explain(other.sentences);
+    }
+
     /// Adds words to what was counted, as long as there is space.
     pub(super) fn explain(&mut self, sentences: impl IntoIterator<Item = String>) {
         let space = SENTENCES_MAX.saturating_sub(self.sentences.len());
@@ -122,6 +139,9 @@ mod tests {
         wrong.add_logged(logged);
         wrong.add_complaints(&["a".to_owned(), "b".to_owned()]);
         assert_eq!((wrong.total(), wrong.changed, wrong.sentences.len()), (10 + 210 + 2, 54, 2));
+        let mut sum = Wrong::default();
+        sum.add(wrong.clone());
+        assert_eq!(sum, wrong);
     }
 
     #[test]

@@ -2,7 +2,8 @@
 
 use super::{
     CostReport, DrillReport, FailoverReport, GrowReport, IdleDrillReport, ListsReport, MembersReport,
-    NotificationsReport, RecoveryReport, RollingReport, SlowReport, SteadyReport, StormReport,
+    NotificationsReport, RecoveryReport, RollingReport, ScaleReport, SlowReport, SplitDrillReport,
+    SteadyReport, StormReport,
 };
 use crate::report::{count, milliseconds};
 
@@ -22,6 +23,8 @@ impl DrillReport {
             Self::Slow(report) => slow(report),
             Self::Notifications(report) => notifications(report),
             Self::Recovery(report) => recovery(report),
+            Self::Split(report) => split(report),
+            Self::Scale(report) => scale(report),
         }
     }
 }
@@ -164,6 +167,39 @@ fn recovery(report: &RecoveryReport) -> String {
         format!("{:.1} GB {ready:.0} ms", step.middle(super::Return::data_gb))
     });
     steps.collect::<Vec<_>>().join(", ")
+}
+
+fn split(report: &SplitDrillReport) -> String {
+    let splits = report.splits.iter().map(|split| {
+        format!(
+            "{} messages: {} ms, longest ack that moves {}, others' p99 {} → {}, {:.1} MB more on disks with {:.0} MB",
+            split.messages,
+            split.took_ms,
+            milliseconds(split.moved.max_us),
+            milliseconds(split.others_before.p99_us),
+            milliseconds(split.others.p99_us),
+            split.extra_disk_bytes as f64 / 1e6,
+            split.disk_bytes as f64 / 1e6
+        )
+    });
+    splits.collect::<Vec<_>>().join("; ")
+}
+
+fn scale(report: &ScaleReport) -> String {
+    let loads = report.loads.iter().map(|points| {
+        let all = |figure: fn(&super::ScalePoint) -> f64| {
+            points.iter().map(|point| format!("{:.0}", figure(point))).collect::<Vec<_>>().join(" → ")
+        };
+        format!(
+            "{} on {} nodes: CPU of a message {} µs, a node receives {} bytes, the busiest has {} %",
+            points.first().map_or("", |point| point.load),
+            all(|point| point.nodes as f64),
+            all(|point| point.cpu_us),
+            all(|point| point.received_bytes),
+            all(|point| point.busiest_percent)
+        )
+    });
+    loads.collect::<Vec<_>>().join("; ")
 }
 
 #[cfg(test)]

@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
@@ -12,6 +11,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::cluster_status::ClusterStatus;
+use super::operator_command::LocalCommand;
 use super::{LOAD_SETTINGS, Launch, LocalAddress, LocalNode, SECRET, free_addresses};
 use crate::client::{NodeUrls, http_builder};
 use crate::meters::{LinkBytes, store_bytes};
@@ -95,10 +95,29 @@ impl LocalCluster {
         Ok(cluster)
     }
 
+    /// As [`LocalCluster::form`], with so many shards.
+    pub async fn form_with_shards(
+        madang: &Path,
+        nodes: usize,
+        shards: u16,
+        files: KeepFiles,
+    ) -> anyhow::Result<Self> {
+        let shards = shards.to_string();
+        let mut settings: Vec<(&str, &str)> = LOAD_SETTINGS.to_vec();
+        settings.push(("MADANG_RAFT__SHARDS", shards.as_str()));
+        let mut cluster = Self::prepare_with(madang, nodes, files, &settings)?;
+        cluster.start_all().await?;
+        Ok(cluster)
+    }
+
     /// Starts all nodes as one cluster, and waits until it is well.
     pub async fn start_all(&mut self) -> anyhow::Result<()> {
-        let nodes = self.nodes.len();
-        let seeds = if nodes > 1 { self.peers() } else { Vec::new() };
+        self.start_first(self.nodes.len()).await
+    }
+
+    /// Starts the first so many nodes as one cluster, and waits until it is well.
+    pub async fn start_first(&mut self, nodes: usize) -> anyhow::Result<()> {
+        let seeds = if nodes > 1 { self.peers().into_iter().take(nodes).collect() } else { Vec::new() };
         for index in 0..nodes {
             self.start(index, &seeds)?;
         }
@@ -149,6 +168,17 @@ impl LocalCluster {
         self.node(index)?.kill()
     }
 
+    /// `kill -9`, and starts it again as before. Does not wait.
+    pub fn kill_and_start(&mut self, index: usize) -> anyhow::Result<()> {
+        self.kill(index)?;
+        self.node(index)?.start()
+    }
+
+    /// Waits until a node that was started is ready for clients.
+    pub async fn wait_ready(&mut self, index: usize) -> anyhow::Result<()> {
+        self.node(index)?.wait_ready(WELL_WITHIN).await
+    }
+
     /// SIGTERM, and waits for the end. Answers the moment before.
     pub async fn stop(&mut self, index: usize) -> anyhow::Result<Instant> {
         let at = Instant::now();
@@ -176,15 +206,19 @@ impl LocalCluster {
 
     /// `madang leave`: the cluster takes everything from a node and forgets it. Begins, and does not wait.
     pub fn ask_to_leave(&self, index: usize) -> anyhow::Result<()> {
-        let address = self.addresses.get(index).with_context(|| format!("there is no node {}", index + 1))?;
-        let mut command = Command::new(self.madang.canonicalize()?);
-        command.arg("leave").arg("--no-wait").args(["--node", &address.peer.to_string()]);
-        command.env("MADANG_PEER__SECRET", SECRET).current_dir(self.home.path()).stdin(Stdio::null());
-        let said = command.output()?;
+        let said = self.command(index, &["leave", "--no-wait"])?.command().output()?;
         if !said.status.success() {
             bail!("madang leave: {}", String::from_utf8_lossy(&said.stderr));
         }
         Ok(())
+    }
+
+    /// `madang` with these words, as an operator asks that node.
+    pub(crate) fn command(&self, index: usize, words: &[&str]) -> anyhow::Result<LocalCommand> {
+        let address = self.addresses.get(index).with_context(|| format!("there is no node {}", index + 1))?;
+        let mut words: Vec<String> = words.iter().copied().map(str::to_owned).collect();
+        words.extend(["--node".to_owned(), address.peer.to_string()]);
+        Ok(LocalCommand { madang: self.madang.canonicalize()?, words, folder: self.home.path().to_owned() })
     }
 
     /// How the cluster stands, as that node sees it.

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::cargo_bench::{CargoBench, Optimised};
-use super::program::{loadtest, run};
 use super::{CurveSize, curves, drills, row_flags};
 use crate::benchmark_page::{BenchmarkRow, write_row};
+use crate::program::{loadtest, run};
 use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use anyhow::ensure;
 
-use super::program::output;
+use crate::program::output;
 
 /// One bench of the workspace.
 #[derive(Debug, Clone, Copy)]

@@ -8,10 +8,10 @@ use serde::de::DeserializeOwned;
 
 use super::cargo_bench::{CargoBench, Optimised};
 use super::growth::{CostOfOne, GrowthSizes, Point, goals};
-use super::program::{loadtest, run};
 use super::{row_flags, target_folder};
 use crate::benchmark_page::{BenchmarkRow, write_row};
 use crate::page::{Across, plot};
+use crate::program::{loadtest, run};
 use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 use crate::scenario::{Chart, ChartLine, shown};

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use super::program::{loadtest, run};
 use super::row_flags;
+use crate::program::{loadtest, run};
 use crate::run_outcome::RunOutcome;
 
 /// One drill; it may be there with several sets of flags.
@@ -15,7 +15,7 @@ struct MeasuredDrill {
 }
 
 /// Those that do bad things to nodes come first; the others measure what something costs.
-const DRILLS: [MeasuredDrill; 13] = [
+const DRILLS: [MeasuredDrill; 15] = [
     MeasuredDrill { name: "failover", row: "node with all clients killed", words: "failover" },
     MeasuredDrill { name: "rolling", row: "rolling restart", words: "rolling" },
     MeasuredDrill {
@@ -23,6 +23,8 @@ const DRILLS: [MeasuredDrill; 13] = [
         row: "cluster grows and shrinks",
         words: "grow --sockets 500 --rooms 100 --rate 200 --text-bytes 1000 --fill 60",
     },
+    MeasuredDrill { name: "split", row: "a shard is split, three nodes", words: "split" },
+    MeasuredDrill { name: "scale", row: "the same load on more nodes", words: "scale --plots docs/plots" },
     MeasuredDrill {
         name: "cost",
         row: "one node against three",

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 
-use super::program::{loadtest, run};
 use super::{row_flags, target_folder};
 use crate::compare::{compare, read_records};
+use crate::program::{loadtest, run};
 use crate::report::now_ms;
 use crate::run_outcome::RunOutcome;
 use crate::scenario::Record;

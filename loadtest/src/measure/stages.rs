@@ -12,9 +12,9 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use serde::Deserialize;
 
-use super::program::{Program, loadtest, output, run};
 use crate::benchmark_page::{BenchmarkRow, write_row};
 use crate::local::{KeepFiles, LOAD_SETTINGS, LocalCluster, server_binary};
+use crate::program::{Program, loadtest, output, run};
 use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 

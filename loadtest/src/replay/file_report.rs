@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::compare::{Differences, EntryKind, OrderRule, RoomEntry, compare};
+use super::growth::GrownCluster;
 use super::line_scheduler::FileRun;
 use super::read_back::Reads;
 use super::script::{Census, Deed, Script};
@@ -74,9 +75,15 @@ pub struct ReplayReport {
     pub retries: u64,
     /// Sends answered as repeated.
     pub dups: usize,
+    /// Sends, joins and leaves that were given up.
+    pub given_up: usize,
+    /// Resumes that were answered with `reset`.
+    pub resets: u64,
+    /// How the cluster grew meanwhile, if it was to.
+    pub growth: Option<GrownCluster>,
     /// Everything that is wrong in all files.
     pub differences: usize,
-    /// What goose complains of, in words: missed thresholds, reports that it could not write.
+    /// What else is wrong, in words: resets, missed thresholds, reports that goose could not write.
     pub wrong: Vec<String>,
 }
 

@@ -27,7 +27,6 @@ pub async fn kill_in_turn(
 ) -> anyhow::Result<KillCount> {
     let mut kills = KillCount::default();
     let nodes = cluster.len();
-    let seeds = if nodes > 1 { cluster.peers() } else { Vec::new() };
     for node in (0..nodes).cycle() {
         tokio::select! {
             biased;
@@ -39,8 +38,7 @@ pub async fn kill_in_turn(
         } else {
             kills.before += 1;
         }
-        cluster.kill(node)?;
-        cluster.start(node, &seeds)?;
+        cluster.kill_and_start(node)?;
         cluster.wait_well(nodes).await?;
         eprintln!("node {} was killed, and the cluster is well again", node + 1);
     }

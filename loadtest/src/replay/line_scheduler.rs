@@ -19,6 +19,8 @@ pub(super) struct Tally {
     pub(super) done: AtomicUsize,
     /// Sends answered with `dup`.
     pub(super) dups: AtomicUsize,
+    /// Refused for good, or not answered in time.
+    pub(super) given_up: AtomicUsize,
 }
 
 /// How one file went.
@@ -96,6 +98,7 @@ impl Conductor {
 
     async fn note(&self, run: &mut FileRun, number: usize, done: Done) -> Result<(), String> {
         let answer = done.await.map_err(|_| "the performer has ended".to_owned())?;
+        self.tally.given_up.fetch_add(usize::from(answer.is_err()), Ordering::Relaxed);
         let ack = answer.map_err(|error| error.to_string())?;
         self.tally.done.fetch_add(1, Ordering::Relaxed);
         if let Some(ack) = ack {

@@ -13,6 +13,8 @@ impl ReplayReport {
             figure("reconnects", self.reconnects as f64, "", None),
             figure("retries", self.retries as f64, "", None),
             figure("repeated answers", self.dups as f64, "", None),
+            figure("given up", self.given_up as f64, "", None),
+            figure("resets", self.resets as f64, "", None),
         ];
         figures.extend(times("send to ack", &self.send));
         let stopped = |file: &super::FileReport| {

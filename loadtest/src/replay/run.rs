@@ -72,15 +72,20 @@ impl ReplayOptions {
             backoff: Backoff { cap: Duration::from_secs(3), ..Backoff::default() },
         }
     }
-
-    /// The user of that number.
-    fn client(&self, number: usize, token: &str) -> Arc<ReconnectingClient> {
-        Arc::new(ReconnectingClient::new(&self.nodes, number, token, self.policy()))
-    }
 }
 
 /// Plays all logs, reads the rooms back and compares.
 pub async fn run(options: &ReplayOptions) -> anyhow::Result<ReplayReport> {
+    run_on(options, &options.nodes, std::future::ready(())).await
+}
+
+/// As [`run`]. Nicks begin at the nodes of `options`, which are the first of `all_nodes`, and come back at any of these.
+/// The rooms are read back once `may_read` has ended.
+pub(super) async fn run_on(
+    options: &ReplayOptions,
+    all_nodes: &NodeUrls,
+    may_read: impl Future<Output = ()>,
+) -> anyhow::Result<ReplayReport> {
     let mut cast = Cast::default();
     let scripts: Vec<Script> =
         ChannelLog::read_all(&options.log)?.iter().map(|log| Script::write(log, &mut cast)).collect();
@@ -101,15 +106,25 @@ pub async fn run(options: &ReplayOptions) -> anyhow::Result<ReplayReport> {
     };
     let stage = plan.set(&cast, &scripts).await?;
     let users: Vec<String> = stage.users.iter().map(|session| session.user.clone()).collect();
-    let play = Play { options, stage: &stage, scripts: scripts.into_iter().map(Arc::new).collect(), users };
+    let play = Play {
+        options,
+        all_nodes,
+        stage: &stage,
+        scripts: scripts.into_iter().map(Arc::new).collect(),
+        users,
+    };
     let done_before = play.done_before().await?;
     let played = play.play(&done_before).await?;
+    // Also if there was nothing left to play.
+    options.is_playing.store(true, Ordering::Relaxed);
+    may_read.await;
     play.report(&http, &done_before, played).await
 }
 
 /// A play with its stage set.
 struct Play<'a> {
     options: &'a ReplayOptions,
+    all_nodes: &'a NodeUrls,
     stage: &'a ReplayStage,
     scripts: Vec<Arc<Script>>,
     users: Vec<String>,
@@ -130,9 +145,16 @@ impl Play<'_> {
         [&self.stage.host.user, &self.stage.reader.user]
     }
 
+    /// The user of that number.
+    fn client(&self, number: usize, token: &str) -> Arc<ReconnectingClient> {
+        let first = self.options.nodes.len();
+        let number = number / first * self.all_nodes.len() + number % first;
+        Arc::new(ReconnectingClient::new(self.all_nodes, number, token, self.options.policy()))
+    }
+
     /// Which steps each room holds already.
     async fn done_before(&self) -> anyhow::Result<Vec<Vec<bool>>> {
-        let host = self.options.client(0, &self.stage.host.token);
+        let host = self.client(0, &self.stage.host.token);
         let mut all = Vec::new();
         for (script, room) in self.scripts.iter().zip(&self.stage.rooms) {
             let events = read_as_member(&host, &room.room)
@@ -205,7 +227,7 @@ impl Play<'_> {
                 let Some(session) = self.stage.users.get(step.nick) else { continue };
                 let (seat, samples) = seats.entry(step.nick).or_insert_with(|| {
                     let (sender, samples) = mpsc::channel(SAMPLES_MAX);
-                    let client = self.options.client(step.nick, &session.token);
+                    let client = self.client(step.nick, &session.token);
                     (Seat { client, performers: Vec::new(), samples }, sender)
                 });
                 let (cue, cues) = mpsc::channel::<Cue>(CUES_MAX);
@@ -240,7 +262,7 @@ impl Play<'_> {
     ) -> anyhow::Result<ReplayReport> {
         eprintln!("reading {} rooms back", self.scripts.len());
         let mut files = Vec::new();
-        let reader = self.options.client(0, &self.stage.reader.token);
+        let reader = self.client(0, &self.stage.reader.token);
         // What is read over HTTP comes from another node than what is read over WebSocket.
         let http = http.numbered(1).with_token(&self.stage.reader.token);
         for (((script, room), done), run) in
@@ -251,6 +273,8 @@ impl Play<'_> {
         let counts: Vec<_> = played.nicks.iter().map(|client| client.counts()).collect();
         let steps = played.tally.done.load(Ordering::Relaxed);
         let seconds = played.took.as_secs_f64();
+        let (resets, mut wrong) = (counts.iter().map(|counts| counts.resets).sum::<u64>(), played.wrong);
+        wrong.extend((resets > 0).then(|| format!("{resets} resumes were answered with `reset`")));
         Ok(ReplayReport {
             scenario: "replay",
             run_id: self.options.run_id.clone(),
@@ -262,9 +286,12 @@ impl Play<'_> {
             reconnects: counts.iter().map(|counts| counts.reconnects).sum(),
             retries: counts.iter().map(|counts| counts.retries).sum(),
             dups: played.tally.dups.load(Ordering::Relaxed),
+            given_up: played.tally.given_up.load(Ordering::Relaxed),
+            resets,
+            growth: None,
             differences: files.iter().map(FileReport::total).sum(),
             files,
-            wrong: played.wrong,
+            wrong,
         })
     }
 

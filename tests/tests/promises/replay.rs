@@ -1,6 +1,6 @@
 //! Promise: what people said is what everybody reads, through any number of crashes. Made-up chat logs are
 //! played while the node is killed again and again, or each of three nodes in turn with the clients spread
-//! over them; the rooms must equal the logs.
+//! over them, also while the cluster grows; the rooms must equal the logs.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -10,12 +10,13 @@ use std::time::Duration;
 
 use madang_loadtest::client::{NodeUrls, Restarts};
 use madang_loadtest::goose_attack::{AttackOptions, Tables};
+use madang_loadtest::local::{KeepFiles, LocalCluster, REPLAY_SETTINGS};
 use madang_loadtest::replay;
-use madang_loadtest::replay::{ReplayOptions, ReplayReport};
+use madang_loadtest::replay::{ReplayGrowth, ReplayOptions, ReplayReport};
 use madang_test_support::wait_until;
 use madang_tests::address::own_address;
 use madang_tests::cluster::{TestCluster, WHOLE_WITHIN};
-use madang_tests::node::Node;
+use madang_tests::node::{Node, binary};
 use tempfile::TempDir;
 
 const FILES: usize = 4;
@@ -24,10 +25,12 @@ const NICKS: usize = 12;
 const KILLS: usize = 3;
 /// The hour of a log takes as long as three kills do, each with the ring whole again after it.
 const RING_SPEED: f64 = 60.0;
+/// A fifth of that hour takes as long as a node's joining, three splits and a few kills do.
+const GROWTH_SPEED: f64 = 36.0;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replay_through_kills_reads_back_line_by_line() {
-    let logs = logs();
+    let logs = logs(LINES);
     let data = tempfile::tempdir().unwrap();
     let address = own_address().http.to_string();
     let mut node = Node::start_at(data.path(), &address, &[]).await;
@@ -49,7 +52,7 @@ async fn a_replay_through_kills_reads_back_line_by_line() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replay_over_three_nodes_through_a_kill_of_each_reads_back_line_by_line() {
-    let logs = logs();
+    let logs = logs(LINES);
     let mut ring = TestCluster::on_loopback(3).await;
     let nodes = ring.urls().join(",").parse().unwrap();
     let options = ReplayOptions { speed: RING_SPEED, ..replay_of(logs.path(), nodes, "ring") };
@@ -72,6 +75,26 @@ async fn a_replay_over_three_nodes_through_a_kill_of_each_reads_back_line_by_lin
     let (report, ring) = tokio::join!(play, kills);
     assert_equal(&report.unwrap(), ring.len());
     drop(ring);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replay_reads_back_line_by_line_while_nodes_join_and_die_and_shards_are_split() {
+    let logs = logs(LINES / 5);
+    let settings = [REPLAY_SETTINGS.as_slice(), &[("MADANG_RAFT__SHARDS", "2")]].concat();
+    let mut cluster = LocalCluster::prepare_with(&binary(), 4, KeepFiles::No, &settings).unwrap();
+    cluster.start_first(3).await.unwrap();
+    let options =
+        ReplayOptions { speed: GROWTH_SPEED, ..replay_of(logs.path(), cluster.nodes(3).unwrap(), "grow") };
+    let growth = ReplayGrowth { shards: Some(5), kill_every: Some(Duration::from_secs(3)) };
+    let report = replay::run_growing(&options, &mut cluster, growth).await;
+    if !report.as_ref().is_ok_and(|report| report.differences == 0 && report.resets == 0) {
+        cluster.keep_files();
+    }
+    let report = report.unwrap();
+    assert_equal(&report, 1);
+    assert_eq!((report.given_up, report.resets), (0, 0), "{report:?}");
+    let grown = report.growth.unwrap();
+    assert_eq!((grown.nodes, grown.shards), ([3, 4], [2, 5]));
 }
 
 fn replay_of(logs: &Path, nodes: NodeUrls, run_id: &str) -> ReplayOptions {
@@ -104,18 +127,18 @@ fn assert_equal(report: &ReplayReport, kills: usize) {
     assert!(report.reconnects >= kills as u64, "who noticed? Not much of a test: {report:?}");
 }
 
-fn logs() -> TempDir {
+fn logs(lines: usize) -> TempDir {
     let logs = tempfile::tempdir().unwrap();
     for number in 0..FILES {
-        write_log(&logs.path().join(format!("day-{number}.raw.txt")), number);
+        write_log(&logs.path().join(format!("day-{number}.raw.txt")), number, lines);
     }
     logs
 }
 
 /// A day of talk: joins, leaves, actions, texts with odd characters.
-fn write_log(path: &Path, seed: usize) {
+fn write_log(path: &Path, seed: usize, lines: usize) {
     let mut text = String::new();
-    for line in 0..LINES {
+    for line in 0..lines {
         let nick = format!("nick{}", (line * 7 + seed * 3 + line / 50) % NICKS);
         let minute = line / 10 % 60;
         match line % 40 {

@@ -18,8 +18,8 @@ use super::loads::{NatsMode, PeerRun, TEXT_BYTES};
 use crate::chat::{Load, Payload, due};
 use crate::latency::Latencies;
 use crate::local::{LocalAddress, free_addresses};
-use crate::measure::program::Program;
 use crate::process::{cpu_time, ended_children_cpu_time};
+use crate::program::Program;
 
 const STARTS_WITHIN: Duration = Duration::from_secs(30);
 /// Servers without a leader do not answer.

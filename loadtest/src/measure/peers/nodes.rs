@@ -11,8 +11,8 @@ use super::figures::{PeerTurn, PeerWaits, idle_cores};
 use super::loads::{PeerRun, TEXT_BYTES};
 use crate::chat::{Load, Plan};
 use crate::local::{KeepFiles, LocalCluster};
-use crate::measure::program::{self, loadtest};
 use crate::process::ended_children_cpu_time;
+use crate::program::{self, loadtest};
 use crate::search::wait_indexed;
 
 /// What is read of a chat's report.

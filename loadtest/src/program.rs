@@ -1,4 +1,4 @@
-//! Programs that a measurement runs. Each ends with the measurement, in good order if it can.
+//! Programs that a measurement or a drill runs. Each ends with it, in good order if it can.
 
 use std::fs::File;
 use std::path::Path;
@@ -13,26 +13,26 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 const ENDS_WITHIN: Duration = Duration::from_secs(10);
 
 /// A program that runs. Dropping it ends it.
-pub(super) struct Program(Child);
+pub(crate) struct Program(Child);
 
 impl Program {
-    pub(super) fn start(command: &mut Command) -> anyhow::Result<Self> {
+    pub(crate) fn start(command: &mut Command) -> anyhow::Result<Self> {
         let started = command.stdin(Stdio::null()).spawn();
         started.map(Self).with_context(|| format!("cannot start {}", command.get_program().display()))
     }
 
     /// Its process id.
-    pub(super) fn pid(&self) -> u32 {
+    pub(crate) fn pid(&self) -> u32 {
         self.0.id()
     }
 
     /// Its standard output, once, if that was piped.
-    pub(super) fn take_stdout(&mut self) -> Option<std::process::ChildStdout> {
+    pub(crate) fn take_stdout(&mut self) -> Option<std::process::ChildStdout> {
         self.0.stdout.take()
     }
 
     /// Waits until it has ended.
-    pub(super) async fn wait(&mut self) -> anyhow::Result<ExitStatus> {
+    pub(crate) async fn wait(&mut self) -> anyhow::Result<ExitStatus> {
         loop {
             if let Some(status) = self.0.try_wait()? {
                 return Ok(status);
@@ -63,7 +63,7 @@ impl Drop for Program {
 }
 
 /// This program once more, with other words.
-pub(super) fn loadtest(words: &[String]) -> anyhow::Result<Command> {
+pub(crate) fn loadtest(words: &[String]) -> anyhow::Result<Command> {
     let program = std::env::current_exe().context("where is this program?")?;
     let mut command = Command::new(program);
     command.args(words);
@@ -71,12 +71,12 @@ pub(super) fn loadtest(words: &[String]) -> anyhow::Result<Command> {
 }
 
 /// Runs a program to its end.
-pub(super) async fn run(command: &mut Command) -> anyhow::Result<ExitStatus> {
+pub(crate) async fn run(command: &mut Command) -> anyhow::Result<ExitStatus> {
     Program::start(command)?.wait().await
 }
 
 /// Runs a program to its end, which must be a good one; what it prints goes to a file, and comes back.
-pub(super) async fn output(command: &mut Command, file: &Path) -> anyhow::Result<String> {
+pub(crate) async fn output(command: &mut Command, file: &Path) -> anyhow::Result<String> {
     let out = File::create(file).with_context(|| format!("cannot write {}", file.display()))?;
     let status = run(command.stdout(out)).await?;
     let said = String::from_utf8_lossy(&std::fs::read(file)?).into_owned();

@@ -1,0 +1,223 @@
+//! Drill `scale`: the same loads on clusters of more and more nodes. What idle nodes use is taken off each figure.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use anyhow::Context;
+use serde::Serialize;
+
+use super::all_clients::CrowdOptions;
+use super::chat_load::ChatLoad;
+use super::faults::Wrong;
+use crate::chat::{self, ChatOptions, ChatReport, Load, Plan};
+use crate::client::ClientRoomKind;
+use crate::goal::Goal;
+use crate::local::LocalCluster;
+use crate::meters::LinkBytes;
+use crate::page::{Across, plot};
+use crate::process::cpu_time;
+use crate::report::{milliseconds, table};
+use crate::scenario::{Chart, ChartLine};
+
+/// Each load: its name, the letter of its users, and the kind and size of its rooms.
+const LOADS: [(&str, char, ClientRoomKind, usize); 2] =
+    [("direct rooms", 'd', ClientRoomKind::Direct, 2), ("rooms of 10", 'r', ClientRoomKind::Open, 10)];
+/// How long new nodes may calm down, and how long a load lasts before it counts.
+const WARM_UP: Duration = Duration::from_secs(2);
+/// The goals for direct rooms on the most nodes, in times the figures on the fewest.
+const CPU_TIMES: f64 = 1.2;
+const BYTES_TIMES: f64 = 0.5;
+
+/// What the command line says.
+#[derive(Debug, Clone)]
+pub struct ScaleOptions {
+    /// Common to all drills; of its plan only the number of users counts.
+    pub crowd: CrowdOptions,
+    /// The nodes of each cluster.
+    pub nodes: Vec<usize>,
+    /// The shards of all of them.
+    pub shards: u16,
+    /// How long idle nodes are watched, and each load.
+    pub duration: Duration,
+    /// The folder for the plots, if they are wanted.
+    pub plots: Option<PathBuf>,
+}
+
+/// One load on one cluster.
+#[derive(Debug, Clone, Serialize)]
+pub struct ScalePoint {
+    /// Which load.
+    pub load: &'static str,
+    /// Nodes.
+    pub nodes: usize,
+    /// CPU time of all nodes for a message.
+    pub cpu_us: f64,
+    /// What a node receives from the others for a message, as a mean over the nodes.
+    pub received_bytes: f64,
+    /// The share of the busiest node in the CPU time.
+    pub busiest_percent: f64,
+    /// What all nodes use when idle, in percent of a core.
+    pub idle_percent: f64,
+    /// The load as it was measured.
+    pub chat: ChatReport,
+}
+
+/// The drill's result.
+#[derive(Debug, Clone, Serialize)]
+pub struct ScaleReport {
+    /// `scale`.
+    pub drill: &'static str,
+    /// Shards of each cluster.
+    pub shards: u16,
+    /// For each load its figures, cluster by cluster.
+    pub loads: [Vec<ScalePoint>; 2],
+    /// What must not happen.
+    pub wrong: Wrong,
+    /// What was wanted.
+    pub goals: Vec<Goal>,
+}
+
+/// What nodes without clients use.
+struct IdleUse {
+    /// Of each.
+    cores: Vec<f64>,
+    /// Between all of them.
+    bytes_per_s: f64,
+}
+
+/// Runs the drill.
+pub(super) async fn run(options: &ScaleOptions) -> anyhow::Result<ScaleReport> {
+    let (crowd, mut wrong, mut loads) = (&options.crowd, Wrong::default(), [Vec::new(), Vec::new()]);
+    for nodes in options.nodes.iter().copied() {
+        let cluster =
+            LocalCluster::form_with_shards(&crowd.madang, nodes, options.shards, crowd.files).await?;
+        let idle = IdleUse::watch(&cluster, options.duration).await?;
+        for ((name, letter, room_kind, room_size), points) in LOADS.into_iter().zip(&mut loads) {
+            eprintln!("{nodes} nodes, {name}");
+            let load = Load::Open { rate: crowd.rate };
+            let load = ChatLoad { letter, load, warm_up: WARM_UP, duration: options.duration };
+            let plan = Plan::new(crowd.plan.users, room_size, None);
+            let chat =
+                chat::run(&ChatOptions { plan, room_kind, ..load.options(crowd, &cluster, nodes)? }).await?;
+            wrong.add_chat(&chat);
+            points.push(idle.taken_off(name, chat)?);
+        }
+    }
+    let [direct, _] = &loads;
+    let goals = match direct.as_slice() {
+        [first, .., last] => {
+            let (on, unit) = (format!("on {} nodes", last.nodes), format!("times that on {}", first.nodes));
+            let bytes_times = last.received_bytes / first.received_bytes;
+            vec![
+                Goal::below(
+                    &format!("CPU of a direct message {on}"),
+                    CPU_TIMES,
+                    last.cpu_us / first.cpu_us,
+                    &unit,
+                ),
+                Goal::below(&format!("what a node receives for it {on}"), BYTES_TIMES, bytes_times, &unit),
+            ]
+        }
+        _ => Vec::new(),
+    };
+    let report = ScaleReport { drill: "scale", shards: options.shards, loads, wrong, goals };
+    if let Some(folder) = &options.plots {
+        report.draw(folder).with_context(|| format!("cannot write the plots into {}", folder.display()))?;
+    }
+    Ok(report)
+}
+
+impl IdleUse {
+    async fn watch(cluster: &LocalCluster, duration: Duration) -> anyhow::Result<Self> {
+        let nodes = cluster.nodes(cluster.len())?;
+        let used = async || {
+            let bytes = LinkBytes::of_all(nodes.iter()).await.context("a node does not tell its metrics")?;
+            let cpu: Option<Vec<Duration>> = cluster.pids().into_iter().map(cpu_time).collect();
+            anyhow::Ok((cpu.context("no CPU times of processes on this machine")?, bytes, Instant::now()))
+        };
+        tokio::time::sleep(WARM_UP).await;
+        let (cpu_before, bytes_before, begun) = used().await?;
+        tokio::time::sleep(duration).await;
+        let (cpu, bytes, ended) = used().await?;
+        let seconds = (ended - begun).as_secs_f64();
+        let cores = cpu
+            .iter()
+            .zip(cpu_before)
+            .map(|(cpu, before)| cpu.saturating_sub(before).as_secs_f64() / seconds);
+        Ok(Self { cores: cores.collect(), bytes_per_s: (bytes - bytes_before).total() as f64 / seconds })
+    }
+
+    fn taken_off(&self, load: &'static str, chat: ChatReport) -> anyhow::Result<ScalePoint> {
+        let sent =
+            chat.link_raft_bytes_per_ack.zip(chat.link_bulk_bytes_per_ack).map(|(raft, bulk)| raft + bulk);
+        let sent = sent.context("no message was acknowledged, or a node does not tell its metrics")?;
+        let (nodes, seconds) = (self.cores.len(), chat.measured_ms as f64 / 1e3);
+        let cores: Vec<f64> = chat
+            .cpu_s_by_server
+            .iter()
+            .zip(&self.cores)
+            .map(|(cpu_s, idle)| cpu_s / seconds - idle)
+            .collect();
+        let all_cores: f64 = cores.iter().sum();
+        Ok(ScalePoint {
+            load,
+            nodes,
+            cpu_us: 1e6 * all_cores / chat.acks_per_s,
+            // What one node sends, another one receives.
+            received_bytes: (sent - self.bytes_per_s / chat.acks_per_s) / nodes as f64,
+            busiest_percent: 100.0 * cores.iter().copied().fold(0.0, f64::max) / all_cores,
+            idle_percent: 100.0 * self.cores.iter().sum::<f64>(),
+            chat,
+        })
+    }
+}
+
+impl ScaleReport {
+    /// For people.
+    pub(super) fn text(&self) -> String {
+        let header = [
+            "load",
+            "nodes",
+            "acks/s",
+            "ack p99",
+            "CPU of a message",
+            "a node receives",
+            "busiest node",
+            "idle, of a core",
+        ];
+        let mut rows = vec![header.map(str::to_owned).to_vec()];
+        rows.extend(self.loads.iter().flatten().map(|point| {
+            vec![
+                point.load.to_owned(),
+                point.nodes.to_string(),
+                format!("{:.0}", point.chat.acks_per_s),
+                milliseconds(point.chat.intended.p99_us),
+                format!("{:.0} µs", point.cpu_us),
+                format!("{:.0} B", point.received_bytes),
+                format!("{:.0} %", point.busiest_percent),
+                format!("{:.1} %", point.idle_percent),
+            ]
+        }));
+        format!("{} shards; what idle nodes use is taken off\n\n{}\n", self.shards, table(&rows))
+    }
+
+    /// A plot for each figure, with a line for each load.
+    fn draw(&self, folder: &Path) -> anyhow::Result<()> {
+        std::fs::create_dir_all(folder)?;
+        let draw = |name: &str, title: &str, unit: &str, figure: fn(&ScalePoint) -> f64| {
+            let lines = LOADS.iter().zip(&self.loads).map(|((name, ..), points)| ChartLine {
+                name: (*name).to_owned(),
+                points: points.iter().map(|point| (point.nodes as f64, figure(point))).collect(),
+            });
+            let [title, unit, across] = [title, unit, "nodes"].map(str::to_owned);
+            let drawn = plot(&Chart { title, unit, across, lines: lines.collect() }, Across::Even);
+            let file = folder.join(format!("scale-{name}.svg"));
+            anyhow::Ok(std::fs::write(file, drawn.context("there is no point to draw")?)?)
+        };
+        draw("cpu", "CPU of a message", "µs", |point| point.cpu_us)?;
+        draw("bytes", "What a node receives for a message", "bytes", |point| point.received_bytes)?;
+        draw("busiest", "Share of the busiest node", "%", |point| point.busiest_percent)?;
+        eprintln!("the plots are in {}", folder.display());
+        Ok(())
+    }
+}

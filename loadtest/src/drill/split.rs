@@ -1,0 +1,206 @@
+//! Drill `split`: the only shard of three nodes is filled, and split while people talk. Then the same with ten times
+//! the messages: the pause must not grow with them.
+
+mod slack_export;
+
+use std::ops::Range;
+use std::time::{Duration, Instant};
+
+use anyhow::ensure;
+use serde::Serialize;
+
+use super::all_clients::{Aftermath, CrowdOptions, DrillCrowd};
+use super::client_control::Orders;
+use super::client_report::ClientDiary;
+use super::faults::Wrong;
+use super::shard_of_room::shard_of;
+use crate::folder_size::folder_bytes;
+use crate::goal::Goal;
+use crate::latency::{Latencies, LatencySummary};
+use crate::local::LocalCluster;
+use crate::report::{milliseconds, table};
+use crate::search::wait_indexed;
+
+const NODES: usize = 3;
+/// How long the split may take.
+const SPLIT_WITHIN: Duration = Duration::from_secs(300);
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// The goal for the longest wait for an ack.
+const PAUSE_MS: f64 = 1_000.0;
+/// The goal for the pause with ten times the messages, in times that with a tenth: elections take a random time.
+const PAUSE_TIMES: f64 = 2.0;
+
+/// What the command line says.
+#[derive(Debug, Clone)]
+pub struct SplitDrillOptions {
+    /// Common to all drills.
+    pub crowd: CrowdOptions,
+    /// What the larger shard holds.
+    pub messages: usize,
+    /// How long people talk before the split, and after it.
+    pub settle: Duration,
+}
+
+/// One split. Acks count from when their messages were due; *during* is from the command until `settle` after the end.
+#[derive(Debug, Clone, Serialize)]
+pub struct MeasuredSplit {
+    /// What the shard held.
+    pub messages: usize,
+    /// From the start of `madang shards` until all nodes said that both halves have a leader and their replicas.
+    pub took_ms: u64,
+    /// Acks in the rooms of the new shard, during the split.
+    pub moved: LatencySummary,
+    /// Acks in the other rooms, before the split.
+    pub others_before: LatencySummary,
+    /// The same during the split.
+    pub others: LatencySummary,
+    /// What all nodes held on the disk before.
+    pub disk_bytes: u64,
+    /// The most that they held beyond that during the split, with what people said meanwhile.
+    pub extra_disk_bytes: u64,
+    /// Messages that were given up.
+    pub failed_sends: u64,
+}
+
+/// The drill's result.
+#[derive(Debug, Clone, Serialize)]
+pub struct SplitDrillReport {
+    /// `split`.
+    pub drill: &'static str,
+    /// Messages per second of all together.
+    pub rate: f64,
+    /// The small shard, and the large one.
+    pub splits: [MeasuredSplit; 2],
+    /// What must not happen.
+    pub wrong: Wrong,
+    /// What was wanted.
+    pub goals: Vec<Goal>,
+}
+
+/// Runs the drill.
+pub(super) async fn run(options: &SplitDrillOptions) -> anyhow::Result<SplitDrillReport> {
+    let mut wrong = Wrong::default();
+    let small = measure(options, options.messages / 10, &mut wrong).await?;
+    let large = measure(options, options.messages, &mut wrong).await?;
+    let [small_ms, large_ms] = [&small, &large].map(|split| split.moved.max_us as f64 / 1e3);
+    let goals = vec![
+        Goal::none_of("failed sends after retries", small.failed_sends + large.failed_sends),
+        Goal::below("longest ack in the half that moves", PAUSE_MS, small_ms.max(large_ms), "ms"),
+        Goal::below(
+            "that ack with ten times the messages",
+            PAUSE_TIMES,
+            large_ms / small_ms,
+            "times as long",
+        ),
+    ];
+    Ok(SplitDrillReport { drill: "split", rate: options.crowd.rate, splits: [small, large], wrong, goals })
+}
+
+async fn measure(
+    options: &SplitDrillOptions,
+    messages: usize,
+    wrong: &mut Wrong,
+) -> anyhow::Result<MeasuredSplit> {
+    let mut cluster =
+        LocalCluster::form_with_shards(&options.crowd.madang, NODES, 1, options.crowd.files).await?;
+    fill(&cluster, messages).await?;
+    let crowd = DrillCrowd::gather(&options.crowd, Orders::new(cluster.nodes(NODES)?)).await?;
+    // The new shard takes the upper half of the slots.
+    let room_moves: Vec<bool> = crowd.rooms().map(|room| shard_of(room, 2) == Some(1)).collect();
+    let talk_since = Instant::now();
+    crowd.talk();
+    tokio::time::sleep(options.settle).await;
+    let (disk_bytes, begun) = (disk_of(&cluster)?, Instant::now());
+    let command = cluster.command(0, &["shards", "2"])?;
+    let ((), (took, most_bytes)) =
+        tokio::try_join!(command.run(), watch(&mut cluster, begun, options.settle))?;
+    let (before, during) = (talk_since..begun, begun..Instant::now());
+    let Aftermath { diaries, wrong: found } = crowd.disperse().await?;
+    wrong.add(found);
+    let (moved, others): (Vec<_>, Vec<_>) = diaries
+        .iter()
+        .partition(|diary| room_moves.get(options.crowd.plan.room_of(diary.user)) == Some(&true));
+    Ok(MeasuredSplit {
+        messages,
+        took_ms: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
+        moved: waits(&moved, &during),
+        others_before: waits(&others, &before),
+        others: waits(&others, &during),
+        disk_bytes,
+        extra_disk_bytes: most_bytes.saturating_sub(disk_bytes),
+        failed_sends: diaries.iter().map(|diary| diary.given_up).sum(),
+    })
+}
+
+/// Imports so many messages, and waits until the search index has them.
+async fn fill(cluster: &LocalCluster, messages: usize) -> anyhow::Result<()> {
+    let (export, begun) = (tempfile::tempdir()?, Instant::now());
+    slack_export::write(export.path(), messages)?;
+    cluster.command(0, &["import", "--yes", &export.path().to_string_lossy()])?.run().await?;
+    wait_indexed(&cluster.nodes(NODES)?, Some(0), messages).await?;
+    eprintln!("{messages} messages are imported and indexed after {:.0} s", begun.elapsed().as_secs_f64());
+    Ok(())
+}
+
+/// Waits for the end of the split, and `settle` longer. Answers how long it took, and the most that was on the disks.
+async fn watch(
+    cluster: &mut LocalCluster,
+    begun: Instant,
+    settle: Duration,
+) -> anyhow::Result<(Duration, u64)> {
+    let mut most_bytes = 0;
+    while cluster.led_by(0).await?.1 < 2 || cluster.lack(NODES).await?.is_some() {
+        ensure!(begun.elapsed() < SPLIT_WITHIN, "the shard is not split within {SPLIT_WITHIN:?}");
+        most_bytes = most_bytes.max(disk_of(cluster)?);
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+    let took = begun.elapsed();
+    while begun.elapsed() < took + settle {
+        most_bytes = most_bytes.max(disk_of(cluster)?);
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+    Ok((took, most_bytes))
+}
+
+fn disk_of(cluster: &LocalCluster) -> anyhow::Result<u64> {
+    (0..NODES).map(|node| anyhow::Ok(folder_bytes(&cluster.data_folder(node)?)?)).sum()
+}
+
+/// How long these clients waited for the acks of what was due in that time.
+fn waits(diaries: &[&ClientDiary], span: &Range<Instant>) -> LatencySummary {
+    let mut times = Latencies::default();
+    for ack in diaries.iter().flat_map(|diary| &diary.acks).filter(|ack| span.contains(&ack.intended)) {
+        times.record(ack.at.saturating_duration_since(ack.intended));
+    }
+    times.summary()
+}
+
+impl SplitDrillReport {
+    /// For people.
+    pub(super) fn text(&self) -> String {
+        let header = [
+            "messages",
+            "split in",
+            "longest ack that moves",
+            "others' p99 before",
+            "during",
+            "their longest",
+            "disk",
+            "extra",
+        ];
+        let mut rows = vec![header.map(str::to_owned).to_vec()];
+        rows.extend(self.splits.iter().map(|split| {
+            vec![
+                split.messages.to_string(),
+                format!("{} ms", split.took_ms),
+                milliseconds(split.moved.max_us),
+                milliseconds(split.others_before.p99_us),
+                milliseconds(split.others.p99_us),
+                milliseconds(split.others.max_us),
+                format!("{:.1} MB", split.disk_bytes as f64 / 1e6),
+                format!("{:.1} MB", split.extra_disk_bytes as f64 / 1e6),
+            ]
+        }));
+        format!("one shard on {NODES} nodes becomes two, at {} messages/s\n\n{}\n", self.rate, table(&rows))
+    }
+}

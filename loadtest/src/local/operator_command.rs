@@ -1,0 +1,47 @@
+//! An operator's command of `madang`, such as `shards` or `import`, for a node on this machine.
+
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+
+use anyhow::ensure;
+
+use super::SECRET;
+use crate::program;
+
+/// Lines of what it said that an error repeats.
+const LAST_LINES: usize = 10;
+
+/// A command that can be run, also more than once, while its cluster is changed.
+#[derive(Debug)]
+pub(crate) struct LocalCommand {
+    pub(super) madang: PathBuf,
+    pub(super) words: Vec<String>,
+    /// Where it runs: a folder without a `madang.toml`.
+    pub(super) folder: PathBuf,
+}
+
+impl LocalCommand {
+    /// Runs it to its end, which must be a good one.
+    pub(crate) async fn run(&self) -> anyhow::Result<()> {
+        let log = tempfile::NamedTempFile::new_in(&self.folder)?;
+        let mut command = self.command();
+        command.stdout(log.as_file().try_clone()?).stderr(log.as_file().try_clone()?);
+        let status = program::run(&mut command).await?;
+        let said = std::fs::read_to_string(log.path())?;
+        let last: Vec<&str> = said.lines().skip(said.lines().count().saturating_sub(LAST_LINES)).collect();
+        ensure!(
+            status.success(),
+            "madang {} ended with {status}:\n{}",
+            self.words.join(" "),
+            last.join("\n")
+        );
+        Ok(())
+    }
+
+    pub(super) fn command(&self) -> Command {
+        let mut command = Command::new(&self.madang);
+        command.args(&self.words).env("MADANG_PEER__SECRET", SECRET);
+        command.current_dir(&self.folder).stdin(Stdio::null());
+        command
+    }
+}
