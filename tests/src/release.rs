@@ -20,8 +20,10 @@ pub const FORMAT_5: &str = "34bbc988";
 pub const FORMAT_6: &str = "dba24d10";
 /// The last release that writes format 7.
 pub const FORMAT_7: &str = "cbb2ca90";
-/// The release before this one. It writes format 8.
-pub const PREVIOUS: &str = "67466d66";
+/// The last release that writes format 8.
+pub const FORMAT_8: &str = "67466d66";
+/// The release before this one. It writes format 9.
+pub const PREVIOUS: &str = "083dc2b9";
 
 /// The script's exit code when the repository lacks the commit.
 const NO_SUCH_COMMIT: i32 = 3;
