@@ -363,6 +363,7 @@ impl Cluster {
         ClusterMetrics {
             groups_without_leader: groups.filter(|group| group.leader_now() == Leader::Unknown).count(),
             nodes: self.parts.router.meta.now().alive().count(),
+            shards: self.slots().shards(),
             missing_seeds: missing_seeds(&self.parts.router).len(),
             format_version: self.format_version(),
             disk_check_age_s: self.parts.disk_checks.age_s(),

@@ -39,6 +39,8 @@ mod remote_reads;
 pub mod replication;
 mod router;
 mod start;
+#[cfg(test)]
+mod test_meta;
 
 pub use backup::begin::too_old_for_backups;
 pub use backup::parts::{BackupRow, unpack_part};
@@ -59,6 +61,7 @@ pub use peers::health::{ClusterHealth, RelayedLink};
 pub use peers::message::{ClientLoad, FormatView};
 pub use peers::overview::{GroupView, NodeView, Overview};
 pub use peers::service::{PeerService, ServiceId};
+pub use peers::shard_usage::ShardUsage;
 pub use placement::controller::Shortfalls;
 pub use reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};
 pub use reads::reader::{

@@ -2,5 +2,6 @@
 
 pub(crate) mod client;
 mod clocks;
+mod growth;
 pub(crate) mod overview;
 pub(crate) mod requests;

@@ -25,7 +25,7 @@ use crate::peers::message::{
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
 use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
-use crate::peers::{disks, group_statuses};
+use crate::peers::{disks, group_statuses, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
 use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::read_barrier::current_here;
@@ -240,6 +240,9 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         }
         PeerRequest::MayRenew => Ok(PeerAnswer::MayRenew(may_renew(&parts.router))),
         PeerRequest::Relays => Ok(PeerAnswer::Relays(parts.router.peers.links().relays())),
+        PeerRequest::ShardUsage => {
+            shard_usage::of_this_node(&parts.router.groups).await.map(PeerAnswer::ShardUsage)
+        }
         PeerRequest::Feed { group, watch } => {
             parts.feeds.answer(&parts.router, from, (group, watch), FeedWait::News).await
         }

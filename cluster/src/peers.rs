@@ -17,6 +17,7 @@ pub(crate) mod settings;
 pub(crate) mod settings_exchange;
 #[cfg(test)]
 mod settings_tests;
+pub(crate) mod shard_usage;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -62,6 +62,8 @@ enum CliCommand {
     Status(operator::status::StatusArgs),
     /// Show which nodes hold each shard: leader, voters, learners, lag.
     Ring(operator::ring::RingArgs),
+    /// Show the shards with their size and load; `madang shards 32` splits them until there are so many.
+    Shards(operator::shards::ShardsArgs),
     /// Show the busiest rooms and their requests per second; `--hot`: only overloaded ones.
     Rooms(operator::rooms::RoomsArgs),
     /// Hand over a node's leaderships and disconnect its clients, as before a restart.
@@ -130,6 +132,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Dev(args) => done(dev::run(args)),
         CliCommand::Status(args) => operator::status::run(args),
         CliCommand::Ring(args) => operator::ring::run(args),
+        CliCommand::Shards(args) => operator::shards::run(args),
         CliCommand::Rooms(args) => operator::rooms::run(args),
         CliCommand::Drain(args) => operator::node_steps::run(args, NodeStep::Drain),
         CliCommand::Undrain(args) => operator::node_steps::run(args, NodeStep::Undrain),

@@ -38,7 +38,7 @@ pub use section::{
 };
 pub use setting::{Applies, Section, SettingInfo, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};
-pub use warnings::setting_warnings;
+pub use warnings::{setting_warnings, unused_shards};
 
 #[cfg(test)]
 mod tests;

@@ -46,8 +46,15 @@ pub(crate) async fn begin(
             marked => return marked,
         }
         tries += 1;
-        tokio::time::sleep(TRY_AGAIN_AFTER).await;
+        let _ = tokio::time::timeout(TRY_AGAIN_AFTER, next_election(router)).await;
     }
+}
+
+/// Returns once a group that has no leader gets one. While one split follows the other, all have one only for a moment.
+async fn next_election(router: &ClusterRouter) {
+    let leaderless = router.groups.all().find(|handle| handle.leader_now() == Leader::Unknown);
+    let Some(mut leader) = leaderless.map(GroupHandle::leader) else { return std::future::pending().await };
+    let _ = leader.wait_for(|leader| *leader != Leader::Unknown).await;
 }
 
 /// The error for a node whose release cannot take part in a backup. `protocol` is that release's, if it is known.
@@ -89,6 +96,9 @@ async fn mark(
     });
     // All have to pause before the first one is marked.
     let marked = match try_join_all(pauses).await {
+        // META's leader has told of all shards in its rows. Each of the others had a leader before the pause, so the shard
+        // that was split for it has the split behind it; and no further one is split while it is paused.
+        Ok(_) if router.groups.all().count() != nodes.len() => Err(ClusterError::just_split()),
         Ok(_) => {
             let at_ms = router.clock.now_ms();
             let marks = led.keys().map(|node| ask(router, backups, *node, BackupRequest::Mark { cut }));

@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
+use madang_model::GroupId;
+use madang_rules::meta::{META_KEY, MetaRow};
 use parking_lot::Mutex;
 use tokio::time::timeout;
 
@@ -140,6 +142,11 @@ async fn pause(router: &ClusterRouter, group: u16) -> Result<PausedGroup, Cluste
     let pause = replica.batcher.pause().await?;
     let entries = current_here(&replica).await?;
     replica.group.applied().reached(entries).await;
+    if group == GroupId::META.0 {
+        // The answer tells the number to the node that asks, which then knows whether it has left out a new shard.
+        let row: Option<MetaRow> = replica.group.state().load(META_KEY)?;
+        router.groups.known_shards().raise(row.map_or(0, |row| row.shards));
+    }
     let term = replica.group.applied().now().term;
     Ok(PausedGroup { group, replica, term, pause })
 }

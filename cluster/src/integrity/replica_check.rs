@@ -41,15 +41,15 @@ impl ReplicaChecks {
 /// Compares until the cluster stops, or this node is found to be wrong.
 pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>, stop: CancellationToken) {
     let plan = router.upgrade().map(|router| {
-        let groups = router.groups.slots().shards() + 1;
-        (groups, Duration::from_millis(router.groups.options().compare_every_ms))
+        (
+            router.groups.known_shards().clone(),
+            Duration::from_millis(router.groups.options().compare_every_ms),
+        )
     });
-    let Some((groups, every)) = plan.filter(|(_, every)| !every.is_zero()) else { return };
-    if stop
-        .run_until_cancelled(tokio::time::sleep(IDENTIFY_AFTER.min(every / u32::from(groups))))
-        .await
-        .is_none()
-    {
+    let Some((shards, every)) = plan.filter(|(_, every)| !every.is_zero()) else { return };
+    let groups = || shards.now().shards() + 1;
+    let pause = || every / u32::from(groups());
+    if stop.run_until_cancelled(tokio::time::sleep(IDENTIFY_AFTER.min(pause()))).await.is_none() {
         return;
     }
     if let Err(error) = madang_system::blocking(identify).await.map_err(io::Error::other).flatten() {
@@ -57,10 +57,11 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>,
         return;
     }
     let mut meta_from = None;
-    for group in (0..groups).cycle() {
+    let mut group = 0;
+    loop {
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(every / u32::from(groups)) => {}
+            () = tokio::time::sleep(pause()) => {}
         }
         let Some(router) = router.upgrade() else { return };
         match look(&router, group, &mut meta_from).await {
@@ -82,6 +83,7 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, checks: Arc<ReplicaChecks>,
             }
             Ok(None) => _ = checks.0.lock().remove(&group),
         }
+        group = (group + 1) % groups();
     }
 }
 

@@ -1,7 +1,7 @@
 //! The client for operators' command lines. It sends requests to a running node on the port for other nodes,
 //! where it proves the cluster's secret.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -19,6 +19,7 @@ use crate::peers::clocks::{ClockReport, ClocksBefore, ExpiryCount};
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
+use crate::peers::shard_usage::ShardUsage;
 
 /// How long a node may take to answer.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(10);
@@ -42,9 +43,13 @@ impl Operator {
 
     /// The state of the cluster.
     pub async fn overview(&self) -> Result<Overview, ClusterError> {
-        let mut answer = self.ask(&OperatorRequest::OverviewWithRelays).await?;
+        let mut answer = self.ask(&OperatorRequest::OverviewWithGrowth).await?;
         // Older releases do not know the newer requests.
-        for older in [OperatorRequest::OverviewWithHealth, OperatorRequest::Overview] {
+        for older in [
+            OperatorRequest::OverviewWithRelays,
+            OperatorRequest::OverviewWithHealth,
+            OperatorRequest::Overview,
+        ] {
             if matches!(answer, OperatorAnswer::Failed(_)) {
                 answer = self.ask(&older).await?;
             }
@@ -68,6 +73,20 @@ impl Operator {
     /// Changes the settings that can be tuned at runtime.
     pub async fn tune(&self, tunables: Tunables) -> Result<(), ClusterError> {
         self.decide(MetaOp::Tune { tunables }).await
+    }
+
+    /// Has shards split until there are so many, and returns when that has begun. The number that there is ends it.
+    /// Errors: `Misfit`, with the cause, if the cluster cannot get there.
+    pub async fn want_shards(&self, shards: u16) -> Result<(), ClusterError> {
+        self.decide(MetaOp::WantShards { shards }).await
+    }
+
+    /// How large and how busy each shard is, unless its leader does not answer.
+    pub async fn shard_usage(&self) -> Result<BTreeMap<u16, ShardUsage>, ClusterError> {
+        match self.ask(&OperatorRequest::ShardUsage).await? {
+            OperatorAnswer::ShardUsage(usage) => Ok(usage),
+            other => Err(misfit(other)),
+        }
     }
 
     /// Which clocks are wrong, and whether retention is paused.
@@ -249,6 +268,7 @@ fn misfit(answer: OperatorAnswer) -> ClusterError {
             ClusterError::Unavailable { why: OLDER_RELEASE.to_owned() }
         }
         OperatorAnswer::Failed(why) => ClusterError::Unavailable { why },
+        OperatorAnswer::ShardsRefused(why) => ClusterError::Misfit(why),
         other => ClusterError::Unavailable { why: format!("the node answers another question: {other:?}") },
     }
 }

@@ -29,7 +29,8 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         let group = handle.id().0;
         group_view(group, &told, row.placed(group), &wanted)
     };
-    let groups: Vec<GroupView> = router.groups.all().map(view).collect();
+    // This node may know of a new shard before its copy of META does.
+    let groups: Vec<GroupView> = router.groups.all().take(usize::from(row.shards) + 1).map(view).collect();
     let damaged = |id: u64| told.get(&id).is_some_and(|all| all.iter().any(|status| status.damaged));
     let nodes = row.alive().map(|(id, node)| NodeView {
         node: id,
@@ -55,6 +56,7 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         groups,
         tunables: row.tunables.clone(),
         health: Some(health),
+        growth: row.growth,
     }
 }
 

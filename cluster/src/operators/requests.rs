@@ -6,8 +6,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 
-use super::clocks;
 use super::overview::overview;
+use super::{clocks, growth};
 use crate::backup::begin;
 use crate::error::ClusterError;
 use crate::membership::format_version;
@@ -15,6 +15,7 @@ use crate::node_parts::NodeParts;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
 use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
+use crate::peers::shard_usage;
 use crate::placement::controller::give_up;
 use crate::router::ClusterRouter;
 
@@ -35,22 +36,35 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::Meta(op @ MetaOp::Remove { .. }) => {
             decided(give_up::propose(&parts.router, &parts.controller, op, REMOVED_WITHIN).await)
         }
+        OperatorRequest::Meta(MetaOp::WantShards { shards }) => {
+            match growth::want(&parts.router, shards).await {
+                Err(ClusterError::Misfit(why)) => OperatorAnswer::ShardsRefused(why),
+                other => decided(other),
+            }
+        }
         OperatorRequest::Meta(op) if is_for_operators(&op) => match held_back(&parts.router, &op) {
             Some(refusal) => OperatorAnswer::Decided(Err(refusal.into())),
             None => decided(parts.router.propose_meta(op).await),
         },
         OperatorRequest::Meta(_) => OperatorAnswer::Failed("only nodes may ask that".to_owned()),
         OperatorRequest::Overview => {
-            OperatorAnswer::Overview(Box::new(Overview { health: None, ..overview(parts).await }))
+            OperatorAnswer::Overview(Box::new(Overview { health: None, ..without_growth(parts).await }))
         }
         OperatorRequest::OverviewWithHealth => {
-            let mut overview = overview(parts).await;
+            let mut overview = without_growth(parts).await;
             if let Some(health) = &mut overview.health {
                 health.relayed_links.clear();
             }
             OperatorAnswer::Overview(Box::new(overview))
         }
-        OperatorRequest::OverviewWithRelays => OperatorAnswer::Overview(Box::new(overview(parts).await)),
+        OperatorRequest::OverviewWithRelays => {
+            OperatorAnswer::Overview(Box::new(without_growth(parts).await))
+        }
+        OperatorRequest::OverviewWithGrowth => OperatorAnswer::Overview(Box::new(overview(parts).await)),
+        OperatorRequest::ShardUsage => {
+            let usage = shard_usage::of_all_nodes(&parts.router.peers, &parts.router.groups).await;
+            usage.map_or_else(failed, OperatorAnswer::ShardUsage)
+        }
         OperatorRequest::Service { service, payload } => ask_service(parts, service, payload).await,
         OperatorRequest::Format => OperatorAnswer::Format(format_version::view(&parts.membership).await),
         OperatorRequest::BeginBackup { by } => match begin::begin(&parts.router, &parts.backups, by).await {
@@ -75,6 +89,10 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::AgreeToClocks { ahead_ms, before } => clocks::agree(&parts.router, ahead_ms, before),
         OperatorRequest::FormatHere => OperatorAnswer::Format(format_version::view_here(&parts.membership)),
     }
+}
+
+async fn without_growth(parts: &NodeParts) -> Overview {
+    Overview { growth: None, ..overview(parts).await }
 }
 
 fn decided(answer: Result<Outcome, ClusterError>) -> OperatorAnswer {

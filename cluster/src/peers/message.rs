@@ -17,6 +17,7 @@ use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
 use super::overview::Overview;
 use super::settings::PeerSettings;
+use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
 use crate::reads::reader::{Query, QueryAnswer};
 use crate::replication::known_shards::KnownShards;
@@ -92,6 +93,9 @@ pub(crate) enum PeerRequest {
     /// To any node: which peers do you reach only through another node? Older releases refuse it.
     #[serde(rename = "142")]
     Relays,
+    /// To any node: how large and how busy are the shards that you lead? Older releases refuse it.
+    #[serde(rename = "155")]
+    ShardUsage,
 }
 
 /// The answer to a [`PeerRequest`]: the variant that belongs to the request, or a failure.
@@ -134,6 +138,9 @@ pub(crate) enum PeerAnswer {
     /// The relay of each such peer.
     #[serde(rename = "142")]
     Relays(BTreeMap<u64, u64>),
+    /// By shard.
+    #[serde(rename = "155")]
+    ShardUsage(BTreeMap<u16, ShardUsage>),
 }
 
 /// A message to other nodes that has no answer.
@@ -236,6 +243,12 @@ pub(crate) enum OperatorRequest {
     /// The same with the links that are relayed, which older programs cannot read.
     #[serde(rename = "143")]
     OverviewWithRelays,
+    /// The same with [`Overview::growth`], which older programs cannot read.
+    #[serde(rename = "154")]
+    OverviewWithGrowth,
+    /// How large and how busy are the shards?
+    #[serde(rename = "155")]
+    ShardUsage,
 }
 
 /// The answer to an [`OperatorRequest`].
@@ -277,6 +290,12 @@ pub(crate) enum OperatorAnswer {
     /// How many messages retention would remove.
     #[serde(rename = "129")]
     Expiring(ExpiryCount),
+    /// The number of shards that was asked for does not fit the cluster, for this reason.
+    #[serde(rename = "154")]
+    ShardsRefused(String),
+    /// By shard; one whose leader does not answer is missing.
+    #[serde(rename = "155")]
+    ShardUsage(BTreeMap<u16, ShardUsage>),
 }
 
 /// The format that the cluster writes, and what delays the switch to the newest one.

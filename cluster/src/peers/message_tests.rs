@@ -111,3 +111,14 @@ fn what_is_said_about_relays_never_changes() {
     let relayed_links = vec![RelayedLink { nodes: [1, 2], relay: 3 }];
     check(&ClusterHealth { relayed_links, ..health }, "9990c090c29080930080c0c0919292010203");
 }
+
+#[test]
+fn what_is_said_about_shards_never_changes() {
+    let usage = [(1, super::shard_usage::ShardUsage { bytes: 2, events: 3 })];
+    check(&PeerRequest::ShardUsage, "a3313535");
+    check(&PeerAnswer::ShardUsage(usage.into()), "81a33135358101920203");
+    check(&OperatorRequest::OverviewWithGrowth, "a3313534");
+    check(&OperatorRequest::ShardUsage, "a3313535");
+    check(&OperatorAnswer::ShardsRefused("a".to_owned()), "81a3313534a161");
+    check(&OperatorAnswer::ShardUsage(usage.into()), "81a33135358101920203");
+}

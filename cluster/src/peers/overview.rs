@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use madang_rules::meta::{NodeState, Tunables};
+use madang_rules::meta::{NodeState, ShardGrowth, Tunables};
+use madang_rules::slots::SlotMap;
 use serde::{Deserialize, Serialize};
 
 use super::health::ClusterHealth;
@@ -31,6 +32,9 @@ pub struct Overview {
     /// `None`: the node or the program that asks is of an older release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<ClusterHealth>,
+    /// `None`: no operator has asked for more shards. Only together with `health`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub growth: Option<ShardGrowth>,
 }
 
 /// One node.
@@ -76,6 +80,22 @@ pub struct GroupView {
 }
 
 impl Overview {
+    /// The map from slots to shards.
+    pub fn slots(&self) -> SlotMap {
+        let shards = u16::try_from(self.groups.len().saturating_sub(1)).unwrap_or(u16::MAX);
+        SlotMap::new(self.growth.map_or(shards, |growth| growth.first)).with_shards(shards)
+    }
+
+    /// How far the splits are, in words; `None`: none is under way, and none is to come.
+    pub fn splitting(&self) -> Option<String> {
+        let shards = self.slots().shards();
+        let growth = self.growth.filter(|growth| growth.is_splitting || shards < growth.wanted)?;
+        let is_paused = self.tunables.moves_at_once == 0 && !growth.is_splitting;
+        let pause = if is_paused { "; paused, since `madang tune` has moves_at_once=0" } else { "" };
+        let done = shards - u16::from(growth.is_splitting);
+        Some(format!("shards are being split: {done} of {} are there{pause}", growth.wanted))
+    }
+
     /// What is wrong, in words; empty: all nodes are up and reachable, every group has a leader, and there
     /// are enough replicas, all where META wants them and up to date. Then any one node may be restarted.
     pub fn ailments(&self) -> Vec<String> {
@@ -95,6 +115,7 @@ impl Overview {
                 self.replication
             ));
         }
+        found.extend(self.splitting());
         for group in &self.groups {
             let number = group.group.parse::<u16>();
             let name = number.map_or_else(|_| group.group.clone(), |shard| format!("shard {shard}"));
@@ -121,6 +142,24 @@ impl Overview {
 
     /// What needs an operator soon although the cluster is healthy, in words.
     pub fn warnings(&self) -> Vec<String> {
-        self.health.as_ref().map(ClusterHealth::warnings).unwrap_or_default()
+        self.health.iter().flat_map(ClusterHealth::warnings).chain(self.too_few_shards()).collect()
+    }
+
+    /// Advises more shards if a node can lead none: twice as many as nodes or more, all of one size.
+    fn too_few_shards(&self) -> Option<String> {
+        let up = NodeState::Up.to_string();
+        let nodes = self.nodes.iter().filter(|node| node.state == up && node.weight > 0).count();
+        let (slots, is_growing) = (self.slots(), self.splitting().is_some());
+        let shards = slots.shards();
+        if is_growing || nodes <= usize::from(shards) {
+            return None;
+        }
+        let mut advised = slots.first_shards();
+        while usize::from(advised) < 2 * nodes && advised < slots.shards_max() {
+            advised *= 2;
+        }
+        Some(format!(
+            "there are more nodes ({nodes}) than shards ({shards}), so some lead none: run `madang shards {advised}`"
+        ))
     }
 }

@@ -35,6 +35,8 @@ pub struct ClusterMetrics {
     pub groups_without_leader: usize,
     /// The nodes of the cluster now, running or not.
     pub nodes: usize,
+    /// The shards of the cluster now.
+    pub shards: u16,
     /// Seeds of this node that are no nodes of the cluster now.
     pub missing_seeds: usize,
     /// Entries applied to the state since the cluster was formed.

@@ -53,6 +53,8 @@ mod split_rows_tests;
 mod state_machine;
 mod stopped;
 #[cfg(test)]
+mod stopped_tests;
+#[cfg(test)]
 mod test_network;
 mod types;
 

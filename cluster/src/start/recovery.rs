@@ -1,13 +1,16 @@
 //! Begins a new cluster with what stopped nodes have, when the majority is gone for good. Of each shard it takes the
-//! replica that is furthest, and goes on as a restore does.
+//! replica that is furthest, and goes on as a restore does. A split that has begun anywhere is completed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use madang_model::id::UserId;
+use madang_model::id::{ShardId, UserId};
 use madang_model::row::{AccountState, FileHash, Row, UserRow, table};
 use madang_model::{GroupId, StorageError};
-use madang_rules::meta::{META_KEY, MetaRow};
+use madang_rules::command_scope::ShardCounters;
+use madang_rules::meta::{META_KEY, MetaRow, ShardGrowth};
 use madang_rules::rows::user_key;
+use madang_rules::slots::SlotMap;
 use madang_storage::{LogStore, StateStore};
 
 use super::restore::Restore;
@@ -26,9 +29,17 @@ const ROOM_BYTES: usize = 16;
 pub struct Recovery {
     meta: MetaRow,
     logs: Vec<LogStore>,
-    /// By shard.
-    replicas: Vec<Option<StoppedReplica>>,
+    /// By shard: the replica that has its rows.
+    replicas: Vec<Option<Arc<StoppedReplica>>>,
     shards: Vec<RecoveredShard>,
+}
+
+/// A replica that can be read.
+struct FoundReplica {
+    node: u64,
+    /// Whether its node has written the same rows as the others.
+    is_sound: bool,
+    replica: Arc<StoppedReplica>,
 }
 
 /// What is known of a shard in a recovery.
@@ -59,33 +70,35 @@ impl Recovery {
             rows.extend(recall(log)?);
         }
         let newest = rows.into_iter().max_by_key(|row| row.version);
-        let meta = newest.ok_or_else(|| misfit("none of the nodes ever was part of a cluster"))?;
+        let mut meta = newest.ok_or_else(|| misfit("none of the nodes ever was part of a cluster"))?;
         if nodes.iter().any(|(identity, ..)| identity.cluster_id != meta.cluster_id) {
             return Err(misfit("the folders are of different clusters: name those of one"));
         }
-        let (mut replicas, mut shards) = (Vec::new(), Vec::new());
-        for group in meta.groups() {
-            let mut found = Vec::new();
+        let (mut slots, mut found) = (meta.slots(), Vec::<Vec<FoundReplica>>::new());
+        while found.len() < usize::from(slots.shards()) {
+            let group = GroupId(u16::try_from(found.len() + 1).unwrap_or(u16::MAX));
+            let mut of_shard = Vec::new();
             for (identity, log, state) in &nodes {
-                match StoppedReplica::open(log, state, GroupId(group)).and_then(read_whole) {
-                    Ok(replica) => {
-                        found.extend(replica.map(|replica| (!state.is_condemned(), identity.node, replica)))
+                match StoppedReplica::open(log, state, group).and_then(read_whole) {
+                    Ok(Some(replica)) => {
+                        // The nodes may not have heard from META of the newest splits.
+                        slots = slots.with_shards(slots.shards().max(replica.shards));
+                        let (node, is_sound) = (identity.node, !state.is_condemned());
+                        of_shard.push(FoundReplica { node, is_sound, replica: Arc::new(replica) });
                     }
                     // Another node may have it, and this node's other shards may be sound.
-                    Err(ClusterError::Storage(StorageError::Corrupt { .. })) => {}
+                    Ok(None) | Err(ClusterError::Storage(StorageError::Corrupt { .. })) => {}
                     Err(error) => return Err(error),
                 }
             }
-            let sound = found.iter().filter(|(is_sound, ..)| *is_sound).map(|(_, node, _)| *node).collect();
-            let best = found.into_iter().max_by_key(|(is_sound, _, replica)| (*is_sound, replica.last));
-            shards.push(match &best {
-                None => RecoveredShard::Lost,
-                Some((false, ..)) => RecoveredShard::Damaged,
-                Some((.., best)) if meets_every_majority(&best.voters, &sound) => RecoveredShard::Whole,
-                Some((.., best)) => RecoveredShard::Until { last_ms: best.last_ms },
-            });
-            replicas.push(best.map(|(.., replica)| replica));
+            found.push(of_shard);
         }
+        if slots.has_grown() {
+            meta.shards = slots.shards();
+            meta.growth =
+                Some(ShardGrowth { first: slots.first_shards(), wanted: meta.shards, is_splitting: false });
+        }
+        let (replicas, shards) = slots.all().map(|shard| choose(&found, slots, shard)).unzip();
         Ok(Self { meta, logs: stores.iter().map(|(log, _)| log.clone()).collect(), replicas, shards })
     }
 
@@ -119,7 +132,7 @@ impl Recovery {
             lost.map(|(group, _)| (group, BTreeSet::new())).collect();
         for (group, replica) in by_group().filter_map(|(group, replica)| Some((group, replica.as_ref()?))) {
             let shard = restore.group(group)?;
-            replica.export(&mut |rows| {
+            replica.export((slots, ShardId(group - 1)), &mut |rows| {
                 files.extend(stored_files(&rows)?.into_iter().map(|file| (file.hash, file.bytes)));
                 for user in rows.iter().filter_map(member) {
                     if let Some(users) = lost.get_mut(&MetaRow::shard_group(slots.of_user(&user)).0) {
@@ -132,6 +145,10 @@ impl Recovery {
         }
         for (group, users) in lost {
             let shard = restore.group(group)?;
+            shard.write(vec![StoppedReplica::counters_row(
+                ShardCounters::default(),
+                (slots, ShardId(group - 1)),
+            )?])?;
             shard.write(users.iter().map(deleted_account).collect::<Result<_, _>>()?)?;
             shard.finish().await?;
         }
@@ -139,9 +156,32 @@ impl Recovery {
     }
 }
 
+/// The replica from which a shard is taken: one of its own, or else one of the shard that it was split from, on a node whose
+/// rows do not have the split behind them. `found` is by shard.
+fn choose(
+    found: &[Vec<FoundReplica>],
+    slots: SlotMap,
+    shard: ShardId,
+) -> (Option<Arc<StoppedReplica>>, RecoveredShard) {
+    let lineage = std::iter::successors(Some(shard), |shard| slots.parent(*shard));
+    let all =
+        lineage.flat_map(|of| found.get(usize::from(of.0)).into_iter().flatten().map(move |one| (of.0, one)));
+    let all: Vec<_> = all.filter(|(_, one)| one.replica.has_rows_of(slots.range(shard))).collect();
+    let sound = all.iter().filter(|(_, one)| one.is_sound).map(|(_, one)| one.node).collect();
+    // A shard has a higher number than the one that it was split from.
+    let best = all.into_iter().max_by_key(|(of, one)| (one.is_sound, *of, one.replica.last));
+    let Some((_, FoundReplica { is_sound, replica, .. })) = best else { return (None, RecoveredShard::Lost) };
+    let known = match is_sound {
+        false => RecoveredShard::Damaged,
+        true if meets_every_majority(&replica.voters, &sound) => RecoveredShard::Whole,
+        true => RecoveredShard::Until { last_ms: replica.last_ms },
+    };
+    (Some(Arc::clone(replica)), known)
+}
+
 /// Reads all rows of a replica once, so that damage is known before anything is written.
 fn read_whole(replica: Option<StoppedReplica>) -> Result<Option<StoppedReplica>, ClusterError> {
-    replica.iter().try_for_each(|replica| replica.export(&mut |_| Ok(())))?;
+    replica.iter().try_for_each(StoppedReplica::check)?;
     Ok(replica)
 }
 

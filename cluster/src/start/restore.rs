@@ -12,6 +12,7 @@ use madang_model::row::{RoomRow, Row, WebhookTargetRow, table};
 use madang_model::{GroupId, StorageError};
 use madang_rules::command::NewNode;
 use madang_rules::meta::{self, META_KEY, MetaRow};
+use madang_rules::slots::SlotMap;
 use madang_storage::{Direction, KeyRange, LogStore, ScanLimit, StateBatch, StateStore};
 use tokio::sync::oneshot;
 
@@ -78,6 +79,11 @@ impl Restore {
     /// The id of the new cluster, as hexadecimal text.
     pub fn cluster_id(&self) -> String {
         self.identity.cluster_id.iter().map(|byte| format!("{byte:02x}")).collect()
+    }
+
+    /// The map from slots to shards, which is that of the old cluster.
+    pub fn slots(&self) -> SlotMap {
+        self.row.slots()
     }
 
     /// The number of groups, META included.

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
-use madang_cluster::{BackupCheck, BackupRow, ClusterOptions, unpack_part};
-use madang_model::id::RoomId;
+use madang_cluster::{BackupCheck, BackupRow, ClusterOptions, meta_row, unpack_part};
+use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{Effect, MemberRow, MemberState, OutboxRow, Row, UserRoomRow, table};
 use madang_rules::command::{AccountOp, Op, RoomOp};
 use madang_rules::fault_switch::FaultSwitch;
-use madang_test_support::ask_until;
+use madang_rules::ownership::slot_of_row;
+use madang_test_support::{ask_until, wait_for};
 
 use crate::support::LIMIT;
 use crate::support::*;
@@ -23,9 +24,11 @@ const BACKUPS: usize = 6;
 /// The rows of all groups, as an operator's program gets them.
 async fn back_up(node: &TestNode) -> Vec<BackupRow> {
     let operator = operator(node);
-    let cut = operator.begin_backup(1).await.unwrap();
-    let mut rows = Vec::new();
+    // The program asks again too, if shards were without a leader for long.
+    let cut = wait_for("the backup begins", LIMIT, || async { operator.begin_backup(1).await.ok() }).await;
+    let mut rows: Vec<BackupRow> = Vec::new();
     for group in 0..u16::try_from(cut.nodes.len()).unwrap() {
+        let first = rows.len();
         let (mut after, mut check) = (Bytes::new(), BackupCheck::default());
         loop {
             let parts = operator.backup_parts(&cut, group, after.clone()).await.unwrap();
@@ -39,6 +42,11 @@ async fn back_up(node: &TestNode) -> Vec<BackupRow> {
             }
         }
         assert!(check.finish().is_empty(), "a shard contradicts itself");
+        let slots = meta_row(&rows).unwrap().slots();
+        assert_eq!(usize::from(slots.shards()) + 1, cut.nodes.len(), "META has other shards than the backup");
+        for slot in rows[first..].iter().filter_map(|(key, _)| slot_of_row(key[0], &key[1..])) {
+            assert_eq!(slots.of_slot(slot), ShardId(group - 1), "a row is in another shard");
+        }
     }
     operator.end_backup(&cut).await.unwrap();
     rows
@@ -75,8 +83,8 @@ fn joined(rows: &[BackupRow]) -> (Joined, Joined) {
 }
 
 /// Lets people join and leave rooms all the time, and backs up meanwhile. Answers how many backups agree before
-/// one does not.
-async fn agreeing(fault: FaultSwitch, backups: usize) -> usize {
+/// one does not. Right before each, `splits` more shards are asked for.
+async fn agreeing(fault: FaultSwitch, backups: usize, splits: u16) -> usize {
     let nodes = three_as(&ClusterOptions { fault_switch: fault, ..ClusterOptions::default() }).await;
     let cluster = &nodes[0].cluster;
     for number in 0..PEOPLE {
@@ -106,9 +114,14 @@ async fn agreeing(fault: FaultSwitch, backups: usize) -> usize {
         })
     });
     let restless: Vec<_> = restless.collect();
-    let mut agree = 0;
+    let (mut agree, mut wanted) = (0, cluster.slots().shards());
     for number in 0..backups {
         let before = steps.load(Ordering::Relaxed);
+        if splits > 0 {
+            wanted += splits;
+            operator(&nodes[0]).want_shards(wanted).await.unwrap();
+            ask_until("a split begins", LIMIT, async || cluster.slots().shards() > wanted - splits).await;
+        }
         let (members, listed) = joined(&back_up(&nodes[number % 3]).await);
         assert!(!members.is_empty());
         if members != listed {
@@ -126,10 +139,15 @@ async fn agreeing(fault: FaultSwitch, backups: usize) -> usize {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_lists_nobody_in_a_room_that_does_not_know_them() {
-    assert_eq!(agreeing(FaultSwitch::None, BACKUPS).await, BACKUPS);
+    assert_eq!(agreeing(FaultSwitch::None, BACKUPS, 0).await, BACKUPS);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_that_meets_splits_has_each_row_in_the_shard_that_its_meta_names() {
+    assert_eq!(agreeing(FaultSwitch::None, BACKUPS, 3).await, BACKUPS);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn without_a_common_moment_backups_contradict_themselves() {
-    assert!(agreeing(FaultSwitch::BackupWithoutCut, 10 * BACKUPS).await < 10 * BACKUPS);
+    assert!(agreeing(FaultSwitch::BackupWithoutCut, 10 * BACKUPS, 0).await < 10 * BACKUPS);
 }

@@ -1,7 +1,7 @@
 //! The operators' commands, such as `madang status`. They connect to a running node on its port for other
 //! nodes.
 //!
-//! [`contact`] finds a node that answers. [`status`], [`ring`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
+//! [`contact`] finds a node that answers. [`status`], [`ring`], [`shards`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
 //! [`clock`], [`upgrade`], [`certificate`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
 //! output.
 
@@ -15,6 +15,7 @@ pub(super) mod node_steps;
 pub(super) mod remove;
 pub(super) mod ring;
 pub(super) mod rooms;
+pub(super) mod shards;
 #[cfg(test)]
 mod shown_tests;
 pub(super) mod status;

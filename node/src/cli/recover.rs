@@ -16,7 +16,7 @@ use madang_storage::FileStore;
 use super::operator::wait;
 use super::output::{note, print};
 use super::settings::{SettingFlags, path};
-use crate::config::Config;
+use crate::config::{Config, unused_shards};
 use crate::serve::{bucket_options, open_stopped_node, open_stores};
 
 /// How much of a file is copied at once.
@@ -41,7 +41,8 @@ pub(super) struct RecoverArgs {
 }
 
 pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
-    let config = args.settings.layers()?.load()?.config;
+    let loaded = args.settings.layers()?.load()?;
+    let (shards_set, config) = (loaded.shards_set(), loaded.config);
     let data_dir = &config.node.data_dir;
     let is_target = |folder: &PathBuf| {
         folder.canonicalize().is_ok_and(|from| data_dir.canonicalize().is_ok_and(|to| from == to))
@@ -65,6 +66,7 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
         note("copying the rows, then the uploaded files\n");
         let (log, state) = open_stores(&config).await?;
         let (restore, files) = recovery.write(log, state).await?;
+        unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let (old, new) = (recovery.cluster_id(), restore.cluster_id());
         let store = bucket_options(&config.files)?.filter(|_| !args.leave_files_in_store);
         let store = store

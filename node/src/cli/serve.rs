@@ -49,8 +49,9 @@ pub(super) fn run(args: ServeArgs) -> anyhow::Result<()> {
     let on_hangup = Box::new(move || reload(&source, &reread, &log));
     let (ready_file, start_timeout) = (non_empty_path(args.ready_file), args.start_timeout);
     let is_secret_in_file = matches!(loaded.origins.get("peer.secret"), Some(Origin::File(_)));
+    let shards_set = loaded.shards_set();
     let secret_in = loaded.file.filter(|_| is_secret_in_file);
-    serve(Serve { config: live, settings, secret_in, ready_file, start_timeout, on_hangup })
+    serve(Serve { config: live, settings, secret_in, shards_set, ready_file, start_timeout, on_hangup })
 }
 
 /// Handles SIGHUP: applies settings that can change at runtime. A wrong file changes nothing.

@@ -68,6 +68,11 @@ pub struct Loaded {
 }
 
 impl Loaded {
+    /// The value of `raft.shards`, if somebody has set it.
+    pub fn shards_set(&self) -> Option<u16> {
+        self.origins.contains_key("raft.shards").then_some(self.config.raft.shards)
+    }
+
     /// The file and the number of settings from other sources, as text.
     pub fn summary(&self) -> String {
         let others = self.origins.values().filter(|origin| !matches!(origin, Origin::File(_))).count();

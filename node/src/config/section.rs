@@ -346,8 +346,8 @@ section! {
 section! {
     /// Consensus.
     Raft = "raft" {
-        /// Shards, fixed when the data folder is first used. Each is led by one node, so take more for more than
-        /// eight nodes. More shards cost more processor time for the same load.
+        /// Shards with which a new cluster begins; `madang shards` adds more while it runs. Each is led by one node.
+        /// More shards cost more processor time for the same load.
         shards: u16 = 8, number("shards", 1, 1024), Restart;
         /// Replicas of each shard, if the cluster has that many nodes. Fixed when the cluster is formed.
         replication: u8 = 3, number("nodes", 1, 7), Restart;

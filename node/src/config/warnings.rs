@@ -2,6 +2,7 @@
 //! warnings.
 
 use madang_bucket::BucketOptions;
+use madang_rules::slots::SlotMap;
 
 use super::section::Config;
 use crate::content_filter::links;
@@ -40,9 +41,31 @@ pub fn setting_warnings(config: &Config) -> Vec<String> {
     rules.into_iter().filter(|(holds, _)| !holds).map(|(_, rule)| rule.to_owned()).chain(ignored).collect()
 }
 
+/// Says that `raft.shards` has no effect, if it is `set` to a number with which the cluster did not begin and which it does
+/// not have.
+pub fn unused_shards(set: Option<u16>, slots: SlotMap) -> Option<String> {
+    let (set, shards) = (set.filter(|set| *set != slots.first_shards())?, slots.shards());
+    let advice = if set > shards {
+        format!("`madang shards {set}` splits them")
+    } else {
+        "they are never merged".to_owned()
+    };
+    (set != shards).then(|| {
+        format!("raft.shards = {set} is not used, since it is only for a new cluster: this one has {shards}, and {advice}")
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_number_of_shards_that_the_cluster_never_had_is_named() {
+        let said = |set: Option<u16>| unused_shards(set, SlotMap::new(4).with_shards(16));
+        assert_eq!([None, Some(4), Some(16)].map(said), [None, None, None]);
+        assert!(said(Some(32)).unwrap().ends_with("this one has 16, and `madang shards 32` splits them"));
+        assert!(said(Some(8)).unwrap().starts_with("raft.shards = 8 is not used"));
+    }
 
     #[test]
     fn limits_that_get_in_each_others_way_are_named() {

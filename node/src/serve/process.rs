@@ -43,6 +43,8 @@ pub struct Serve {
     pub settings: String,
     /// The settings file, if `peer.secret` stands in it.
     pub secret_in: Option<PathBuf>,
+    /// `raft.shards`, if somebody has set it.
+    pub shards_set: Option<u16>,
     /// The file to write the node's addresses to once it is ready.
     pub ready_file: Option<PathBuf>,
     /// How long the start may take.
@@ -101,6 +103,9 @@ async fn run_node(
     serve: &Serve,
     signals: &mut ProcessSignals,
 ) -> anyhow::Result<()> {
+    if let Some(caution) = crate::config::unused_shards(serve.shards_set, node.cluster().slots()) {
+        tracing::warn!("{caution}");
+    }
     let mut ready = node.readiness().subscribe();
     let removed = node.removed();
     let refused = node.refused();

@@ -184,6 +184,7 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
         number(cluster.groups_without_leader)
     }),
     gauge("nodes", "Nodes of the cluster, running or not", |cluster| number(cluster.nodes)),
+    gauge("shards", "Shards of the cluster", |cluster| u64::from(cluster.shards)),
     gauge("seeds_missing", "Seeds that are no nodes of the cluster", |cluster| number(cluster.missing_seeds)),
 ];
 

@@ -83,6 +83,31 @@ fn the_last_node_can_neither_leave_nor_be_removed_and_nobody_is_asked_who_is_not
 }
 
 #[test]
+fn shards_are_listed_and_split_and_a_number_that_cannot_be_reached_is_refused_with_the_cause() {
+    let node = Serving::start(&[]);
+    let ask = |line: &str| run(&[line.split(' ').collect(), vec!["--node", node.peer()]].concat());
+    let check = |line: &str, code: i32, words: &str| {
+        let said = ask(line);
+        let text = said.out + &said.err;
+        assert!(said.code == Some(code) && text.contains(words), "{line}: {text}");
+    };
+    check("shards", 0, "512-1023");
+    check("shards 1", 1, "refused: this cluster has 2 shards, and their number can only grow");
+    check("shards 1025", 1, "must be between 2 and 1024");
+    check("tune moves_at_once=0", 0, "-> 0");
+    check("shards 5 --no-wait", 0, "it goes on with that if this command is ended");
+    check("status", 1, "2 of 5 are there; paused, since `madang tune` has moves_at_once=0");
+    check("shards 2", 0, "the cluster has 2 shards");
+    check("tune moves_at_once=4", 0, "-> 4");
+    check("shards 5 --timeout 90s", 0, "the cluster has 5 shards, all where they should be");
+    check("status", 0, "shards  5; with a leader: all");
+    let listed: Vec<Value> = serde_json::from_str(&ask("shards 5 --json").out).unwrap();
+    let first_slots: Vec<u64> = listed.iter().map(|shard| shard["first_slot"].as_u64().unwrap()).collect();
+    assert_eq!(first_slots, [0, 512, 256, 768, 128]);
+    assert!(listed.iter().all(|shard| shard["estimated_bytes"].is_u64() && shard["events_per_s"].is_u64()));
+}
+
+#[test]
 fn a_node_at_rest_has_no_hot_rooms() {
     let node = Serving::start(&[]);
     let hot = run(&["rooms", "--hot", "--node", node.peer()]);

@@ -169,6 +169,11 @@ impl StateStore {
         self.handle.noting(scan::walk(&mut rows, direction, limit, filter, visit))
     }
 
+    /// About how many bytes the rows of `range` take in the files on the disk. Rows that are only in memory do not count.
+    pub fn approximate_bytes(&self, range: &KeyRange) -> u64 {
+        self.handle.db.get_approximate_sizes(&[rocksdb::Range::new(&range.from, &range.to)]).into_iter().sum()
+    }
+
     /// A snapshot of the state, for exports of several ranges that must be consistent. While it exists,
     /// RocksDB can't remove old versions of rows.
     pub fn view(&self) -> StateView<'_> {

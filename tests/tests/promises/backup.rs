@@ -188,14 +188,14 @@ async fn people(url: &str, name: &str, count: usize) -> Vec<Person> {
     people
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_backup_under_load_is_restored_into_one_node_and_into_three() {
-    let mut cluster = TestCluster::on_loopback(3).await;
-    let (urls, folder) = (cluster.urls(), TempDir::new().unwrap());
-    let backup = folder.path().join("backup").to_str().unwrap().to_owned();
+/// Lets people share a file and talk for a while. They go on.
+async fn talk(cluster: &TestCluster) -> (Expected, Bustle) {
+    let urls = cluster.urls();
     let host = Person::sign_up(&urls[0], "host").await;
-    let (talkers, restless) =
-        (people(&urls[1], "talker", TALKERS).await, people(&urls[2], "restless", RESTLESS).await);
+    let (talkers, restless) = (
+        people(&urls[1 % urls.len()], "talker", TALKERS).await,
+        people(&urls[2 % urls.len()], "restless", RESTLESS).await,
+    );
     Person::sign_up(&urls[0], "gone").await;
     cluster.node(0).operate(&["user", "delete", "gone", "--yes"]);
     let mut rooms = Vec::new();
@@ -217,6 +217,15 @@ async fn a_backup_under_load_is_restored_into_one_node_and_into_three() {
     let (is_enough, now) = (&enough, &bustle);
     wait_for("people have talked", LIMIT * 3, || async move { is_enough(&now.acked()).then_some(()) }).await;
     let acked = bustle.acked();
+    (Expected { people: [vec![host], talkers, restless].concat(), rooms, acked, file }, bustle)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_under_load_is_restored_into_one_node_and_into_three() {
+    let mut cluster = TestCluster::on_loopback(3).await;
+    let (urls, folder) = (cluster.urls(), TempDir::new().unwrap());
+    let backup = folder.path().join("backup").to_str().unwrap().to_owned();
+    let (expected, bustle) = talk(&cluster).await;
     tokio::task::block_in_place(|| cluster.node(1).operate(&["backup", &backup]));
     bustle.end().await;
     let (good, said) = run(&["verify", &backup]);
@@ -224,8 +233,6 @@ async fn a_backup_under_load_is_restored_into_one_node_and_into_three() {
 
     cluster.kill_all();
     (0..3).for_each(|node| cluster.node(node).wipe());
-    let people = [vec![host], talkers, restless].concat();
-    let expected = Expected { people, rooms, acked, file };
     let secret = vec![("MADANG_PEER__SECRET".to_owned(), SECRET.to_owned())];
     let mut alone = TestCluster::prepare(1, Ground { settings: secret, ..Ground::default() });
     restore(&backup, alone.node(0).data_dir());
@@ -245,6 +252,59 @@ async fn a_backup_under_load_is_restored_into_one_node_and_into_three() {
     .await;
     cluster.node_mut(0).kill();
     tokio::time::timeout(Duration::from_secs(60), expected.check(&urls[1])).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn backups_and_folders_from_before_during_and_after_splits_begin_clusters_that_grow_on() {
+    let secret = vec![("MADANG_PEER__SECRET".to_owned(), SECRET.to_owned())];
+    let mut cluster = TestCluster::form(1, Ground { settings: secret, ..Ground::default() }).await;
+    let (folder, data_dir) = (TempDir::new().unwrap(), cluster.node(0).data_dir().to_owned());
+    let backup = folder.path().to_str().unwrap();
+    let (mut expected, bustle) = talk(&cluster).await;
+    let mut new_clusters = Vec::new();
+    for (when, line) in
+        [("before", "shards"), ("during", "shards 12 --no-wait"), ("after", "shards 12 --timeout 2m")]
+    {
+        tokio::task::block_in_place(|| {
+            cluster.node(0).operate(&line.split(' ').collect::<Vec<_>>());
+            new_clusters.push((data_dir.with_extension(when), bustle.acked()));
+            cluster.node(0).operate(&["backup", backup]);
+            let (good, said) = run(&["verify", backup]);
+            assert!(good, "{when}: {said}");
+            let into = data_dir.with_extension(when);
+            let (done, said) =
+                run(&["restore", backup, "--data-dir", into.to_str().unwrap(), "--set", "raft.shards=99"]);
+            assert!(done && said.contains("raft.shards = 99 is not used"), "{when}: {said}");
+        });
+    }
+    let acked = Arc::clone(&bustle.acked);
+    bustle.end().await;
+    cluster.node(0).operate(&["shards", "96", "--no-wait"]);
+    ask_until("a further split has begun", LIMIT, async || shards(&cluster) > 12).await;
+    cluster.kill_all();
+    let recovered = data_dir.with_extension("recovered");
+    let (done, said) =
+        run(&["recover", data_dir.to_str().unwrap(), "--data-dir", recovered.to_str().unwrap()]);
+    assert!(done && said.contains("all shards: nothing is missing"), "{said}");
+    new_clusters.push((recovered, acked.lock().unwrap().clone()));
+
+    for ((folder, acked), had) in new_clusters.into_iter().zip([6..=6, 6..=12, 12..=12, 13..=96]) {
+        cluster.node(0).wipe();
+        fs::rename(folder, &data_dir).unwrap();
+        cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+        let now = shards(&cluster);
+        assert!(had.contains(&now), "{now} shards, not {had:?}");
+        cluster.node(0).operate(&["shards", &(now + 2).to_string(), "--timeout", "2m"]);
+        expected.acked = acked;
+        expected.check(&cluster.urls()[0]).await;
+        cluster.kill_all();
+    }
+}
+
+fn shards(cluster: &TestCluster) -> usize {
+    let groups: Vec<Value> =
+        serde_json::from_str(&cluster.node(0).ask(&["ring", "--json"]).unwrap()).unwrap();
+    groups.len() - 1
 }
 
 /// The complete objects of a backup folder, with their sizes.

@@ -11,7 +11,9 @@ use madang_tests::cluster::WHOLE_WITHIN;
 use madang_tests::frozen::compare;
 use madang_tests::node::{NO_RATE_LIMITS, Node, binary, launch};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::release::{FIRST, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6, FORMAT_7, FORMAT_8, Release};
+use madang_tests::release::{
+    FIRST, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6, FORMAT_7, FORMAT_8, Release,
+};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -12,7 +12,8 @@ use madang_model::{GroupId, StorageError};
 use madang_rules::ownership::{GROUP_TABLES, is_keyed_by_room, slot_of_row};
 use madang_rules::slots::{Slot, SlotRange};
 use madang_storage::{
-    Direction, KeyBuilder, KeyChoice, KeyRange, RowVisitor, ScanEnd, ScanLimit, StateView, prefix_end,
+    Direction, KeyBuilder, KeyChoice, KeyRange, RowVisitor, ScanEnd, ScanLimit, StateStore, StateView,
+    prefix_end,
 };
 use serde::{Deserialize, Serialize};
 
@@ -93,6 +94,17 @@ impl RowLayout {
         self.shared.map(|shared| shared.slots)
     }
 
+    /// About how many bytes its rows take on the disk. What is under a shared prefix is divided by their slots among the
+    /// replicas of this node, which are `all`.
+    pub(crate) fn approximate_bytes(&self, store: &StateStore, all: &[Self]) -> u64 {
+        let bytes = store.approximate_bytes(&KeyRange::prefix(&self.prefix_of(table::ROOM).bytes()));
+        let Some(own) = self.shared else { return bytes };
+        let slots = |shared: SharedRows| u64::from(shared.slots.to - shared.slots.from);
+        let sharing =
+            all.iter().filter_map(|layout| layout.shared).filter(|shared| shared.prefix == own.prefix);
+        bytes * slots(own) / sharing.map(slots).sum::<u64>().max(1)
+    }
+
     /// Visits all rows behind the key `after`, in order. These keys begin with the table.
     pub(crate) fn scan_all(
         &self,
@@ -146,4 +158,34 @@ fn table_runs() -> impl Iterator<Item = RangeInclusive<u8>> {
 
 fn pointer_key(shard: u16) -> Vec<u8> {
     KeyPrefix { shard, generation: POINTER_GENERATION }.key(table::SHARD, b"generation")
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_storage::{StateBatch, StateOptions};
+
+    use super::*;
+
+    #[test]
+    fn replicas_that_share_a_prefix_divide_its_size_by_their_slots() {
+        let folder = tempfile::tempdir().unwrap();
+        let store = StateStore::open(folder.path(), &StateOptions::default()).unwrap();
+        let (prefix, mut batch) = (KeyPrefix { shard: 0, generation: 0 }, StateBatch::new());
+        for number in 0..1_000_u128 {
+            let noise: Vec<u8> = (0..1_000).map(|_| rand::random::<u8>()).collect();
+            batch.put(&prefix.key(table::ROOM_LOG, &number.to_be_bytes()), &noise);
+        }
+        store.write(batch).unwrap();
+        store.flush().unwrap();
+        let whole = RowLayout { own: prefix, shared: None }.approximate_bytes(&store, &[]);
+        assert!((900_000..1_200_000).contains(&whole), "{whole}");
+        let parts = [(0, 0, 256), (1, 512, 1_024), (2, 256, 512)].map(|(shard, from, to)| RowLayout {
+            own: KeyPrefix { shard, generation: 0 },
+            shared: Some(SharedRows { prefix, slots: SlotRange { from, to } }),
+        });
+        assert_eq!(
+            parts.map(|part| part.approximate_bytes(&store, &parts)),
+            [whole / 4, whole / 2, whole / 4]
+        );
+    }
 }

@@ -1,33 +1,52 @@
 //! Reads a shard's replica in the folder of a node that does not run, and changes nothing there.
 //!
 //! All entries of its log count, also those that it does not know to be committed: their sender may have been answered.
+//! A shard that was split off may be there only as a seed, or only in the rows and the log of the shard that was split.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
 
 use bytes::Bytes;
+use madang_model::id::ShardId;
 use madang_model::row::{Row, table};
 use madang_model::{GroupId, StorageError};
+use madang_rules::command::Op;
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::notice::NOTICED_KEY;
+use madang_rules::ownership::slot_of_row;
 use madang_rules::replica_id::ReplicaId;
 use madang_rules::rows::RowSet;
 use madang_rules::shard;
+use madang_rules::slots::{SlotMap, SlotRange};
+use madang_rules::split::HeldSlots;
 use madang_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
 
 use super::entry::decode;
 use super::group_state::{Applied, GroupState};
+use super::row_layout::RowLayout;
+use super::split_rows::ShardSeed;
 use super::types::{GroupEntry, LogId, StoredMembership};
 use crate::error::ClusterError;
 
 /// How many bytes of entries are read, and of rows passed on, at once.
 const PIECE_BYTES: usize = 1 << 20;
 
+/// Table and key, and the value unless it is removed.
+type ChangedRows = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
+
 /// A shard's replica on a node that does not run.
 pub(crate) struct StoppedReplica {
     log: LogStore,
     group: GroupId,
     state: GroupState,
+    /// Set if the replica is only a seed. It has no log then.
+    seed: Option<ShardSeed>,
     applied: Option<LogId>,
+    /// As of `applied`.
+    counters: ShardCounters,
+    /// The cluster has at least so many shards, by the splits in its rows and its log.
+    pub(crate) shards: u16,
     /// The newest entry that it has. Of two replicas, the one with the greater has all that the other has committed.
     pub(crate) last: LogId,
     /// The time of the newest command, if that is known.
@@ -44,17 +63,31 @@ impl StoppedReplica {
         group: GroupId,
     ) -> Result<Option<Self>, ClusterError> {
         let state = GroupState::open(state.clone(), group)?;
+        if state.applied()?.is_none()
+            && let Some(seed) =
+                ShardSeed::all(state.store())?.into_iter().find(|seed| seed.shard + 1 == group.0)
+        {
+            return Ok(Some(Self::of_seed(log, state, group, seed)?));
+        }
         let (applied, mut members) = state.applied()?.map_or_else(Default::default, Applied::into_parts);
         let bounds = log.bounds(group)?;
         // A log without its beginning and without rows is what an interrupted removal leaves.
         if applied.is_none() && bounds.purged.is_some() {
             return Ok(None);
         }
-        let counters: Option<ShardCounters> = state.load(COUNTERS_KEY)?;
-        let (mut last, mut last_ms) = (applied, counters.and_then(|all| Some(all.time?.newest_ms())));
+        let counters: ShardCounters = state.load(COUNTERS_KEY)?.unwrap_or_default();
+        let (mut last, mut last_ms) = (applied, newest_ms(&counters));
+        let mut shards = counters.held.map_or(0, |held| held.shards);
         each_entry(log, group, bounds.first, |entry| {
             match &entry.payload {
-                EntryPayload::Normal(batch) => last_ms = batch.commands.last().map(|command| command.at_ms),
+                EntryPayload::Normal(batch) => {
+                    for command in batch.commands.iter() {
+                        last_ms = Some(command.at_ms);
+                        if let Op::Split(op) = &command.op {
+                            shards = shards.max(op.child.saturating_add(1));
+                        }
+                    }
+                }
                 EntryPayload::Membership(now) if Some(entry.log_id) > last => {
                     members = StoredMembership::new(Some(entry.log_id), now.clone());
                 }
@@ -63,37 +96,111 @@ impl StoppedReplica {
             last = last.max(Some(entry.log_id));
             Ok(())
         })?;
-        let nodes = |set: &BTreeSet<u64>| set.iter().map(|raw| ReplicaId::from_raw(*raw).node()).collect();
-        let voters = members.membership().get_joint_config().iter().map(nodes).collect();
-        Ok(last.map(|last| Self { log: log.clone(), group, state, applied, last, last_ms, voters }))
+        let (log, voters) = (log.clone(), voters(&members));
+        Ok(last.map(|last| Self {
+            log,
+            group,
+            state,
+            seed: None,
+            applied,
+            counters,
+            shards,
+            last,
+            last_ms,
+            voters,
+        }))
     }
 
-    /// Passes on the rows that the replica has after its newest entry, in pieces: table and key, value. What its log
-    /// changes is held in memory: that is what was written since its last checkpoint.
+    fn of_seed(
+        log: &LogStore,
+        state: GroupState,
+        group: GroupId,
+        seed: ShardSeed,
+    ) -> Result<Self, StorageError> {
+        let lacks =
+            || StorageError::Corrupt { what: format!("the seed of shard {} lacks a row", seed.shard) };
+        let row = |is_it: fn(&[u8]) -> bool| {
+            seed.rows.iter().find(|(key, _)| is_it(key)).map(|(_, row)| row.clone()).ok_or_else(lacks)
+        };
+        let (applied, members) = Applied::decode(&row(GroupState::is_applied_row)?)?.into_parts();
+        let counters = ShardCounters::decode(&row(is_counters_row)?)?;
+        let (last, last_ms) = (applied.ok_or_else(lacks)?, newest_ms(&counters));
+        let (log, shards, voters) = (log.clone(), seed.shard + 1, voters(&members));
+        Ok(Self { log, group, state, seed: Some(seed), applied, counters, shards, last, last_ms, voters })
+    }
+
+    /// Whether it has the rows of these slots, also if a split in its log gives them away.
+    pub(crate) fn has_rows_of(&self, slots: SlotRange) -> bool {
+        self.counters.held.is_none_or(|held| held.slots.from <= slots.from && slots.to <= held.slots.to)
+    }
+
+    /// Reads all rows and entries, so that damage shows.
+    pub(crate) fn check(&self) -> Result<(), ClusterError> {
+        self.replay()?;
+        Ok(self.layout().scan_all(&self.state.store().view(), &[], &mut |_, _| ControlFlow::Continue(()))?)
+    }
+
+    /// Passes on the rows that `shard` has after the newest entry, in pieces: table and key, value. That is the replica's
+    /// own shard, or one that is split off from it in the map `slots`. What its log changes is held in memory: that is
+    /// what was written since its last checkpoint.
     pub(crate) fn export(
         &self,
+        (slots, shard): (SlotMap, ShardId),
         take: &mut dyn FnMut(Vec<(Bytes, Bytes)>) -> Result<(), ClusterError>,
     ) -> Result<(), ClusterError> {
-        let changed = self.replay()?;
+        let (changed, counters) = self.replay()?;
+        let (range, is_own) = (slots.range(shard), self.state.shard() == Some(shard));
+        let is_wanted = |key: &[u8]| {
+            let Some((&table, rest)) = key.split_first() else { return false };
+            match slot_of_row(table, rest) {
+                Some(slot) => !slots.has_grown() || range.contains(slot),
+                None if is_own => !GroupState::is_applied_row(key) && !is_counters_row(key),
+                None => (table, rest) == (table::SHARD, NOTICED_KEY),
+            }
+        };
         let (mut piece, mut bytes, mut taken) = (Vec::new(), 0, Ok(()));
-        self.state.export(&mut |(key, value)| {
-            if !changed.contains_key(&key) && !GroupState::is_applied_row(&key) {
+        self.layout().scan_all(&self.state.store().view(), &[], &mut |key, value| {
+            if !changed.contains_key(key) && is_wanted(key) {
                 bytes += key.len() + value.len();
-                piece.push((key.into(), value.into()));
+                piece.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
             }
             if bytes >= PIECE_BYTES {
                 (bytes, taken) = (0, take(std::mem::take(&mut piece)));
             }
-            taken.is_ok()
+            if taken.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })?;
         taken?;
-        piece.extend(changed.into_iter().filter_map(|(key, value)| Some((key.into(), value?.into()))));
+        let changed = changed.into_iter().filter(|(key, _)| is_wanted(key));
+        piece.extend(changed.filter_map(|(key, value)| Some((key.into(), value?.into()))));
+        piece.push(Self::counters_row(counters, (slots, shard))?);
         take(piece)
     }
 
-    /// What the entries behind the rows change: table and key, and the value unless it is removed.
-    fn replay(&self) -> Result<BTreeMap<Vec<u8>, Option<Vec<u8>>>, ClusterError> {
-        let mut counters: ShardCounters = self.state.load(COUNTERS_KEY)?.unwrap_or_default();
+    /// The row of a shard's counters, with all splits of the map `slots` behind it.
+    pub(crate) fn counters_row(
+        mut counters: ShardCounters,
+        (slots, shard): (SlotMap, ShardId),
+    ) -> Result<(Bytes, Bytes), StorageError> {
+        if slots.has_grown() {
+            // The row is an array: a field can only be written behind all others.
+            counters.time.get_or_insert_default();
+            counters.held = Some(HeldSlots { shards: slots.shards(), slots: slots.range(shard) });
+        }
+        Ok(([&[table::SHARD], COUNTERS_KEY].concat().into(), counters.encode()?.into()))
+    }
+
+    fn layout(&self) -> RowLayout {
+        let stored = self.state.layout();
+        self.seed.as_ref().map_or(stored, |seed| RowLayout { shared: Some(seed.shared), ..stored })
+    }
+
+    /// What the entries behind the rows change, and the counters after them.
+    fn replay(&self) -> Result<(ChangedRows, ShardCounters), ClusterError> {
+        let mut counters = self.counters.clone();
+        if let Some(seed) = &self.seed {
+            let rows = seed.rows.iter().map(|(key, value)| (key.to_vec(), Some(value.to_vec())));
+            return Ok((rows.collect(), counters));
+        }
         let mut rows = RowSet::new(&self.state);
         let mut next = self.applied.map_or(0, |applied| applied.index + 1);
         each_entry(&self.log, self.group, next, |entry| {
@@ -114,10 +221,23 @@ impl StoppedReplica {
             }
             Ok(())
         })?;
-        rows.put(table::SHARD, COUNTERS_KEY.to_vec(), counters.encode()?);
         let writes = rows.into_writes().into_iter();
-        Ok(writes.map(|((table, key), value)| ([&[table], key.as_slice()].concat(), value)).collect())
+        let changed = writes.map(|((table, key), value)| ([&[table], key.as_slice()].concat(), value));
+        Ok((changed.collect(), counters))
     }
+}
+
+fn is_counters_row(key: &[u8]) -> bool {
+    key.split_first() == Some((&table::SHARD, COUNTERS_KEY))
+}
+
+fn newest_ms(counters: &ShardCounters) -> Option<u64> {
+    counters.time.as_ref().map(|time| time.newest_ms())
+}
+
+fn voters(members: &StoredMembership) -> Vec<BTreeSet<u64>> {
+    let nodes = |set: &BTreeSet<u64>| set.iter().map(|raw| ReplicaId::from_raw(*raw).node()).collect();
+    members.membership().get_joint_config().iter().map(nodes).collect()
 }
 
 /// Passes on the entries of a log from index `from` on.

@@ -11,12 +11,13 @@ use super::manifest::{BackupManifest, BackupObject};
 use super::progress::BackupProgress;
 use super::target::{BackupTarget, ChosenBackup};
 use crate::cli::operator::wait;
-use crate::cli::output::{CommandEnd, print};
-use crate::config::Config;
+use crate::cli::output::{CommandEnd, note, print};
+use crate::config::{Config, unused_shards};
 use crate::serve::open_stores;
 
 pub(in crate::cli) fn restore(chosen: ChosenBackup) -> anyhow::Result<CommandEnd> {
-    let config = chosen.settings.layers()?.load()?.config;
+    let loaded = chosen.settings.layers()?.load()?;
+    let (shards_set, config) = (loaded.shards_set(), loaded.config);
     let target = BackupTarget::open(&chosen.place, &config)?;
     wait(async {
         let (name, manifest) = target.manifest(chosen.at.as_deref()).await?;
@@ -24,6 +25,7 @@ pub(in crate::cli) fn restore(chosen: ChosenBackup) -> anyhow::Result<CommandEnd
         let (meta, shards) = manifest.groups.split_first().context("the backup has no groups")?;
         let meta = target.rows(meta).await?;
         let restore = Restore::begin(log, state, &meta).await?;
+        unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let mut progress = BackupProgress::begin("restored", manifest.objects().values().sum());
         let mut written = 0;
         let mut count = |object: &BackupObject| {

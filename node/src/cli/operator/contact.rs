@@ -1,11 +1,11 @@
 //! Finds a node that answers. Every error says what to do next.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
 use madang_actors::hot_rooms;
 use madang_actors::hot_rooms::HotRooms;
-use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, Operator, Overview};
+use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, Operator, Overview, ShardUsage};
 use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
 use madang_service::service::operators::AccountRefusal;
@@ -187,6 +187,16 @@ impl OperatorContact {
         state: NodeState,
     ) -> Result<(), ContactError> {
         self.ask(async |asked| asked.set_state(node, state).await).await
+    }
+
+    /// Has shards split until there are so many.
+    pub(in crate::cli) async fn want_shards(&mut self, shards: u16) -> Result<(), ContactError> {
+        self.ask(async |node| node.want_shards(shards).await).await
+    }
+
+    /// How large and how busy the shards are.
+    pub(in crate::cli) async fn shard_usage(&mut self) -> Result<BTreeMap<u16, ShardUsage>, ContactError> {
+        self.ask(async |node| node.shard_usage().await).await
     }
 
     /// Removes a dead node.

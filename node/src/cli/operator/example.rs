@@ -39,6 +39,7 @@ pub(super) fn three_nodes() -> Overview {
         groups: vec![group("meta", 1), group("0", 1), group("1", 2)],
         tunables: Tunables::default(),
         health: None,
+        growth: None,
     }
 }
 

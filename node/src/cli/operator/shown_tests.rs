@@ -1,11 +1,18 @@
 //! Tests that compare the operators' output with the expected text.
 
-use madang_cluster::{ClusterHealth, DiskSpace, DiskState, FormatView, Overview};
-use madang_rules::meta::Tunables;
+use madang_cluster::{ClusterHealth, DiskSpace, DiskState, FormatView, GroupView, Overview};
+use madang_rules::meta::{ShardGrowth, Tunables};
 
 use super::rooms::{RoomFilter, select_rooms, text};
 use super::{example, status_text, tables};
 use crate::tunables::TunablesReport;
+
+/// Three nodes with as many shards.
+fn well() -> Overview {
+    let mut overview = example::three_nodes();
+    overview.groups.push(GroupView { group: "2".to_owned(), ..overview.groups[2].clone() });
+    overview
+}
 
 #[test]
 fn a_well_cluster_says_so() {
@@ -17,13 +24,27 @@ cluster 5eed, as node 1 sees it (META version 7, 3 replicas wanted)
     2  up     yes      10.0.0.2:7300  10.0.0.2:7400  -            1      3
     3  up     yes      10.0.0.3:7300  10.0.0.3:7400  -            0      3
 
-shards  2; with a leader: all; where they should be: all
+shards  3; with a leader: all; where they should be: all
 moving  nothing
 lag     none
 
 All is well.
 ";
-    assert_eq!(status_text::status(&example::three_nodes()), expected);
+    assert_eq!(status_text::status(&well()), expected);
+}
+
+#[test]
+fn more_shards_are_advised_while_a_node_can_lead_none_and_then_their_splits_are_shown() {
+    let mut overview = example::three_nodes();
+    let text = status_text::status(&overview);
+    assert!(
+        text.ends_with("more nodes (3) than shards (2), so some lead none: run `madang shards 8`\n"),
+        "{text}"
+    );
+    assert!(overview.ailments().is_empty());
+    overview.growth = Some(ShardGrowth { first: 2, wanted: 8, is_splitting: false });
+    let text = status_text::status(&overview);
+    assert!(text.ends_with("Not well:\n  - shards are being split: 2 of 8 are there\n"), "{text}");
 }
 
 #[test]
@@ -56,7 +77,7 @@ Not well:
 }
 
 fn with_health(health: ClusterHealth) -> (String, bool) {
-    let overview = Overview { health: Some(health), ..example::three_nodes() };
+    let overview = Overview { health: Some(health), ..well() };
     (status_text::status(&overview), overview.ailments().is_empty())
 }
 

@@ -37,6 +37,7 @@ impl ClusterSource for OneNode {
             groups: Vec::new(),
             tunables: Tunables::default(),
             health: None,
+            growth: None,
         };
         Box::pin(ready(overview))
     }
