@@ -45,8 +45,9 @@ pub(crate) struct FakeCluster {
     me: Weak<Self>,
     supervisor: TaskSupervisor,
     node: u64,
-    /// The leader of all shards.
+    /// The leader of all shards but those in `own_leaders`.
     pub(crate) leader: watch::Sender<Leader>,
+    pub(crate) own_leaders: Mutex<BTreeMap<ShardId, watch::Receiver<Leader>>>,
     links: Mutex<BTreeMap<u64, Weak<Self>>>,
     linked: watch::Sender<BTreeSet<u64>>,
     services: Mutex<HashMap<ServiceId, Arc<dyn PeerService>>>,
@@ -99,6 +100,7 @@ impl FakeCluster {
             supervisor: TaskSupervisor::default(),
             node,
             leader: watch::Sender::new(Leader::Here),
+            own_leaders: Mutex::default(),
             links: Mutex::default(),
             linked: watch::Sender::default(),
             services: Mutex::default(),
@@ -228,8 +230,8 @@ impl PeerNodes for FakeCluster {
         self.node
     }
 
-    fn leader(&self, _: ShardId) -> Result<watch::Receiver<Leader>, ClusterError> {
-        Ok(self.leader.subscribe())
+    fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError> {
+        Ok(self.own_leaders.lock().get(&shard).cloned().unwrap_or_else(|| self.leader.subscribe()))
     }
 
     fn linked(&self) -> watch::Receiver<BTreeSet<u64>> {

@@ -11,6 +11,10 @@
 //! *settled*: every reachable node has reported, and the grace period has passed. The users of an unreachable
 //! node keep their state for the grace period, which is the node's lease.
 //!
+//! To the users of a shard that is split off, the split is such a move: every node gives their posts to a board
+//! of its own, the old home forgets them, and the first leader of the new shard starts their next home. A message
+//! says how many shards its sender knows, so no receiver takes a list of half a shard for the whole.
+//!
 //! Connections are recorded at once in `connected_users`, and reports of other nodes in the home. The actors
 //! only get a message to look there. So a lost or repeated message is harmless, and a failed registry is
 //! replaced by one that looks at every user.
@@ -58,6 +62,8 @@ mod board_tests;
 mod home_tests;
 #[cfg(test)]
 mod machine_tests;
+#[cfg(test)]
+mod split_tests;
 #[cfg(test)]
 mod tests;
 
@@ -112,12 +118,12 @@ impl PresenceHandle {
             Arc::new(PresenceShared { core: core.clone(), thread, registry, tasks: Mutex::default() });
         cluster.serve(ServiceId::PRESENCE, Arc::new(PresenceForPeers(Arc::downgrade(&inner))));
         let supervisor = cluster.supervisor();
-        let mut tasks = vec![
+        let tasks = vec![
             homes::follow_links(&inner),
+            homes::follow_shards(&inner),
             supervisor.start("presence notices", move || announcer.clone().run(core.clone())),
             supervisor.start_on("idle devices", &inner, sweep),
         ];
-        tasks.extend(cluster.slots().all().filter_map(|shard| homes::follow_leader(&inner, shard)));
         *inner.tasks.lock() = tasks;
         Ok(Self { connected_users, inner: Some(inner) })
     }

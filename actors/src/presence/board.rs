@@ -78,6 +78,13 @@ impl PresenceBoard {
         Ok(())
     }
 
+    /// Moves the users whom `moves` accepts to the board of a new shard, which has no home yet.
+    pub(super) fn split_off(&mut self, moves: impl Fn(&UserId) -> bool) -> Self {
+        let (users, staying) = std::mem::take(&mut self.users).into_iter().partition(|(user, _)| moves(user));
+        self.users = staying;
+        Self { mark: self.mark, whole: self.whole, users, ..Self::default() }
+    }
+
     /// Sets which other nodes can be reached now.
     pub(super) fn linked(&mut self, nodes: &BTreeSet<u64>) {
         self.claims.retain(|node, _| nodes.contains(node));

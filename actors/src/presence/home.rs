@@ -174,6 +174,15 @@ impl PresenceHome {
         LeaseEnd::Void(self.forget(|sighting| sighting.source == lease.source))
     }
 
+    /// Forgets the users whom `moves` accepts, because they belong to a new shard. Returns them.
+    pub(super) fn split_off(&mut self, moves: impl Fn(&UserId) -> bool) -> Vec<UserId> {
+        let moved: Vec<UserId> = self.users().filter(|user| moves(user)).cloned().collect();
+        for user in &moved {
+            self.seats.remove(user);
+        }
+        moved
+    }
+
     /// The combined state of a user's connections.
     pub(super) fn seen(&self, user: &UserId) -> HomeView {
         let attention = self.seats.get(user).into_iter().flatten().map(|sighting| sighting.attention).max();

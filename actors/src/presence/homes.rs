@@ -23,8 +23,17 @@ use super::wire::{PresenceUpdate, Refused};
 /// The delay before an extended lease is checked again.
 const LOOK_AGAIN: Duration = Duration::from_millis(200);
 
-/// Follows the leadership of a shard as long as presence exists.
-pub(super) fn follow_leader(inner: &Arc<PresenceShared>, id: ShardId) -> Option<TaskGuard> {
+/// Follows the splits, and the leadership of each shard, as long as presence exists.
+pub(super) fn follow_shards(inner: &Arc<PresenceShared>) -> TaskGuard {
+    let (cluster, inner) = (&inner.core.cluster, Arc::downgrade(inner));
+    cluster.known_shards().for_each(cluster.supervisor(), move |id| {
+        let inner = inner.upgrade()?;
+        inner.split_shards();
+        follow_leader(&inner, id)
+    })
+}
+
+fn follow_leader(inner: &Arc<PresenceShared>, id: ShardId) -> Option<TaskGuard> {
     let leader = inner.core.cluster.leader(id).ok()?;
     Some(follow("presence homes", inner, leader, move |inner, leader| match leader {
         Leader::Here => inner.take_over(id),
@@ -61,6 +70,11 @@ fn follow<T: Clone + Send + Sync + 'static>(
 }
 
 impl PresenceShared {
+    /// Makes the splits that the cluster knows of. The users of a new shard have no home until it has a leader.
+    fn split_shards(&self) {
+        self.core.split_shards().into_iter().for_each(|user| self.look(user, CheckReason::Home));
+    }
+
     /// Starts the shard's home on this node, from what the previous home had posted here.
     fn take_over(self: &Arc<Self>, id: ShardId) {
         let core = &self.core;
@@ -68,9 +82,11 @@ impl PresenceShared {
         if shard.home.lock().is_some() {
             return;
         }
+        let slots = core.slots();
         let epoch: u64 = rand::random();
         let before: Vec<(UserId, Attention)> = {
-            let board = shard.board.lock();
+            let mut board = shard.board.lock();
+            board.lead(epoch);
             let word =
                 |(user, shown): (&UserId, &VisiblePresence)| Some((user.clone(), shown.state.attention()?));
             board.online_users().filter_map(word).collect()
@@ -78,14 +94,13 @@ impl PresenceShared {
         let (mut home, lease) = PresenceHome::begin(epoch, before);
         let leases = home.linked(&core.cluster.linked().borrow());
         *shard.home.lock() = Some(home);
-        shard.board.lock().lead(epoch);
         // Only now: later connections are reported to the home on this node, and earlier ones are in this
         // list.
         let looks = {
             let mut home = shard.home.lock();
             let users: Vec<UserId> = core
                 .connected_users
-                .users_where(|user| core.shard_of(user) == id)
+                .users_where(|user| slots.of_user(user) == id)
                 .into_iter()
                 .map(|(user, _)| user)
                 .collect();
@@ -96,17 +111,17 @@ impl PresenceShared {
             let words = words.collect();
             home.as_mut().map_or_else(Vec::new, |home| {
                 home.list_begins(SightingSource::Here);
-                let mut looks = home.told(SightingSource::Here, words);
-                looks.extend(home.list_ends(SightingSource::Here));
-                looks.extend(home.users().cloned());
-                looks
+                home.told(SightingSource::Here, words);
+                home.list_ends(SightingSource::Here);
+                home.users().cloned().collect()
             })
         };
         core.exchange.for_all(|telling| {
             telling.end_for_home(id);
             telling.begin(Topic::Posted(id), epoch);
         });
-        self.look_at(looks, AbsenceKind::Fresh);
+        // Nobody has announced the settings that changed while there was no home.
+        looks.into_iter().for_each(|user| self.look(user, CheckReason::Row));
         self.look_whether_whole(id);
         leases.into_iter().chain([lease]).for_each(|lease| self.wait(id, lease, self.core.options.grace_ms));
     }
@@ -163,7 +178,7 @@ impl PresenceShared {
         match news {
             PresenceUpdate::Home(id, epoch) => self.hear_of_home(from, id, epoch).into_iter().collect(),
             PresenceUpdate::Posted(id, epoch, posts) => {
-                self.post(id, |board| board.post(AcceptedHome::There(from, epoch), posts))
+                self.hear_posts(id, AcceptedHome::There(from, epoch), posts)
             }
             PresenceUpdate::Known(id, epoch) => {
                 self.post(id, |board| board.known(AcceptedHome::There(from, epoch)))
@@ -178,14 +193,19 @@ impl PresenceShared {
                 };
                 homes.iter().filter(|home| !believed(home)).map(|(id, _)| Refused::NotTheHome(*id)).collect()
             }
-            PresenceUpdate::Remembered(id, epoch, users) => {
+            PresenceUpdate::Remembered(id, epoch, mut users) => {
+                let slots = self.core.slots();
+                users.retain(|(user, _)| slots.of_user(user) == id);
                 self.at_home(from, id, epoch, |home, _| home.remembers(users))
             }
             PresenceUpdate::Begin(id, epoch) => self.at_home(from, id, epoch, |home, source| {
                 home.list_begins(source);
                 Vec::new()
             }),
-            PresenceUpdate::Connected(id, epoch, words) => {
+            PresenceUpdate::Connected(id, epoch, mut words) => {
+                // The home of a new shard gets a full list of its users.
+                let slots = self.core.slots();
+                words.retain(|(user, _)| slots.of_user(user) == id);
                 self.at_home(from, id, epoch, |home, source| home.told(source, words))
             }
             PresenceUpdate::End(id, epoch) => {
@@ -197,6 +217,11 @@ impl PresenceShared {
                 if self.core.attend(&user, session, attention) == PresenceChanged::Yes {
                     self.report(&user);
                 }
+                Vec::new()
+            }
+            PresenceUpdate::Shards(shards) => {
+                self.core.cluster.known_shards().raise(shards);
+                self.split_shards();
                 Vec::new()
             }
         }
@@ -212,6 +237,28 @@ impl PresenceShared {
             }
             Err(NotTheHome) => Some(Refused::NotTheHome(id)),
         }
+    }
+
+    /// Handles posts that a home may have made before a split. Those about users of a new shard hold until that has
+    /// a home.
+    fn hear_posts(
+        &self,
+        id: ShardId,
+        by: AcceptedHome,
+        posts: Vec<(UserId, VisiblePresence)>,
+    ) -> Vec<Refused> {
+        let slots = self.core.slots();
+        let (own, moved): (Vec<_>, Vec<_>) =
+            posts.into_iter().partition(|(user, _)| slots.of_user(user) == id);
+        let refused = self.post(id, |board| board.post(by, own));
+        if refused.is_empty() {
+            for (user, shown) in moved {
+                self.post(slots.of_user(&user), |board| {
+                    board.post(AcceptedHome::Nowhere, vec![(user, shown)])
+                });
+            }
+        }
+        refused
     }
 
     /// Handles a post of a home on another node.

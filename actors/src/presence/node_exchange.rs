@@ -207,7 +207,8 @@ async fn tell_all(
             Some(PresenceUpdate::Known(shard, epoch)),
         ),
         Topic::Connected(shard) => {
-            let here = core.connected_users.users_where(|user| core.shard_of(user) == shard);
+            let slots = *core.slots();
+            let here = core.connected_users.users_where(|user| slots.of_user(user) == shard);
             let changes = here.into_iter().map(|(user, _)| (user, None)).collect();
             (Some(PresenceUpdate::Begin(shard, epoch)), changes, Some(PresenceUpdate::End(shard, epoch)))
         }
@@ -260,8 +261,13 @@ fn part(core: &PresenceCore, topic: Topic, epoch: u64, changes: Vec<PresenceChan
 pub(super) async fn send_updates(
     core: &PresenceCore,
     node: u64,
-    news: Vec<PresenceUpdate>,
+    mut news: Vec<PresenceUpdate>,
 ) -> Result<Vec<Refused>, ClusterError> {
+    // Read after the updates were made, so it is at least the map by which they were.
+    let slots = *core.slots();
+    if slots.has_grown() {
+        news.insert(0, PresenceUpdate::Shards(slots.shards()));
+    }
     let odd = |error: wire::WireError| ClusterError::Misfit(error.to_string());
     let payload = wire::write(&news).map_err(odd)?;
     let answer = core.cluster.request(node, ServiceId::PRESENCE, payload).await?;

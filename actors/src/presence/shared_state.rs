@@ -1,20 +1,20 @@
 //! The state that the parts of presence share on one node: connected users, the homes on this node, the
 //! boards of all shards, and the pending updates for other nodes and for listeners here.
 //!
-//! Lock order: a home's lock before that of the connected users. A board's lock is never held together with
-//! another.
+//! Lock order: the map of shards before a home or a board, and a home before the connected users. No lock is taken
+//! while a board's is held.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures_util::FutureExt;
-use madang_cluster::CommandAnswer;
+use madang_cluster::{CommandAnswer, GrowingTable};
 use madang_model::id::{SessionId, ShardId, UserId};
 use madang_model::row::{PresenceRow, Visibility};
 use madang_rules::command::{AccountOp, Op, PresenceOp};
 use madang_rules::slots::SlotMap;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use tokio::sync::Notify;
 
 use super::board::{AcceptedHome, PresenceBoard};
@@ -48,8 +48,9 @@ pub(crate) struct PresenceCore {
     pub(super) block_changes: Mutex<Vec<(UserId, UserId)>>,
     /// Notified when there is a change or a block to announce.
     pub(super) wake: Notify,
-    slots: SlotMap,
-    shards: Vec<PresenceShard>,
+    /// The map by which users are in `shards`. It follows the cluster's.
+    slots: RwLock<SlotMap>,
+    shards: GrowingTable<PresenceShard>,
     began: Instant,
 }
 
@@ -69,7 +70,10 @@ impl PresenceCore {
         options: PresenceOptions,
     ) -> Self {
         let slots = cluster.slots();
-        let shards = slots.all().map(|_| PresenceShard::default()).collect();
+        let shards = GrowingTable::default();
+        for id in slots.all() {
+            shards.get_or(id.0, PresenceShard::default);
+        }
         Self {
             cluster,
             connected_users,
@@ -78,7 +82,7 @@ impl PresenceCore {
             pending_notices: Mutex::default(),
             block_changes: Mutex::default(),
             wake: Notify::new(),
-            slots,
+            slots: RwLock::new(slots),
             shards,
             began: Instant::now(),
         }
@@ -100,22 +104,49 @@ impl PresenceCore {
         self.wake.notify_one();
     }
 
+    /// The shard that has the user's rows.
     pub(super) fn shard_of(&self, user: &UserId) -> ShardId {
-        self.slots.of_user(user)
+        self.cluster.slots().of_user(user)
+    }
+
+    /// The map by which users are on boards and in homes. No shard is split here while it is held.
+    pub(super) fn slots(&self) -> RwLockReadGuard<'_, SlotMap> {
+        self.slots.read_recursive()
     }
 
     pub(super) fn shard(&self, shard: ShardId) -> Option<&PresenceShard> {
-        self.shards.get(usize::from(shard.0))
+        self.shards.get(shard.0)
     }
 
     pub(super) fn shards(&self) -> impl Iterator<Item = (ShardId, &PresenceShard)> {
-        self.slots.all().zip(&self.shards)
+        (0..=u16::MAX).map(ShardId).map_while(|id| Some((id, self.shard(id)?)))
+    }
+
+    /// Makes the splits that the cluster knows of. Returns the users whose home was on this node until now.
+    pub(super) fn split_shards(&self) -> Vec<UserId> {
+        let (known, mut homeless) = (self.cluster.slots(), Vec::new());
+        if self.slots().shards() >= known.shards() {
+            return homeless;
+        }
+        let mut slots = self.slots.write();
+        for child in known.all().skip(slots.shards().into()) {
+            let Some(parent) = known.parent(child).and_then(|parent| self.shard(parent)) else { break };
+            *slots = known.with_shards(child.0 + 1);
+            let moves = |user: &UserId| slots.of_user(user) == child;
+            if let Some(home) = &mut *parent.home.lock() {
+                homeless.extend(home.split_off(moves));
+            }
+            let board = Mutex::new(parent.board.lock().split_off(moves));
+            self.shards.get_or(child.0, || PresenceShard { home: Mutex::default(), board });
+        }
+        homeless
     }
 
     /// A user's connections to this node have changed. Returns true if the home is on this node and must look
     /// at the user.
     pub(super) fn report(&self, user: &UserId) -> bool {
-        let id = self.shard_of(user);
+        let slots = self.slots();
+        let id = slots.of_user(user);
         let Some(shard) = self.shard(id) else { return false };
         let home = shard.board.lock().home();
         match home {
@@ -139,16 +170,21 @@ impl PresenceCore {
 
     /// What the home knows of a user's connections; `None`: the home is not on this node.
     pub(super) fn seen(&self, user: &UserId) -> Option<HomeView> {
-        let shard = self.shard(self.shard_of(user))?;
-        let home = shard.home.lock();
+        let slots = self.slots();
+        let home = self.shard(slots.of_user(user))?.home.lock();
         home.as_ref().map(|home| home.seen(user))
     }
 
     /// What others see of a user, as announced last.
     pub(super) fn announced(&self, user: &UserId) -> VisiblePresence {
-        let Some(shard) = self.shard(self.shard_of(user)) else { return VisiblePresence::default() };
-        let board = shard.board.lock();
-        board.shown(user).cloned().unwrap_or_default()
+        self.posted(user).unwrap_or_default()
+    }
+
+    /// What the board has of a user; `None`: offline.
+    fn posted(&self, user: &UserId) -> Option<VisiblePresence> {
+        let slots = self.slots();
+        let board = self.shard(slots.of_user(user))?.board.lock();
+        board.shown(user).cloned()
     }
 
     /// A user's presence settings. On the home's node they are ready at once.
@@ -167,7 +203,8 @@ impl PresenceCore {
 
     /// Announces the state that the home on this node has found to all nodes.
     pub(super) fn announce(&self, user: &UserId, shown: VisiblePresence) {
-        let id = self.shard_of(user);
+        let slots = self.slots();
+        let id = slots.of_user(user);
         let Some(shard) = self.shard(id) else { return };
         let news = {
             let mut board = shard.board.lock();
@@ -191,7 +228,9 @@ impl PresenceCore {
                 tracing::debug!(%error, "when a user was active last is not stored");
             }
         };
-        self.cluster.submit(self.shard_of(user), Op::User { user: user.clone(), op }, Box::new(then));
+        // The home's shard, which this node leads. The cluster's map may already name one without a leader.
+        let shard = self.slots().of_user(user);
+        self.cluster.submit(shard, Op::User { user: user.clone(), op }, Box::new(then));
     }
 
     /// Queues changes for the listeners on this node.
@@ -205,7 +244,8 @@ impl PresenceCore {
     /// What others see of these users, in their order; `None`: offline. Right after the node's start it waits
     /// a moment for homes that have not posted yet.
     pub(super) async fn read(&self, users: &[UserId]) -> Vec<Option<VisiblePresence>> {
-        let mut shards: Vec<ShardId> = users.iter().map(|user| self.shard_of(user)).collect();
+        let slots = *self.slots();
+        let mut shards: Vec<ShardId> = users.iter().map(|user| slots.of_user(user)).collect();
         shards.sort_unstable();
         shards.dedup();
         let whole = async {
@@ -220,10 +260,6 @@ impl PresenceCore {
         if (&mut whole).now_or_never().is_none() {
             let _ = tokio::time::timeout(WHOLE_WITHIN, whole).await;
         }
-        let shown = |user: &UserId| {
-            let shard = self.shard(self.shard_of(user))?;
-            shard.board.lock().shown(user).cloned()
-        };
-        users.iter().map(shown).collect()
+        users.iter().map(|user| self.posted(user)).collect()
     }
 }

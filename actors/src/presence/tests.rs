@@ -14,12 +14,12 @@ use crate::fake_cluster::{FakeCluster, LIMIT, user};
 use crate::options::{ActorOptions, OnOff, PresenceOptions};
 use crate::test_node::{Listener, TestNode, options, run};
 
-const ROOM: RoomId = RoomId([1; 16]);
-const PHONE: SessionId = SessionId([1; 16]);
+pub(super) const ROOM: RoomId = RoomId([1; 16]);
+pub(super) const PHONE: SessionId = SessionId([1; 16]);
 const LAPTOP: SessionId = SessionId([2; 16]);
 
 /// Jun listens to a room in which minji is a member.
-fn watch(yard: &TestNode, cluster: &FakeCluster, minji: &UserId) -> Listener {
+pub(super) fn watch(yard: &TestNode, cluster: &FakeCluster, minji: &UserId) -> Listener {
     cluster.log(ROOM, minji, "hello");
     let list = [(ROOM, Some(MemberState::Joined))];
     cluster.lists.lock().insert(minji.clone(), list.into_iter().collect());
@@ -29,7 +29,7 @@ fn watch(yard: &TestNode, cluster: &FakeCluster, minji: &UserId) -> Listener {
 }
 
 /// What others see of the user on this node.
-fn state(yard: &TestNode, user: &UserId) -> Availability {
+pub(super) fn state(yard: &TestNode, user: &UserId) -> Availability {
     let presence = yard.actors.presence();
     presence.inner.as_ref().unwrap().core.announced(user).state
 }
@@ -39,7 +39,7 @@ fn is_online(yard: &TestNode, user: &UserId) -> bool {
 }
 
 /// Waits until all of these lines have arrived, and checks that nothing else has.
-async fn hears(listener: &mut Listener, what: &str, lines: &str) {
+pub(super) async fn hears(listener: &mut Listener, what: &str, lines: &str) {
     wait_until(what, LIMIT, || listener.heard().len() >= lines.len()).await;
     assert_eq!(listener.heard(), lines);
 }
@@ -195,7 +195,7 @@ fn switched_off_it_tells_nobody_anything_and_still_knows_who_is_connected() {
     });
 }
 
-type Node = (TestNode, Arc<FakeCluster>);
+pub(super) type Node = (TestNode, Arc<FakeCluster>);
 
 /// Two linked nodes. Jun listens on the second one to a room in which minji is a member. The homes are on the
 /// first one.
@@ -210,7 +210,7 @@ async fn two_nodes() -> (Node, Node, Listener) {
 }
 
 /// Moves the homes from one node to the other.
-fn hand_over(from: &FakeCluster, (to, id): (&FakeCluster, u64)) {
+pub(super) fn hand_over(from: &FakeCluster, (to, id): (&FakeCluster, u64)) {
     from.leader.send_replace(Leader::Node(id));
     to.leader.send_replace(Leader::Here);
 }

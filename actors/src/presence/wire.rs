@@ -40,6 +40,9 @@ pub(super) enum PresenceUpdate {
     /// From any node: a session, if it is connected to the receiver, reports whether its user is active.
     #[serde(rename = "7")]
     Attend(UserId, SessionId, Attention),
+    /// From any node, first in each message once a shard has been split: there are at least so many shards.
+    #[serde(rename = "11")]
+    Shards(u16),
 }
 
 /// The answer to such a message.
@@ -97,6 +100,7 @@ mod tests {
             &format!("81a13793a36a756ec410{id}a131"),
         );
         check(&PresenceUpdate::Still(vec![(shard, 7)]), "81a13891920307");
+        check(&PresenceUpdate::Shards(6), "81a2313106");
         let refused = vec![Refused::NotTheHome(shard), Refused::NoHomeHere(shard, 7)];
         check(&PresenceReply { refused }, "919281a1310381a132920307");
     }

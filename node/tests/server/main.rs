@@ -36,6 +36,7 @@ mod people;
 mod pictures;
 mod polls;
 mod presence;
+mod presence_in_splits;
 mod proxies;
 mod reading;
 mod restart;
