@@ -15,6 +15,7 @@ pub mod files;
 pub mod notifications;
 pub mod search;
 pub mod service;
+mod splits;
 mod standing;
 #[cfg(test)]
 mod test_values;

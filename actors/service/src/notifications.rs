@@ -41,7 +41,7 @@ use madang_actors::connected_devices::Devices;
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hot_rooms::HotRoomReporter;
 use madang_actors::hub::Hubs;
-use madang_cluster::{Cluster, ClusterError, ServiceId};
+use madang_cluster::{Cluster, ClusterError, GrowingTable, ServiceId};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
 use madang_supervision::TaskGuard;
@@ -95,14 +95,14 @@ pub struct NotificationParts {
 
 /// The notifications of a node. Clones share everything.
 #[derive(Clone)]
-pub struct Notifications(Arc<NotificationsShared>, Arc<Mutex<Vec<TaskGuard>>>);
+pub struct Notifications(Arc<NotificationsShared>, Arc<Mutex<Option<TaskGuard>>>);
 
 struct NotificationsShared {
     parts: NotificationParts,
     options: NotificationOptions,
     focus: FocusTable,
     /// For each shard: wakes the task that works its queue off.
-    queued: Vec<Notify>,
+    queued: GrowingTable<Notify>,
     /// Who waits for the open pages of a user to show a notification, by its id.
     shown: Mutex<HashMap<(UserId, String), mpsc::UnboundedSender<SessionId>>>,
     counters: NotificationCounters,
@@ -117,7 +117,7 @@ impl Notifications {
         let shared = Arc::new(NotificationsShared {
             options,
             focus: FocusTable::default(),
-            queued: cluster.slots().all().map(|_| Notify::new()).collect(),
+            queued: GrowingTable::default(),
             shown: Mutex::default(),
             counters: NotificationCounters::default(),
             turns: Semaphore::new(1),
@@ -125,20 +125,21 @@ impl Notifications {
         });
         cluster
             .serve(ServiceId::NOTIFICATIONS, Arc::new(peers::NotificationsForPeers(Arc::downgrade(&shared))));
-        let supervisor = cluster.supervisor();
-        let follow = |shard| {
-            supervisor.start_on("notification follower", &shared, move |shared| follower::run(shared, shard))
-        };
-        let work_off = |shard| {
-            supervisor.start_on("notification queue", &shared, move |shared| queue::run(shared, shard))
-        };
-        let tasks = cluster.slots().all().flat_map(|shard| [follow(shard), work_off(shard)]).collect();
-        Self(shared, Arc::new(Mutex::new(tasks)))
+        let (supervisor, weak) = (cluster.supervisor().clone(), Arc::downgrade(&shared));
+        let tasks = cluster.known_shards().for_each(cluster.supervisor(), move |shard| {
+            let shared = weak.upgrade()?;
+            Some([
+                supervisor
+                    .start_on("notification follower", &shared, move |shared| follower::run(shared, shard)),
+                supervisor.start_on("notification queue", &shared, move |shared| queue::run(shared, shard)),
+            ])
+        });
+        Self(shared, Arc::new(Mutex::new(Some(tasks))))
     }
 
     /// Calls nobody any more. What is under way stays in the queues, for the nodes that lead next.
     pub fn stop(&self) {
-        self.1.lock().clear();
+        *self.1.lock() = None;
     }
 
     /// The push services.

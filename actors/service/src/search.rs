@@ -4,17 +4,18 @@
 //! The index follows the feeds. A feed never waits for it: an index that is behind, new or damaged reads what
 //! it missed from the logs. Never here: who may read a room.
 //!
-//! Reading order: `share` (which nodes index a shard), `documents` (what the index gets of an event), `follower`
-//! (feeds one shard), `wire`, `asking` (asks the nodes), `peer_requests`.
+//! Reading order: `share` (which nodes index a shard), `documents` (what the index gets of an event), `in_step`,
+//! `inheritance` (what a split hands on), `follower` (feeds one shard), `wire`, `asking` (asks the nodes), `peer_requests`.
 
 mod asking;
 mod documents;
 mod follower;
+mod in_step;
+mod inheritance;
 mod peer_requests;
 mod share;
 mod wire;
 
-use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -22,7 +23,11 @@ use std::time::{Duration, Instant};
 use madang_cluster::{Cluster, DiskState, ServiceId};
 use madang_model::id::ShardId;
 use madang_search::{SearchError, SearchIndex};
+use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
+
+use follower::FedShards;
+use in_step::ShardsInStep;
 
 pub use asking::MessageHits;
 pub(crate) use documents::indexed;
@@ -40,8 +45,11 @@ pub struct ClusterSearch(Arc<SearchShared>);
 struct SearchShared {
     cluster: Cluster,
     index: Arc<SearchIndex>,
-    /// The shards of which the index has everything but the newest events.
-    in_step: Mutex<BTreeSet<ShardId>>,
+    in_step: Mutex<ShardsInStep>,
+    /// Held from a look at the index's positions until they are changed.
+    feeding: tokio::sync::Mutex<FedShards>,
+    /// Starts the followers of new shards.
+    new_shards: Mutex<Option<TaskGuard>>,
     /// The bytes of text that were offered to the index since the disk is full.
     bytes_on_full_disk: AtomicUsize,
     counters: SearchCounters,
@@ -75,6 +83,8 @@ impl ClusterSearch {
             cluster: cluster.clone(),
             index,
             in_step,
+            feeding: tokio::sync::Mutex::default(),
+            new_shards: Mutex::default(),
             bytes_on_full_disk: AtomicUsize::new(0),
             counters,
         });
@@ -83,13 +93,17 @@ impl ClusterSearch {
             return Self(shared);
         }
         // All end by themselves once nobody else uses the search.
-        let supervisor = cluster.supervisor();
-        for shard in cluster.slots().all() {
+        let (supervisor, weak) = (cluster.supervisor().clone(), Arc::downgrade(&shared));
+        let follow = move |shard| {
+            let Some(shared) = weak.upgrade() else { return };
+            // Decided now, while it is known how far the index was with the parent.
+            shared.is_in_step(shard);
             supervisor
                 .start_on("search follower", &shared, move |shared| follower::run(shared, shard))
                 .detach();
-        }
-        supervisor.start_on("search writer", &shared, write_when_due).detach();
+        };
+        *shared.new_shards.lock() = Some(cluster.known_shards().for_each(cluster.supervisor(), follow));
+        cluster.supervisor().start_on("search writer", &shared, write_when_due).detach();
         Self(shared)
     }
 
@@ -130,6 +144,10 @@ async fn write_when_due(search: Weak<SearchShared>) {
 }
 
 impl SearchShared {
+    fn is_in_step(&self, shard: ShardId) -> bool {
+        self.in_step.lock().has(self.cluster.slots(), shard, Instant::now())
+    }
+
     fn is_disk_full(&self) -> bool {
         self.cluster.disks().get(&self.cluster.node_id()).is_some_and(|disk| disk.state == DiskState::Full)
     }

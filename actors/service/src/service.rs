@@ -46,6 +46,7 @@ use crate::auth::Passwords;
 use crate::files::{ClusterFiles, FileMetrics};
 use crate::notifications::Notifications;
 use crate::search::{ClusterSearch, SearchMetrics};
+use crate::splits;
 use crate::standing::RIGHTS_SINCE_FORMAT;
 use crate::webhooks::WebhookDelivery;
 use accounts::deletion::AccountRemoval;
@@ -273,6 +274,14 @@ impl Service {
         self.0.cluster.now_ms()
     }
 
+    /// Carries out something that only reads, and again if it fails because a shard was split meanwhile.
+    pub async fn read_across_splits<T, E, F>(&self, read: impl Fn() -> F) -> Result<T, E>
+    where
+        F: Future<Output = Result<T, E>>,
+    {
+        splits::read_across(&self.0.cluster, read).await
+    }
+
     /// Whether all nodes know the commands of [`RIGHTS_SINCE_FORMAT`].
     fn writes_rights(&self) -> bool {
         self.0.cluster.format_version() >= RIGHTS_SINCE_FORMAT
@@ -286,10 +295,9 @@ impl Service {
     /// Submits a command to a room, and waits until the shards of all users concerned have applied its
     /// effects: a later read shows what was answered.
     async fn change_room(&self, room: RoomId, user: &UserId, op: RoomOp) -> Result<(), ServiceError> {
-        let reply = self.0.rooms.decide(room, user, op).await??;
-        if let Reply::Done { outbox } = reply {
-            let shard = self.0.cluster.slots().of_room(&room);
-            self.0.cluster.settle(shard, &outbox).await;
+        let shard = self.0.cluster.slots().of_room(&room);
+        if let Reply::Done { outbox } = self.0.rooms.decide(room, user, op).await?? {
+            splits::settle(&self.0.cluster, shard, self.0.cluster.slots().of_room(&room), &outbox).await;
         }
         Ok(())
     }

@@ -3,7 +3,8 @@
 //! The leader of a room's shard has one task for each receiver (`receiver`), started and ended by `follower`. A
 //! receiver gets one request at a time; what happens meanwhile goes together with the next one. The shard stores
 //! how far each receiver is, not the events, which are in the room's log. Before a request, its end is stored: a
-//! new leader repeats the request with the same events and the same id, so that receivers can drop it.
+//! new leader repeats the request with the same events and the same id, so that receivers can drop it. So does the leader
+//! of a new shard that has got the room.
 
 mod follower;
 mod receiver;
@@ -72,7 +73,7 @@ pub struct WebhookMetrics {
 
 /// The webhooks of a node. Clones share everything.
 #[derive(Clone)]
-pub struct WebhookDelivery(Arc<WebhooksShared>, Arc<Mutex<Vec<TaskGuard>>>);
+pub struct WebhookDelivery(Arc<WebhooksShared>, Arc<Mutex<Option<TaskGuard>>>);
 
 struct WebhooksShared {
     cluster: Cluster,
@@ -87,21 +88,22 @@ struct WebhooksShared {
 impl WebhookDelivery {
     /// Starts to post events. Must be called on a tokio runtime.
     pub fn start(cluster: Cluster, gateway: Arc<dyn WebhookGateway>, options: WebhookOptions) -> Self {
-        let shards: Vec<_> = cluster.slots().all().collect();
         let (taken, failed) = Default::default();
         let places = Semaphore::new(options.requests_max);
         let shared = Arc::new(WebhooksShared { cluster, gateway, options, places, taken, failed });
-        let supervisor = shared.cluster.supervisor();
-        let follow = |shard| {
-            supervisor.start_on("webhook follower", &shared, move |shared| follower::run(shared, shard))
-        };
-        let tasks = shards.into_iter().map(follow).collect();
-        Self(shared, Arc::new(Mutex::new(tasks)))
+        let (supervisor, weak) = (shared.cluster.supervisor().clone(), Arc::downgrade(&shared));
+        let tasks =
+            shared.cluster.known_shards().for_each(shared.cluster.supervisor(), move |shard| {
+                Some(supervisor.start_on("webhook follower", &weak.upgrade()?, move |shared| {
+                    follower::run(shared, shard)
+                }))
+            });
+        Self(shared, Arc::new(Mutex::new(Some(tasks))))
     }
 
     /// Posts nothing any more. The nodes that lead next go on.
     pub fn stop(&self) {
-        self.1.lock().clear();
+        *self.1.lock() = None;
     }
 
     /// Takes a snapshot of the counters.

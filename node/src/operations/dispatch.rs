@@ -101,13 +101,26 @@ impl Operations {
                 let name = request.operation().name();
                 let span = traces::of_operation(name);
                 if span.is_disabled() {
-                    return self.times.measure(name, self.handle(caller, request)).boxed();
+                    return self.times.measure(name, self.begin(caller, request)).boxed();
                 }
-                let response = span.in_scope(|| self.handle(caller, request));
+                let response = span.in_scope(|| self.begin(caller, request));
                 self.times.measure(name, traces::follow(span, response)).boxed()
             }
             Err(error) => ready(Err(error)).boxed(),
         }
+    }
+
+    /// Calls the handler. An operation that only reads is repeated if a shard is split under it.
+    fn begin(&self, caller: Caller, request: Request) -> ResponseFuture {
+        if !request.operation().only_reads() {
+            return self.handle(caller, request);
+        }
+        let operations = self.clone();
+        async move {
+            let read = || operations.handle(caller.clone(), request.clone());
+            operations.service.read_across_splits(read).await
+        }
+        .boxed()
     }
 
     /// The caller to whom a token belongs, for a connection that hears events. A bot's token needs the scope for it.

@@ -13,6 +13,7 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::Effect;
 use madang_rules::command::Op;
 use madang_rules::event::ShardEvent;
+use madang_rules::slots::SlotMap;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio_util::sync::CancellationToken;
@@ -57,10 +58,12 @@ pub async fn run(cluster: Cluster, readiness: Readiness, stop: CancellationToken
 }
 
 async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
-    let names: Vec<(ShardId, UserId)> =
-        cluster.slots().all().filter_map(|shard| probe_user(cluster, shard)).collect();
+    let mut names: Vec<(ShardId, UserId)> = Vec::new();
     let (mut again_after, mut sick_since) = (AGAIN_AFTER, None);
     loop {
+        let slots = cluster.slots();
+        let new = slots.all().skip(names.len());
+        names.extend(new.filter_map(|shard| probe_user(slots, shard)));
         let began = Instant::now();
         let looks = names.iter().map(|(shard, user)| probe_shard(cluster, *shard, user));
         let findings = join_all(looks).await;
@@ -146,9 +149,24 @@ async fn wait_for_event(
     }
 }
 
-/// A user id that belongs to the shard and that no person would choose.
-fn probe_user(cluster: &Cluster, shard: ShardId) -> Option<(ShardId, UserId)> {
+/// A user id that no person would choose, and that stays in the shard however often that is split.
+fn probe_user(slots: SlotMap, shard: ShardId) -> Option<(ShardId, UserId)> {
+    let last = slots.with_shards(slots.shards_max());
     let names = (0..NAMES_MAX).filter_map(|number| UserId::parse(&format!("0-madang-canary.{number}")).ok());
-    let mut names = names.filter(|user| cluster.slots().of_user(user) == shard);
+    let mut names = names.filter(|user| last.of_user(user) == shard);
     names.next().map(|user| (shard, user))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_split_takes_the_probe_of_a_shard_away() {
+        let slots = SlotMap::new(3).with_shards(7);
+        for shard in slots.all() {
+            let (_, user) = probe_user(slots, shard).unwrap();
+            assert!((7..=slots.shards_max()).all(|shards| slots.with_shards(shards).of_user(&user) == shard));
+        }
+    }
 }

@@ -152,12 +152,17 @@ pub(super) async fn report_load(cluster: Cluster, edge: Arc<EdgeHandle>, stop: C
 
 /// Waits until the controller has moved all leaderships to other nodes.
 async fn wait_until_nothing_is_led(cluster: &Cluster) {
-    let leaders = cluster.slots().all().filter_map(|shard| cluster.leader(shard).ok());
-    join_all(leaders.map(|mut leader| async move {
-        // An error means that the shard is closed, so it has no leader here.
-        let _ = leader.wait_for(|leader| *leader != Leader::Here).await;
-    }))
-    .await;
+    let mut waited_for = None;
+    // A shard that is split off meanwhile begins with the leader of its parent.
+    while waited_for != Some(cluster.slots()) {
+        let slots = *waited_for.insert(cluster.slots());
+        let leaders = slots.all().filter_map(|shard| cluster.leader(shard).ok());
+        join_all(leaders.map(|mut leader| async move {
+            // An error means that the shard is closed, so it has no leader here.
+            let _ = leader.wait_for(|leader| *leader != Leader::Here).await;
+        }))
+        .await;
+    }
 }
 
 #[cfg(test)]

@@ -51,6 +51,7 @@ mod safety;
 mod saved;
 mod search;
 mod sending;
+mod splits;
 mod staff;
 mod stolen_keys;
 mod stomp;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_cluster::Cluster;
 use madang_model::StorageError;
 use madang_node::config::{Config, LiveConfig};
 use madang_node::serve::{DiskWatch, NodeError, RunningNode};
@@ -115,6 +116,10 @@ impl TestNode {
     pub(crate) async fn stop(self) -> Arc<TempDir> {
         self.node.stop(Duration::from_secs(2)).await.unwrap();
         self.folder
+    }
+
+    pub(crate) fn cluster(&self) -> &Cluster {
+        self.node.cluster()
     }
 
     pub(crate) fn supervisor(&self) -> &TaskSupervisor {

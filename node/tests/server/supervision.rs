@@ -51,7 +51,7 @@ const CATCH_UP: [(&str, Due); 16] = [
 ];
 
 /// The tasks that end the node, in an order in which none takes a later one along.
-const VITAL: [&str; 12] = [
+const VITAL: [&str; 13] = [
     "drain",
     "root of the actors",
     "hub",
@@ -64,6 +64,7 @@ const VITAL: [&str; 12] = [
     "port for nodes",
     "link",
     "lane",
+    "new shards",
 ];
 
 /// The supervisors of some nodes.

@@ -85,13 +85,28 @@ impl SearchIndex {
         Ok(())
     }
 
-    /// Removes all of a shard, and its position.
+    /// Removes the position of a shard, and all messages of the rooms that it has now, whichever shard they came with.
     ///
     /// # Errors
     /// [`SearchError::Disk`]: its committed messages are found until a later commit works.
-    pub fn forget_shard(&self, shard: u16, now: Instant) -> Result<(), SearchError> {
+    pub fn forget_shard(
+        &self,
+        shard: u16,
+        has_room: impl Fn([u8; 16]) -> bool,
+        now: Instant,
+    ) -> Result<(), SearchError> {
         let mut committed = self.committed.lock();
-        self.view.write().pending.forget_shard(shard, now);
+        let rooms = {
+            let view = self.view.read();
+            let waiting = view.pending.newest_first().map(|(hit, _)| hit.room);
+            view.segments
+                .iter()
+                .flat_map(SegmentView::rooms)
+                .chain(waiting)
+                .filter(|room| has_room(*room))
+                .collect()
+        };
+        self.view.write().pending.forget_shard(shard, rooms, now);
         self.commit_pending(&mut committed, now)
     }
 

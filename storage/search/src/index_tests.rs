@@ -260,7 +260,7 @@ fn a_forgotten_shard_is_gone_and_may_come_back() {
     test.feed(2, vec![added(2, "apple")]);
     let other = IndexedMessage { room: [2; 16], ..message(5, "apple") };
     test.index().apply(4, position(9), vec![IndexChange::Added(other)], test.now).unwrap();
-    test.index().forget_shard(SHARD, test.now).unwrap();
+    test.index().forget_shard(SHARD, |room| room == ROOM, test.now).unwrap();
     assert_eq!((test.find("apple"), test.index().shards()), (vec![], vec![4]));
     test.feed(1, vec![added(1, "apple")]);
     test.commit();
@@ -268,6 +268,24 @@ fn a_forgotten_shard_is_gone_and_may_come_back() {
     assert_eq!((test.find("apple"), test.index().shards()), (vec![1], vec![SHARD, 4]));
     let rooms = vec![whole([2; 16]), whole(ROOM)];
     assert_eq!(test.index().search(&SearchQuery { rooms, ..query("apple") }).unwrap().hits.len(), 2);
+}
+
+#[test]
+fn each_half_of_a_split_shard_is_forgotten_with_its_own_rooms() {
+    const MOVED: [u8; 16] = [2; 16];
+    let moved = |seq| IndexChange::Added(IndexedMessage { room: MOVED, ..message(seq, "apple") });
+    for (shard, its_room, left) in [(SHARD, ROOM, [4, 2]), (4, MOVED, [3, 1])] {
+        let mut test = TestIndex::new(IndexOptions::default());
+        test.feed(2, vec![added(1, "apple"), moved(2)]);
+        test.commit();
+        test.feed(4, vec![added(3, "apple"), moved(4)]);
+        test.index().apply(4, position(4), Vec::new(), test.now).unwrap();
+        test.index().forget_shard(shard, |room| room == its_room, test.now).unwrap();
+        test.reopen_after(|_| ());
+        let both = SearchQuery { rooms: vec![whole(ROOM), whole(MOVED)], ..query("apple") };
+        let hits = test.index().search(&both).unwrap().hits;
+        assert_eq!(hits.iter().map(|hit| hit.seq).collect::<Vec<_>>(), left);
+    }
 }
 
 /// Those of some words that stand in a file of the index. Dictionaries are compressed, so that a plain search

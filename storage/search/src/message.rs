@@ -49,6 +49,16 @@ pub enum IndexChange {
     },
 }
 
+impl IndexChange {
+    /// The room of its message.
+    pub fn room(&self) -> [u8; 16] {
+        match self {
+            Self::Added(message) | Self::Edited(message) => message.room,
+            Self::Removed { room, .. } => *room,
+        }
+    }
+}
+
 /// How far a shard was fed. The caller gives the two numbers their meaning; the index only stores them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct IndexPosition {

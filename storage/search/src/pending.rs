@@ -73,7 +73,8 @@ pub(crate) struct PendingChanges {
     times: HashMap<MessageKey, u64>,
     /// Messages of which the committed index may hold an older version.
     replaced: Arc<HashSet<MessageKey>>,
-    forgotten: BTreeSet<u16>,
+    /// Rooms of which the committed index is to keep nothing.
+    forgotten: BTreeSet<[u8; 16]>,
     positions: ShardPositions,
     bytes: usize,
     /// When the first change came, and the last.
@@ -107,13 +108,13 @@ impl PendingChanges {
         self.changed = Some((self.since().unwrap_or(now), now));
     }
 
-    pub(crate) fn forget_shard(&mut self, shard: u16, now: Instant) {
-        let of_shard = self.messages.iter().filter(|(_, message)| message.shard == shard);
+    pub(crate) fn forget_shard(&mut self, shard: u16, rooms: BTreeSet<[u8; 16]>, now: Instant) {
+        let of_shard = self.messages.iter().filter(|(hit, _)| rooms.contains(&hit.room));
         for key in of_shard.map(|(hit, _)| hit.key()).collect::<Vec<_>>() {
             self.remove(key);
         }
         self.positions.remove(&shard);
-        self.forgotten.insert(shard);
+        self.forgotten.extend(rooms);
         self.changed = Some((self.since().unwrap_or(now), now));
     }
 
@@ -162,7 +163,7 @@ impl PendingChanges {
         &self.replaced
     }
 
-    pub(crate) fn forgotten(&self) -> &BTreeSet<u16> {
+    pub(crate) fn forgotten(&self) -> &BTreeSet<[u8; 16]> {
         &self.forgotten
     }
 

@@ -1,4 +1,4 @@
-//! Finds the committed versions of messages that a commit replaces or removes, also with their shard.
+//! Finds the committed versions of messages that a commit replaces or removes, also with their room.
 //!
 //! A term for each message would be the most expensive part of the index. So messages share a term with their
 //! neighbours in the room, and the column of numbers tells them apart.
@@ -19,8 +19,8 @@ use crate::schema::{IndexFields, Label, SEQ};
 pub(crate) struct ReplacedMessages {
     /// The numbers that are looked for, by the term that their documents share.
     seqs: BTreeMap<Term, BTreeSet<u64>>,
-    /// The terms of the shards that are forgotten.
-    shards: Vec<Term>,
+    /// The terms of the rooms that are forgotten.
+    rooms: Vec<Term>,
     /// The segments of the same commit, which have the new versions. The library applies a deletion to them too.
     spared: Vec<SegmentId>,
 }
@@ -31,8 +31,8 @@ impl ReplacedMessages {
         for key in pending.replaced().iter() {
             seqs.entry(fields.label(Label::Near(*key))).or_default().insert(key.seq);
         }
-        let shards = pending.forgotten().iter().map(|shard| fields.label(Label::Shard(*shard))).collect();
-        Self { seqs, shards, spared: written.iter().map(SegmentMeta::id).collect() }
+        let rooms = pending.forgotten().iter().map(|room| fields.label(Label::Room(*room))).collect();
+        Self { seqs, rooms, spared: written.iter().map(SegmentMeta::id).collect() }
     }
 
     fn documents(&self, segment: &SegmentReader) -> tantivy::Result<Vec<DocId>> {
@@ -48,9 +48,9 @@ impl ReplacedMessages {
             let Some(mut near) = postings(term)? else { continue };
             found.extend(documents(&mut near).filter(|doc| seqs.contains(&column.get_val(*doc))));
         }
-        for term in &self.shards {
-            let Some(mut of_shard) = postings(term)? else { continue };
-            found.extend(documents(&mut of_shard));
+        for term in &self.rooms {
+            let Some(mut of_room) = postings(term)? else { continue };
+            found.extend(documents(&mut of_room));
         }
         found.sort_unstable();
         found.dedup();

@@ -44,6 +44,7 @@ pub(crate) enum Label<'a> {
     /// The message itself and its neighbours in the room.
     Near(MessageKey),
     Room([u8; 16]),
+    /// The shard that it came with. Releases before format 10 forget a shard by it.
     Shard(u16),
     User(&'a str),
     Has(ContentKind),

@@ -94,6 +94,11 @@ impl SegmentView {
         })
     }
 
+    /// The rooms of which it has messages, or had.
+    pub(crate) fn rooms(&self) -> impl Iterator<Item = [u8; 16]> {
+        self.rooms.iter().copied()
+    }
+
     /// Offers what matches until the segment has nothing newer than the page so far. Messages in `replaced` have
     /// a newer version elsewhere.
     pub(crate) fn search(

@@ -139,13 +139,13 @@ impl FilesShared {
 
     /// The files that any room or user of the cluster names.
     async fn named_files(&self) -> Result<HashSet<u64>, FilesError> {
-        let mut named = HashSet::new();
-        for shard in self.cluster.slots().all() {
+        let (mut named, slots) = (HashSet::new(), self.cluster.slots());
+        for shard in slots.all() {
             let reader = self.cluster.reader(shard).await?;
             if reader.freshness() != Freshness::Current {
                 return Err(FilesError::Unavailable { why: "a shard has no leader".to_owned() });
             }
-            let mut files = NamedFiles::new(reader, self.cluster.format_version());
+            let mut files = NamedFiles::new(reader, slots, self.cluster.format_version());
             while let Some(stored) = files.next().await? {
                 named.extend(stored.iter().map(|stored| short(&stored.hash)));
             }

@@ -12,11 +12,11 @@ use std::time::{Duration, Instant};
 
 use madang_cluster::Freshness;
 use madang_model::row::{FileHash, StoredFile};
-use madang_rules::meta::MetaRow;
 
 use super::named_files::NamedFiles;
 use super::wire::{FileReply, FileRequest};
 use super::{FilesError, FilesShared, MissingFiles};
+use crate::splits;
 
 /// How soon the files are compared with the rows again after a start or a change of the nodes. At first the
 /// shards may have no leader yet, nor other nodes be linked.
@@ -59,15 +59,16 @@ impl FilesShared {
         let read_at = Instant::now();
         let meta = Arc::clone(&self.cluster.meta().borrow());
         let (mut needed, mut missing, mut is_current) = (HashSet::new(), Vec::new(), true);
-        for shard in self.cluster.slots().all() {
-            let holders = meta.holders(MetaRow::shard_group(shard));
+        let slots = self.cluster.slots();
+        for shard in slots.all() {
+            let holders = splits::holders(&meta, shard);
             // Its replica may not be open yet. The rows are read on another node then.
             if !holders.contains(&self.cluster.node_id()) && !self.cluster.holds(shard) {
                 continue;
             }
             let reader = self.cluster.reader(shard).await?;
             is_current &= reader.freshness() == Freshness::Current;
-            let mut named = NamedFiles::new(reader, self.cluster.format_version());
+            let mut named = NamedFiles::new(reader, slots, self.cluster.format_version());
             while let Some(stored) = named.next().await? {
                 needed.extend(stored.iter().map(|stored| short(&stored.hash)));
                 let lacking = self.blocking(move |store| {

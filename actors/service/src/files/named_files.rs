@@ -3,6 +3,7 @@
 use madang_cluster::ShardReader;
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::StoredFile;
+use madang_rules::slots::SlotMap;
 
 use super::FilesError;
 use super::pictures::{PICTURES_SINCE_FORMAT, ROOM_PICTURES_SINCE_FORMAT};
@@ -26,10 +27,13 @@ enum Place {
 }
 
 impl NamedFiles {
+    /// `slots` is the map whose shards the caller goes through. If this one is split since then, reading fails: the files of
+    /// the new shard would look unnamed.
+    ///
     /// `format_version` is the one that the cluster writes: nodes of older releases cannot be asked for pictures, and
     /// there are none.
-    pub(super) fn new(reader: ShardReader, format_version: u32) -> Self {
-        Self { reader, format_version, place: Place::Rooms(None) }
+    pub(super) fn new(reader: ShardReader, slots: SlotMap, format_version: u32) -> Self {
+        Self { reader: reader.chosen_by(slots), format_version, place: Place::Rooms(None) }
     }
 
     /// The next portion, which may be empty; `None`: that was all.

@@ -6,10 +6,10 @@ use futures_util::future::join_all;
 use madang_actors::wire;
 use madang_cluster::ServiceId;
 use madang_model::id::{RoomId, ShardId};
-use madang_rules::meta::MetaRow;
 
 use super::wire::{FileReply, FileRequest};
 use super::{FilesError, FilesShared};
+use crate::splits;
 
 /// The nodes that hold the files of a shard.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl FilesShared {
     }
 
     pub(super) fn holders_of(&self, shard: ShardId) -> Holders {
-        Holders(self.cluster.meta().borrow().holders(MetaRow::shard_group(shard)))
+        Holders(splits::holders(&self.cluster.meta().borrow(), shard))
     }
 
     /// These nodes, then all others that can be reached: after a move, a file may still be where its room was.

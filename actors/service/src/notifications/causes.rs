@@ -11,6 +11,7 @@ use madang_model::row::{
 };
 use madang_rules::command::MarkerMove;
 use madang_rules::event::RoomEvent;
+use madang_rules::slots::SlotMap;
 use tokio::sync::OnceCell;
 
 use super::concerned::{self, READ_BYTES_MAX};
@@ -51,11 +52,16 @@ pub(super) struct Causes<'a> {
 
 /// A reader for each shard, made at its first use. So a shard that does not answer is waited for once, also for many users.
 #[derive(Clone)]
-pub(super) struct SharedReaders(Arc<[OnceCell<Result<ShardReader, String>>]>);
+pub(super) struct SharedReaders {
+    /// The map when they were made. Reads of one room or user follow it into a new shard.
+    slots: SlotMap,
+    readers: Arc<[OnceCell<Result<ShardReader, String>>]>,
+}
 
 impl SharedReaders {
     pub(super) fn new(cluster: &Cluster) -> Self {
-        Self(cluster.slots().all().map(|_| OnceCell::new()).collect())
+        let slots = cluster.slots();
+        Self { slots, readers: slots.all().map(|_| OnceCell::new()).collect() }
     }
 }
 
@@ -119,16 +125,16 @@ impl<'a> Causes<'a> {
     }
 
     async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ClusterError> {
-        self.of(self.cluster.slots().of_room(room)).await
+        self.of(self.shards.slots.of_room(room)).await
     }
 
     pub(super) async fn of_user(&self, user: &UserId) -> Result<&ShardReader, ClusterError> {
-        self.of(self.cluster.slots().of_user(user)).await
+        self.of(self.shards.slots.of_user(user)).await
     }
 
     async fn of(&self, shard: ShardId) -> Result<&ShardReader, ClusterError> {
         let unavailable = |why| ClusterError::Unavailable { why };
-        let cell = self.shards.0.get(usize::from(shard.0));
+        let cell = self.shards.readers.get(usize::from(shard.0));
         let cell = cell.ok_or_else(|| unavailable(format!("there is no shard {shard}")))?;
         let reader = || async { current(self.cluster, shard).await.map_err(|error| error.to_string()) };
         cell.get_or_init(reader).await.as_ref().map_err(|why| unavailable(why.clone()))

@@ -1,7 +1,7 @@
 //! Follows the shards that this node leads, and tells the homes of people what concerns them, and what may have ended.
 //!
 //! The shard stores up to where that is done. A new leader reads from the logs what came after, so some notices
-//! come twice, and none is missing.
+//! come twice, and none is missing. So does the leader of a new shard, which begins with the position of its parent.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
@@ -20,6 +20,7 @@ use super::gathered::{GatheredEvents, RoomReads, gather};
 use super::wire::NotificationRequest::{Review, Take};
 use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
 use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
+use crate::splits::is_being_split;
 
 /// How long until the next try after a failure, and how long to wait for events at most.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -91,7 +92,11 @@ impl NotificationsShared {
         Ok(())
     }
 
+    /// Stores nothing during a split: a catch-up reads only the rooms that stay, and the new shard would take over its position.
     async fn save(&self, shard: ShardId, pos: u64) -> Result<(), ClusterError> {
+        if is_being_split(&self.parts.cluster, shard) {
+            return Ok(());
+        }
         self.parts.cluster.propose(shard, Op::Noticed(pos)).await.map(|_| ())
     }
 

@@ -55,7 +55,7 @@ impl NotificationsShared {
         stream::iter(stored).buffer_unordered(STORED_AT_ONCE).try_collect().await
     }
 
-    /// The settings of those whom the notices concern, who all have one shard. Rows that are behind, as after a start,
+    /// The settings of those whom the notices concern, who all had one shard. Rows that are behind, as after a start,
     /// may lack the user or the device, and the notice would call nobody.
     async fn callees(
         &self,
@@ -159,7 +159,7 @@ impl NotificationsShared {
 
     pub(super) fn wake_queue(&self, user: &UserId) {
         let shard = self.parts.cluster.slots().of_user(user);
-        if let Some(queued) = self.queued.get(usize::from(shard.0)) {
+        if let Some(queued) = self.queued.get(shard.0) {
             queued.notify_one();
         }
     }

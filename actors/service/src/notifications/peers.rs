@@ -15,6 +15,7 @@ use tokio::time::timeout;
 use super::NotificationsShared;
 use super::metrics::count;
 use super::wire::{NotificationReply, NotificationRequest};
+use crate::splits::is_being_split;
 
 /// How long another node may take to answer.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
@@ -96,6 +97,8 @@ impl NotificationsShared {
         let node = match leader {
             Leader::Here => self.parts.cluster.node_id(),
             Leader::Node(node) => node,
+            // Any node can store it, and waits for the first leader of a new shard.
+            Leader::Unknown if is_being_split(&self.parts.cluster, shard) => self.parts.cluster.node_id(),
             Leader::Unknown => {
                 return Err(ClusterError::Unavailable { why: format!("shard {shard} has no leader") });
             }

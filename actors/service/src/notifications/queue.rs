@@ -9,6 +9,7 @@ use std::time::Duration;
 use madang_cluster::ClusterError;
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::{NotificationSubject, QueuedPushRow, Switch};
+use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
@@ -44,7 +45,7 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
             });
             look_at = Instant::now() + next.min(LOOK_AGAIN_AFTER);
         }
-        let Some(queued) = now.queued.get(usize::from(shard.0)) else { return };
+        let Some(queued) = now.queued.get_or(shard.0, Notify::new) else { return };
         tokio::select! {
             () = queued.notified() => look_at = Instant::now(),
             Some(done) = running.tasks.join_next() => {

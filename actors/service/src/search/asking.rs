@@ -7,12 +7,12 @@ use futures_util::future::join_all;
 use madang_actors::wire;
 use madang_cluster::ServiceId;
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_rules::meta::MetaRow;
 use madang_search::MENTIONED_MAX;
 use tokio::time::timeout;
 
 use super::wire::{MessageHit, MessageSearch, SearchReply, WordOptions};
 use super::{ClusterSearch, SearchShared};
+use crate::splits;
 
 /// How long a node may take to answer.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
@@ -113,12 +113,12 @@ impl SearchShared {
 
     fn node_for(&self, shard: ShardId, not: &[u64]) -> Option<u64> {
         let me = self.cluster.node_id();
-        if !not.contains(&me) && self.in_step.lock().contains(&shard) {
+        if !not.contains(&me) && self.is_in_step(shard) {
             return Some(me);
         }
         let linked = self.cluster.peers().borrow().clone();
         // Those that index the shard come first.
-        let holders = self.cluster.meta().borrow().holders(MetaRow::shard_group(shard));
+        let holders = splits::holders(&self.cluster.meta().borrow(), shard);
         let other = holders.iter().copied().find(|node| linked.contains(node) && !not.contains(node));
         // Its index may have a part.
         other.or_else(|| (holders.contains(&me) && !not.contains(&me)).then_some(me))

@@ -9,19 +9,24 @@ use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
 use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
-use madang_rules::meta::MetaRow;
-use madang_search::{IndexChange, IndexPosition, SearchError};
+use madang_rules::slots::SlotMap;
+use madang_search::{IndexChange, SearchError};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::timeout;
 
 use super::SearchShared;
 use super::documents::{IndexStep, current, step};
+use super::in_step::FollowState;
+use super::inheritance::{inherit, position};
 use super::share::{SpareIndex, is_indexed_by};
 use crate::feed_gathering::next_before;
+use crate::splits;
 
 /// How long after a failure, or while the shard is not on this node, until the next try.
 const AGAIN_AFTER: Duration = Duration::from_secs(2);
+/// The same for a shard that has just been split off, whose searches rely on its feed coming soon.
+const NEW_AGAIN_AFTER: Duration = Duration::from_millis(50);
 /// Events are gathered for so long, so that a busy shard costs few calls …
 const GATHERED_FOR: Duration = Duration::from_millis(100);
 /// … or until there are so many.
@@ -43,6 +48,10 @@ enum FollowError {
     Index(#[from] SearchError),
 }
 
+/// The node's map when positions were last handed on to new shards, and the map by which the index is fed since.
+#[derive(Debug, Default)]
+pub(super) struct FedShards(Option<(SlotMap, SlotMap)>);
+
 /// Takes back what the follower has said of itself, also after a panic.
 struct UndoneOnDrop<F: FnMut()>(F);
 
@@ -57,35 +66,62 @@ pub(super) async fn run(search: Weak<SearchShared>, shard: ShardId) {
     let mut spare = SpareIndex::default();
     loop {
         let Some(shared) = search.upgrade() else { return };
-        let followed = match shared.indexes(shard, &mut spare) {
-            true => shared.follow(shard, &mut spare).await,
-            false => shared.forget(shard).await,
-        };
-        if let Err(error) = followed {
+        if let Err(error) = shared.follow_or_forget(shard, &mut spare).await {
             tracing::debug!(%shard, %error, "the search index follows a shard later");
         }
+        let pause = if shared.is_in_step(shard) { NEW_AGAIN_AFTER } else { AGAIN_AFTER };
         drop(shared);
-        tokio::time::sleep(AGAIN_AFTER).await;
+        tokio::time::sleep(pause).await;
     }
 }
 
 impl SearchShared {
+    async fn follow_or_forget(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<(), FollowError> {
+        self.inherit(&mut *self.feeding.lock().await).await?;
+        // A replica that is not open or does not vote yet may soon be needed.
+        let holders = splits::holders(&self.cluster.meta().borrow(), shard);
+        let is_placed = self.cluster.holds(shard) || holders.contains(&self.cluster.node_id());
+        if is_placed && !self.cluster.votes(shard) {
+            return Ok(());
+        }
+        if self.indexes(shard, spare) { self.follow(shard, spare).await } else { self.forget(shard).await }
+    }
+
+    /// Gives new shards the positions of their parents, before these move on. Returns the map by which the index is fed.
+    async fn inherit(&self, fed: &mut FedShards) -> Result<SlotMap, FollowError> {
+        let known = self.cluster.slots();
+        if let Some((_, slots)) = fed.0.filter(|(before, _)| *before == known) {
+            return Ok(slots);
+        }
+        let stored =
+            self.index.shards().into_iter().filter_map(|shard| Some((shard, self.index.position(shard)?)));
+        let (slots, inherited) = inherit(known, &stored.collect());
+        for (shard, position) in inherited {
+            self.on_index(move |index| index.apply(shard, position, Vec::new(), Instant::now())).await?;
+        }
+        fed.0 = Some((known, slots));
+        Ok(slots)
+    }
+
     /// Whether this node's index has the shard, or is to have it.
     fn indexes(&self, shard: ShardId, spare: &mut SpareIndex) -> bool {
         if !self.cluster.votes(shard) {
             return false;
         }
-        let holders = self.cluster.meta().borrow().holders(MetaRow::shard_group(shard));
+        let holders = splits::holders(&self.cluster.meta().borrow(), shard);
         let is_needed = is_indexed_by(self.cluster.node_id(), &holders);
         let known = self.index.position(shard.0).map(|position| position.place);
         spare.goes_on(is_needed, known, Instant::now())
     }
 
-    /// Other nodes answer for the shard now. A replica that does not vote yet may soon be needed.
+    /// Other nodes answer for the shard now.
     async fn forget(&self, shard: ShardId) -> Result<(), FollowError> {
-        let is_learning = self.cluster.holds(shard) && !self.cluster.votes(shard);
-        if self.index.position(shard.0).is_some() && !is_learning {
-            self.on_index(move |index| index.forget_shard(shard.0, Instant::now())).await?;
+        self.in_step.lock().set(shard, FollowState::Behind);
+        if self.index.position(shard.0).is_some() {
+            let mut fed = self.feeding.lock().await;
+            let slots = self.inherit(&mut fed).await?;
+            let has_room = move |room| slots.of_room(&RoomId(room)) == shard;
+            self.on_index(move |index| index.forget_shard(shard.0, has_room, Instant::now())).await?;
         }
         Ok(())
     }
@@ -95,8 +131,8 @@ impl SearchShared {
         // Subscribed first, so that nothing is lost between the log and the feed.
         let mut feed = self.cluster.feed(shard)?;
         self.read_missed(shard).await?;
-        self.in_step.lock().insert(shard);
-        let _in_step = UndoneOnDrop(|| _ = self.in_step.lock().remove(&shard));
+        self.in_step.lock().set(shard, FollowState::InStep);
+        let _in_step = UndoneOnDrop(|| self.in_step.lock().set(shard, FollowState::Behind));
         while self.indexes(shard, spare) {
             let Some(events) = gather(&mut feed).await else { return Ok(()) };
             if !events.is_empty() {
@@ -150,9 +186,18 @@ impl SearchShared {
         Ok(())
     }
 
-    async fn apply(&self, shard: ShardId, place: u64, changes: Vec<IndexChange>) -> Result<(), FollowError> {
+    /// Leaves out the rooms that a split has taken away: their shard reads these changes from its logs.
+    async fn apply(
+        &self,
+        shard: ShardId,
+        place: u64,
+        mut changes: Vec<IndexChange>,
+    ) -> Result<(), FollowError> {
         self.wait_for_space(&changes).await;
-        let (count, position) = (changes.len() as u64, IndexPosition { copy: 0, place });
+        let mut fed = self.feeding.lock().await;
+        let slots = self.inherit(&mut fed).await?;
+        changes.retain(|change| slots.of_room(&RoomId(change.room())) == shard);
+        let (count, position) = (changes.len() as u64, position(slots, place));
         self.on_index(move |index| index.apply(shard.0, position, changes, Instant::now())).await?;
         self.counters.indexed.fetch_add(count, Ordering::Relaxed);
         Ok(())

@@ -2,6 +2,7 @@
 
 use std::sync::Weak;
 use std::sync::atomic::Ordering;
+use std::time::Instant;
 
 use bytes::Bytes;
 use futures_util::FutureExt;
@@ -37,8 +38,8 @@ impl SearchShared {
         self.counters.searches.fetch_add(1, Ordering::Relaxed);
         // Looked at first: what the index gets meanwhile is only found in addition.
         let partial = {
-            let (slots, in_step) = (self.cluster.slots(), self.in_step.lock());
-            asked.rooms.iter().any(|room| !in_step.contains(&slots.of_room(room)))
+            let (slots, now, mut in_step) = (self.cluster.slots(), Instant::now(), self.in_step.lock());
+            asked.rooms.iter().any(|room| !in_step.has(slots, slots.of_room(room), now))
         };
         let listed = asked.options.lists_mentioned.then(|| asked.rooms.iter().map(|room| room.0).collect());
         let query = query(asked);

@@ -15,6 +15,7 @@ use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
 
 use super::{Service, ServiceError};
+use crate::splits;
 
 pub(super) use handler::ImportRequests;
 pub use present::first_words;
@@ -70,7 +71,7 @@ impl Service {
         match self.0.cluster.propose(shard, Op::Room { room, user, op }).await?? {
             Reply::Imported { added } => Ok(added),
             Reply::Done { outbox } => {
-                self.0.cluster.settle(shard, &outbox).await;
+                splits::settle(&self.0.cluster, shard, self.0.cluster.slots().of_room(&room), &outbox).await;
                 Ok(0)
             }
             other => Err(ServiceError::Internal(format!("an import is answered with {other:?}"))),

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 
-use madang_cluster::{Cluster, Freshness, ShardReader};
+use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::DefaultRetention;
+use madang_rules::slots::SlotMap;
 use tokio::sync::OnceCell;
 
 use super::ServiceError;
@@ -14,8 +15,12 @@ use super::ServiceError;
 /// The readers of one operation: one for each shard that it reads. A reader is created at first use, because
 /// that may take a request to the shard's leader. It shows everything that was acknowledged before then. To
 /// see its own changes, an operation must create new readers afterwards.
+///
+/// All go by the map of the time when they were made. After a split a read of one room or user still succeeds; one of a
+/// whole shard or of several rooms may fail, and succeeds with new readers.
 pub(crate) struct ShardReaders {
     cluster: Cluster,
+    slots: SlotMap,
     shards: Vec<OnceCell<ShardReader>>,
     /// A user, and whom that user blocks.
     pub(super) blocked: OnceCell<(UserId, Arc<BTreeSet<UserId>>)>,
@@ -25,10 +30,11 @@ pub(crate) struct ShardReaders {
 
 impl ShardReaders {
     pub(crate) fn new(cluster: &Cluster) -> Self {
-        let shards = cluster.slots().all().map(|_| OnceCell::new()).collect();
+        let slots = cluster.slots();
         Self {
             cluster: cluster.clone(),
-            shards,
+            slots,
+            shards: slots.all().map(|_| OnceCell::new()).collect(),
             blocked: OnceCell::new(),
             events_counted: AtomicUsize::new(0),
         }
@@ -56,22 +62,22 @@ impl ShardReaders {
 
     /// A reader of the shard that has `room`.
     pub(super) async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ServiceError> {
-        self.of(self.cluster.slots().of_room(room)).await
+        self.of(self.slots.of_room(room)).await
     }
 
     /// All shards.
     pub(super) fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
-        self.cluster.slots().all()
+        self.slots.all()
     }
 
     /// The shard that has `room`.
     pub(super) fn shard_of(&self, room: &RoomId) -> ShardId {
-        self.cluster.slots().of_room(room)
+        self.slots.of_room(room)
     }
 
     /// A reader of the shard that has `user`.
     pub(super) async fn of_user(&self, user: &UserId) -> Result<&ShardReader, ServiceError> {
-        self.of(self.cluster.slots().of_user(user)).await
+        self.of(self.slots.of_user(user)).await
     }
 
     /// Whether all readers used so far are current.
@@ -84,8 +90,8 @@ impl ShardReaders {
 
     /// A reader of a shard.
     pub(super) async fn of(&self, shard: ShardId) -> Result<&ShardReader, ServiceError> {
-        let cell = self.shards.get(usize::from(shard.0));
-        let cell = cell.ok_or_else(|| ServiceError::Internal(format!("there is no shard {shard}")))?;
-        Ok(cell.get_or_try_init(|| self.cluster.reader(shard)).await?)
+        let cell = self.shards.get(usize::from(shard.0)).ok_or_else(ClusterError::just_split)?;
+        let reader = || async { self.cluster.reader(shard).await.map(|reader| reader.chosen_by(self.slots)) };
+        Ok(cell.get_or_try_init(reader).await?)
     }
 }

@@ -81,6 +81,7 @@ impl WebhookReceiver {
     }
 
     async fn step(&mut self, shared: &WebhooksShared) -> Result<NextStep, ClusterError> {
+        self.check_room_is_here(shared)?;
         let reader = shared.cluster.reader_now(self.shard)?;
         // The rows of a deleted room are removed a little later.
         let is_alive = reader.room(&self.room).await?.is_some_and(|room| room.life != RoomLife::Deleted);
@@ -127,6 +128,7 @@ impl WebhookReceiver {
             self.propose(shared, WebhookOp::Fail { webhook: self.webhook, why, off_after_ms: 0 }).await?;
             return Ok(NextStep::Events);
         }
+        self.check_room_is_here(shared)?;
         let outcome = if events.is_empty() {
             PushOutcome::Taken
         } else {
@@ -160,6 +162,12 @@ impl WebhookReceiver {
         self.failures = self.failures.saturating_add(1);
         self.again_at = Instant::now() + pause;
         Ok(NextStep::Pause(FIRST_PAUSE))
+    }
+
+    /// Errors: the room is in a new shard, which has a task of its own for the receiver. This one is about to be dropped.
+    fn check_room_is_here(&self, shared: &WebhooksShared) -> Result<(), ClusterError> {
+        let is_here = shared.cluster.slots().of_room(&self.room) == self.shard;
+        if is_here { Ok(()) } else { Err(ClusterError::just_split()) }
     }
 
     /// A receiver hears a room only as long as its maker can read it.

@@ -118,6 +118,21 @@ async fn who_deleted_their_account_gets_a_new_one_and_whom_the_operator_deleted_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn whom_the_operator_deleted_stays_out_when_the_account_is_in_a_new_shard() {
+    let (node, _root) = staffed(Arc::new(TempDir::new().unwrap()), ISSUER).await;
+    let slots = node.cluster().slots().with_shards(5);
+    let mut names = (0..1_000).map(|number| format!("user{number}"));
+    let name =
+        names.find(|name| slots.of_user(&madang_model::id::UserId::parse(name).unwrap()).0 == 4).unwrap();
+    assert_eq!(me(&node, &newer(&name, 2)).await, name);
+    operate(&node, &["user", "delete", &name, "--yes"]).unwrap();
+    crate::splits::grow(&node, 5).await;
+    refused(&node, &newer(&name, 20), "deleted by the operator").await;
+    operate(&node, &["user", "readmit", &name]).unwrap();
+    assert_ne!(me(&node, &newer(&name, 30)).await, name);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_imported_account_gets_a_password_until_its_user_logs_in_elsewhere_and_is_imported_once() {
     const SLACK: &str = "https://slack.com";
     let (node, mut root) = staffed(Arc::new(TempDir::new().unwrap()), SLACK).await;

@@ -21,6 +21,7 @@ use crate::service::accounts::sessions::password_of;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
+use crate::splits;
 use crate::standing::{self, AccountStanding};
 
 /// How often a leader looks for deleted accounts.
@@ -182,7 +183,9 @@ impl Removal<'_> {
         let op = Op::Room { room, user: self.user.clone(), op };
         let shard = self.cluster.slots().of_room(&room);
         match self.cluster.propose(shard, op).await? {
-            Ok(Reply::Done { outbox }) => self.cluster.settle(shard, &outbox).await,
+            Ok(Reply::Done { outbox }) => {
+                splits::settle(self.cluster, shard, self.cluster.slots().of_room(&room), &outbox).await;
+            }
             // The member or the room has gone meanwhile.
             Ok(_) | Err(Refusal::NotMember | Refusal::NoRoom | Refusal::OwnerLeaves) => {}
             Err(refusal) => return Err(refusal.into()),

@@ -278,7 +278,7 @@ impl Service {
 
     async fn identity_row(&self, identity: &IdentityId) -> Result<Option<IdentityRow>, ServiceError> {
         let shard = self.0.cluster.slots().of_identity(identity);
-        Ok(self.readers().of(shard).await?.identity(identity).await?)
+        Ok(self.0.cluster.reader(shard).await?.identity(identity).await?)
     }
 
     /// Gives an identity the first free name, unless another login did so first. `tokens_until_ms`: `taken` is its own

@@ -2,7 +2,7 @@
 //!
 //! After their own deletion a newer token makes a new, empty account. After one by an operator they are refused until
 //! they are readmitted. The audit log tells the two apart, also for what earlier releases deleted: its entry is written
-//! by the same command, and is never removed.
+//! by the same command, and is never removed. It stays in the shard that had the account then.
 
 use madang_cluster::ShardReader;
 use madang_model::id::{IdentityId, UserId};
@@ -11,6 +11,7 @@ use madang_rules::command::AccountOp;
 
 use super::ISSUE_TIMES_SINCE_FORMAT;
 use crate::service::{Service, ServiceError};
+use crate::splits::lineage;
 use crate::standing::current;
 
 /// Entries of the audit log that are read at once. Those of one millisecond are needed.
@@ -42,7 +43,7 @@ impl Service {
         else {
             return Ok(None);
         };
-        if !link.is_readmitted && is_deleted_by_operator(&reader, user, deleted_ms).await? {
+        if !link.is_readmitted && self.is_deleted_by_operator(user, deleted_ms).await? {
             return Err(BY_OPERATOR);
         }
         Ok(Some(tokens_until_ms(&link, deleted_ms, self.now_ms())))
@@ -58,10 +59,22 @@ impl Service {
         if reader.account_identity(user).await?.is_none() {
             return needless("did not log in elsewhere, and needs a new account like anybody else");
         }
-        if !is_deleted_by_operator(&reader, user, deleted_ms).await? {
+        if !self.is_deleted_by_operator(user, deleted_ms).await? {
             return needless("was deleted by its own user, who gets a new account at the next login");
         }
         self.change_user(user, AccountOp::Readmit { by }).await
+    }
+
+    async fn is_deleted_by_operator(&self, user: &UserId, deleted_ms: u64) -> Result<bool, ServiceError> {
+        let (cluster, slots) = (&self.0.cluster, self.0.cluster.slots());
+        for shard in lineage(slots, slots.of_user(user)) {
+            let read =
+                || async move { has_deletion(&current(cluster, shard).await?, user, deleted_ms).await };
+            if self.read_across_splits(read).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     async fn current_reader(&self, user: &UserId) -> Result<ShardReader, ServiceError> {
@@ -77,11 +90,8 @@ pub(super) fn deleted_ms(row: &UserRow) -> Option<u64> {
     }
 }
 
-async fn is_deleted_by_operator(
-    reader: &ShardReader,
-    user: &UserId,
-    deleted_ms: u64,
-) -> Result<bool, ServiceError> {
+/// Whether the audit log of a shard says that an operator deleted the account.
+async fn has_deletion(reader: &ShardReader, user: &UserId, deleted_ms: u64) -> Result<bool, ServiceError> {
     let deletion = AuditAction::AccountDeleted { user: user.clone() };
     let mut before = (deleted_ms.saturating_add(1), 0);
     loop {

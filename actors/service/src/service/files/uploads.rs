@@ -146,25 +146,30 @@ impl Service {
     /// may exceed the sums a little: they only bound the disk.
     pub(crate) async fn check_file_sums(&self, caller: &Caller, bytes: u64) -> Result<(), ServiceError> {
         let FileLimits { user_bytes_max, cluster_bytes_max, .. } = self.0.options.files;
-        let readers = self.readers();
         if user_bytes_max > 0 {
-            let used = readers.of_user(&caller.user).await?.file_bytes_of(&caller.user).await?;
+            let used = self.readers().of_user(&caller.user).await?.file_bytes_of(&caller.user).await?;
             if used.saturating_add(bytes) > user_bytes_max {
                 let what = "the size of all your files together";
                 return Err(ServiceError::TooLarge { what, limit: user_bytes_max });
             }
         }
         if cluster_bytes_max > 0 {
-            let mut used = bytes;
-            for shard in self.0.cluster.slots().all() {
-                used = used.wrapping_add(readers.of(shard).await?.file_bytes().await?);
-            }
-            if used > cluster_bytes_max {
+            let used = self.read_across_splits(|| self.bytes_of_all_files()).await?;
+            if used.saturating_add(bytes) > cluster_bytes_max {
                 let what = "the size of all files on this server together";
                 return Err(ServiceError::TooLarge { what, limit: cluster_bytes_max });
             }
         }
         Ok(())
+    }
+
+    /// Only the sum of all shards means something: a new shard's files stay in the total of its parent.
+    async fn bytes_of_all_files(&self) -> Result<u64, ServiceError> {
+        let (readers, mut bytes) = (self.readers(), 0_u64);
+        for shard in readers.shards() {
+            bytes = bytes.wrapping_add(readers.of(shard).await?.file_bytes().await?);
+        }
+        Ok(bytes)
     }
 }
 

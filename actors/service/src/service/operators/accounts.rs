@@ -47,8 +47,9 @@ impl Service {
         self.check_accounts_format()?;
         let limit = limit.clamp(1, PAGE_MAX);
         let (search, after) = (self.folding().fold(search), next.map(page_cursor::parse_name).transpose()?);
+        let read = || async { found(&self.readers(), &search, after.clone(), limit).await };
+        let (users, next) = self.read_across_splits(read).await?;
         let readers = self.readers();
-        let (users, next) = found(&readers, &search, after, limit).await?;
         let rows = users.into_iter().map(|user| {
             let readers = &readers;
             async move {

@@ -14,6 +14,7 @@ use tokio::task::coop;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
+use crate::splits;
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;
@@ -249,7 +250,8 @@ impl Service {
         let shard = self.0.cluster.slots().of_user(&caller.user);
         let op = Op::User { user: caller.user.clone(), op: AccountOp::Contact(op) };
         if let Reply::Done { outbox } = self.0.cluster.propose(shard, op).await?? {
-            self.0.cluster.settle(shard, &outbox).await;
+            splits::settle(&self.0.cluster, shard, self.0.cluster.slots().of_user(&caller.user), &outbox)
+                .await;
         }
         Ok(())
     }

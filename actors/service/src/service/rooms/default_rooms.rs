@@ -213,8 +213,8 @@ impl FillingRound {
             return Ok(());
         }
         let (cluster, mut rest) = (&service.0.cluster, Duration::ZERO);
-        let shards: Vec<_> = cluster.slots().all().collect();
-        for shard in shards {
+        let slots = cluster.slots();
+        for shard in slots.all() {
             let mut after = None;
             loop {
                 rest += REST_PER_READ;
@@ -236,7 +236,8 @@ impl FillingRound {
                 }
             }
         }
-        self.next_due = Some(Instant::now() + rest);
+        // A round across a split has missed the new shard.
+        self.next_due = (cluster.slots() == slots).then(|| Instant::now() + rest);
         Ok(())
     }
 

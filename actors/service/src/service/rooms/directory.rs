@@ -45,7 +45,7 @@ impl Service {
         let of_shard = |shard: ShardId| async move {
             Ok::<_, ServiceError>(readers.of(shard).await?.directory(prefix, after, limit).await?)
         };
-        let shards = stream::iter(self.0.cluster.slots().all().map(of_shard)).buffered(SHARDS_AT_ONCE);
+        let shards = stream::iter(readers.shards().map(of_shard)).buffered(SHARDS_AT_ONCE);
         let mut found: Vec<DirectoryEntry> = shards.try_concat().await?;
         found.sort_unstable();
         found.truncate(limit);

@@ -59,7 +59,7 @@ impl Service {
                 let (rows, next) = if head.joined + head.invited <= LOOKED_AT_MAX as u64 {
                     readers.called(&room, &prefix, after, limit).await?
                 } else {
-                    let shards = usize::from(self.0.cluster.slots().shards());
+                    let shards = readers.shards().count();
                     self.walk(&readers, &room, Walk::new(prefix, after, limit, shards, BOUNDS)).await?
                 };
                 (rows, next.as_ref().map(page_cursor::found_text))
@@ -121,7 +121,7 @@ impl Service {
         after: Option<&Name>,
         of_each: usize,
     ) -> Result<Vec<Vec<Name>>, ServiceError> {
-        let answers = self.0.cluster.slots().all().map(|shard| async move {
+        let answers = readers.shards().map(|shard| async move {
             coop::consume_budget().await;
             Ok::<_, ServiceError>(readers.of(shard).await?.all_names(prefix, after, of_each).await?)
         });

@@ -14,6 +14,7 @@ use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;
 use crate::service::{PeopleList, Service, ServiceError, json_size, page_cursor};
+use crate::splits;
 
 /// Messages that are copied into a report, including the reported one.
 const CONTEXT_EVENTS: usize = 11;
@@ -214,7 +215,7 @@ impl Service {
         let before = next.map(page_cursor::AuditCursor::parse).transpose()?;
         self.check_staff(caller).await?;
         let readers = self.readers();
-        let shards = self.0.cluster.slots().all().map(|shard| {
+        let shards = readers.shards().map(|shard| {
             let readers = &readers;
             async move {
                 let before = before.map(|before| before_in(shard, before));
@@ -255,7 +256,7 @@ impl Service {
         let op = Op::Staff { by, standing, op };
         let desk = self.0.cluster.slots().staff_shard();
         if let Reply::Done { outbox } = self.0.cluster.propose(desk, op).await?? {
-            self.0.cluster.settle(desk, &outbox).await;
+            splits::settle(&self.0.cluster, desk, self.0.cluster.slots().staff_shard(), &outbox).await;
         }
         Ok(())
     }

@@ -68,7 +68,7 @@ impl Service {
         let mut found = Vec::new();
         for _ in 0..STEPS_MAX {
             let Some(place) = walk.place.filter(|_| found.len() < limit) else { break };
-            let answers = self.0.cluster.slots().all().map(|shard| {
+            let answers = readers.shards().map(|shard| {
                 let (readers, of_each) = (&readers, limit.max(OF_EACH_MIN));
                 async move {
                     Ok::<_, ServiceError>(readers.of(shard).await?.shared_rooms(place.before, of_each).await?)
