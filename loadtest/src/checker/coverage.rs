@@ -37,8 +37,7 @@ impl Coverage {
     /// What a run must have tried and has not: a sentence each.
     pub fn gaps(&self) -> Vec<String> {
         let ok = |door| self.resumed(door, ClientResume::Ok);
-        let (all_ok, all) =
-            (Door::ALL.into_iter().map(ok).sum::<usize>(), self.resumes.values().sum::<usize>());
+        let (all_ok, all) = (self.answered(ClientResume::Ok), self.resumes.values().sum::<usize>());
         let unused = Door::ALL.into_iter().filter(|door| ok(*door) == 0);
         let mut gaps: Vec<String> = unused.map(|door| format!("no resume by {door} was ok")).collect();
         gaps.extend((2 * all_ok <= all).then(|| format!("only {all_ok} of {all} resumes were ok")));
@@ -49,6 +48,11 @@ impl Coverage {
         }
         gaps.extend((self.files == 0).then(|| "no file was uploaded".to_owned()));
         gaps
+    }
+
+    /// How many resumes had this answer, by any door.
+    pub fn answered(&self, resume: ClientResume) -> usize {
+        Door::ALL.into_iter().map(|door| self.resumed(door, resume)).sum()
     }
 
     fn resumed(&self, door: Door, resume: ClientResume) -> usize {

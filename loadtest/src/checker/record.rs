@@ -14,6 +14,8 @@ pub struct ChatRecord {
     pub rooms: Vec<String>,
     /// The clients. Each has one session; a user may have several.
     pub clients: Vec<ClientRecord>,
+    /// The number of shards with which the cluster began; `None`: it keeps its number.
+    pub first_shards: Option<u16>,
 }
 
 /// What one client was told.

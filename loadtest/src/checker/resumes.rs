@@ -223,10 +223,10 @@ impl<'a> Following<'a> {
 
     fn compare(&mut self, entry: &RecordEntry, before: &[u64], found: &[u64]) {
         let Some((door, _)) = self.connection else { return };
-        let mut shards = before.iter().enumerate();
-        let back = shards.find_map(|(shard, before)| {
-            let found = found.get(shard).copied().unwrap_or(0);
-            (found < *before).then_some((shard, *before, found))
+        let first_shards = self.index.record.first_shards;
+        let back = (0..before.len().max(found.len())).find_map(|shard| {
+            let [before, found] = [before, found].map(|cursor| position(cursor, shard, first_shards));
+            (found < before).then_some((shard, before, found))
         });
         if let Some((shard, before, found)) = back {
             let (client, node, at) = (self.user.to_owned(), entry.node, entry.end);
@@ -248,4 +248,15 @@ impl<'a> Following<'a> {
     fn spot(&self, room: RoomIndex, entry: &RecordEntry) -> Spot {
         self.index.spot(self.user, room, entry)
     }
+}
+
+/// Where a cursor is in a shard. If it is too short for that, it is where it is in the shard from which this one was split
+/// off: each time that the number of shards doubles, they are split in their order.
+fn position(cursor: &[u64], shard: usize, first_shards: Option<u16>) -> u64 {
+    let in_parent = || {
+        let first = usize::from(first_shards?);
+        let doublings = shard.checked_div(first)?.checked_ilog2()?;
+        Some(position(cursor, shard - (first << doublings), first_shards))
+    };
+    cursor.get(shard).copied().or_else(in_parent).unwrap_or(0)
 }

@@ -122,6 +122,18 @@ fn a_cursor_that_goes_back_in_one_shard_is_found() {
 }
 
 #[test]
+fn a_shorter_cursor_has_the_position_of_the_parent_in_each_new_shard() {
+    let cursor = |positions: &[u64]| Told::Cursor(positions.to_vec());
+    let pushed = |positions: &[u64]| Story::followed("j").grown_from(2).told("jun", cursor(positions));
+    // Shards 2 and 4 are split off shard 0, 3 and 5 off shard 1, and 6 off shard 2.
+    pushed(&[5, 7]).told("jun", cursor(&[5, 7, 5, 7, 5, 7, 5])).is_clean();
+    pushed(&[5, 7]).told("jun", cursor(&[9, 9, 9, 6])).is_found(&["at 6 in shard 3, after 7"]);
+    pushed(&[5, 5, 8]).told("jun", cursor(&[5, 5, 8, 5, 5, 5, 7])).is_found(&["at 7 in shard 6, after 8"]);
+    pushed(&[5, 5, 8]).told("jun", cursor(&[8, 5])).is_clean();
+    pushed(&[5, 5, 8]).told("jun", cursor(&[7, 5])).is_found(&["at 7 in shard 2, after 8"]);
+}
+
+#[test]
 fn a_room_that_the_cursor_covers_is_not_added_again() {
     let known = || Story::followed("j").added(1).parts("jun");
     // The cursor of the connection that told of it may be older.

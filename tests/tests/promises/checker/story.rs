@@ -58,10 +58,16 @@ impl Story {
     /// Two nodes whose log of the one room is this.
     pub(crate) fn with_log(log: &[Seen]) -> Self {
         Self {
-            record: ChatRecord { rooms: vec!["yard".to_owned()], clients: Vec::new() },
+            record: ChatRecord { rooms: vec!["yard".to_owned()], clients: Vec::new(), first_shards: None },
             logs: vec![log.to_vec(), log.to_vec()],
             now: 0,
         }
+    }
+
+    /// The cluster began with so many shards, and has split some.
+    pub(crate) fn grown_from(mut self, shards: u16) -> Self {
+        self.record.first_shards = Some(shards);
+        self
     }
 
     /// The second node has another log.
