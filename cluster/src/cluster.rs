@@ -47,6 +47,7 @@ use crate::replication::identity::Beginning;
 use crate::replication::known_leader::Leader;
 use crate::replication::known_shards::KnownShards;
 use crate::replication::metrics::ClusterMetrics;
+use crate::replication::raft::{ShardSeed, SharedRows};
 use crate::start;
 
 /// The target of spans that belong to traces. Logs never show them, and without a collector they cost nothing.
@@ -280,6 +281,12 @@ impl Cluster {
     /// Whether this node holds a replica of a shard.
     pub fn holds(&self, shard: ShardId) -> bool {
         self.parts.router.groups.shard(shard).is_ok_and(|handle| handle.replica().is_some())
+    }
+
+    /// Whether splits have left rows on this node that none of its replicas has. They are deleted by and by.
+    pub fn has_leftovers(&self) -> Result<bool, ClusterError> {
+        let state = self.parts.router.groups.state();
+        Ok(!ShardSeed::all(state)?.is_empty() || !SharedRows::leftovers(state)?.is_empty())
     }
 
     /// Whether this node has a voter of a shard. Then reads and the feed use that replica.

@@ -10,5 +10,6 @@ mod damage;
 mod feed;
 mod grow;
 mod retention;
+mod splits;
 mod support;
 mod sweep;

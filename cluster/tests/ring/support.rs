@@ -14,7 +14,7 @@ use madang_test_support::{ask_until, wait_for};
 use tempfile::TempDir;
 
 pub(crate) const ROOM: RoomId = RoomId([5; 16]);
-const SHARDS: u16 = 4;
+pub(crate) const SHARDS: u16 = 4;
 pub(crate) const LIMIT: Duration = Duration::from_secs(60);
 
 pub(crate) struct TestNode {
