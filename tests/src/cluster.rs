@@ -15,7 +15,7 @@ use tempfile::TempDir;
 pub use member::ClusterMember;
 pub use report::{ClusterReport, GroupReport, NodeReport};
 
-use madang_test_support::wait_for;
+use madang_test_support::{ask_until, wait_for};
 
 use crate::address::{own_address, own_addresses};
 use crate::disk::Disk;
@@ -33,10 +33,12 @@ const TOLD_WITHIN: Duration = Duration::from_secs(30);
 /// How many replicas a group has where there are nodes enough.
 const REPLICAS: usize = 3;
 
+const SHARDS: &str = "MADANG_RAFT__SHARDS";
+
 /// What all nodes are started with, beside their places: no limits by person or address, cheap passwords,
 /// and two shards for each of three nodes: each one costs time while the ring forms.
 const SETTINGS: [(&str, &str); 7] = [
-    ("MADANG_RAFT__SHARDS", "6"),
+    (SHARDS, "6"),
     ("MADANG_LIMITS__SENDS_PER_SECOND", "1000000"),
     ("MADANG_LIMITS__SENDS_BURST", "1000000"),
     ("MADANG_LIMITS__SIGN_UPS_PER_MINUTE", "0"),
@@ -63,6 +65,8 @@ pub struct TestCluster {
     disks: Vec<Disk>,
     network: Option<Network>,
     settings: Vec<(String, String)>,
+    /// `None`: nobody has asked for more.
+    wanted_shards: Option<u16>,
     logs: PathBuf,
     home: TempDir,
 }
@@ -114,7 +118,15 @@ impl TestCluster {
                 .member()
             })
             .collect();
-        Self { members, disks: disks.collect(), network: ground.network, settings, logs, home }
+        Self {
+            members,
+            disks: disks.collect(),
+            network: ground.network,
+            settings,
+            wanted_shards: None,
+            logs,
+            home,
+        }
     }
 
     /// One more node, not started, whose seeds are the others. It gets the next host and disk if there are any.
@@ -188,6 +200,24 @@ impl TestCluster {
         let first = self.members[0].url();
         let most = wait_for("somebody leads", TOLD_WITHIN, || report::leads_most(&first)).await;
         self.urls().iter().position(|url| *url == most).expect("one of these nodes")
+    }
+
+    /// The number of shards that its settings name.
+    pub fn first_shards(&self) -> u16 {
+        let setting = self.settings.iter().rfind(|(name, _)| name == SHARDS);
+        setting.and_then(|(_, shards)| shards.parse().ok()).expect("a number of shards")
+    }
+
+    /// Asks one node after the other for so many more shards, until one takes it. The cluster is whole once it has them.
+    pub async fn ask_for_more_shards(&mut self, more: u16) {
+        let shards = self.wanted_shards.unwrap_or_else(|| self.first_shards()) + more;
+        let takes = |member: &ClusterMember| {
+            let asked = member.try_operate(&["shards", &shards.to_string(), "--no-wait"]);
+            asked.inspect_err(|said| eprintln!("            {}", said.trim())).is_ok()
+        };
+        let running = || self.members.iter().filter(|member| member.is_started() && !member.is_outside());
+        ask_until("a node takes the number of shards", WHOLE_WITHIN, async || running().any(takes)).await;
+        self.wanted_shards = Some(shards);
     }
 
     /// The network, when the nodes have one of their own.
@@ -289,11 +319,12 @@ impl TestCluster {
             member.wait_ready(end.saturating_duration_since(Instant::now())).await;
         }
         let urls: &Vec<String> = &self.inside().into_iter().map(|(_, url)| url).collect();
-        let replicas = urls.len().min(REPLICAS);
+        let (replicas, shards) = (urls.len().min(REPLICAS), self.wanted_shards);
         let left = end.saturating_duration_since(Instant::now());
         wait_for("every node says that the ring is whole", left, || async move {
             for url in urls {
-                let is_settled = urls.len() == 1 || report::is_settled(url, replicas).await;
+                let is_settled =
+                    (urls.len() == 1 && shards.is_none()) || report::is_settled(url, replicas, shards).await;
                 if !(is_settled && report::is_ready(url).await) {
                     return None;
                 }

@@ -60,13 +60,14 @@ pub(super) async fn is_ready(url: &str) -> bool {
 }
 
 /// Whether, as far as the node at `url` can tell, every raft group has a leader and all the replicas that it
-/// should have, so many at least.
-pub(super) async fn is_settled(url: &str, replicas: usize) -> bool {
+/// should have, so many at least, and whether there are the shards that were asked for.
+pub(super) async fn is_settled(url: &str, replicas: usize, shards: Option<u16>) -> bool {
     let Some(report) = report(url).await else { return false };
-    report
-        .groups
-        .iter()
-        .all(|group| group.leader.is_some() && group.settled && group.voters.len() >= replicas)
+    shards.is_none_or(|shards| report.groups.len() == usize::from(shards) + 1)
+        && report
+            .groups
+            .iter()
+            .all(|group| group.leader.is_some() && group.settled && group.voters.len() >= replicas)
 }
 
 /// Where clients reach the node that leads most groups, as far as the node at `url` can tell.

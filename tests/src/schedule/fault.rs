@@ -21,6 +21,8 @@ pub enum Fault {
     },
     /// Something that happens to all nodes at once.
     All(Kind),
+    /// The cluster is to have so many more shards.
+    MoreShards(u16),
 }
 
 /// What kind of thing happens.
@@ -62,11 +64,13 @@ pub enum Kind {
     Join,
     /// `madang leave`; the repair waits until the node has ended, and it stays away.
     Leave,
+    /// `madang shards`; the splits go on during the next episodes.
+    MoreShards,
 }
 
 impl Kind {
     /// All kinds.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::Kill,
         Self::KillAll,
         Self::Pause,
@@ -85,6 +89,7 @@ impl Kind {
         Self::Wipe,
         Self::Join,
         Self::Leave,
+        Self::MoreShards,
     ];
 
     /// Whether it destroys a copy of data for good. A majority survives one of these, not two.
@@ -137,6 +142,7 @@ impl Kind {
             Self::Wipe => "wipe",
             Self::Join => "join",
             Self::Leave => "leave",
+            Self::MoreShards => "more-shards",
         }
     }
 }
@@ -154,6 +160,7 @@ impl Fault {
             Self::Node(kind, _) | Self::All(kind) => *kind,
             Self::CutOneWay { .. } => Kind::CutOneWay,
             Self::CutLink { .. } => Kind::CutLink,
+            Self::MoreShards(_) => Kind::MoreShards,
         }
     }
 
@@ -165,6 +172,7 @@ impl Fault {
                 [*one, *other].contains(&node)
             }
             Self::All(_) => true,
+            Self::MoreShards(_) => false,
         }
     }
 
@@ -174,6 +182,7 @@ impl Fault {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == *name)?;
         match rest {
             [] if kind.is_for_all() => Some(Self::All(kind)),
+            [more] if kind == Kind::MoreShards => more.parse().ok().map(Self::MoreShards),
             [from, "to", to] if kind == Kind::CutOneWay => {
                 Some(Self::CutOneWay { from: read_node(from)?, to: read_node(to)? })
             }
@@ -199,6 +208,7 @@ impl std::fmt::Display for Fault {
             Self::CutOneWay { from, to } => write!(f, "cut {} to {}", from + 1, to + 1),
             Self::CutLink { one, other } => write!(f, "cut-link {} and {}", one + 1, other + 1),
             Self::All(kind) => f.write_str(kind.name()),
+            Self::MoreShards(more) => write!(f, "more-shards {more}"),
         }
     }
 }

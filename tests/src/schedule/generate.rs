@@ -1,6 +1,6 @@
 //! Makes schedules from seeds. It avoids what the promises do not cover: at most one fault of a schedule destroys a
 //! copy of data, and none happens at the same time. At most one node joins and one leaves, each while nothing else
-//! begins.
+//! begins. Even seeds ask for more shards, right before a fault.
 
 use std::ops::RangeInclusive;
 
@@ -29,6 +29,8 @@ pub fn generate(seed: u64, terms: &Terms) -> Schedule {
     let nodes = dice.pick(&Vec::from_iter(terms.nodes.clone()));
     let mut inside = Vec::from_iter(0..nodes);
     let mut at_ms = LEAD_MS;
+    // The episodes before which all is repaired.
+    let mut firsts = Vec::new();
     while at_ms < terms.lasts_ms {
         let kinds = possible(terms, &episodes, inside.len());
         let mut first = episode(&mut dice, at_ms, &kinds, &inside);
@@ -40,6 +42,7 @@ pub fn generate(seed: u64, terms: &Terms) -> Schedule {
             Fault::Node(Kind::Leave, leaves) => inside.retain(|node| *node != leaves),
             _ => {}
         }
+        firsts.push(episodes.len());
         episodes.push(first);
         let mut end_ms = at_ms + first.lasts_ms;
         if dice.between(1, 3) == 1
@@ -49,6 +52,10 @@ pub fn generate(seed: u64, terms: &Terms) -> Schedule {
             end_ms = end_ms.max(second.at_ms + second.lasts_ms);
         }
         at_ms = end_ms + dice.between(500, 2_500);
+    }
+    if terms.kinds.contains(&Kind::MoreShards) && seed.is_multiple_of(2) && !firsts.is_empty() {
+        let (next, fault) = (dice.pick(&firsts), Fault::MoreShards(dice.pick(&[2, 4, 8])));
+        episodes.insert(next, Episode { at_ms: episodes[next].at_ms, lasts_ms: 0, fault });
     }
     Schedule { nodes, episodes }
 }
@@ -62,6 +69,7 @@ fn possible(terms: &Terms, before: &[Episode], nodes: usize) -> Vec<Kind> {
         Kind::Join => 2 * usize::from(terms.nodes.contains(&(nodes + 1))),
         Kind::Leave => 2 * usize::from(terms.nodes.contains(&(nodes - 1))),
         Kind::CutLink => 2,
+        Kind::MoreShards => 0,
         _ => 1,
     };
     terms.kinds.iter().flat_map(|kind| std::iter::repeat_n(*kind, times(*kind))).collect()
@@ -137,6 +145,17 @@ mod tests {
     }
 
     #[test]
+    fn more_shards_change_nothing_else_of_a_schedule() {
+        let mut without = terms();
+        without.kinds.retain(|kind| *kind != Kind::MoreShards);
+        for seed in 0..50 {
+            let mut schedule = generate(seed, &terms());
+            schedule.episodes.retain(|episode| episode.fault.kind() != Kind::MoreShards);
+            assert_eq!(schedule, generate(seed, &without));
+        }
+    }
+
+    #[test]
     fn there_are_always_three_to_five_nodes_and_only_these_are_struck() {
         let mut sizes = std::collections::BTreeSet::new();
         for seed in 0..500 {
@@ -165,7 +184,9 @@ mod tests {
             assert!(destructive.len() <= 1, "seed {seed}");
             for one in destructive {
                 let overlaps = |other: &&Episode| {
-                    one.at_ms <= other.at_ms + other.lasts_ms && other.at_ms <= one.at_ms + one.lasts_ms
+                    other.fault.kind() != Kind::MoreShards
+                        && one.at_ms <= other.at_ms + other.lasts_ms
+                        && other.at_ms <= one.at_ms + one.lasts_ms
                 };
                 assert_eq!(episodes.iter().filter(overlaps).count(), 1, "seed {seed}");
             }

@@ -81,6 +81,7 @@ async fn strike(episode: Episode, cluster: &mut TestCluster) {
             nodes.for_each(|node| cluster.node_mut(node).cut_power());
         }
         Fault::All(_) => cluster.kill_all(),
+        Fault::MoreShards(more) => cluster.ask_for_more_shards(more).await,
         Fault::CutOneWay { from, to } => network(cluster).cut_one_way(End::Host(from), End::Host(to)),
         Fault::CutLink { one, other } => network(cluster).cut(End::Host(one), End::Host(other)),
         Fault::Node(kind, node) => strike_node(kind, node, episode.lasts_ms, cluster).await,
@@ -126,12 +127,14 @@ async fn strike_node(kind: Kind, node: usize, lasts_ms: u64, cluster: &mut TestC
             member.put_outside();
         }
         Kind::Kill | Kind::KillAll | Kind::PowerCutAll | Kind::CutOneWay | Kind::CutLink => member.kill(),
+        Kind::MoreShards => unreachable!("shards are asked of the cluster, not of a node"),
     }
 }
 
 async fn repair(fault: Fault, cluster: &mut TestCluster) {
     match fault {
         Fault::All(_) => cluster.start_all(),
+        Fault::MoreShards(_) => {}
         Fault::CutOneWay { .. } | Fault::CutLink { .. } | Fault::Node(Kind::Isolate | Kind::Flap, _) => {
             network(cluster).heal();
         }

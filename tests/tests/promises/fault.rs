@@ -1,5 +1,5 @@
-//! Promise: through kills, cuts, freezes, failing disks, lost power and nodes that join and leave no acked message or
-//! file is lost or doubled, everybody reads one order, `ok` means all, and ended means ended. Schedules of faults come
+//! Promise: through kills, cuts, freezes, failing disks, lost power, splits and nodes that join and leave no acked
+//! message or file is lost or doubled, everybody reads one order, `ok` means all, and ended means ended. Schedules come
 //! from seeds, run against three to five real nodes while people chat, and what these were told is checked.
 //!
 //! `CONTRIBUTING.md` has the variables that choose the schedules. That broken promises would be noticed is shown in
@@ -19,7 +19,7 @@ use madang_tests::checker::{self, Coverage, Verdict};
 use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::disk::Disk;
 use madang_tests::network::Network;
-use madang_tests::record::{ChatRecord, ReadBack, RecordClock};
+use madang_tests::record::{ChatRecord, ClientResume, ReadBack, RecordClock};
 use madang_tests::schedule::{Kind, Schedule, Terms, generate, run_by};
 use madang_tests::syscall::Failing;
 use madang_tests::workload::{Chat, Workload};
@@ -82,7 +82,8 @@ fn ground(name: &str, schedule: &Schedule) -> Ground {
 async fn judge(name: &str, schedule: &Schedule) -> (Verdict, Vec<String>) {
     let mut cluster = TestCluster::form(schedule.nodes, ground(name, schedule)).await;
     (0..schedule.spares()).for_each(|_| cluster.add_node().put_outside());
-    if schedule.episodes.iter().any(|episode| episode.fault.kind().changes_nodes()) {
+    let moves = |kind: Kind| kind.changes_nodes() || kind == Kind::MoreShards;
+    if schedule.episodes.iter().any(|episode| moves(episode.fault.kind())) {
         // The schedule's time stands still while it waits for replicas to move.
         cluster.node(0).operate(&["tune", "moves_at_once=8"]);
     }
@@ -100,7 +101,11 @@ async fn judge(name: &str, schedule: &Schedule) -> (Verdict, Vec<String>) {
         wrong.push(format!("nodes whose rows differ from the others': {differ}"));
     }
     let logs = settled.read_back(&nodes).await;
+    settled.record.first_shards = Some(cluster.first_shards());
     let verdict = checker::check(&settled.record, &logs);
+    if verdict.coverage.answered(ClientResume::Reset) > 0 {
+        wrong.push("a resume was answered with `reset`, although the cluster has lost nothing".to_owned());
+    }
     if !verdict.is_clean() {
         wrong.push(verdict.to_string());
     }
@@ -222,7 +227,7 @@ async fn no_schedule_of_faults_costs_anybody_a_message() {
             lasts_ms: seconds as u64 * 1_000,
             kinds: possible_kinds(&mut missing).await,
         };
-        // Four nodes, so that each lacks some replicas: two kills and a cut link.
+        // Four nodes, so that each lacks some replicas: two kills, a cut link and splits.
         let first: u64 = setting("MADANG_FAULT_SEED").unwrap_or(18);
         for seed in first..first + setting("MADANG_FAULT_SCHEDULES").unwrap_or(1) {
             summary.run(&format!("seed{seed}"), &generate(seed, &terms), Some(seconds)).await;
