@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_cluster::Cluster;
 use tokio::time::{Instant, sleep};
 
 use crate::machine::Machine;
@@ -53,5 +54,9 @@ async fn untruths(machine: &Machine, neighbours: &Neighbours) -> Vec<String> {
     let filled =
         EMPTY.iter().map(|name| (name, metrics.get(*name))).filter(|(_, value)| *value != Some(&0.0));
     found.extend(filled.map(|(name, value)| format!("madang_{name} is {value:?}")));
+    let leftovers = machine.node().and_then(|node| node.cluster().map(Cluster::has_leftovers));
+    if !matches!(leftovers, Some(Ok(false))) {
+        found.push(format!("whether splits have left rows over: {leftovers:?}"));
+    }
     found
 }

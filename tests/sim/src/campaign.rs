@@ -11,6 +11,7 @@ use indicatif::ProgressBar;
 use parking_lot::Mutex;
 
 use crate::outcome::{OUTCOME_FILE, Outcome, TIMELINE_FILE};
+use crate::plan::{MACHINES_MAX, NODES_MAX};
 use crate::world::SeedRun;
 
 /// A seed takes seconds. After this a task is taken to run without ever waiting, so that simulated time stands still.
@@ -35,6 +36,9 @@ pub(crate) struct Campaign {
     /// Run no more seeds than this
     #[arg(long)]
     count: Option<u64>,
+    /// So many nodes, and splits until each can lead a shard [default: the seed decides]
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=i64::from(NODES_MAX)))]
+    nodes: Option<u8>,
     /// Seeds that run at once [default: one for each processor]
     #[arg(long)]
     jobs: Option<usize>,
@@ -61,10 +65,11 @@ impl Campaign {
                 && number < count
             {
                 let (seed, seed_began) = (first.wrapping_add(number), Instant::now());
-                let (outcome, timeline) = run_seed(SeedRun { seed, processor, ..SeedRun::default() });
+                let run = SeedRun { seed, nodes: self.nodes, processor, ..SeedRun::default() };
+                let (outcome, timeline) = run_seed(run);
                 let mut totals = totals.lock();
                 if !outcome.problems.is_empty() || self.seed.is_some() {
-                    progress.suspend(|| println!("{}", hand_over(seed, &outcome, &timeline)));
+                    progress.suspend(|| println!("{}", hand_over(run, &outcome, &timeline)));
                 }
                 totals.add(seed, &outcome, seed_began.elapsed());
                 progress.set_message(totals.line(first));
@@ -114,11 +119,13 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     let mut command = Command::new(env::current_exe().expect("this program"));
     command.current_dir(&folder).args(["child", &run.seed.to_string()]);
     command.args(run.ack_before_commit.then_some("--ack-before-commit"));
+    command.args(run.nodes.map(|nodes| format!("--nodes={nodes}")));
     command.args(run.processor.map(|processor| format!("--processor={processor}")));
     // Each node would read the certificate authorities of the system several times, and calls nobody.
     command.env("SSL_CERT_FILE", "/dev/null").env_remove("SSL_CERT_DIR");
     let (mut child, began) = (command.spawn().expect("a process"), Instant::now());
-    while child.try_wait().expect("a process").is_none() && began.elapsed() < HANGS_AFTER {
+    let hangs_after = HANGS_AFTER * u32::from(run.nodes.map_or(1, |nodes| nodes.div_ceil(MACHINES_MAX)));
+    while child.try_wait().expect("a process").is_none() && began.elapsed() < hangs_after {
         thread::sleep(LOOK_EVERY);
     }
     let status = child.kill().and_then(|()| child.wait()).expect("a process");
@@ -131,12 +138,17 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
 }
 
 /// Keeps the timeline of a seed. Answers what is wrong, how to run it again, and where to read.
-pub(crate) fn hand_over(seed: u64, outcome: &Outcome, timeline: &str) -> String {
+pub(crate) fn hand_over(run: SeedRun, outcome: &Outcome, timeline: &str) -> String {
+    let (seed, more) =
+        (run.seed, run.nodes.map(|nodes| format!(" ARGS=--nodes={nodes}")).unwrap_or_default());
     let folder = env::var_os("MADANG_FAILURES")
         .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).into(), PathBuf::from);
     let path = folder.join(format!("sim-{seed}.txt"));
     fs::create_dir_all(&folder).and_then(|()| fs::write(&path, timeline)).expect("the timeline can be kept");
     let verdict = if outcome.problems.is_empty() { "passed" } else { "FAILED" };
     let problems: String = outcome.problems.iter().map(|problem| format!("  {problem}\n")).collect();
-    format!("seed {seed} {verdict}\n{problems}  replay: make sim SEED={seed}\n  timeline: {}", path.display())
+    format!(
+        "seed {seed} {verdict}\n{problems}  replay: make sim SEED={seed}{more}\n  timeline: {}",
+        path.display()
+    )
 }

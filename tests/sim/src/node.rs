@@ -10,6 +10,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::options::ActorOptions;
 use madang_cluster::{Cluster, ClusterOptions, Leader};
+use madang_model::id::ShardId;
 use madang_model::row::PushAddress;
 use madang_node::config::{Layers, LiveConfig};
 use madang_node::serve::{DiskWatch, Overrides, RunningNode};
@@ -17,7 +18,7 @@ use madang_node::telemetry::Metrics;
 use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
 use madang_storage::{DataDisk, LogOptions, LogWriter, StateOptions};
 use madang_tests::workload::Workload;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use tokio::task::spawn_local;
 
 use crate::machine::Machine;
@@ -94,7 +95,7 @@ pub(crate) async fn run(
     };
     note(format_args!("serves, with the id {}", node.identity().1));
     handle.started.get_or_init(|| (node.cluster().clone(), node.metrics().clone()));
-    note_leaders(node.cluster());
+    spawn_local(note_leaders(node.cluster().clone()));
     let is_removed = tokio::select! {
         () = handle.terminate.notified() => false,
         _ = node.removed() => true,
@@ -117,17 +118,22 @@ pub(crate) async fn run(
     }
 }
 
-fn note_leaders(cluster: &Cluster) {
-    for shard in cluster.slots().all() {
-        let mut leader = cluster.leader(shard).expect("a shard");
-        spawn_local(async move {
-            while leader.wait_for(|leader| *leader == Leader::Here).await.is_ok() {
-                note(format_args!("leads shard {shard}"));
-                if leader.wait_for(|leader| *leader != Leader::Here).await.is_ok() {
-                    note(format_args!("no longer leads shard {shard}"));
-                }
-            }
-        });
+async fn note_leaders(cluster: Cluster) {
+    let (mut slots, mut noted) = (cluster.known_shards().watch(), 0);
+    while let Ok(now) = slots.wait_for(move |slots| slots.shards() > noted).await.map(|slots| *slots) {
+        for shard in now.all().skip(noted.into()) {
+            spawn_local(note_leader(shard, cluster.leader(shard).expect("a shard")));
+        }
+        noted = now.shards();
+    }
+}
+
+async fn note_leader(shard: ShardId, mut leader: watch::Receiver<Leader>) {
+    while leader.wait_for(|leader| *leader == Leader::Here).await.is_ok() {
+        note(format_args!("leads shard {shard}"));
+        if leader.wait_for(|leader| *leader != Leader::Here).await.is_ok() {
+            note(format_args!("no longer leads shard {shard}"));
+        }
     }
 }
 

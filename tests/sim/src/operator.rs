@@ -7,9 +7,10 @@ use madang_cluster::{ClusterError, NodeView, Operator, Overview};
 use madang_link::{ClusterSecret, LinkClientOptions};
 use madang_rules::meta::{NodeState, Tunable};
 use madang_tests::schedule::Dice;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::machine::Machine;
+use crate::plan::MACHINES_MAX;
 use crate::timeline::{complain, count_fault, count_path, note};
 use crate::world::World;
 
@@ -21,6 +22,7 @@ const AGAIN_AFTER: Duration = Duration::from_millis(250);
 const OVERVIEW_WITHIN: Duration = Duration::from_secs(3);
 /// From so many voters on, a group survives the loss of one.
 const SPARING_VOTERS: usize = 3;
+const MOVES_AT_ONCE_MAX: u64 = 64;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OperatorStep {
@@ -54,17 +56,27 @@ impl OperatorStep {
 pub(crate) struct SimOperator {
     world: &'static World,
     dice: Dice,
+    wanted: WantedShards,
+}
+
+/// The number of shards that was asked for last.
+#[derive(Clone, Copy)]
+struct WantedShards {
+    shards: u16,
+    /// The first request that had no answer. It may still arrive, behind one for more shards.
+    unanswered: Option<u16>,
 }
 
 impl SimOperator {
     pub(crate) fn new(world: &'static World) -> Self {
-        Self { world, dice: Dice::new(rand::random()) }
+        let wanted = WantedShards { shards: world.plan.first_shards(), unanswered: None };
+        Self { world, dice: Dice::new(rand::random()), wanted }
     }
 
     /// Tunes before the chat begins. Some seeds have retention, which may remove nothing so young whatever clocks show.
     pub(crate) async fn prepare(&mut self) {
         let changes = [
-            ("moves_at_once", self.dice.pick(&[1, 8, 8])),
+            ("moves_at_once", self.moves_at_once(&[1, 8, 8])),
             ("substitute_after_ms", self.dice.pick(&[0, 1_000, 3_000])),
             ("retention.days", self.dice.pick(&[0, 1])),
             ("retention.every_ms", 1_000),
@@ -74,8 +86,35 @@ impl SimOperator {
         }
     }
 
-    /// Takes the steps of the plan.
-    pub(crate) async fn take_steps(&mut self) {
+    /// Takes the steps of the plan, while a second operator asks for its splits.
+    pub(crate) async fn work(&mut self) {
+        let second = Self { dice: Dice::new(self.world.plan.seed), ..*self };
+        let ((), wanted) = tokio::join!(self.take_steps(), second.ask_for_splits());
+        self.wanted = wanted;
+    }
+
+    async fn ask_for_splits(mut self) -> WantedShards {
+        let began = Instant::now();
+        let deadline = began + Duration::from_millis(self.world.plan.lasts_ms) + PATIENCE;
+        for (at_ms, more) in &self.world.plan.splits {
+            sleep_until(began + Duration::from_millis(*at_ms)).await;
+            self.wanted.shards += more;
+            let shards = self.wanted.shards;
+            count_fault("MoreShards", format_args!("{shards} in all"));
+            while let Err(error) = self.contact().want_shards(shards).await {
+                if Instant::now() > deadline {
+                    complain(format!("the cluster does not take {shards} shards: {error}"));
+                    break;
+                }
+                self.wanted.unanswered.get_or_insert(shards);
+                answered(Err(error));
+                sleep(AGAIN_AFTER).await;
+            }
+        }
+        self.wanted
+    }
+
+    async fn take_steps(&mut self) {
         let over = Instant::now() + Duration::from_millis(self.world.plan.lasts_ms);
         for (pause_ms, step) in &self.world.plan.steps {
             sleep(Duration::from_millis(*pause_ms)).await;
@@ -92,7 +131,8 @@ impl SimOperator {
         }
     }
 
-    /// Waits until the cluster is whole, has each machine that runs as a node, and drains none. Answers whether it is.
+    /// Waits until the cluster is whole, has each machine that runs as a node and all shards, and drains no node. Answers
+    /// whether it is.
     pub(crate) async fn wait_until_whole(&mut self) -> bool {
         let deadline = Instant::now() + PATIENCE;
         loop {
@@ -122,8 +162,22 @@ impl SimOperator {
             if !overview.nodes.iter().any(|node| Some(node.node) == id) {
                 found.push(format!("{machine} runs, and is no node of the cluster"));
             }
+            found.extend(self.missing_shards(machine).await);
         }
         found
+    }
+
+    async fn missing_shards(&mut self, machine: &Machine) -> Option<String> {
+        let (node, WantedShards { shards, unanswered }) = (machine.node()?, self.wanted);
+        let (meta, known) = (node.cluster()?.meta().borrow().clone(), node.cluster()?.slots().shards());
+        if meta.wanted_shards() < shards && unanswered.is_some_and(|fewer| fewer < shards) {
+            answered(self.contact().want_shards(shards).await);
+        }
+        let is_done = meta.shards == shards && known == shards && !meta.is_growing();
+        let growth = meta.growth;
+        (!is_done).then(|| {
+            format!("{machine} knows {known} of {shards} shards, its META {}: {growth:?}", meta.shards)
+        })
     }
 
     async fn take(&mut self, step: OperatorStep, overview: &Overview) {
@@ -163,7 +217,7 @@ impl SimOperator {
             }
             OperatorStep::Tune => {
                 let changes = [
-                    ("moves_at_once", self.dice.pick(&[1, 2, 64])),
+                    ("moves_at_once", self.moves_at_once(&[1, 2, 64])),
                     ("promote_lag_entries_max", self.dice.pick(&[4, 1_000])),
                     ("substitute_after_ms", self.dice.pick(&[0, 500, 2_000])),
                     ("heat.sends_per_s", self.dice.pick(&[1, 1_000])),
@@ -202,6 +256,12 @@ impl SimOperator {
         let overview = timeout(OVERVIEW_WITHIN, self.contact().overview()).await.map_err(late)??;
         let joins = || ClusterError::Unavailable { why: "the node that was asked is joining".to_owned() };
         Some(overview).filter(|overview| !overview.nodes.is_empty()).ok_or_else(joins)
+    }
+
+    /// A cluster that is larger than seeds choose has more to move.
+    fn moves_at_once(&mut self, choices: &[u64]) -> u64 {
+        let times = u64::from(self.world.plan.nodes.div_ceil(MACHINES_MAX));
+        (self.dice.pick(choices) * times).min(MOVES_AT_ONCE_MAX)
     }
 
     /// Any machine that should run a node.

@@ -12,7 +12,11 @@ use madang_tests::workload::Chat;
 use crate::faults::FaultKind;
 use crate::operator::OperatorStep;
 
-const MACHINES_MAX: u64 = 7;
+/// The most machines that a seed chooses.
+pub(crate) const MACHINES_MAX: u8 = 7;
+/// The most nodes of a cluster.
+pub(crate) const NODES_MAX: u8 = 64;
+const SHARDS: &str = "raft.shards";
 
 pub(crate) struct Plan {
     pub(crate) seed: u64,
@@ -33,6 +37,8 @@ pub(crate) struct Plan {
     pub(crate) episodes: Vec<FaultEpisode>,
     /// What the operator does, one after the other, each after a pause in milliseconds.
     pub(crate) steps: Vec<(u64, OperatorStep)>,
+    /// When a second operator asks for more shards, in milliseconds, and for how many more. In the order of time.
+    pub(crate) splits: Vec<(u64, u16)>,
     pub(crate) fault_switch: FaultSwitch,
 }
 
@@ -62,10 +68,10 @@ impl Plan {
         let lasts_ms = dice.between(4_000, 12_000);
         let steps = steps(dice, lasts_ms);
         let joins = steps.iter().filter(|(_, step)| *step == OperatorStep::Join).count() as u64;
-        Self {
+        let plan = Self {
             seed,
             nodes: nodes as u8,
-            spares: joins.min(MACHINES_MAX - nodes) as u8,
+            spares: joins.min(u64::from(MACHINES_MAX) - nodes) as u8,
             step_ms: dice.pick(&[3, 5, 10, 10]),
             latency_ms_max: dice.pick(&[1, 10, 40]),
             disk_ms_max: dice.pick(&[1, 8, 8, 40]),
@@ -89,8 +95,22 @@ impl Plan {
             lasts_ms,
             episodes: episodes(dice, lasts_ms),
             steps,
+            splits: Vec::new(),
             fault_switch: FaultSwitch::None,
-        }
+        };
+        Self { splits: splits(dice, &plan), ..plan }
+    }
+
+    /// The same with so many nodes, and with splits until each can lead a shard.
+    pub(crate) fn with_nodes(self, nodes: u8) -> Self {
+        let at_ms = self.splits.first().map_or(0, |(at_ms, _)| *at_ms);
+        let splits = vec![(at_ms, u16::from(nodes).saturating_sub(self.first_shards()).max(1))];
+        Self { nodes, spares: self.spares.min(NODES_MAX - nodes), splits, ..self }
+    }
+
+    /// The number of shards with which the cluster begins.
+    pub(crate) fn first_shards(&self) -> u16 {
+        self.settings.iter().find(|(key, _)| *key == SHARDS).expect("a number of shards").1 as u16
     }
 
     /// Begins the names of its users.
@@ -101,7 +121,7 @@ impl Plan {
 
 fn settings(dice: &mut Dice) -> Vec<(&'static str, u64)> {
     let choices: [(&str, &[u64]); 8] = [
-        ("raft.shards", &[1, 2, 2, 3, 3, 4, 8]),
+        (SHARDS, &[1, 2, 2, 3, 3, 4, 8]),
         ("raft.replication", &[1, 2, 3, 3, 3, 3, 3, 3, 5]),
         ("raft.checkpoint_ms", &[1_000, 3_000, 60_000]),
         ("raft.batch_commands_max", &[1, 512, 512]),
@@ -130,6 +150,23 @@ fn episodes(dice: &mut Dice, within_ms: u64) -> Vec<FaultEpisode> {
 fn steps(dice: &mut Dice, within_ms: u64) -> Vec<(u64, OperatorStep)> {
     let count = dice.pick(&[0, 1, 1, 2, 3]);
     (0..count).map(|_| (dice.between(0, within_ms / count), dice.pick(&OperatorStep::WEIGHTED))).collect()
+}
+
+/// A split takes a moment, so most are asked for just before a fault.
+fn splits(dice: &mut Dice, plan: &Plan) -> Vec<(u64, u16)> {
+    let count = dice.pick(&[0, 0, 0, 1, 1, 2]);
+    let mut splits: Vec<(u64, u16)> = (0..count)
+        .map(|_| {
+            let at_ms = if plan.episodes.is_empty() || dice.between(0, 2) == 0 {
+                dice.between(0, plan.lasts_ms)
+            } else {
+                dice.pick(&plan.episodes).at_ms.saturating_sub(dice.between(0, 600))
+            };
+            (at_ms, dice.pick(&[1, 1, 2, 3, 5]))
+        })
+        .collect();
+    splits.sort_unstable();
+    splits
 }
 
 impl fmt::Display for Plan {

@@ -41,7 +41,7 @@ pub(crate) async fn run(world: &'static World) {
     note(format_args!("== people chat"));
     let struck = join_all(plan.episodes.iter().map(|episode| faults::run(world, *episode)));
     let mended = async {
-        tokio::join!(struck, operator.take_steps(), sleep(Duration::from_millis(plan.lasts_ms)));
+        tokio::join!(struck, operator.work(), sleep(Duration::from_millis(plan.lasts_ms)));
         note(format_args!("== the faults are over"));
         operator.wait_until_whole().await
     };
@@ -57,30 +57,35 @@ pub(crate) async fn run(world: &'static World) {
     let place = |machine: &Machine| (NodeIndex(usize::from(machine.number) - 1), machine.url());
     let nodes: Vec<_> = world.in_service().into_iter().map(place).collect();
     let (logs, ()) = tokio::join!(settled.read_back(&nodes), calm::check(world, &neighbours));
+    settled.record.first_shards = Some(plan.first_shards());
     let verdict = checker::check(&settled.record, &logs);
     timeline::add_record(&settled.record, verdict.acked);
     if !verdict.is_clean() {
         complain(verdict.to_string());
     }
-    for (path, answer) in [
-        ("resume ok", ClientResume::Ok),
-        ("resume limited", ClientResume::Limited),
-        ("resume reset", ClientResume::Reset),
-    ] {
-        let resumes = verdict.coverage.resumes.iter().filter(|((_, resume), _)| *resume == answer);
-        count_path(path, resumes.map(|(_, count)| *count as u64).sum());
+    for (path, answer) in [("resume ok", ClientResume::Ok), ("resume limited", ClientResume::Limited)] {
+        count_path(path, verdict.coverage.answered(answer) as u64);
+    }
+    if verdict.coverage.answered(ClientResume::Reset) > 0 {
+        complain("a resume was answered with `reset`, although the cluster has lost nothing".to_owned());
     }
     world.machines.iter().filter_map(Machine::node).for_each(|node| node.count_paths());
 }
 
-/// Notes each state of a node when the first one knows of it.
+/// Notes each state of a node, and each split that has ended, when the first one knows of it.
 async fn note_states(world: &'static World) {
-    let mut known = BTreeSet::new();
+    let (mut known, mut shards) = (BTreeSet::new(), world.plan.first_shards());
     count_path("stand-in", 0);
+    count_path("shard split", 0);
     loop {
         sleep(LOOK_EVERY).await;
         for node in world.machines.iter().filter_map(Machine::node) {
             let Some(meta) = node.cluster().map(|cluster| cluster.meta().borrow().clone()) else { continue };
+            while shards + u16::from(meta.split().is_some()) < meta.shards {
+                note(format_args!("META: shard {shards} is split off"));
+                count_path("shard split", 1);
+                shards += 1;
+            }
             for (id, row) in
                 meta.nodes.iter().filter(|(id, row)| known.insert((**id, row.state, row.since_ms)))
             {

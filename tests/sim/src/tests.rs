@@ -45,11 +45,12 @@ fn all() -> Vec<Trial> {
 }
 
 fn passes(seed: u64) -> Result<(), Failed> {
-    let (outcome, timeline) = run_seed(SeedRun { seed, ..SeedRun::default() });
+    let run = SeedRun { seed, ..SeedRun::default() };
+    let (outcome, timeline) = run_seed(run);
     if outcome.problems.is_empty() && outcome.acks > 0 {
         Ok(())
     } else {
-        Err(hand_over(seed, &outcome, &timeline).into())
+        Err(hand_over(run, &outcome, &timeline).into())
     }
 }
 
@@ -64,7 +65,7 @@ fn replays() -> Result<(), Failed> {
 
 fn finds_early_ack() -> Result<(), Failed> {
     let is_found = |seed| {
-        let (outcome, _) = run_seed(SeedRun { seed, ack_before_commit: true, processor: None });
+        let (outcome, _) = run_seed(SeedRun { seed, ack_before_commit: true, ..SeedRun::default() });
         // A message that was acknowledged is missing, or before that a session.
         outcome.problems.iter().any(|problem| problem.contains("Lost") || problem.contains("unauthenticated"))
     };

@@ -27,6 +27,9 @@ type NetworkChange = Box<dyn FnOnce(&mut Sim<'static>) + Send>;
 #[derive(Clone, Copy, Default, clap::Args)]
 pub(crate) struct SeedRun {
     pub(crate) seed: u64,
+    /// So many nodes, whatever the seed says
+    #[arg(long)]
+    pub(crate) nodes: Option<u8>,
     /// Nodes acknowledge before the commit, to show that this is found
     #[arg(long)]
     pub(crate) ack_before_commit: bool,
@@ -116,6 +119,9 @@ pub(crate) fn run(run: SeedRun) -> ! {
     libc_hooks::stay_on_one_processor(run.processor);
     madang_cluster::name_program("the simulator");
     let mut plan = Plan::of(run.seed);
+    if let Some(nodes) = run.nodes {
+        plan = plan.with_nodes(nodes);
+    }
     if run.ack_before_commit {
         plan.fault_switch = FaultSwitch::AckBeforeCommit;
     }
