@@ -109,10 +109,15 @@ impl FrozenHost {
 
     /// Runs an operator's command against its node. Panics if that fails.
     pub fn operate(&self, arguments: &[&str]) {
+        assert_eq!(self.try_operate(arguments), Ok(()), "{arguments:?}");
+    }
+
+    /// The same; the error is what the program said.
+    pub fn try_operate(&self, arguments: &[&str]) -> Result<(), String> {
         let mut program = std::process::Command::new(&self.program);
         program.args(arguments).args(["--node", &self.address.peer.to_string()]).envs(self.variables());
         let ran = program.output().expect("the operator's program");
-        assert!(ran.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&ran.stderr));
+        if ran.status.success() { Ok(()) } else { Err(String::from_utf8_lossy(&ran.stderr).into_owned()) }
     }
 
     fn variables(&self) -> impl Iterator<Item = (&str, &str)> {

@@ -81,6 +81,9 @@ pub(crate) async fn morning(visit: &mut Visit, host: &FrozenHost, home: &Path, r
     if visit.format >= 8 {
         import_workspace(visit, host, home).await;
     }
+    if visit.format >= 9 {
+        plaza(visit).await;
+    }
 }
 
 /// Nothing is ever sent to `receiver`.
@@ -145,6 +148,9 @@ pub(crate) async fn evening(visit: &mut Visit, host: &FrozenHost, receiver: &str
     }
     if visit.format >= 8 {
         readmission(visit, host).await;
+    }
+    if visit.format >= 9 {
+        plaza_at_night(visit).await;
     }
 }
 
@@ -358,4 +364,61 @@ async fn readmission(visit: &mut Visit, host: &FrozenHost) {
     visit.done("rin", "GET /v1/me", Value::Null).await;
     host.operate(&["user", "delete", "rin", "--yes"]);
     host.operate(&["user", "readmit", "rin"]);
+}
+
+/// A room that everybody is in, with a picture, polls, followed threads and saved messages; and a chat with oneself.
+async fn plaza(visit: &mut Visit) {
+    let room = visit.done("minji", "POST /v1/rooms", json!({ "kind": "open", "title": "광장" })).await;
+    visit.keep("plaza", &room["room"]);
+    let room = visit.upload("minji", "PUT /v1/rooms/{plaza}/picture", "image/png", PICTURE).await;
+    visit.keep("banner", &room["picture_path"]);
+    let room = visit.done("haru", "POST /v1/rooms", json!({ "kind": "direct", "with": "haru" })).await;
+    visit.keep("notes", &room["room"]);
+    visit.send("haru", "notes", json!({ "cid": "note", "text": "우유 사기" })).await;
+    for who in ["jun", "haru"] {
+        visit.done(who, "POST /v1/rooms/{plaza}/join", json!({})).await;
+    }
+    for (name, is_secret) in [("poll", false), ("ballot", true)] {
+        let poll = json!({ "type": "poll", "answers": ["국수", "밥"], "multiple": is_secret, "secret": is_secret, "for_ms": DAY_MS });
+        let seq =
+            visit.send("minji", "plaza", json!({ "cid": name, "text": "뭐 먹지?", "content": poll })).await;
+        visit.keep(name, &seq);
+        let reply =
+            visit.send("jun", "plaza", json!({ "cid": name, "text": "아무거나", "thread": seq })).await;
+        visit.send("haru", "plaza", json!({ "cid": name, "text": "나도", "thread": seq })).await;
+        visit.done("minji", "POST /v1/rooms/{plaza}/read", json!({ "seq": reply, "thread": seq })).await;
+    }
+    steps(
+        visit,
+        [
+            ("jun", "POST /v1/rooms/{plaza}/messages/{poll}/votes", json!({ "answers": [0] })),
+            ("haru", "POST /v1/rooms/{plaza}/messages/{poll}/votes", json!({ "answers": [0] })),
+            ("jun", "POST /v1/rooms/{plaza}/messages/{ballot}/votes", json!({ "answers": [0, 1] })),
+            ("jun", "POST /v1/me/saved/{plaza}/{poll}", json!({})),
+            ("jun", "POST /v1/me/saved/{plaza}/{ballot}", json!({})),
+            ("minji", "POST /v1/default-rooms/{plaza}", json!({ "on": true })),
+        ],
+    )
+    .await;
+}
+
+async fn plaza_at_night(visit: &mut Visit) {
+    let mention = json!({ "cid": "oops", "text": "@haru 아니다", "mentions": { "users": ["haru"] } });
+    let mention = visit.send("minji", "plaza", mention).await;
+    visit.keep("oops", &mention);
+    let poll: u64 = visit.fill("{poll}").parse().unwrap();
+    steps(
+        visit,
+        [
+            ("haru", "POST /v1/rooms/{plaza}/messages/{poll}/votes", json!({ "answers": [1] })),
+            ("minji", "POST /v1/rooms/{plaza}/messages/{poll}/end-poll", json!({})),
+            ("jun", "DELETE /v1/me/saved/{plaza}/{poll}", Value::Null),
+            ("haru", "POST /v1/me/saved/{plaza}/{poll}", json!({})),
+            ("jun", "POST /v1/rooms/{plaza}/read", json!({ "seq": mention })),
+            ("jun", "POST /v1/rooms/{plaza}/unread", json!({ "seq": poll })),
+            ("minji", "DELETE /v1/rooms/{plaza}/messages/{oops}", Value::Null),
+            ("haru", "PATCH /v1/me/notifications", json!({ "paused_for_ms": DAY_MS })),
+        ],
+    )
+    .await;
 }

@@ -10,7 +10,7 @@ use crate::visit::Visit;
 const PEOPLE: &str = "minji jun haru sol";
 
 /// From which format on, who asks, and for which paths.
-const READS: [(u64, &str, &str); 11] = [
+const READS: [(u64, &str, &str); 14] = [
     (1, PEOPLE, "/v1/me /v1/me/sessions /v1/me/unread /v1/me/mentions /v1/me/contacts /v1/me/blocks /v1/me/privacy
                  /v1/me/invitations /v1/rooms /v1/open-rooms /v1/open-rooms?search=über /v1/rooms/{yard}"),
     (1, "minji haru", "/v1/rooms/{yard}/messages?limit=100 /v1/rooms/{yard}/pins /v1/rooms/{yard}/receipts"),
@@ -34,6 +34,11 @@ const READS: [(u64, &str, &str); 11] = [
     (4, "ci yuna nari", "/v1/me /v1/rooms"),
     (4, "anybody", "{portrait} /v1/sign-up?invitation={invitation}"),
     (8, "minji", "/v1/rooms/{workspace}/messages /v1/rooms/{workspace}/members /v1/users/rin"),
+    (9, "minji jun haru", "/v1/me/threads /v1/me/saved /v1/rooms/{plaza} /v1/rooms/{plaza}/messages
+                           /v1/rooms/{plaza}/messages/{poll}/votes /v1/rooms/{plaza}/messages/{ballot}/votes
+                           /v1/rooms/{notes}/messages"),
+    (9, "minji", "/v1/default-rooms /v1/people /v1/rooms/{plaza}/members"),
+    (9, "anybody", "{banner}"),
 ];
 
 pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {

@@ -120,6 +120,16 @@ fn uncount_deleted(said: &mut Testimony) {
     }
 }
 
+fn finish_upgrade(host: &FrozenHost, said: &mut Testimony) {
+    host.operate(&["upgrade", "--finish"]);
+    if said.format < 5 {
+        raise_thresholds(said);
+    }
+    if (4..9).contains(&said.format) {
+        uncount_deleted(said);
+    }
+}
+
 async fn opens_and_goes_on(format: u64) {
     let Some(Thawed { home, mut said, host }) = thaw(format) else { return };
     let node = host.start(&home.path().join(STOPPED)).await;
@@ -135,13 +145,7 @@ async fn opens_and_goes_on(format: u64) {
     let before = formats["newest"].as_u64().unwrap() - 1;
     assert!(archive(before).exists(), "format {before} is not frozen: see tests/frozen/README.md");
 
-    host.operate(&["upgrade", "--finish"]);
-    if format < 5 {
-        raise_thresholds(&mut said);
-    }
-    if (4..9).contains(&format) {
-        uncount_deleted(&mut said);
-    }
+    finish_upgrade(&host, &mut said);
     assert!(node.stop().await.success());
     let node = host.start(&data).await;
     assert_none("after the upgrade", &shown_otherwise(&node.url, &said).await);
@@ -186,6 +190,39 @@ async fn a_folder_of_format_7_shows_what_it_showed_and_goes_on() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_folder_of_format_8_shows_what_it_showed_and_goes_on() {
     opens_and_goes_on(8).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_9_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(9).await;
+}
+
+async fn is_split_and_goes_on(format: u64) {
+    let Some(Thawed { home, mut said, host }) = thaw(format) else { return };
+    let data = home.path().join(KILLED);
+    let node = host.start(&data).await;
+    let refused = host.try_operate(&["shards", "11"]).unwrap_err();
+    assert!(refused.contains("refused: ") && refused.contains("see `madang upgrade`"), "{refused}");
+    finish_upgrade(&host, &mut said);
+    assert!(node.stop().await.success());
+
+    let node = host.start(&data).await;
+    host.operate(&["shards", "11", "--timeout", "2m"]);
+    assert_none("after the splits", &shown_otherwise(&node.url, &said).await);
+    node.kill();
+    let node = host.start(&data).await;
+    assert_none("after the splits and a kill", &shown_otherwise(&node.url, &said).await);
+    goes_on(&node.url, &said).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_1_is_split_and_shows_what_it_showed() {
+    is_split_and_goes_on(1).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_9_is_split_and_shows_what_it_showed() {
+    is_split_and_goes_on(9).await;
 }
 
 /// The control. It also shows that the tests above replay a log.
