@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::{
-    Cluster, ClusterError, EventPage, Freshness, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
+    Cluster, ClusterError, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnds, LogPage, OnAnswer,
     PeerService, ServiceId, ShardReader,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
@@ -127,6 +127,13 @@ pub trait ClusterPort: Proposer + PeerNodes {
 
     /// This node does not need the feed of a shard any more. Repeats do nothing.
     fn forgo_feed(&self, shard: ShardId);
+
+    /// The feeds have every event of this room or user that is applied after this call, or a skip. Without a replica here
+    /// they may lack all others. Calls are counted.
+    fn want_topic(&self, topic: FeedTopic);
+
+    /// Undoes one call of [`Self::want_topic`].
+    fn forgo_topic(&self, topic: FeedTopic);
 
     /// Reads a shard: shows at least everything that any node acknowledged before this call.
     fn reader(&self, shard: ShardId) -> ReadFuture<'_, Arc<dyn ShardLog>>;
@@ -315,6 +322,14 @@ impl ClusterPort for Cluster {
 
     fn forgo_feed(&self, shard: ShardId) {
         Self::want_feed(self, shard, false);
+    }
+
+    fn want_topic(&self, topic: FeedTopic) {
+        Self::want_topic(self, topic);
+    }
+
+    fn forgo_topic(&self, topic: FeedTopic) {
+        Self::forgo_topic(self, topic);
     }
 
     fn reader(&self, shard: ShardId) -> ReadFuture<'_, Arc<dyn ShardLog>> {

@@ -9,8 +9,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::{
-    ClusterError, EventPage, Freshness, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService,
-    ServiceId,
+    ClusterError, EventPage, FeedTopic, Freshness, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer,
+    PeerService, ServiceId,
 };
 use madang_model::id::{Cid, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
@@ -381,6 +381,10 @@ impl ClusterPort for FakeCluster {
     fn feed_complete_at(&self, _: ShardId) -> Result<watch::Receiver<Option<Instant>>, ClusterError> {
         Ok(self.complete_at.subscribe())
     }
+
+    fn want_topic(&self, _: FeedTopic) {}
+
+    fn forgo_topic(&self, _: FeedTopic) {}
 
     fn want_feed(&self, shard: ShardId) {
         self.wanted.lock().insert(shard);

@@ -33,6 +33,7 @@ use crate::node_parts::NodeParts;
 use crate::operators::overview::{missing_seeds, overview};
 use crate::options::ClusterOptions;
 use crate::peers::clocks::ClockReport;
+use crate::peers::feed_request::FeedTopic;
 use crate::peers::group_statuses;
 use crate::peers::message::{ClientLoad, FormatView};
 use crate::peers::overview::Overview;
@@ -271,11 +272,27 @@ impl Cluster {
     }
 
     /// Says whether this node needs a shard's feed. Without a voter of the shard on this node, the feed is
-    /// silent until it is needed. With one, this changes nothing.
+    /// silent until it is needed, and then has the [wanted topics](Self::want_topic). With one, this changes nothing.
     pub fn want_feed(&self, shard: ShardId, wanted: bool) {
         if let Ok(handle) = self.parts.router.groups.shard(shard) {
             handle.feed_wanted.send_if_modified(|before| std::mem::replace(before, wanted) != wanted);
         }
+    }
+
+    /// A feed that is pulled from another node has every event of this topic that is applied after this call, or a skip.
+    /// It may lack those of other topics. Calls are counted, and hold across splits.
+    pub fn want_topic(&self, topic: FeedTopic) {
+        let router = &self.parts.router;
+        let shard = router.topics.lock().by(router.groups.slots()).add(topic);
+        if let Ok(handle) = router.groups.shard(shard) {
+            handle.topic_added.notify_one();
+        }
+    }
+
+    /// Undoes one call of [`Self::want_topic`].
+    pub fn forgo_topic(&self, topic: FeedTopic) {
+        let router = &self.parts.router;
+        router.topics.lock().by(router.groups.slots()).remove(topic);
     }
 
     /// Whether this node holds a replica of a shard.

@@ -55,6 +55,7 @@ pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, Ra
 pub use peer_requests::NOT_A_MEMBER;
 pub use peers::backup::{BackupCut, BackupPart};
 pub use peers::clocks::{ClockReport, ClocksBefore, ExpiryCount, RetentionPause};
+pub use peers::feed_request::FeedTopic;
 #[doc(hidden)]
 pub use peers::fuzz::peer_messages;
 pub use peers::health::{ClusterHealth, RelayedLink};

@@ -18,6 +18,7 @@ use crate::membership::leader_news;
 use crate::node_parts::NodeParts;
 use crate::operators::requests;
 use crate::options::PeerOptions;
+use crate::peers::feed_request::FeedWait;
 use crate::peers::message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerFailure, PeerRequest, PeerTold, decode,
     decode_with_shards, encode, encode_with_shards, number,
@@ -29,7 +30,6 @@ use crate::peers::{disks, group_statuses, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
 use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::read_barrier::current_here;
-use crate::remote_reads::remote_feed::FeedWait;
 use crate::replication::known_leader::Leader;
 use crate::router::settle_here;
 
@@ -244,11 +244,15 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
             shard_usage::of_this_node(&parts.router.groups).await.map(PeerAnswer::ShardUsage)
         }
         PeerRequest::Feed { group, watch } => {
-            parts.feeds.answer(&parts.router, from, (group, watch), FeedWait::News).await
+            parts.feeds.answer_whole(&parts.router, (from, group), watch, FeedWait::News).await
         }
         PeerRequest::CurrentFeed { group, watch } => {
-            parts.feeds.answer(&parts.router, from, (group, watch), FeedWait::Current).await
+            parts.feeds.answer_whole(&parts.router, (from, group), watch, FeedWait::Current).await
         }
+        PeerRequest::FeedByTopic { group, watch, wait, topics } => {
+            parts.feeds.answer(&parts.router, (from, group), watch, wait, topics).await
+        }
+        PeerRequest::EndFeedWait { group } => Ok(parts.feeds.end_wait((from, group))),
     }
 }
 

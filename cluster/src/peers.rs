@@ -4,6 +4,7 @@ pub(crate) mod backup;
 pub(crate) mod client_load;
 pub(crate) mod clocks;
 pub(crate) mod disks;
+pub(crate) mod feed_request;
 pub(crate) mod fuzz;
 pub(crate) mod group_statuses;
 pub(crate) mod health;
@@ -18,6 +19,7 @@ pub(crate) mod settings_exchange;
 #[cfg(test)]
 mod settings_tests;
 pub(crate) mod shard_usage;
+pub(crate) mod wanted_topics;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -17,6 +17,7 @@ use crate::clock::ClusterClock;
 use crate::error::ClusterError;
 use crate::peers::Peers;
 use crate::peers::message::{PeerAnswer, PeerRequest};
+use crate::peers::wanted_topics::WantedTopics;
 use crate::replication::batcher::{CommandAnswer, OnAnswer};
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::groups::Groups;
@@ -37,6 +38,7 @@ pub(crate) struct ClusterRouter {
     pub(crate) peers: Arc<Peers>,
     pub(crate) meta: KnownMeta,
     pub(crate) clock: ClusterClock,
+    pub(crate) topics: parking_lot::Mutex<WantedTopics>,
     pub(crate) stop: CancellationToken,
 }
 

@@ -13,7 +13,8 @@ use madang_actors::cluster_port::{
 use madang_actors::presence::Observers;
 use madang_actors::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
-    ClusterError, EventPage, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService, ServiceId,
+    ClusterError, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService,
+    ServiceId,
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, MemberState, PresenceRow, RoomKind, Until, UserRoomRow};
@@ -195,6 +196,10 @@ impl ClusterPort for BenchCluster {
     fn feed_complete_at(&self, _: ShardId) -> Result<watch::Receiver<Option<Instant>>, ClusterError> {
         Ok(watch::channel(Some(Instant::now() + std::time::Duration::from_secs(86_400))).1)
     }
+
+    fn want_topic(&self, _: FeedTopic) {}
+
+    fn forgo_topic(&self, _: FeedTopic) {}
 
     fn want_feed(&self, _: ShardId) {}
 

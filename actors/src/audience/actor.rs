@@ -242,6 +242,7 @@ impl AudienceState {
                     self.user_events.blocked(user, other);
                 }
                 ShardEvent::Skipped => skipped = true,
+                ShardEvent::LeftOut { pos } => self.progress.heard(*pos),
                 ShardEvent::Presence { user, row } => self.user_events.shows(user, row),
                 ShardEvent::Outbox | ShardEvent::Sweep => {}
             }

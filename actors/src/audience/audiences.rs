@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_cluster::GrowingTable;
+use madang_cluster::{FeedTopic, GrowingTable};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::slots::SlotMap;
 use parking_lot::{Mutex, MutexGuard};
@@ -127,7 +127,12 @@ impl Audiences {
                     self.listen(hub, &rooms);
                     continue;
                 };
-                let is_unknown = |room: &RoomId| table.add_listener(hub, *room, heads.get(room).copied());
+                let is_unknown = |room: &RoomId| {
+                    if !table.is_heard(room) {
+                        self.0.cluster.want_topic(FeedTopic::Room(*room));
+                    }
+                    table.add_listener(hub, *room, heads.get(room).copied())
+                };
                 let unknown = rooms.into_iter().filter(is_unknown).collect();
                 // Requested while the lock is held: nothing that saw an empty table can release the feed
                 // afterwards.
@@ -160,8 +165,11 @@ impl Audiences {
 
     /// A hub stops listening to `room`. Returns at once.
     pub fn unlisten(&self, hub: HubId, room: RoomId) {
-        if let Some(mut table) = self.table_of(&room) {
+        if let Some(mut table) = self.table_of(&room).filter(|table| table.is_heard(&room)) {
             table.remove_listener(hub, room);
+            if !table.is_heard(&room) {
+                self.0.cluster.forgo_topic(FeedTopic::Room(room));
+            }
         }
     }
 
@@ -263,10 +271,15 @@ impl Interest for Audiences {
     }
 
     fn user_came(&self, user: &UserId) {
+        self.0.cluster.want_topic(FeedTopic::User(user.clone()));
         let shard = self.slots().of_user(user);
         // With the lock, for the same reason as in `listen`.
         let _table = self.of_shard(shard).map(|seats| seats.table.lock());
         self.0.cluster.want_feed(shard);
+    }
+
+    fn user_left(&self, user: &UserId) {
+        self.0.cluster.forgo_topic(FeedTopic::User(user.clone()));
     }
 
     fn leases(&self) -> Option<&SessionLeases> {

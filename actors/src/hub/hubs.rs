@@ -112,9 +112,14 @@ impl Hubs {
         self.0.interest.as_ref().map_or_else(|| Positions::start(0), |interest| interest.looked_up_at())
     }
 
-    /// A session of this user opens: this node needs the feed of the user's shard from now on.
+    /// A session of this user opens: this node needs the user's events from now on.
     pub fn user_came(&self, user: &UserId) {
         self.0.interest.iter().for_each(|interest| interest.user_came(user));
+    }
+
+    /// It has closed: exactly one call for each [`user_came`](Self::user_came).
+    pub fn user_left(&self, user: &UserId) {
+        self.0.interest.iter().for_each(|interest| interest.user_left(user));
     }
 
     /// A lease that had expired is renewed.

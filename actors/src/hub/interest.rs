@@ -21,6 +21,8 @@ pub trait Interest: Send + Sync {
     fn lost(&self, hub: HubId, room: RoomId);
     /// A session of this user opens.
     fn user_came(&self, _user: &UserId) {}
+    /// It has closed.
+    fn user_left(&self, _user: &UserId) {}
     /// The leases without which sessions get no pushes; `None`: sessions never end.
     fn leases(&self) -> Option<&SessionLeases> {
         None

@@ -74,6 +74,12 @@ pub enum ShardEvent {
     #[serde(rename = "6")]
     /// Changes that this feed does not carry: listeners have to read the state.
     Skipped,
+    #[serde(rename = "170")]
+    /// Events that nobody on this node needs were left out of a feed that it pulls. From format 10 on.
+    LeftOut {
+        /// The newest position among them; 0: none has one.
+        pos: u64,
+    },
     #[serde(rename = "40")]
     /// There are rows to sweep.
     Sweep,

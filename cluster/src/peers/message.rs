@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
+use super::feed_request::{FeedWait, TopicChange};
 use super::overview::Overview;
 use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
@@ -65,6 +66,12 @@ pub(crate) enum PeerRequest {
     /// The same, but answered without waiting for news, once the replica has all that was acknowledged. From format 7 on.
     #[serde(rename = "149")]
     CurrentFeed { group: u16, watch: u64 },
+    /// Either of them, but only for the events of some rooms and users. From format 10 on.
+    #[serde(rename = "186")]
+    FeedByTopic { group: u16, watch: u64, wait: FeedWait, topics: TopicChange },
+    /// To the same node: stop waiting for news, the sender has new topics. From format 10 on.
+    #[serde(rename = "187")]
+    EndFeedWait { group: u16 },
     /// To any node from version 2 of the protocol on: which of your settings must others know?
     #[serde(rename = "8")]
     Limits,
@@ -117,6 +124,11 @@ pub(crate) enum PeerAnswer {
     Failed(PeerFailure),
     #[serde(rename = "8")]
     Feed { watch: u64, events: Vec<ShardEvent> },
+    /// `has_all`: no further events were waiting.
+    #[serde(rename = "186")]
+    FeedByTopic { watch: u64, events: Vec<ShardEvent>, has_all: bool },
+    #[serde(rename = "187")]
+    FeedWaitEnded,
     #[serde(rename = "9")]
     Limits(PeerSettings),
     /// What the node's own clock shows, not the cluster's time.

@@ -3,11 +3,14 @@
 use std::fmt::Debug;
 
 use madang_model::disk_space::{DiskSpace, DiskState};
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::{DefaultRetention, Retention, Switch};
+use madang_rules::event::ShardEvent;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, EarlyTimes, ExpiryCount, RetentionPause};
+use super::feed_request::{FeedTopic, FeedWait, TopicChange};
 use super::health::{ClusterHealth, RelayedLink};
 use super::message::{
     ClusterView, GroupStatus, OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode,
@@ -31,6 +34,21 @@ fn a_status_names_damage_only_if_there_is_some() {
 #[test]
 fn a_request_for_a_current_feed_never_changes() {
     check(&PeerRequest::CurrentFeed { group: 1, watch: 2 }, "81a3313439920102");
+}
+
+#[test]
+fn what_is_said_about_feeds_by_topic_never_changes() {
+    let ask = |wait, topics| PeerRequest::FeedByTopic { group: 1, watch: 2, wait, topics };
+    let (room, user) = (FeedTopic::Room(RoomId([7; 16])), FeedTopic::User(UserId::parse("jun").unwrap()));
+    check(&ask(FeedWait::News, TopicChange::All), "81a3313836940102a131a131");
+    let only = format!("81a3313836940102a13281a1329181a131c410{}", "07".repeat(16));
+    check(&ask(FeedWait::Current, TopicChange::Only(vec![room])), &only);
+    let changed = TopicChange::Changed { added: vec![user], removed: vec![] };
+    check(&ask(FeedWait::Again, changed), "81a3313836940102a13381a133929181a132a36a756e90");
+    let events = vec![ShardEvent::LeftOut { pos: 5 }];
+    check(&PeerAnswer::FeedByTopic { watch: 2, events, has_all: true }, "81a331383693029181a33137309105c3");
+    check(&PeerRequest::EndFeedWait { group: 1 }, "81a33138379101");
+    check(&PeerAnswer::FeedWaitEnded, "a3313837");
 }
 
 #[test]

@@ -5,24 +5,33 @@
 //! The events are pulled, not pushed: a watcher that is slow or gone costs the other node one bounded queue
 //! and nothing else.
 //!
+//! Only the events of the [wanted topics](crate::Cluster::want_topic) are sent. Invariant: an event is left out only if its
+//! topic was not wanted at some moment after it was applied. So an answer that leaves something out is dropped if topics were
+//! added while it was on its way, and is asked for [again](FeedWait::Again). The second answer always counts: all its events
+//! were applied before it was asked for.
+//!
 //! A silent feed may be a quiet shard or a broken link. So each feed, pulled or not, is confirmed twice a second by a read
 //! barrier: see [`Cluster::feed_complete_at`](crate::Cluster::feed_complete_at).
 
 use std::collections::{BTreeSet, HashMap};
+use std::convert::Infallible;
+use std::future::pending;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_model::id::ShardId;
 use madang_rules::event::{FeedBatch, ShardEvent};
 use parking_lot::Mutex;
-use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
+use tokio::sync::{Notify, broadcast};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
+use super::feed_filter::{FeedFilter, has_space};
 use super::read_barrier::{ELECTED_WITHIN, round};
 use super::remote_read::who_to_ask;
 use crate::error::ClusterError;
+use crate::peers::feed_request::{FeedWait, TopicChange};
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::reads::reader::{Freshness, stale};
 use crate::replication::group_handle::GroupHandle;
@@ -37,48 +46,25 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(100);
 const CONFIRM_EVERY: Duration = Duration::from_millis(500);
 /// Nodes of older formats cannot confirm a feed that is pulled from them. Each of their answers counts instead.
 const CONFIRMED_SINCE_FORMAT: u32 = 7;
-/// An answer with this many events takes no more.
-const EVENTS_MAX: usize = 1_000;
-/// An answer with this many bytes takes no more. The events of one write to the state always fit.
-const BYTES_MAX: usize = 256 * 1024;
+/// Nodes of older formats send only whole feeds.
+const TOPICS_SINCE_FORMAT: u32 = 10;
 /// A watcher that has not asked for this long is forgotten.
 const WATCHER_GONE_AFTER: Duration = Duration::from_secs(10);
 
-/// What the answer to a request for events waits for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum FeedWait {
-    /// An event.
-    News,
-    /// A read barrier.
-    Current,
-}
-
-/// The watchers of this node's replicas: node and group → the events that the node has not received yet.
-#[derive(Default)]
-struct FeedWatchers(Mutex<HashMap<(u64, u16), FeedWatcher>>);
-
-/// The feeds that other nodes pull from this one.
+/// The feeds that other nodes pull from this one, by node and group.
 #[derive(Default)]
 pub(crate) struct RemoteFeeds {
-    watchers: FeedWatchers,
-}
-
-impl RemoteFeeds {
-    /// Answers a node that pulls a shard's feed from this one.
-    pub(crate) async fn answer(
-        &self,
-        router: &ClusterRouter,
-        from: u64,
-        watch: (u16, u64),
-        wait: FeedWait,
-    ) -> Result<PeerAnswer, ClusterError> {
-        self.watchers.answer(router, from, watch, wait).await
-    }
+    /// Those whose request is not being answered.
+    watchers: Mutex<HashMap<(u64, u16), FeedWatcher>>,
+    /// What ends each watcher's wait for news.
+    wait_ends: Mutex<HashMap<(u64, u16), Weak<Notify>>>,
 }
 
 struct FeedWatcher {
     id: u64,
     feed: broadcast::Receiver<FeedBatch>,
+    filter: FeedFilter,
+    wait_end: Arc<Notify>,
     asked: Instant,
     /// When this node last was sure to receive the shard's events itself.
     sure: Instant,
@@ -133,6 +119,14 @@ struct FeedPull {
     source: Option<u64>,
 }
 
+/// The answer of a source.
+struct PulledEvents {
+    watch: u64,
+    events: Vec<ShardEvent>,
+    /// Whether no further events were waiting.
+    has_all: bool,
+}
+
 impl FeedPull {
     /// Puts the next events into the feed.
     async fn next(
@@ -141,23 +135,35 @@ impl FeedPull {
         handle: &GroupHandle,
         shard: ShardId,
     ) -> Result<(), ClusterError> {
-        let (group, watch, began) = (handle.id().0, self.watch, Instant::now());
+        let (watch, began) = (self.watch, Instant::now());
         let is_due = handle.feed_complete_at.borrow().is_none_or(|at| began - at >= CONFIRM_EVERY);
-        let request = match is_due && router.meta.format_version() >= CONFIRMED_SINCE_FORMAT {
-            true => PeerRequest::CurrentFeed { group, watch },
-            false => PeerRequest::Feed { group, watch },
+        let wait = match is_due && router.meta.format_version() >= CONFIRMED_SINCE_FORMAT {
+            true => FeedWait::Current,
+            false => FeedWait::News,
         };
-        let (next, events) = self.ask(router, group, &request).await?;
-        // A new watch may have missed earlier events.
-        let events = if next == watch { events } else { vec![ShardEvent::Skipped] };
-        self.watch = next;
+        let source = self.source.filter(|_| wait == FeedWait::News);
+        let mut pulled = tokio::select! {
+            biased;
+            pulled = self.ask(router, handle, shard, wait) => pulled?,
+            never = end_wait_for_new_topics(router, handle, shard, source) => match never {},
+        };
+        if pulled.leaves_out() && has_new_topics(router, shard) {
+            let had_all = pulled.has_all;
+            pulled = self.ask(router, handle, shard, FeedWait::Again).await?;
+            pulled.has_all &= had_all;
+        }
+        let is_complete = pulled.watch != watch || is_due && pulled.has_all;
+        if pulled.watch != watch {
+            // A new watch may have missed earlier events.
+            (self.watch, pulled.events) = (pulled.watch, vec![ShardEvent::Skipped]);
+            router.topics.lock().by(router.groups.slots()).new_watch(shard);
+        }
         if handle.voter().is_some() {
             return Ok(());
         }
-        let is_complete = next != watch || is_due && has_space(&events);
-        if !events.is_empty() {
+        if !pulled.events.is_empty() {
             // An error only means that there are no receivers.
-            let _ = handle.feed_in().send(FeedBatch { shard, events: Arc::new(events) });
+            let _ = handle.feed_in().send(FeedBatch { shard, events: Arc::new(pulled.events) });
         }
         if is_complete {
             handle.feed_complete_at.send_replace(Some(began));
@@ -165,13 +171,24 @@ impl FeedPull {
         Ok(())
     }
 
-    /// Asks the current source, or any node that holds the shard.
+    /// Asks the current source, or any node that holds the shard. After an error the watch must be given up: the source may
+    /// lack a change of the topics.
     async fn ask(
         &mut self,
         router: &ClusterRouter,
-        group: u16,
-        request: &PeerRequest,
-    ) -> Result<(u64, Vec<ShardEvent>), ClusterError> {
+        handle: &GroupHandle,
+        shard: ShardId,
+        wait: FeedWait,
+    ) -> Result<PulledEvents, ClusterError> {
+        let (group, watch, counters) = (handle.id().0, self.watch, &router.groups.resources().counters);
+        let request = if watch != 0 && router.meta.format_version() >= TOPICS_SINCE_FORMAT {
+            let topics = router.topics.lock().by(router.groups.slots()).tell(shard);
+            PeerRequest::FeedByTopic { group, watch, wait, topics }
+        } else if wait == FeedWait::Current {
+            PeerRequest::CurrentFeed { group, watch }
+        } else {
+            PeerRequest::Feed { group, watch }
+        };
         let mut failure =
             ClusterError::Unavailable { why: "no node that holds the shard is linked".to_owned() };
         let asked = match self.source {
@@ -179,13 +196,13 @@ impl FeedPull {
             None => who_to_ask(router, group)?,
         };
         for node in asked {
-            router.groups.resources().counters.feed_asked();
-            match router.peers.ask(node, request.clone()).await {
-                Ok(PeerAnswer::Feed { watch, events }) => {
+            counters.feed_asked();
+            match router.peers.ask(node, request.clone()).await.and_then(PulledEvents::of) {
+                Ok(pulled) => {
                     self.source = Some(node);
-                    return Ok((watch, events));
+                    counters.feed_pulled(pulled.events.len() - usize::from(pulled.leaves_out()));
+                    return Ok(pulled);
                 }
-                Ok(other) => failure = other.misfit(),
                 Err(error) => failure = error,
             }
         }
@@ -193,18 +210,55 @@ impl FeedPull {
     }
 }
 
-impl FeedWatchers {
-    /// Answers a watcher with the events since its last request. If the id in the answer is not the
-    /// watcher's, a new watch begins. Errors: `Unavailable` if this node may not receive the shard's events
+impl PulledEvents {
+    fn of(answer: PeerAnswer) -> Result<Self, ClusterError> {
+        match answer {
+            PeerAnswer::Feed { watch, events } => Ok(Self { watch, has_all: has_space(&events), events }),
+            PeerAnswer::FeedByTopic { watch, events, has_all } => Ok(Self { watch, events, has_all }),
+            other => Err(other.misfit()),
+        }
+    }
+
+    fn leaves_out(&self) -> bool {
+        matches!(self.events.last(), Some(ShardEvent::LeftOut { .. }))
+    }
+}
+
+/// Whether topics are wanted whose events the source leaves out.
+fn has_new_topics(router: &ClusterRouter, shard: ShardId) -> bool {
+    router.topics.lock().by(router.groups.slots()).has_untold(shard)
+}
+
+/// Has a source that waits for news answer as soon as there are new topics, so that it can be told of them.
+async fn end_wait_for_new_topics(
+    router: &ClusterRouter,
+    handle: &GroupHandle,
+    shard: ShardId,
+    source: Option<u64>,
+) -> Infallible {
+    if let Some(source) = source.filter(|_| router.meta.format_version() >= TOPICS_SINCE_FORMAT) {
+        while !has_new_topics(router, shard) {
+            handle.topic_added.notified().await;
+        }
+        // If this is lost, the wait ends by itself.
+        let _ = router.peers.ask(source, PeerRequest::EndFeedWait { group: handle.id().0 }).await;
+    }
+    pending().await
+}
+
+impl RemoteFeeds {
+    /// Answers a watcher with the events of its topics since its last request. If the id in the answer is not the
+    /// watcher's, a new watch of the whole feed begins. Errors: `Unavailable` if this node may not receive the shard's events
     /// itself: the watcher would take its silence for the shard's.
-    async fn answer(
+    pub(crate) async fn answer(
         &self,
         router: &ClusterRouter,
-        from: u64,
-        (group, watch): (u16, u64),
+        (from, group): (u64, u16),
+        watch: u64,
         wait: FeedWait,
+        topics: TopicChange,
     ) -> Result<PeerAnswer, ClusterError> {
-        let known = self.0.lock().remove(&(from, group)).filter(|watcher| watcher.id == watch);
+        let known = self.watchers.lock().remove(&(from, group)).filter(|watcher| watcher.id == watch);
         let (handle, now) = (router.groups.get(group)?, Instant::now());
         let unavailable =
             || ClusterError::Unavailable { why: "this node does not hear the shard".to_owned() };
@@ -213,31 +267,95 @@ impl FeedWatchers {
             if !hears {
                 return Err(unavailable());
             }
-            let id = rand::random::<u64>().max(1);
-            self.keep(from, group, FeedWatcher { id, feed: handle.feed(), asked: now, sure: now });
-            return Ok(PeerAnswer::Feed { watch: id, events: Vec::new() });
+            let watch = self.begin_watch((from, group), handle);
+            return Ok(PeerAnswer::FeedByTopic { watch, events: Vec::new(), has_all: true });
         };
         if hears {
             watcher.sure = now;
         } else if now - watcher.sure > ELECTED_WITHIN {
             return Err(unavailable());
         }
-        let first = match wait {
-            FeedWait::News => news(&mut watcher.feed).await,
+        watcher.filter.begin_answer(topics, wait);
+        match wait {
+            FeedWait::News => watcher.wait_for_news().await,
             FeedWait::Current if round(router, group).await == Freshness::Stale => return Err(stale()),
-            FeedWait::Current => Vec::new(),
-        };
-        let events = with_waiting(first, &mut watcher.feed);
-        let answer = PeerAnswer::Feed { watch, events };
+            FeedWait::Current | FeedWait::Again => {}
+        }
+        if wait != FeedWait::Again {
+            watcher.take_waiting();
+        }
+        let (has_all, events) = (watcher.filter.has_space(), watcher.filter.end_answer());
         watcher.asked = Instant::now();
-        self.keep(from, group, watcher);
-        Ok(answer)
+        self.keep((from, group), watcher);
+        Ok(PeerAnswer::FeedByTopic { watch, events, has_all })
     }
 
-    fn keep(&self, from: u64, group: u16, watcher: FeedWatcher) {
-        let mut watchers = self.0.lock();
+    /// The same for a request without topics, in the form that all releases read.
+    pub(crate) async fn answer_whole(
+        &self,
+        router: &ClusterRouter,
+        watcher: (u64, u16),
+        watch: u64,
+        wait: FeedWait,
+    ) -> Result<PeerAnswer, ClusterError> {
+        let answer = self.answer(router, watcher, watch, wait, TopicChange::All).await?;
+        let PulledEvents { watch, events, .. } = PulledEvents::of(answer)?;
+        Ok(PeerAnswer::Feed { watch, events })
+    }
+
+    /// Ends a watcher's wait for news, or else its next one.
+    pub(crate) fn end_wait(&self, watcher: (u64, u16)) -> PeerAnswer {
+        if let Some(wait_end) = self.wait_ends.lock().get(&watcher).and_then(Weak::upgrade) {
+            wait_end.notify_one();
+        }
+        PeerAnswer::FeedWaitEnded
+    }
+
+    fn begin_watch(&self, key: (u64, u16), handle: &GroupHandle) -> u64 {
+        let (id, now, wait_end) = (rand::random::<u64>().max(1), Instant::now(), Arc::new(Notify::new()));
+        let mut wait_ends = self.wait_ends.lock();
+        wait_ends.retain(|_, wait_end| wait_end.strong_count() > 0);
+        wait_ends.insert(key, Arc::downgrade(&wait_end));
+        drop(wait_ends);
+        let (feed, filter) = (handle.feed(), FeedFilter::default());
+        self.keep(key, FeedWatcher { id, feed, filter, wait_end, asked: now, sure: now });
+        id
+    }
+
+    fn keep(&self, key: (u64, u16), watcher: FeedWatcher) {
+        let mut watchers = self.watchers.lock();
         watchers.retain(|_, watcher| watcher.asked.elapsed() < WATCHER_GONE_AFTER);
-        watchers.insert((from, group), watcher);
+        watchers.insert(key, watcher);
+    }
+}
+
+impl FeedWatcher {
+    /// Waits for an event of its topics, for a while.
+    async fn wait_for_news(&mut self) {
+        let until = Instant::now() + NEWS_WITHIN;
+        while self.filter.waits() {
+            let received = tokio::select! {
+                biased;
+                () = self.wait_end.notified() => return,
+                received = timeout_at(until, self.feed.recv()) => received,
+            };
+            match received {
+                Ok(Ok(batch)) => self.filter.push(batch.events),
+                Ok(Err(RecvError::Lagged(_))) => self.filter.push(Arc::new(vec![ShardEvent::Skipped])),
+                Ok(Err(RecvError::Closed)) | Err(_) => return,
+            }
+        }
+    }
+
+    /// Adds the events that are there, until the answer is full.
+    fn take_waiting(&mut self) {
+        while self.filter.has_space() {
+            match self.feed.try_recv() {
+                Ok(batch) => self.filter.push(batch.events),
+                Err(TryRecvError::Lagged(_)) => self.filter.push(Arc::new(vec![ShardEvent::Skipped])),
+                Err(TryRecvError::Empty | TryRecvError::Closed) => break,
+            }
+        }
     }
 }
 
@@ -260,41 +378,6 @@ fn is_with_leader(leader: Leader, voters: &BTreeSet<u64>, reached: &BTreeSet<u64
         Leader::Unknown => false,
     };
     leader_is_reached && 2 * voters.intersection(reached).count() > voters.len()
-}
-
-/// Waits for the next events, for a while.
-async fn news(feed: &mut broadcast::Receiver<FeedBatch>) -> Vec<ShardEvent> {
-    match timeout_at(Instant::now() + NEWS_WITHIN, feed.recv()).await {
-        Ok(Ok(batch)) => batch.events.to_vec(),
-        Ok(Err(RecvError::Lagged(_))) => vec![ShardEvent::Skipped],
-        Ok(Err(RecvError::Closed)) | Err(_) => Vec::new(),
-    }
-}
-
-/// Adds the events that are there, until the answer is full.
-fn with_waiting(mut events: Vec<ShardEvent>, feed: &mut broadcast::Receiver<FeedBatch>) -> Vec<ShardEvent> {
-    while has_space(&events) {
-        match feed.try_recv() {
-            Ok(batch) => events.extend(batch.events.iter().cloned()),
-            Err(TryRecvError::Lagged(_)) => events.push(ShardEvent::Skipped),
-            Err(TryRecvError::Empty | TryRecvError::Closed) => break,
-        }
-    }
-    events
-}
-
-/// Whether an answer would have taken more events: then it has all that there were.
-fn has_space(events: &[ShardEvent]) -> bool {
-    events.len() < EVENTS_MAX && events.iter().map(weight).sum::<usize>() < BYTES_MAX
-}
-
-/// The approximate size of an event in an answer, in bytes.
-fn weight(event: &ShardEvent) -> usize {
-    const BASE: usize = 128;
-    match event {
-        ShardEvent::Room(event) => BASE + event.approx_bytes(),
-        _ => BASE,
-    }
 }
 
 #[cfg(test)]

@@ -58,6 +58,8 @@ pub(crate) struct GroupHandle {
     pub(crate) feed_complete_at: watch::Sender<Option<Instant>>,
     /// Whether this node needs the feed also without a voter.
     pub(crate) feed_wanted: watch::Sender<bool>,
+    /// Notified when this node needs the events of one more room or user.
+    pub(crate) topic_added: Notify,
     /// The newest time as of which a read of this group was current. Also one that finds nothing new tells of that time.
     pub(crate) current_at: Mutex<Option<Instant>>,
     /// Since when this node knows the group.
@@ -77,6 +79,7 @@ impl GroupHandle {
             emptied: AtomicU64::new(0),
             feed_complete_at: watch::Sender::default(),
             feed_wanted: watch::Sender::new(false),
+            topic_added: Notify::new(),
             current_at: Mutex::default(),
             known_since: Instant::now(),
         }

@@ -23,6 +23,8 @@ pub struct ClusterMetrics {
     pub entries: u64,
     /// Requests to other nodes for the feed of a shard for which this node has no voter.
     pub feed_asks: u64,
+    /// Events in their answers.
+    pub feed_events: u64,
     /// The format that the cluster writes now.
     pub format_version: u32,
     /// Raft groups on this node now.
@@ -63,6 +65,7 @@ impl ClusterMetrics {
             failures: read(&counters.failures),
             entries: read(&counters.entries),
             feed_asks: read(&counters.feed_asks),
+            feed_events: read(&counters.feed_events),
             ..Self::default()
         };
         for group in groups {
@@ -85,6 +88,7 @@ pub(crate) struct CommandCounters {
     failures: AtomicU64,
     entries: AtomicU64,
     feed_asks: AtomicU64,
+    feed_events: AtomicU64,
 }
 
 impl CommandCounters {
@@ -101,6 +105,10 @@ impl CommandCounters {
 
     pub(crate) fn feed_asked(&self) {
         add(&self.feed_asks);
+    }
+
+    pub(crate) fn feed_pulled(&self, events: usize) {
+        self.feed_events.fetch_add(events as u64, Ordering::Relaxed);
     }
 
     pub(crate) fn proposed(&self) {

@@ -30,6 +30,7 @@ use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest, decode
 use crate::peers::raft_transport::LinkTransport;
 use crate::peers::service::Services;
 use crate::peers::settings::PeerLimits;
+use crate::peers::wanted_topics::WantedTopics;
 use crate::remote_reads::read_barrier::CurrentReads;
 use crate::remote_reads::remote_feed::RemoteFeeds;
 use crate::replication::group_handle::{GroupResources, Replica};
@@ -113,12 +114,14 @@ fn assemble(
         counters: Arc::default(),
     };
     let clock = ClusterClock::open(&resources, row.shards, place.beginning);
+    let topics = WantedTopics::new(resources.shards.now()).into();
     let router = Arc::new(ClusterRouter {
         identity,
         groups: Arc::new(Groups::new(resources)),
         peers: Arc::clone(&peers),
         meta: KnownMeta::new(row),
         clock,
+        topics,
         stop: CancellationToken::new(),
     });
     NodeParts {

@@ -1,14 +1,16 @@
 //! Feeds of shards that a node does not hold, or does not hold yet.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use madang_cluster::{ClusterOptions, Leader, RaftOptions};
+use madang_cluster::{ClusterOptions, FeedTopic, Leader, RaftOptions};
 use madang_model::id::{RoomId, ShardId};
 use madang_rules::command::{Op, RoomOp, StandsIn};
-use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
 use madang_rules::meta::Tunables;
 use madang_test_support::ask_until;
 use tokio::sync::broadcast::Receiver;
+use tokio::time::Instant;
 
 use crate::support::LIMIT;
 use crate::support::*;
@@ -67,12 +69,12 @@ async fn a_feed_that_nobody_listens_to_is_not_asked_for() {
     assert_eq!(asks(without_replica), 0, "not a byte of any feed");
     assert!(feed.try_recv().is_err());
 
+    without_replica.cluster.want_topic(FeedTopic::Room(ROOM));
     without_replica.cluster.want_feed(shard, true);
     let batch = feed.recv().await.unwrap();
     assert_eq!(*batch.events, [ShardEvent::Skipped], "what was missed is said to be missed");
     room_op(without_replica, send("heard")).await.unwrap();
-    let batch = feed.recv().await.unwrap();
-    assert!(batch.events.iter().any(|event| matches!(event, ShardEvent::Room(event) if event.room == ROOM)));
+    assert_eq!(next_said(&mut feed).await.0.room, ROOM);
 
     without_replica.cluster.want_feed(shard, false);
     tokio::time::sleep(SEVERAL_ASKS).await;
@@ -82,10 +84,69 @@ async fn a_feed_that_nobody_listens_to_is_not_asked_for() {
     assert_eq!(asks(without_replica), before);
 }
 
+fn room_in(node: &TestNode, shard: ShardId) -> RoomId {
+    let mut rooms = (1..=u8::MAX).map(|byte| RoomId([byte; 16]));
+    rooms.find(|room| node.cluster.slots().of_room(room) == shard).unwrap()
+}
+
+/// The next event of a room, and the newest position that was left out before it.
+async fn next_said(feed: &mut Receiver<FeedBatch>) -> (Arc<RoomEvent>, u64) {
+    let mut left_out = 0;
+    loop {
+        for event in tokio::time::timeout(LIMIT, feed.recv()).await.unwrap().unwrap().events.iter() {
+            match event {
+                ShardEvent::Room(event) => return (Arc::clone(event), left_out),
+                ShardEvent::LeftOut { pos } => left_out = left_out.max(*pos),
+                other => assert_ne!(*other, ShardEvent::Skipped),
+            }
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pulled_feed_has_a_room_from_the_moment_it_is_wanted_and_only_the_position_of_others() {
+    let nodes = pair_without_copies().await;
+    let shard = nodes[0].cluster.slots().of_room(&ROOM);
+    let holder = nodes.iter().find(|node| node.cluster.holds(shard)).unwrap();
+    let listener = &nodes.iter().find(|node| !node.cluster.holds(shard)).unwrap().cluster;
+    ask_until("feeds have topics", LIMIT, async || listener.format_version() >= 10).await;
+    room_op(holder, room()).await.unwrap();
+    let mut feed = listener.feed(shard).unwrap();
+    listener.want_feed(shard, true);
+    assert_eq!(*feed.recv().await.unwrap().events, [ShardEvent::Skipped]);
+    for round in 0..3 {
+        for number in 0..10 {
+            room_op(holder, send(&format!("unheard-{round}-{number}"))).await.unwrap();
+        }
+        let end = holder.cluster.reader(shard).await.unwrap().log_ends(vec![ROOM]).await.unwrap();
+        let passes = async {
+            loop {
+                match feed.recv().await.unwrap().events.as_slice() {
+                    [ShardEvent::LeftOut { pos }] if *pos >= end.pos => break,
+                    [ShardEvent::LeftOut { .. }] => {}
+                    other => panic!("nobody wants {other:?}"),
+                }
+            }
+        };
+        tokio::time::timeout(LIMIT, passes).await.expect("the position advances");
+
+        listener.want_topic(FeedTopic::Room(ROOM));
+        room_op(holder, send(&format!("heard-{round}"))).await.unwrap();
+        let (event, left_out) = next_said(&mut feed).await;
+        assert_eq!(event.seq, end.rooms[0].seq + 1);
+        assert!(left_out < event.row.pos, "no position covers what is still to come");
+
+        listener.forgo_topic(FeedTopic::Room(ROOM));
+        let (forgone, mut complete_at) = (Instant::now(), listener.feed_complete_at(shard).unwrap());
+        let is_told = complete_at.wait_for(|at| *at > Some(forgone));
+        assert!(tokio::time::timeout(LIMIT, is_told).await.unwrap().is_ok());
+        while feed.try_recv().is_ok() {}
+    }
+}
+
 /// Sends messages through `speaker` in a room of the shard until `feed` delivers one of them.
 async fn hears(feed: &mut Receiver<FeedBatch>, speaker: &TestNode, shard: ShardId) {
-    let mut rooms = (1..=u8::MAX).map(|byte| RoomId([byte; 16]));
-    let room_there = rooms.find(|room| speaker.cluster.slots().of_room(room) == shard).unwrap();
+    let room_there = room_in(speaker, shard);
     let say = async |op| {
         let op = Op::Room { room: room_there, user: user("minji"), op };
         // Refused if the room exists already; without an answer while the shard moves.
@@ -109,6 +170,7 @@ async fn a_listener_follows_a_shard_that_moves_to_another_node() {
     let mut feeds = Vec::new();
     for shard in shards {
         let listener = nodes.iter().find(|node| !node.cluster.votes(shard)).expect("one has a vote");
+        listener.cluster.want_topic(FeedTopic::Room(room_in(listener, shard)));
         listener.cluster.want_feed(shard, true);
         let mut feed = listener.cluster.feed(shard).unwrap();
         tokio::time::timeout(LIMIT, hears(&mut feed, &nodes[0], shard)).await.expect("before it moves");
@@ -150,6 +212,7 @@ async fn a_node_hears_a_shard_while_its_replica_is_still_being_copied() {
     ask_until("META takes it", LIMIT, async || operator(&first).tune(tunables.clone()).await.is_ok()).await;
 
     let second = TestNode::start_as(&[&first], options).await;
+    second.cluster.want_topic(FeedTopic::Room(room_in(&first, shard)));
     second.cluster.want_feed(shard, true);
     ask_until("a replica is on its way", LIMIT, async || second.cluster.holds(shard)).await;
     let mut feed = second.cluster.feed(shard).unwrap();

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use madang_cluster::Cluster;
+use madang_cluster::{Cluster, FeedTopic};
 use madang_rules::command::{Op, Reply};
 use madang_rules::event::ShardEvent;
 use madang_rules::meta::NodeState;
@@ -48,6 +48,7 @@ async fn say(cluster: &Cluster, cid: &str) {
 fn listener(node: &TestNode, stop: &Arc<AtomicBool>) -> JoinHandle<Vec<Vec<u64>>> {
     let (cluster, stop) = (node.cluster.clone(), Arc::clone(stop));
     let shard = cluster.slots().of_room(&ROOM);
+    cluster.want_topic(FeedTopic::Room(ROOM));
     cluster.want_feed(shard, true);
     let mut feed = cluster.feed(shard).unwrap();
     tokio::spawn(async move {

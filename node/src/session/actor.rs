@@ -298,6 +298,7 @@ impl SessionShared {
         if let Some(HubRegistration { key, caller, .. }) = self.place.borrow_mut().take() {
             self.parts.hubs.local().unregister(key);
             self.parts.presence.closed(&caller.user, caller.session);
+            self.parts.hubs.user_left(&caller.user);
             self.parts.operations.service().device_disconnected(&caller);
         }
     }

@@ -147,6 +147,9 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     counter("feed_asks", "Requests to other nodes for feeds of shards that are not held here", |cluster| {
         cluster.feed_asks
     }),
+    counter("feed_events", "Events received from the feeds of shards that are not held here", |cluster| {
+        cluster.feed_events
+    }),
     counter("raft_applied_entries", "Raft entries applied since the cluster was formed", |cluster| {
         cluster.applied_entries
     }),

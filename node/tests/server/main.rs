@@ -13,6 +13,7 @@ mod client;
 mod deletion;
 mod document;
 mod export;
+mod feeds_by_room;
 mod files;
 mod hook;
 mod hot_rooms;

@@ -1,0 +1,56 @@
+//! What a node asks of another one whose feed it pulls, from format 10 on.
+
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::slots::SlotMap;
+use serde::{Deserialize, Serialize};
+
+/// Above so many topics in one shard a node pulls its whole feed. It bounds a request to about 400 KB.
+pub(crate) const TOPICS_MAX: usize = 10_000;
+
+/// Whose events a node needs.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum FeedTopic {
+    /// A room's log, and the markers and receipts of its members.
+    #[serde(rename = "1")]
+    Room(RoomId),
+    /// What happens in a user's account.
+    #[serde(rename = "2")]
+    User(UserId),
+}
+
+impl FeedTopic {
+    /// The shard that has its rows.
+    pub(crate) fn shard(&self, slots: SlotMap) -> ShardId {
+        match self {
+            Self::Room(room) => slots.of_room(room),
+            Self::User(user) => slots.of_user(user),
+        }
+    }
+}
+
+/// The topics of a watch from this request on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum TopicChange {
+    /// The whole feed.
+    #[serde(rename = "1")]
+    All,
+    #[serde(rename = "2")]
+    Only(Vec<FeedTopic>),
+    /// The difference from the last request.
+    #[serde(rename = "3")]
+    Changed { added: Vec<FeedTopic>, removed: Vec<FeedTopic> },
+}
+
+/// What the answer to a request for events waits for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum FeedWait {
+    /// An event.
+    #[serde(rename = "1")]
+    News,
+    /// A read barrier.
+    #[serde(rename = "2")]
+    Current,
+    /// Nothing: the last answer is made again for the new topics, and has nothing that came after it.
+    #[serde(rename = "3")]
+    Again,
+}

@@ -1,0 +1,188 @@
+//! The rooms and users whose events this node needs, and what of that the sources of its feeds were not told yet. Pure.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+use madang_model::id::ShardId;
+use madang_rules::slots::SlotMap;
+
+use super::feed_request::{FeedTopic, TOPICS_MAX, TopicChange};
+
+/// The topics of all shards. Bounded by the listeners of this node.
+#[derive(Debug)]
+pub(crate) struct WantedTopics {
+    slots: SlotMap,
+    by_shard: BTreeMap<ShardId, ShardTopics>,
+}
+
+#[derive(Debug, Default)]
+struct ShardTopics {
+    /// How often each is wanted.
+    wanted: BTreeMap<FeedTopic, usize>,
+    source: SourceTopics,
+}
+
+/// What the source of a feed sends.
+#[derive(Debug, Default)]
+enum SourceTopics {
+    /// Everything, as at the beginning of a watch.
+    #[default]
+    Untold,
+    /// Everything, because too many topics were wanted.
+    TooMany,
+    /// The wanted topics, as they were before these changes.
+    Told { added: BTreeSet<FeedTopic>, removed: BTreeSet<FeedTopic> },
+}
+
+impl WantedTopics {
+    pub(crate) fn new(slots: SlotMap) -> Self {
+        Self { slots, by_shard: BTreeMap::new() }
+    }
+
+    /// Follows the splits up to this map. The parent's source keeps the topics that go to the child: it may have events of
+    /// them until the parent has logged the split.
+    pub(crate) fn by(&mut self, slots: SlotMap) -> &mut Self {
+        for child in (self.slots.shards()..slots.shards()).map(ShardId) {
+            let after = slots.with_shards(child.0 + 1);
+            if let Some(parent) = after.parent(child).and_then(|parent| self.by_shard.get_mut(&parent)) {
+                let all = std::mem::take(&mut parent.wanted).into_iter();
+                let (given, kept) = all.partition(|(topic, _)| topic.shard(after) == child);
+                parent.wanted = kept;
+                self.by_shard.insert(child, ShardTopics { wanted: given, source: SourceTopics::Untold });
+            }
+            self.slots = after;
+        }
+        self
+    }
+
+    /// Wants a topic once more. Returns its shard.
+    pub(crate) fn add(&mut self, topic: FeedTopic) -> ShardId {
+        let shard = topic.shard(self.slots);
+        let ShardTopics { wanted, source } = self.by_shard.entry(shard).or_default();
+        let count = wanted.entry(topic.clone()).or_default();
+        *count += 1;
+        if let (1, SourceTopics::Told { added, removed }) = (*count, source)
+            && !removed.remove(&topic)
+        {
+            added.insert(topic);
+        }
+        shard
+    }
+
+    /// Wants a topic once less.
+    pub(crate) fn remove(&mut self, topic: FeedTopic) {
+        let ShardTopics { wanted, source } = self.by_shard.entry(topic.shard(self.slots)).or_default();
+        let Entry::Occupied(mut count) = wanted.entry(topic) else { return };
+        *count.get_mut() -= 1;
+        if *count.get() == 0 {
+            let (topic, _) = count.remove_entry();
+            if let SourceTopics::Told { added, removed } = source
+                && !added.remove(&topic)
+            {
+                removed.insert(topic);
+            }
+        }
+    }
+
+    /// Whether topics are wanted whose events the shard's source leaves out.
+    pub(crate) fn has_untold(&self, shard: ShardId) -> bool {
+        let source = self.by_shard.get(&shard).map(|topics| &topics.source);
+        matches!(source, Some(SourceTopics::Told { added, .. }) if !added.is_empty())
+    }
+
+    /// What the next request tells the shard's source.
+    pub(crate) fn tell(&mut self, shard: ShardId) -> TopicChange {
+        let ShardTopics { wanted, source } = self.by_shard.entry(shard).or_default();
+        // Lower on the way back, or the whole list would be sent again and again near the limit.
+        let limit = if matches!(source, SourceTopics::TooMany) { TOPICS_MAX / 2 } else { TOPICS_MAX };
+        if wanted.len() > limit {
+            *source = SourceTopics::TooMany;
+            return TopicChange::All;
+        }
+        let told = SourceTopics::Told { added: BTreeSet::new(), removed: BTreeSet::new() };
+        match std::mem::replace(source, told) {
+            SourceTopics::Told { added, removed } if added.len() + removed.len() <= TOPICS_MAX => {
+                TopicChange::Changed { added: Vec::from_iter(added), removed: Vec::from_iter(removed) }
+            }
+            _ => TopicChange::Only(wanted.keys().cloned().collect()),
+        }
+    }
+
+    /// The shard's source has begun a new watch, and knows no topics.
+    pub(crate) fn new_watch(&mut self, shard: ShardId) {
+        self.by_shard.entry(shard).or_default().source = SourceTopics::Untold;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::id::RoomId;
+
+    use super::*;
+
+    const SHARD: ShardId = ShardId(0);
+
+    fn topic(number: usize) -> FeedTopic {
+        FeedTopic::Room(RoomId((number as u128).to_be_bytes()))
+    }
+
+    fn changed(added: &[usize], removed: &[usize]) -> TopicChange {
+        let topics = |numbers: &[usize]| numbers.iter().copied().map(topic).collect();
+        TopicChange::Changed { added: topics(added), removed: topics(removed) }
+    }
+
+    #[test]
+    fn a_source_is_told_all_topics_once_a_watch_and_then_the_differences() {
+        let mut wanted = WantedTopics::new(SlotMap::new(1));
+        for number in [1, 2, 2, 3] {
+            wanted.add(topic(number));
+        }
+        assert!(!wanted.has_untold(SHARD), "a new watch leaves nothing out");
+        assert_eq!(wanted.tell(SHARD), TopicChange::Only([1, 2, 3].map(topic).into()));
+        for number in [1, 2, 3] {
+            wanted.remove(topic(number));
+        }
+        wanted.add(topic(3));
+        assert!(!wanted.has_untold(SHARD));
+        for number in [4, 5] {
+            wanted.add(topic(number));
+        }
+        wanted.remove(topic(5));
+        assert!(wanted.has_untold(SHARD));
+        assert_eq!(wanted.tell(SHARD), changed(&[4], &[1]));
+        assert_eq!(wanted.tell(SHARD), changed(&[], &[]));
+        wanted.new_watch(SHARD);
+        assert_eq!(wanted.tell(SHARD), TopicChange::Only([2, 3, 4].map(topic).into()));
+    }
+
+    #[test]
+    fn above_the_limit_the_whole_feed_is_pulled_until_half_of_the_topics_are_gone() {
+        let mut wanted = WantedTopics::new(SlotMap::new(1));
+        wanted.tell(SHARD);
+        for number in 0..=TOPICS_MAX {
+            wanted.add(topic(number));
+        }
+        assert_eq!(wanted.tell(SHARD), TopicChange::All);
+        (0..TOPICS_MAX / 2).for_each(|number| wanted.remove(topic(number)));
+        assert_eq!(wanted.tell(SHARD), TopicChange::All);
+        wanted.remove(topic(TOPICS_MAX));
+        assert_eq!(wanted.tell(SHARD), TopicChange::Only((TOPICS_MAX / 2..TOPICS_MAX).map(topic).collect()));
+    }
+
+    #[test]
+    fn topics_follow_splits_and_the_source_of_the_parent_keeps_them() {
+        let (before, after) = (SlotMap::new(1), SlotMap::new(1).with_shards(4));
+        let mut wanted = WantedTopics::new(before);
+        for number in 0..100 {
+            wanted.add(topic(number));
+        }
+        wanted.tell(SHARD);
+        assert_eq!(wanted.by(after).by(before).tell(SHARD), changed(&[], &[]));
+        for shard in after.all().skip(1) {
+            let own: Vec<usize> = (0..100).filter(|number| topic(*number).shard(after) == shard).collect();
+            assert_eq!(wanted.tell(shard), TopicChange::Only(own.iter().copied().map(topic).collect()));
+            wanted.remove(topic(own[0]));
+            assert_eq!(wanted.tell(shard), changed(&[], &own[..1]));
+        }
+    }
+}

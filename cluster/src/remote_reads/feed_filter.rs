@@ -1,0 +1,289 @@
+//! Decides which events a node gets that pulls a feed from this one. Pure.
+//!
+//! The batches of an answer are kept until the next request, which may ask for them again with more topics.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use madang_model::id::{RoomId, UserId};
+use madang_rules::event::ShardEvent;
+
+use crate::peers::feed_request::{FeedTopic, FeedWait, TOPICS_MAX, TopicChange};
+
+/// An answer with this many events takes no more.
+const EVENTS_MAX: usize = 1_000;
+/// An answer with this many bytes takes no more. The events of one write to the state always fit.
+const BYTES_MAX: usize = 256 * 1024;
+/// An answer for this many batches takes no more, even if all their events are left out.
+const BATCHES_MAX: usize = 1_024;
+// A whole feed fills an answer by its events first, which is all that older releases can see.
+const _: () = assert!(EVENTS_MAX <= BATCHES_MAX);
+
+/// The topics of one watcher, and the answer that is being made for it.
+#[derive(Debug, Default)]
+pub(super) struct FeedFilter {
+    /// `None`: the whole feed.
+    topics: Option<BTreeSet<FeedTopic>>,
+    /// Those of the answer, then those that did not fit when it was made again.
+    batches: VecDeque<Arc<Vec<ShardEvent>>>,
+    /// How many of them are in the answer.
+    taken: usize,
+    events: Vec<ShardEvent>,
+    bytes: usize,
+    /// The newest position among the events that are left out, if there are any.
+    left_out: Option<u64>,
+}
+
+impl FeedFilter {
+    /// A request has come. Unless it asks for the last answer again, that has arrived.
+    pub(super) fn begin_answer(&mut self, change: TopicChange, wait: FeedWait) {
+        self.change_topics(change);
+        let mut batches = std::mem::take(&mut self.taken);
+        if wait != FeedWait::Again {
+            self.batches.drain(..batches);
+            batches = self.batches.len();
+        }
+        while self.taken < batches && self.has_space() {
+            self.take_next();
+        }
+    }
+
+    /// Whether the answer has nothing yet that is worth sending.
+    pub(super) fn waits(&self) -> bool {
+        self.events.is_empty() && self.has_space()
+    }
+
+    /// Whether the answer takes another batch.
+    pub(super) fn has_space(&self) -> bool {
+        self.events.len() < EVENTS_MAX && self.bytes < BYTES_MAX && self.taken < BATCHES_MAX
+    }
+
+    /// Takes the next batch of the feed. The answer must have space.
+    pub(super) fn push(&mut self, batch: Arc<Vec<ShardEvent>>) {
+        self.batches.push_back(batch);
+        self.take_next();
+    }
+
+    /// The events of the answer. If any were left out, the last one says so.
+    pub(super) fn end_answer(&mut self) -> Vec<ShardEvent> {
+        self.bytes = 0;
+        self.events.extend(self.left_out.take().map(|pos| ShardEvent::LeftOut { pos }));
+        std::mem::take(&mut self.events)
+    }
+
+    fn change_topics(&mut self, change: TopicChange) {
+        match (change, &mut self.topics) {
+            (TopicChange::All, _) | (TopicChange::Changed { .. }, None) => self.topics = None,
+            (TopicChange::Only(topics), _) => self.topics = Some(topics.into_iter().collect()),
+            (TopicChange::Changed { added, removed }, Some(topics)) => {
+                topics.extend(added);
+                for topic in &removed {
+                    topics.remove(topic);
+                }
+            }
+        }
+        // Those that splits have taken are never removed.
+        self.topics.take_if(|topics| topics.len() > 2 * TOPICS_MAX);
+    }
+
+    fn take_next(&mut self) {
+        for event in self.batches.get(self.taken).into_iter().flat_map(|batch| batch.iter()) {
+            if self.topics.as_ref().is_none_or(|topics| is_wanted(event, topics)) {
+                self.bytes += weight(event);
+                self.events.push(event.clone());
+            } else {
+                self.left_out = self.left_out.max(Some(pos_of(event)));
+            }
+        }
+        self.taken += 1;
+    }
+}
+
+/// Whether an answer of a whole feed would have taken more events: then it has all that there were.
+pub(super) fn has_space(events: &[ShardEvent]) -> bool {
+    events.len() < EVENTS_MAX && events.iter().map(weight).sum::<usize>() < BYTES_MAX
+}
+
+fn is_wanted(event: &ShardEvent, topics: &BTreeSet<FeedTopic>) -> bool {
+    let has_room = |room: &RoomId| topics.contains(&FeedTopic::Room(*room));
+    let has_user = |user: &UserId| topics.contains(&FeedTopic::User(user.clone()));
+    match event {
+        ShardEvent::Room(event) => has_room(&event.room),
+        // Markers are in the room's shard, which is not told of the users of other shards.
+        ShardEvent::Receipt { room, .. }
+        | ShardEvent::Read { room, .. }
+        | ShardEvent::Marked { room, .. } => has_room(room),
+        ShardEvent::UserRoom { user, .. }
+        | ShardEvent::SessionEnded { user, .. }
+        | ShardEvent::RoomPreferences { user, .. }
+        | ShardEvent::Inbox { user, .. }
+        | ShardEvent::Contact { user, .. }
+        | ShardEvent::Saved { user, .. }
+        | ShardEvent::Presence { user, .. } => has_user(user),
+        // A block ends the presence that the other user sees, who may be of any shard. Blocks are rare.
+        ShardEvent::Block { .. } | ShardEvent::Skipped | ShardEvent::LeftOut { .. } => true,
+        ShardEvent::Outbox | ShardEvent::Sweep => false,
+    }
+}
+
+/// An event's position in the feed; 0: it has none.
+fn pos_of(event: &ShardEvent) -> u64 {
+    match event {
+        ShardEvent::Room(event) => event.row.pos,
+        ShardEvent::UserRoom { pos, .. } => *pos,
+        _ => 0,
+    }
+}
+
+/// The approximate size of an event in an answer, in bytes.
+fn weight(event: &ShardEvent) -> usize {
+    const BASE: usize = 128;
+    match event {
+        ShardEvent::Room(event) => BASE + event.approx_bytes(),
+        _ => BASE,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::row::{EventBody, EventRow};
+    use madang_rules::event::RoomEvent;
+    use madang_rules::slots::SlotMap;
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::peers::wanted_topics::WantedTopics;
+
+    fn user(name: &str) -> UserId {
+        UserId::parse(name).unwrap()
+    }
+
+    fn topic(room: u8) -> FeedTopic {
+        FeedTopic::Room(RoomId([room; 16]))
+    }
+
+    fn said(room: u8, pos: u64) -> ShardEvent {
+        let (user, body) = (user("minji"), EventBody::Joined);
+        let row = EventRow { at_ms: 1, user, body, messages: 0, pos, messages_in_threads: 0 };
+        ShardEvent::Room(Arc::new(RoomEvent::new(RoomId([room; 16]), pos, row)))
+    }
+
+    fn changed(added: &[u8]) -> TopicChange {
+        TopicChange::Changed { added: added.iter().copied().map(topic).collect(), removed: Vec::new() }
+    }
+
+    fn filter_of(topics: Vec<FeedTopic>) -> FeedFilter {
+        let mut filter = FeedFilter::default();
+        filter.begin_answer(TopicChange::Only(topics), FeedWait::News);
+        filter
+    }
+
+    #[test]
+    fn only_events_of_the_topics_are_sent() {
+        let (heard, other) = (RoomId([1; 16]), RoomId([2; 16]));
+        let entered = |name| ShardEvent::UserRoom { user: user(name), room: heard, state: None, pos: 9 };
+        let marked = |room| ShardEvent::Marked { user: user("minji"), room, moved: None, counts: None };
+        for (event, left_out) in [
+            (said(1, 7), None),
+            (said(2, 7), Some(7)),
+            (entered("jun"), None),
+            (entered("minji"), Some(9)),
+            (marked(heard), None),
+            (marked(other), Some(0)),
+            (ShardEvent::Skipped, None),
+            (ShardEvent::Outbox, Some(0)),
+        ] {
+            let mut filter = filter_of(vec![topic(1), FeedTopic::User(user("jun"))]);
+            filter.push(Arc::new(vec![event.clone()]));
+            assert_eq!(filter.waits(), left_out.is_some(), "{event:?}");
+            assert_eq!(filter.end_answer(), [left_out.map_or(event, |pos| ShardEvent::LeftOut { pos })]);
+        }
+    }
+
+    #[test]
+    fn what_does_not_fit_into_an_answer_that_is_made_again_comes_in_the_next() {
+        let mut filter = filter_of(Vec::new());
+        let all: Vec<ShardEvent> = (1..=BATCHES_MAX as u64).map(|pos| said(1, pos)).collect();
+        for event in &all {
+            assert!(filter.waits());
+            filter.push(Arc::new(vec![event.clone()]));
+        }
+        assert!(!filter.waits() && !filter.has_space(), "no more batches are kept");
+        assert_eq!(filter.end_answer(), [ShardEvent::LeftOut { pos: BATCHES_MAX as u64 }]);
+        filter.begin_answer(changed(&[1]), FeedWait::Again);
+        assert!(!filter.has_space());
+        assert_eq!(filter.end_answer(), all[..EVENTS_MAX]);
+        filter.begin_answer(changed(&[]), FeedWait::News);
+        assert_eq!(filter.end_answer(), all[EVENTS_MAX..]);
+        filter.begin_answer(changed(&[]), FeedWait::News);
+        assert!(filter.waits() && filter.batches.is_empty());
+    }
+
+    #[test]
+    fn too_many_topics_are_the_whole_feed() {
+        let many = (0..=2 * TOPICS_MAX).map(|number| FeedTopic::Room(RoomId((number as u128).to_be_bytes())));
+        let mut filter = filter_of(many.collect());
+        filter.begin_answer(changed(&[1]), FeedWait::News);
+        filter.push(Arc::new(vec![said(2, 1)]));
+        assert_eq!(filter.end_answer(), [said(2, 1)]);
+    }
+
+    /// A node that pulls, its source, and the events that each room's listeners are owed.
+    struct TestPull {
+        wanted: WantedTopics,
+        waiting: Vec<ShardEvent>,
+        owed: [Option<Vec<ShardEvent>>; 4],
+        pos: u64,
+    }
+
+    impl TestPull {
+        /// Something is said in each of these rooms, or its listener comes or goes.
+        fn happen(&mut self, steps: &[(u8, bool)]) {
+            for &(room, is_said) in steps {
+                let owed = &mut self.owed[usize::from(room)];
+                if is_said {
+                    self.pos += 1;
+                    self.waiting.push(said(room, self.pos));
+                    owed.iter_mut().for_each(|owed| owed.push(said(room, self.pos)));
+                } else if owed.take().is_some() {
+                    self.wanted.remove(topic(room));
+                } else {
+                    *owed = Some(Vec::new());
+                    self.wanted.add(topic(room));
+                }
+            }
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn a_listener_gets_all_that_is_said_after_it_came_whenever_it_comes(
+            rounds in prop::collection::vec(
+                prop::array::uniform3(prop::collection::vec((0..4_u8, any::<bool>()), 0..5)),
+                1..12,
+            ),
+        ) {
+            let (slots, mut filter) = (SlotMap::new(1), FeedFilter::default());
+            let (shard, wanted) = (topic(0).shard(slots), WantedTopics::new(slots));
+            let mut pull = TestPull { wanted, waiting: Vec::new(), owed: Default::default(), pos: 0 };
+            let mut fed = Vec::new();
+            for [before_answer, before_arrival, before_second_arrival] in rounds {
+                filter.begin_answer(pull.wanted.tell(shard), FeedWait::News);
+                pull.happen(&before_answer);
+                pull.waiting.drain(..).for_each(|event| filter.push(Arc::new(vec![event])));
+                let (mut events, through) = (filter.end_answer(), pull.pos);
+                pull.happen(&before_arrival);
+                if pull.wanted.has_untold(shard) {
+                    filter.begin_answer(pull.wanted.tell(shard), FeedWait::Again);
+                    events = filter.end_answer();
+                    pull.happen(&before_second_arrival);
+                }
+                fed.extend(events.into_iter().filter(|event| matches!(event, ShardEvent::Room(_))));
+                prop_assert!(fed.is_sorted_by(|one, two| pos_of(one) < pos_of(two)));
+                for event in pull.owed.iter().flatten().flatten().filter(|event| pos_of(event) <= through) {
+                    prop_assert!(fed.contains(event), "{event:?}");
+                }
+            }
+        }
+    }
+}
