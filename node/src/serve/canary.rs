@@ -1,14 +1,18 @@
-//! The canary: regularly writes to every shard and waits for the write to appear in the shard's feed. `/readyz`
+//! The canary: regularly writes to the shards and waits for the write to appear in the shard's feed. `/readyz`
 //! reports the result, so "ready" means that the real path works now. For a shard without a voter on this node,
 //! it reads the row back instead, because that shard's feed is only subscribed to while somebody listens.
+//!
+//! Many shards take turns, or the writes would grow with nodes times shards and no shard would ever be quiet. The others get
+//! a current read, which needs their leader and a majority too.
 //!
 //! It writes one row per shard, which says that a reserved user is not in a reserved room. Each write replaces
 //! the row, so nothing grows.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_cluster::{Cluster, ClusterError, Leader};
+use madang_cluster::{Cluster, ClusterError, Freshness, Leader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::Effect;
 use madang_rules::command::Op;
@@ -29,6 +33,8 @@ const AGAIN_AFTER: Duration = Duration::from_millis(100);
 const WARN_AFTER: Duration = Duration::from_secs(5);
 /// The time limit of one probe.
 const WITHIN: Duration = Duration::from_secs(3);
+/// So many working shards are written to in a round at most.
+const WRITTEN_MAX: usize = 8;
 /// The reserved room.
 const PROBE_ROOM: RoomId = RoomId([0; 16]);
 /// How many names are tried to find a user id for each shard: far more than there are shards.
@@ -46,9 +52,28 @@ pub enum ProbeError {
     /// Another node acknowledged the write, but it cannot be read.
     #[error("what was written does not show")]
     NotVisible,
+    /// No leader has confirmed a read.
+    #[error("no leader confirms what is read")]
+    Stale,
     /// The probe exceeded its time limit.
     #[error("nothing came back within {} ms", WITHIN.as_millis())]
     Late,
+}
+
+/// What a round does with a shard.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ProbeKind {
+    Write,
+    Read,
+}
+
+impl ProbeKind {
+    /// `working`: the shards whose last probe succeeded. Only a write makes a shard one of them.
+    fn of(shard: ShardId, shards: usize, round: usize, working: &BTreeSet<u16>) -> Self {
+        let turns = shards.div_ceil(WRITTEN_MAX);
+        let has_turn = usize::from(shard.0) % turns == round % turns;
+        if has_turn || !working.contains(&shard.0) { Self::Write } else { Self::Read }
+    }
 }
 
 /// Probes all shards until `stop` and reports the results to `readiness`.
@@ -60,13 +85,18 @@ pub async fn run(cluster: Cluster, readiness: Readiness, stop: CancellationToken
 async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
     let mut names: Vec<(ShardId, UserId)> = Vec::new();
     let (mut again_after, mut sick_since) = (AGAIN_AFTER, None);
-    loop {
+    let mut working = BTreeSet::new();
+    // Each node begins with other shards.
+    for round in usize::try_from(cluster.node_id()).unwrap_or_default().. {
         let slots = cluster.slots();
         let new = slots.all().skip(names.len());
         names.extend(new.filter_map(|shard| probe_user(slots, shard)));
         let began = Instant::now();
-        let looks = names.iter().map(|(shard, user)| probe_shard(cluster, *shard, user));
+        let kind = |shard| ProbeKind::of(shard, names.len(), round, &working);
+        let looks = names.iter().map(|(shard, user)| probe_shard(cluster, *shard, user, kind(*shard)));
         let findings = join_all(looks).await;
+        working =
+            findings.iter().filter(|finding| finding.took.is_ok()).map(|finding| finding.shard).collect();
         let pause = match findings.iter().find(|finding| finding.took.is_err()) {
             Some(sick) => {
                 // Leaders are elected shortly after a node starts, and change whenever another node restarts.
@@ -91,9 +121,13 @@ async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
 }
 
 /// Probes one shard and describes the result.
-async fn probe_shard(cluster: &Cluster, shard: ShardId, user: &UserId) -> Finding {
+async fn probe_shard(cluster: &Cluster, shard: ShardId, user: &UserId, kind: ProbeKind) -> Finding {
     let began = Instant::now();
-    let took = probe(cluster, shard, user).await.map(|()| began.elapsed()).map_err(|sick| sick.to_string());
+    let probed = match kind {
+        ProbeKind::Write => probe(cluster, shard, user).await,
+        ProbeKind::Read => read_current(cluster, shard, user).await,
+    };
+    let took = probed.map(|()| began.elapsed()).map_err(|sick| sick.to_string());
     let leader = match cluster.leader(shard).map(|leader| *leader.borrow()) {
         Ok(Leader::Here) => Some(cluster.node_id()),
         Ok(Leader::Node(node)) => Some(node),
@@ -119,6 +153,13 @@ async fn probe(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), P
         }
     };
     tokio::time::timeout(WITHIN, there_and_back).await.unwrap_or(Err(ProbeError::Late))
+}
+
+/// Reads the row, with everything that was acknowledged.
+async fn read_current(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), ProbeError> {
+    let reader = cluster.reader(shard).await?;
+    reader.user_room(user, &PROBE_ROOM).await?;
+    if reader.freshness() == Freshness::Current { Ok(()) } else { Err(ProbeError::Stale) }
 }
 
 /// Reads the row that was just written.
@@ -160,6 +201,19 @@ fn probe_user(slots: SlotMap, shard: ShardId) -> Option<(ShardId, UserId)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn few_shards_are_all_written_to_and_many_in_turns_unless_they_have_failed() {
+        let written = |shards: u16, round, failed: &[u16]| -> Vec<u16> {
+            let working = (0..shards).filter(|shard| !failed.contains(shard)).collect();
+            let kind = |shard| ProbeKind::of(ShardId(shard), shards.into(), round, &working);
+            (0..shards).filter(|shard| kind(*shard) == ProbeKind::Write).collect()
+        };
+        assert_eq!(written(8, 5, &[]), [0, 1, 2, 3, 4, 5, 6, 7]);
+        assert_eq!(written(17, 3, &[]), [0, 3, 6, 9, 12, 15]);
+        assert_eq!(written(17, 4, &[]), [1, 4, 7, 10, 13, 16]);
+        assert_eq!(written(17, 5, &[3]), [2, 3, 5, 8, 11, 14]);
+    }
 
     #[test]
     fn no_split_takes_the_probe_of_a_shard_away() {
