@@ -29,6 +29,7 @@ use crate::peers::settings_exchange::learn;
 use crate::peers::{disks, group_statuses, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
 use crate::reads::reader::{Freshness, stale};
+use crate::remote_reads::feed_confirmation::leased;
 use crate::remote_reads::read_barrier::current_here;
 use crate::replication::known_leader::Leader;
 use crate::router::settle_here;
@@ -211,6 +212,7 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
             }
             current_here(&handle.here()?).await.map(|entries| PeerAnswer::Current { entries })
         }
+        PeerRequest::Leased(groups) => Ok(PeerAnswer::Leased(leased(&parts.router.groups, &groups))),
         PeerRequest::Settle { group, through } => {
             settle_here(parts.router.groups.get(group)?, through).await;
             Ok(PeerAnswer::Settled)

@@ -51,6 +51,9 @@ pub(crate) enum PeerRequest {
     /// To a group's leader: how many entries must be applied to show everything acknowledged?
     #[serde(rename = "3")]
     Current { group: u16 },
+    /// The same for those of these groups whose lease you hold. Older releases refuse it.
+    #[serde(rename = "170")]
+    Leased(Vec<u16>),
     /// To a group's leader: answer when its outbox is delivered up to this id.
     #[serde(rename = "4")]
     Settle { group: u16, through: u64 },
@@ -114,6 +117,9 @@ pub(crate) enum PeerAnswer {
     Found(Box<QueryAnswer>),
     #[serde(rename = "3")]
     Current { entries: u64 },
+    /// The entries, by group.
+    #[serde(rename = "170")]
+    Leased(BTreeMap<u16, u64>),
     #[serde(rename = "4")]
     Settled,
     #[serde(rename = "5")]

@@ -52,6 +52,12 @@ fn what_is_said_about_feeds_by_topic_never_changes() {
 }
 
 #[test]
+fn a_request_for_the_entries_of_many_groups_never_changes() {
+    check(&PeerRequest::Leased(vec![1, 2]), "81a3313730920102");
+    check(&PeerAnswer::Leased([(1, 5)].into()), "81a3313730810105");
+}
+
+#[test]
 fn what_is_said_about_clocks_never_changes() {
     let early = vec![EarlyTimes { from_ms: 5, to_ms: 6, by_ms: 7, written_by_ms: 8 }];
     let time = CountedTime { agreements: 1, now_ms: 2, since_ms: 3, doubted_from_ms: Some(4), early };

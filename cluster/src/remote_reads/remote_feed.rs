@@ -43,7 +43,9 @@ const NEWS_WITHIN: Duration = Duration::from_millis(500);
 /// How long to wait before another node is asked.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// How often a feed is confirmed.
-const CONFIRM_EVERY: Duration = Duration::from_millis(500);
+pub(super) const CONFIRM_EVERY: Duration = Duration::from_millis(500);
+/// How often a voter's feed is confirmed here as long as [`super::feed_confirmation`] does it.
+const CONFIRM_ALONE_EVERY: Duration = Duration::from_secs(60);
 /// Nodes of older formats cannot confirm a feed that is pulled from them. Each of their answers counts instead.
 const CONFIRMED_SINCE_FORMAT: u32 = 7;
 /// Nodes of older formats send only whole feeds.
@@ -91,9 +93,11 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, shard: ShardId, stop: Cance
             } else {
                 CONFIRM_EVERY
             };
+            let unconfirmed = Arc::clone(&handle.unconfirmed);
             drop(router);
-            if let Ok(Err(_)) = timeout_at(began + pause, wanted.changed()).await {
-                return;
+            tokio::select! {
+                changed = timeout_at(began + pause, wanted.changed()) => if let Ok(Err(_)) = changed { return },
+                () = unconfirmed.notified() => {}
             }
         }
     };
@@ -106,8 +110,9 @@ async fn confirm_here(router: &ClusterRouter, handle: &GroupHandle) -> Duration 
     if round(router, handle.id().0).await == Freshness::Stale {
         return ASK_AGAIN_AFTER;
     }
-    handle.feed_complete_at.send_replace(Some(began));
-    CONFIRM_EVERY
+    handle.note_feed_complete(began);
+    // After an election the time at which the round began is long ago.
+    if began.elapsed() < CONFIRM_EVERY { CONFIRM_ALONE_EVERY } else { Duration::ZERO }
 }
 
 /// A feed that is being pulled.

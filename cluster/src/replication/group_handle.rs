@@ -56,6 +56,8 @@ pub(crate) struct GroupHandle {
     pub(crate) emptied: AtomicU64,
     /// All that was acknowledged before this time is in the feed, or a skip is.
     pub(crate) feed_complete_at: watch::Sender<Option<Instant>>,
+    /// Notified when the feed could not be confirmed together with the others.
+    pub(crate) unconfirmed: Arc<Notify>,
     /// Whether this node needs the feed also without a voter.
     pub(crate) feed_wanted: watch::Sender<bool>,
     /// Notified when this node needs the events of one more room or user.
@@ -78,6 +80,7 @@ impl GroupHandle {
             delivered: watch::Sender::new(0),
             emptied: AtomicU64::new(0),
             feed_complete_at: watch::Sender::default(),
+            unconfirmed: Arc::default(),
             feed_wanted: watch::Sender::new(false),
             topic_added: Notify::new(),
             current_at: Mutex::default(),
@@ -97,6 +100,11 @@ impl GroupHandle {
     /// The replica on this node, if there is one.
     pub(crate) fn replica(&self) -> Option<Replica> {
         self.replica.read().clone()
+    }
+
+    /// Looks at the replica on this node, if there is one. Cheaper than [`Self::replica`], for rounds over all groups.
+    pub(crate) fn with_group<T>(&self, look: impl FnOnce(&RaftGroup) -> T) -> Option<T> {
+        self.replica.read().as_ref().map(|replica| look(&replica.group))
     }
 
     /// The replica on this node. Errors: `Unavailable`, if there is none.
@@ -122,6 +130,11 @@ impl GroupHandle {
     pub(crate) fn note_current(&self, as_of: Instant) {
         let mut known = self.current_at.lock();
         *known = (*known).max(Some(as_of));
+    }
+
+    /// All that was acknowledged before this time is in the feed.
+    pub(crate) fn note_feed_complete(&self, as_of: Instant) {
+        self.feed_complete_at.send_modify(|known| *known = (*known).max(Some(as_of)));
     }
 
     /// Records that every effect in the outbox up to `through` has reached its target.

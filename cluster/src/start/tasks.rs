@@ -16,7 +16,7 @@ use crate::membership::{
 use crate::node_parts::NodeParts;
 use crate::peers::disks;
 use crate::placement::{controller, leftovers, split};
-use crate::remote_reads::remote_feed;
+use crate::remote_reads::{feed_confirmation, remote_feed};
 use crate::replication::checkpoint;
 use crate::router::ClusterRouter;
 
@@ -52,6 +52,7 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "replica check", router, move |router, stop| {
         replica_check::run(router, Arc::clone(&checks), stop)
     });
+    start(router, "feed confirmation", router, feed_confirmation::run);
     start(router, "split", router, split::run);
     start(router, "leftovers", &router.groups, leftovers::run);
     let weak = Arc::downgrade(router);

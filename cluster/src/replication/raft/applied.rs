@@ -54,6 +54,11 @@ impl AppliedWatch {
         self.term.subscribe()
     }
 
+    /// Whether [`Self::reached`] would not wait.
+    pub(crate) fn has_reached(&self, entries: u64) -> bool {
+        *self.fed.borrow() >= entries
+    }
+
     /// Waits until `entries` entries are applied and their events are in the feed. Session leases rely on both.
     pub(crate) async fn reached(&self, entries: u64) {
         // Fails only if all senders are dropped, and `self` holds one.
@@ -72,8 +77,8 @@ mod tests {
         let applied = AppliedWatch::default();
         applied.publish(AppliedPosition { entries: 3, term: 1 });
         assert_eq!(applied.now().entries, 3);
-        assert!(applied.reached(3).now_or_never().is_none());
+        assert!(applied.reached(3).now_or_never().is_none() && !applied.has_reached(3));
         applied.finish();
-        assert!(applied.reached(3).now_or_never().is_some());
+        assert!(applied.reached(3).now_or_never().is_some() && applied.has_reached(3));
     }
 }
