@@ -31,6 +31,8 @@ pub struct ClusterOptions {
     pub entries_in_flight_max: usize,
     /// How long a command may wait for others on a busy node, in milliseconds; 0: not at all.
     pub gather_ms: u64,
+    /// From so many shards on, groups without writes become quiet. Fewer cost little awake, and take a write sooner.
+    pub quiet_from_shards: u16,
     /// How long a command may wait for its answer, in milliseconds.
     pub command_timeout_ms: u64,
     /// How long a read may wait to become current before it is served as stale, in milliseconds. During an
@@ -156,6 +158,7 @@ impl Default for ClusterOptions {
             text_bytes_max: 16 << 10,
             entries_in_flight_max: 2,
             gather_ms: 10,
+            quiet_from_shards: 32,
             command_timeout_ms: 3_000,
             read_wait_ms: 1_500,
             checkpoint_interval_ms: 60_000,

@@ -26,7 +26,7 @@ use crate::peers::message::{
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
 use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
-use crate::peers::{disks, group_statuses, shard_usage};
+use crate::peers::{disks, group_statuses, quiet_heartbeats, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
 use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::feed_confirmation::leased;
@@ -218,6 +218,9 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
             Ok(PeerAnswer::Settled)
         }
         PeerRequest::Status => Ok(PeerAnswer::Status(group_statuses::of_this_node(&parts.router.groups))),
+        PeerRequest::Heartbeats(all) => {
+            Ok(PeerAnswer::Heartbeats(quiet_heartbeats::answer(&parts.router.groups, all).await))
+        }
         PeerRequest::Change { group, change } => {
             parts.router.groups.get(group)?.here()?.group.change(change).await?;
             Ok(PeerAnswer::Changed)

@@ -12,6 +12,7 @@ pub(crate) mod message;
 #[cfg(test)]
 mod message_tests;
 pub(crate) mod overview;
+pub(crate) mod quiet_heartbeats;
 pub(crate) mod raft_transport;
 pub(crate) mod service;
 pub(crate) mod settings;
@@ -111,8 +112,19 @@ impl Peers {
     /// Sends a request to another node. Errors: [`ClusterError::may_have_happened`] tells whether the request
     /// may have been carried out.
     pub(crate) async fn ask(&self, node: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
+        self.ask_on(Lane::Bulk, node, request, self.timeout).await
+    }
+
+    /// The same on any lane, with its own time limit.
+    async fn ask_on(
+        &self,
+        lane: Lane,
+        node: u64,
+        request: PeerRequest,
+        within: Duration,
+    ) -> Result<PeerAnswer, ClusterError> {
         let request = encode_with_shards(&request, &self.shards)?;
-        let answer = self.links.request(node, Lane::Bulk, number::CLUSTER, request, self.timeout).await?;
+        let answer = self.links.request(node, lane, number::CLUSTER, request, within).await?;
         match decode_with_shards(&answer, &self.shards)? {
             PeerAnswer::Failed(failure) => Err(failure.into()),
             answer => Ok(answer),

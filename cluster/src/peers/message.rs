@@ -17,6 +17,7 @@ use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
 use super::feed_request::{FeedWait, TopicChange};
 use super::overview::Overview;
+use super::quiet_heartbeats::GroupHeartbeat;
 use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
@@ -52,7 +53,7 @@ pub(crate) enum PeerRequest {
     #[serde(rename = "3")]
     Current { group: u16 },
     /// The same for those of these groups whose lease you hold. Older releases refuse it.
-    #[serde(rename = "170")]
+    #[serde(rename = "180")]
     Leased(Vec<u16>),
     /// To a group's leader: answer when its outbox is delivered up to this id.
     #[serde(rename = "4")]
@@ -60,6 +61,9 @@ pub(crate) enum PeerRequest {
     /// To any node: what is the status of the groups of which you hold a replica?
     #[serde(rename = "5")]
     Status,
+    /// From the leader of quiet groups, on raft's lane: do you still follow? Older releases refuse it.
+    #[serde(rename = "181")]
+    Heartbeats(Vec<GroupHeartbeat>),
     /// To a group's leader: change the group's members or its leader.
     #[serde(rename = "6")]
     Change { group: u16, change: MembershipChange },
@@ -118,12 +122,15 @@ pub(crate) enum PeerAnswer {
     #[serde(rename = "3")]
     Current { entries: u64 },
     /// The entries, by group.
-    #[serde(rename = "170")]
+    #[serde(rename = "180")]
     Leased(BTreeMap<u16, u64>),
     #[serde(rename = "4")]
     Settled,
     #[serde(rename = "5")]
     Status(Vec<GroupStatus>),
+    /// The groups that accept theirs.
+    #[serde(rename = "181")]
+    Heartbeats(BTreeSet<u16>),
     #[serde(rename = "6")]
     Changed,
     #[serde(rename = "7")]

@@ -6,6 +6,7 @@ use madang_model::disk_space::{DiskSpace, DiskState};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{DefaultRetention, Retention, Switch};
 use madang_rules::event::ShardEvent;
+use madang_rules::replica_id::ReplicaId;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -16,6 +17,7 @@ use super::message::{
     ClusterView, GroupStatus, OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode,
     encode,
 };
+use super::quiet_heartbeats::GroupHeartbeat;
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = encode(value).unwrap();
@@ -29,6 +31,13 @@ fn a_status_names_damage_only_if_there_is_some() {
     let status = GroupStatus { group: 1, applied: 5, ..GroupStatus::default() };
     check(&status, "9701c29090c28005");
     check(&GroupStatus { damaged: true, ..status }, "9801c29090c28005c3");
+}
+
+#[test]
+fn the_heartbeats_of_quiet_groups_never_change() {
+    let heartbeat = GroupHeartbeat { group: 1, to: ReplicaId::new(2, 0), request: vec![3].into() };
+    check(&PeerRequest::Heartbeats(vec![heartbeat]), "81a331383191930102c40103");
+    check(&PeerAnswer::Heartbeats([1].into()), "81a33138319101");
 }
 
 #[test]
@@ -53,8 +62,8 @@ fn what_is_said_about_feeds_by_topic_never_changes() {
 
 #[test]
 fn a_request_for_the_entries_of_many_groups_never_changes() {
-    check(&PeerRequest::Leased(vec![1, 2]), "81a3313730920102");
-    check(&PeerAnswer::Leased([(1, 5)].into()), "81a3313730810105");
+    check(&PeerRequest::Leased(vec![1, 2]), "81a3313830920102");
+    check(&PeerAnswer::Leased([(1, 5)].into()), "81a3313830810105");
 }
 
 #[test]

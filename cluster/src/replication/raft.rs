@@ -8,8 +8,8 @@
 //! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
 //! node), `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
 //! members, progress), `lease.rs` (reads without asking the followers), `early_election.rs` (after a closed link),
-//! `membership_change.rs`, `restored.rs` (begins with rows from a backup), `stopped.rs` (reads a replica of a node
-//! that does not run).
+//! `quiescence.rs` (while nothing happens), `membership_change.rs`, `restored.rs` (begins with rows from a backup),
+//! `stopped.rs` (reads a replica of a node that does not run).
 
 mod activity_cache;
 #[cfg(test)]
@@ -38,6 +38,9 @@ mod membership_change_tests;
 mod network;
 #[cfg(test)]
 mod network_tests;
+mod quiescence;
+#[cfg(test)]
+mod quiescence_tests;
 mod restored;
 mod row_cache;
 mod row_layout;

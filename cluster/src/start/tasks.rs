@@ -14,7 +14,7 @@ use crate::membership::{
     clock_comparison, discovery, format_version, introduction, leader_news, meta_follower, old_copy,
 };
 use crate::node_parts::NodeParts;
-use crate::peers::disks;
+use crate::peers::{disks, quiet_heartbeats};
 use crate::placement::{controller, leftovers, split};
 use crate::remote_reads::{feed_confirmation, remote_feed};
 use crate::replication::checkpoint;
@@ -36,6 +36,10 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "discovery", membership, discovery::run);
     start(router, "introduction", membership, introduction::run);
     start(router, "folder stamp", membership, old_copy::run);
+    let peers = Arc::downgrade(&router.peers);
+    start(router, "quiet heartbeats", &router.groups, move |groups, stop| {
+        quiet_heartbeats::run(groups, peers.clone(), stop)
+    });
     start(router, "checkpoints", &router.groups, checkpoint::run);
     start(router, "retention", router, retention::run);
     let (me, disk) = (router.identity.node, router.groups.log().disk().clone());

@@ -35,7 +35,7 @@ impl TestNode {
     pub(crate) async fn start_at(dir: TempDir, seeds: &[&TestNode], options: ClusterOptions) -> Self {
         let log = unlocked(|| LogStore::open(&dir.path().join("log"), &LogOptions::default())).await;
         let state = unlocked(|| StateStore::open(&dir.path().join("state"), &StateOptions::default())).await;
-        let mut options = ClusterOptions { shards: SHARDS, ..options };
+        let mut options = ClusterOptions { shards: SHARDS, quiet_from_shards: 0, ..options };
         options.peers.seeds = seeds.iter().map(|node| node.cluster.peer_address().to_string()).collect();
         let cluster = Cluster::start(options, log, state).await.unwrap();
         Self { cluster, dir }

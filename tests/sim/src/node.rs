@@ -181,6 +181,10 @@ impl Overrides for PlanOverrides {
         let limits = &self.0.plan.limits;
         options.fault_switch = self.0.plan.fault_switch;
         options.queue_commands_max = limits.queue_commands_max;
+        // Its few shards stand for many in two of three seeds.
+        if !self.0.plan.seed.is_multiple_of(3) {
+            options.quiet_from_shards = 0;
+        }
         options.raft.feed_batches_max = limits.feed_batches_max;
         options.raft.log_entries_kept = limits.log_entries_kept;
         options.raft.purge_entries_min = limits.log_entries_kept.max(1);

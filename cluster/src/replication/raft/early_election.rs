@@ -74,7 +74,7 @@ impl RaftGroup {
     }
 
     /// Runs until consensus stops.
-    pub(super) async fn elect_early(self) {
+    pub(super) async fn elect_early(&self) {
         let mut metrics = self.raft.server_metrics();
         loop {
             tokio::select! {
@@ -98,6 +98,7 @@ impl RaftGroup {
             if self.vote_now().await != Some(followed) {
                 return;
             }
+            let _activity = self.activity();
             if self.may_campaign() && self.raft.trigger().elect(true).await.is_err() {
                 return;
             }

@@ -28,6 +28,7 @@ use super::group_state::GroupState;
 use super::lease::{AwakeSince, ClockLook};
 use super::log::GroupLog;
 use super::network::{GroupNetwork, PeerTransport, RaftCall};
+use super::quiescence::Quiescence;
 use super::runtime::supervised;
 use super::snapshot_transfer::Receiving;
 use super::state_machine::GroupMachine;
@@ -74,6 +75,7 @@ pub(crate) struct RaftGroup {
     /// Since when the machine has not been suspended.
     pub(super) awake: Arc<Mutex<AwakeSince>>,
     pub(super) early: Arc<EarlyElection>,
+    pub(super) quiescence: Arc<Quiescence>,
 }
 
 impl RaftGroup {
@@ -117,10 +119,19 @@ impl RaftGroup {
             transport,
             awake: Arc::new(Mutex::new(AwakeSince::new(ClockLook::take()))),
             early: Arc::new(EarlyElection::new(id, &options)),
+            quiescence: Arc::new(Quiescence::new(&options)),
         };
         let electing = group.clone();
-        supervisor.start("early election", move || electing.clone().elect_early()).detach();
+        supervisor.start("early election", move || electing.clone().run_election_timers()).detach();
         Ok(group)
+    }
+
+    /// Runs until consensus stops.
+    async fn run_election_timers(self) {
+        tokio::select! {
+            () = self.elect_early() => {}
+            () = self.resume_elections() => {}
+        }
     }
 
     pub(crate) fn state(&self) -> &Arc<GroupState> {
@@ -140,6 +151,7 @@ impl RaftGroup {
         if self.members().voters != BTreeSet::from([self.replica()]) {
             return Ok(());
         }
+        let _activity = self.activity();
         self.raft.trigger().elect(false).await.map_err(unavailable)
     }
 
@@ -155,6 +167,7 @@ impl RaftGroup {
     /// Proposes a batch; the order of calls is the order in the log. The answer arrives when the batch is
     /// applied.
     pub(crate) async fn write(&self, batch: CommandBatch) -> Result<WriteAnswer, ClusterError> {
+        let _activity = self.activity_of_leader().await;
         let (responder, answer) = ProgressResponder::complete_only();
         self.raft.client_write_ff(batch, Some(responder)).await.map_err(unavailable)?;
         Ok(WriteAnswer { answer })
@@ -190,7 +203,7 @@ impl RaftGroup {
 
     /// Answers a raft request from another node.
     pub(crate) async fn answer(&self, call: RaftCall, request: &[u8]) -> Result<Bytes, ClusterError> {
-        let what = "a peer's request";
+        let (_activity, what) = (self.activity(), "a peer's request");
         let answer = match call {
             RaftCall::Append => {
                 let request = decode(what, request).map_err(unavailable)?;
@@ -223,7 +236,11 @@ impl RaftGroup {
 
     pub(super) fn may_vote(&self) -> Result<(), ClusterError> {
         let promised = self.promised_until.is_some_and(|until| Instant::now() < until);
-        if promised { Err(unavailable("this replica may have promised to follow")) } else { Ok(()) }
+        if promised || self.quiescence.has_promised() {
+            Err(unavailable("this replica may have promised to follow"))
+        } else {
+            Ok(())
+        }
     }
 
     /// Stops consensus. Nothing is lost: all acknowledged entries are durable.

@@ -86,8 +86,9 @@ impl RaftGroup {
         let awake_since = self.awake.lock().since(look);
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
+        let heard = |voter: u64| Some((*metrics.heartbeat.as_ref()?.get(&voter)?)?.into_inner());
         let follower = |voter: u64| FollowerLease {
-            heard: metrics.heartbeat.as_ref().and_then(|heard| Some((*heard.get(&voter)?)?.into_inner())),
+            heard: heard(voter).max(self.quiescence.accepted_at(term_of(&metrics.vote), voter)),
             waits: self.transport.patience(ReplicaId::from_raw(voter).node()),
         };
         let voters = metrics.membership_config.get_joint_config();
@@ -100,6 +101,7 @@ impl RaftGroup {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let heard = metrics.last_quorum_acked.map(|acked| acked.into_inner());
+        let heard = heard.max(self.quiescence.accepted_at(term_of(&metrics.vote), self.me));
         let lately = heard.is_some_and(|heard| heard + self.vote_delay > TokioInstant::now());
         let alone = metrics.membership_config.membership().voter_ids().all(|voter| voter == self.me);
         self.leads(&metrics) && (alone || lately)
@@ -107,7 +109,7 @@ impl RaftGroup {
 
     /// Whether this node leads, has applied everything acknowledged by its predecessors, and is not
     /// transferring leadership.
-    fn leads(&self, metrics: &RaftMetrics<TypeConfig>) -> bool {
+    pub(super) fn leads(&self, metrics: &RaftMetrics<TypeConfig>) -> bool {
         let term = term_of(&metrics.vote);
         let hands_over = self.transfer_term.load(Ordering::Acquire) == term;
         metrics.state.is_leader() && !hands_over && self.applied.now().term == term
@@ -123,6 +125,7 @@ impl RaftGroup {
     /// Confirms with a majority that this node still leads. Answers how many entries must be applied to show
     /// everything acknowledged. Errors: `NotLeader`, `Unavailable`.
     pub(crate) async fn confirm(&self) -> Result<u64, ClusterError> {
+        let _activity = self.activity();
         let confirmed = self.raft.get_read_log_id(ReadPolicy::ReadIndex);
         match tokio::time::timeout(CONFIRMED_WITHIN, confirmed).await.map_err(unavailable)? {
             Ok((read, _)) => Ok(read.index() + 1),

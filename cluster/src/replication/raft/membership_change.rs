@@ -38,6 +38,7 @@ impl RaftGroup {
     /// Carries out a change. Errors: `Unavailable` if this node does not lead or the change is not possible
     /// now; read the group's status again before the next attempt.
     pub(crate) async fn change(&self, change: MembershipChange) -> Result<(), ClusterError> {
+        let _activity = self.activity_of_leader().await;
         let members = match change {
             MembershipChange::HandOver(to) => {
                 self.lease_ends();
