@@ -132,3 +132,15 @@ async fn a_leader_that_hands_over_shows_what_its_successor_acknowledged() {
     }
     handed_over.await.unwrap();
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_current_read_tells_of_its_time_also_if_it_finds_nothing_new() {
+    let node = TestNode::start(&[]).await;
+    whole(std::slice::from_ref(&node)).await;
+    room_op(&node, room()).await.unwrap();
+    node.cluster.settle(node.cluster.slots().of_room(&ROOM), &[1]).await;
+    let asked_at = tokio::time::Instant::now();
+    assert!(cids(&node).await.is_empty());
+    // Otherwise a session that has ended meanwhile, in a shard that the node does not reach, would be shown this read.
+    assert!(node.cluster.heard_at() >= Some(asked_at));
+}
