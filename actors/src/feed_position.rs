@@ -5,7 +5,7 @@
 mod cursor;
 mod session_cursor;
 
-use madang_model::id::ShardId;
+use madang_model::id::{RoomId, ShardId};
 use madang_rules::slots::SlotMap;
 
 pub use cursor::Cursors;
@@ -60,6 +60,11 @@ impl Positions {
     pub fn of(&self, shard: ShardId) -> u64 {
         let mut line = std::iter::successors(Some(shard), |shard| self.first.parent(*shard));
         line.find_map(|shard| self.by_shard.get(usize::from(shard.0))).copied().unwrap_or(0)
+    }
+
+    /// The position in the feed of the one of its shards that has a room.
+    pub(crate) fn of_room(&self, room: &RoomId) -> u64 {
+        self.of(self.first.with_shards(self.count()).of_room(room))
     }
 
     /// Has at least so many shards from now on.

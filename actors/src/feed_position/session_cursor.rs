@@ -4,6 +4,8 @@
 //! hold for all its sessions, but the answer to `connect` may be ahead of them: until they have caught up, a session gets
 //! the greater of both.
 
+use madang_model::id::RoomId;
+
 use super::{FeedPos, Positions};
 
 /// What `connect` has answered.
@@ -46,6 +48,11 @@ impl SessionCursor {
     /// Whether the session got this when it resumed.
     pub(crate) fn is_repeat(&self, at: FeedPos) -> bool {
         matches!(self.start.as_deref(), Some(SessionStart::Resumed(through)) if through.has(at))
+    }
+
+    /// The same for an event of a room. It may come by the feed of a shard that has given the room to a new one since.
+    pub(crate) fn is_repeat_in(&self, room: &RoomId, pos: u64) -> bool {
+        matches!(self.start.as_deref(), Some(SessionStart::Resumed(through)) if through.of_room(room) >= pos)
     }
 
     /// The session was given pushes from `first` to `last`.

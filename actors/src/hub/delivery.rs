@@ -156,7 +156,7 @@ impl HubSession {
 
     fn put(&mut self, origin: FrameOrigin, frame: &OutgoingFrame) {
         match &frame.parts {
-            Some(parts) if !self.takes_whole(frame) => {
+            Some(parts) if !self.takes_whole(origin, frame) => {
                 parts.iter().for_each(|part| self.put_whole(origin, part))
             }
             _ => self.put_whole(origin, frame),
@@ -165,11 +165,20 @@ impl HubSession {
 
     /// Whether a merged frame may go out as a whole. Not if the session already has its first part, or has room only
     /// for that.
-    fn takes_whole(&self, frame: &OutgoingFrame) -> bool {
+    fn takes_whole(&self, origin: FrameOrigin, frame: &OutgoingFrame) -> bool {
         let waiting_bytes =
             self.held.as_ref().map_or_else(|| self.outbound.waiting_bytes(), |held| held.bytes);
         waiting_bytes + frame.bytes.len() <= self.outbound.limit_bytes()
-            && !frame.first.is_some_and(|first| self.cursor.is_repeat(first))
+            && !frame.first.is_some_and(|first| self.is_repeat(origin, first))
+    }
+
+    /// Whether the session got this when it resumed.
+    fn is_repeat(&self, origin: FrameOrigin, at: FeedPos) -> bool {
+        match origin {
+            FrameOrigin::User => self.cursor.is_repeat(at),
+            FrameOrigin::Room(room) => self.cursor.is_repeat_in(&room, at.pos),
+            FrameOrigin::NewRoom(_) => false,
+        }
     }
 
     fn put_whole(&mut self, origin: FrameOrigin, frame: &OutgoingFrame) {
@@ -185,8 +194,7 @@ impl HubSession {
             }
             return;
         }
-        let may_repeat = !matches!(origin, FrameOrigin::NewRoom(_));
-        if may_repeat && frame.at.is_some_and(|at| self.cursor.is_repeat(at)) {
+        if frame.at.is_some_and(|at| self.is_repeat(origin, at)) {
             return;
         }
         let _ = self.outbound.put_or_close(frame.bytes.clone());
@@ -249,11 +257,12 @@ impl HubSession {
             return false;
         }
         // From here on no frame of these rooms is a repeat, or could be taken for one.
-        let is_settled = |through: FeedPos| {
-            let next = FeedPos { pos: delivered.of(through.shard) + 1, ..through };
-            delivered.has(through) && !self.cursor.is_repeat(next)
+        let is_settled = |room: &RoomId, through: FeedPos| {
+            delivered.has(through) && !self.cursor.is_repeat_in(room, delivered.of_room(room) + 1)
         };
-        self.entered.retain(|entered| !matches!(entered.state, EnteredState::Admitted(at) if is_settled(at)));
+        self.entered.retain(
+            |entered| !matches!(entered.state, EnteredState::Admitted(at) if is_settled(&entered.room, at)),
+        );
         self.entered.shrink_to_fit();
         let cursor = match self.cursor.next(delivered) {
             NextCursor::None => return false,

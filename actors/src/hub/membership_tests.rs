@@ -1,7 +1,7 @@
 //! Sessions enter and leave rooms, in whichever order the hub hears of it. In these tests an event's seq is its position.
 
 use bytes::Bytes;
-use madang_model::id::{ShardId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::slots::SlotMap;
 use tokio::time::Instant;
 
@@ -9,7 +9,7 @@ use super::delivery::OutgoingFrame;
 use super::machine_tests::{Bench, OTHER, ROOM, at, cursor_round, heard, through};
 use super::mailbox::{RoomAdmission, RoomListEntry, RoomSeat};
 use crate::fake_cluster::user;
-use crate::feed_position::SessionStart;
+use crate::feed_position::{Positions, SessionStart};
 use crate::outbound::Close;
 use crate::session_lease::{SESSION_LEASE, SessionLeases};
 
@@ -140,4 +140,23 @@ fn without_a_lease_pushes_wait_and_a_session_that_has_ended_never_gets_them() {
     let closed_bytes = ends_out.waiting_bytes();
     bench.machine.set_expired_leases(leases.expired(now).0);
     assert_eq!((heard(&stays_out), ends_out.waiting_bytes()), ("a".to_owned(), closed_bytes));
+}
+
+#[test]
+fn what_a_resume_brought_from_a_new_shard_is_dropped_when_it_comes_by_the_feed_of_the_parent() {
+    let (slots, child) = (SlotMap::new(1).with_shards(2), ShardId(1));
+    let room =
+        (1..=u8::MAX).map(|byte| RoomId([byte; 16])).find(|room| slots.of_room(room) == child).unwrap();
+    let mut bench = Bench::new();
+    let (key, outbound) = bench.session("minji");
+    bench.machine.hold(key);
+    bench.machine.join(key, room, 0);
+    for (seq, text) in [(1, "a"), (2, "b"), (3, "c")] {
+        bench.deliver(room, seq, text);
+    }
+    bench.settle();
+    let mut told = Positions::start_of(slots);
+    told.advance(child, 2);
+    bench.machine.release(key, SessionStart::Resumed(told));
+    assert_eq!(heard(&outbound), "c");
 }
