@@ -56,7 +56,7 @@ pub struct ScalePoint {
     pub received_bytes: f64,
     /// The share of the busiest node in the CPU time.
     pub busiest_percent: f64,
-    /// What all nodes use when idle, in percent of a core.
+    /// What a node uses when idle, in percent of a core, as a mean over the nodes.
     pub idle_percent: f64,
     /// The load as it was measured.
     pub chat: ChatReport,
@@ -166,7 +166,7 @@ impl IdleUse {
             // What one node sends, another one receives.
             received_bytes: (sent - self.bytes_per_s / chat.acks_per_s) / nodes as f64,
             busiest_percent: 100.0 * cores.iter().copied().fold(0.0, f64::max) / all_cores,
-            idle_percent: 100.0 * self.cores.iter().sum::<f64>(),
+            idle_percent: 100.0 * self.cores.iter().sum::<f64>() / nodes as f64,
             chat,
         })
     }
@@ -183,7 +183,7 @@ impl ScaleReport {
             "CPU of a message",
             "a node receives",
             "busiest node",
-            "idle, of a core",
+            "an idle node, of a core",
         ];
         let mut rows = vec![header.map(str::to_owned).to_vec()];
         rows.extend(self.loads.iter().flatten().map(|point| {
