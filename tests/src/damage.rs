@@ -13,10 +13,24 @@ use std::path::{Path, PathBuf};
 pub fn tear_tail(data_dir: &Path) {
     let path = newest_log(data_dir).expect("a log file");
     let mut file = fs::OpenOptions::new().append(true).open(path).expect("the log file opens");
-    // RocksDB's record: checksum (4 bytes), length (2), kind (1: a full record), then the bytes; far fewer
-    // than the length says.
-    file.write_all(&[0xde, 0xad, 0xbe, 0xef, 0x00, 0x10, 0x01]).expect("half a head");
-    file.write_all(&[0x5a; 100]).expect("a torn body");
+    let bytes = file.metadata().expect("the log file has a size").len();
+    file.write_all(&torn_record(bytes)).expect("a torn record");
+}
+
+/// The beginning of a record at this place of a log file. RocksDB never lets a fragment cross the end of a block.
+fn torn_record(at: u64) -> Vec<u8> {
+    const BLOCK_BYTES: u64 = 32 << 10;
+    const HEAD_BYTES: u16 = 7;
+    let left = u16::try_from(BLOCK_BYTES - at % BLOCK_BYTES).expect("less than a block");
+    let Some(space) = left.checked_sub(HEAD_BYTES) else {
+        return [vec![0; left.into()], torn_record(0)].concat();
+    };
+    // Checksum (4 bytes), length (2), kind (1: a full record), then fewer bytes than the length says.
+    let length = space.min(4_096);
+    let mut record =
+        [&[0xde, 0xad, 0xbe, 0xef], length.to_le_bytes().as_slice(), &[1], &[0x5a; 100]].concat();
+    record.truncate(usize::from(HEAD_BYTES + length - 1));
+    record
 }
 
 /// Flips one bit in the middle of the newest log file. Answers where, or `None` when the log is too short to
@@ -62,4 +76,17 @@ fn newest_log(data_dir: &Path) -> Option<PathBuf> {
         Some((number, path))
     });
     numbered.max_by_key(|(number, _)| *number).map(|(_, path)| path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_torn_record_is_never_whole_and_never_crosses_the_end_of_a_block() {
+        assert_eq!((torn_record(0).len(), &torn_record(0)[4..6]), (107, [0, 16].as_slice()));
+        assert_eq!((torn_record(32_671).len(), &torn_record(32_671)[4..6]), (96, [90, 0].as_slice()));
+        assert_eq!(torn_record(32_761).len(), 6);
+        assert_eq!(torn_record(32_766), [vec![0; 2], torn_record(0)].concat());
+    }
 }
