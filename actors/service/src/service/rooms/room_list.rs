@@ -158,7 +158,12 @@ impl UserRoomList {
 
     /// Whether the session has not been ended.
     pub async fn check_session(&self) -> Result<(), ServiceError> {
-        let row = self.reader()?.session(&self.caller.user, &self.caller.session).await?;
+        let (user, session) = (&self.caller.user, &self.caller.session);
+        let row = match self.reader()?.session(user, session).await? {
+            // A replica that was split off a moment ago may be behind the read that knew the session.
+            None => self.cluster.reader_of_user(user).await?.session(user, session).await?,
+            known => known,
+        };
         row.map(|_| ()).ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))
     }
 
