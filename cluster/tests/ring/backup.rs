@@ -24,8 +24,14 @@ const BACKUPS: usize = 6;
 /// The rows of all groups, as an operator's program gets them.
 async fn back_up(node: &TestNode) -> Vec<BackupRow> {
     let operator = operator(node);
-    // The program asks again too, if shards were without a leader for long.
-    let cut = wait_for("the backup begins", LIMIT, || async { operator.begin_backup(1).await.ok() }).await;
+    let begin = || async {
+        match operator.begin_backup(1).await {
+            // While one split follows the other, a new shard is often without a leader. The program asks again too.
+            Err(_) if node.cluster.slots().has_grown() => None,
+            cut => Some(cut.unwrap()),
+        }
+    };
+    let cut = wait_for("the backup begins", LIMIT, begin).await;
     let mut rows: Vec<BackupRow> = Vec::new();
     for group in 0..u16::try_from(cut.nodes.len()).unwrap() {
         let first = rows.len();
