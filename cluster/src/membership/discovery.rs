@@ -9,12 +9,15 @@ use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
-use crate::peers::message::{OperatorAnswer, OperatorRequest};
+use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
+use crate::router::ClusterRouter;
 
 /// The interval between rounds.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// A node that could not be reached for this many rounds is logged.
 const MISSED_MAX: u32 = 5;
+const REMOVED_AT_JOIN: &str =
+    "this node was removed from the cluster while it joined. With an empty data folder it joins as a new node";
 
 /// For how many rounds in a row each node could not be reached.
 #[derive(Default)]
@@ -64,12 +67,26 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
             let answer = router.peers.ask_address(address, &OperatorRequest::Who).await;
             if let Some(OperatorAnswer::Member(view)) = answer {
                 membership.heard_of(&view, address);
+                if row.version == 0 && is_removed(router, &view, address).await {
+                    membership.refused_for(REMOVED_AT_JOIN.to_owned());
+                }
             }
         }
         if row.version > 0 {
             membership.update_links();
         }
     }
+}
+
+/// Whether the member at `address` knows that this node was removed. Its view cannot say so: it may be from before this
+/// node joined.
+async fn is_removed(router: &ClusterRouter, view: &ClusterView, address: &str) -> bool {
+    let node = router.identity.node;
+    if view.cluster_id != router.identity.cluster_id || view.peers.contains_key(&node) {
+        return false;
+    }
+    let answer = router.peers.ask_address(address, &OperatorRequest::CheckRemoved { node }).await;
+    matches!(answer, Some(OperatorAnswer::Decided(Err(_))))
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
+use madang_rules::meta::NodeState;
 
 use super::overview::overview;
 use super::{clocks, growth};
@@ -79,8 +80,11 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         }
         OperatorRequest::CheckFolder { node, stamp } => {
             let is_old = parts.router.meta.now().is_old_copy(node, stamp);
-            let refused = Err(MetaRefusal::OldCopy { node }.into());
-            OperatorAnswer::Decided(if is_old { refused } else { Ok(Reply::Done { outbox: Vec::new() }) })
+            checked(is_old.then_some(MetaRefusal::OldCopy { node }))
+        }
+        OperatorRequest::CheckRemoved { node } => {
+            let is_gone = parts.router.meta.now().state_of(node) == Some(NodeState::Gone);
+            checked(is_gone.then_some(MetaRefusal::NodeGone { node }))
         }
         OperatorRequest::Clocks => OperatorAnswer::Clocks(parts.router.clock.report()),
         OperatorRequest::CountExpiring { default, agreed } => {
@@ -93,6 +97,10 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
 
 async fn without_growth(parts: &NodeParts) -> Overview {
     Overview { growth: None, ..overview(parts).await }
+}
+
+fn checked(refusal: Option<MetaRefusal>) -> OperatorAnswer {
+    OperatorAnswer::Decided(refusal.map_or(Ok(Reply::Done { outbox: Vec::new() }), |why| Err(why.into())))
 }
 
 fn decided(answer: Result<Outcome, ClusterError>) -> OperatorAnswer {

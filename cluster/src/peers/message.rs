@@ -274,6 +274,9 @@ pub(crate) enum OperatorRequest {
     /// How large and how busy are the shards?
     #[serde(rename = "155")]
     ShardUsage,
+    /// From a node that has joined and waits for META's state: was it removed meanwhile?
+    #[serde(rename = "156")]
+    CheckRemoved { node: u64 },
 }
 
 /// The answer to an [`OperatorRequest`].

@@ -152,6 +152,7 @@ fn what_is_said_about_shards_never_changes() {
     check(&PeerAnswer::ShardUsage(usage.into()), "81a33135358101920203");
     check(&OperatorRequest::OverviewWithGrowth, "a3313534");
     check(&OperatorRequest::ShardUsage, "a3313535");
+    check(&OperatorRequest::CheckRemoved { node: 4 }, "81a33135369104");
     check(&OperatorAnswer::ShardsRefused("a".to_owned()), "81a3313534a161");
     check(&OperatorAnswer::ShardUsage(usage.into()), "81a33135358101920203");
 }

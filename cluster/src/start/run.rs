@@ -159,7 +159,15 @@ async fn take_part(parts: &Arc<NodeParts>, place: FoundPlace) -> Result<(), Clus
     }
     tasks::start_others(parts);
     // A node that has just joined knows its cluster once META's state has arrived.
-    let _ = router.meta.watch().wait_for(|row| row.version > 0).await;
+    let (mut meta, mut refused) = (router.meta.watch(), membership.watch_refused());
+    tokio::select! {
+        biased;
+        _ = meta.wait_for(|row| row.version > 0) => {}
+        Ok(why) = refused.wait_for(Option::is_some) => {
+            router.stop.cancel();
+            return Err(ClusterError::Misfit(why.clone().unwrap_or_default()));
+        }
+    }
     for (_, replica) in groups.replicas() {
         replica.group.lead_if_alone().await?;
     }
@@ -319,3 +327,6 @@ fn say(said: &mut Option<(String, tokio::time::Instant)>, why: &str) {
         *said = Some((why.to_owned(), now));
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -86,7 +86,7 @@ pub(crate) async fn run(
     };
     let node = match started {
         Ok(node) => node,
-        Err(error) if is_new => return complain(format!("{machine} does not start: {error}")),
+        Err(error) if is_new && !error.to_string().contains("was removed") => return complain(format!("{machine} does not start: {error}")),
         // Right if it was removed. Otherwise the cluster does not become whole.
         Err(error) => {
             note(format_args!("does not start again: {error}"));
