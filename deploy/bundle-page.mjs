@@ -15,7 +15,7 @@ const SOURCES = path.join(ROOT, 'node/web');
 const DIST = path.join(SOURCES, 'dist');
 /** The SDK is written in TypeScript, which browsers do not run. */
 const SDK = path.join(SOURCES, 'js/sdk.js');
-const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, MadangError, withOwnVote } from './index.js';
+const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, LiveTexts, MadangError, withOwnVote } from './index.js';
 export { post, request } from './connection/http.js';
 export { reconnectDelayMs } from './connection/reconnect.js';
 export { roomReadSeq, UnreadCounter, withCounts } from './rooms/unread.js';

@@ -18,6 +18,7 @@ use crate::counters::ActorCounters;
 use crate::frame_encoder::FrameEncoder;
 use crate::hot_rooms::{HotRoomBoard, HotRoomReporter};
 use crate::hub::Hubs;
+use crate::live_parts::LivePartRelay;
 use crate::metrics::ActorMeter;
 use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
@@ -42,6 +43,7 @@ pub struct Actors {
     presence: PresenceHandle,
     devices: Devices,
     session_ends: Arc<SessionEnds>,
+    live_parts: LivePartRelay,
     heats: HotRoomReporter,
     meter: ActorMeter,
     root: ActorRef<SupervisorMessage>,
@@ -102,6 +104,8 @@ impl Actors {
         let devices = Devices::new(cluster.clone(), connected_users.clone());
         let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, &audiences, &options);
         let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
+        let live_parts =
+            LivePartRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
         let rooms = RoomActors::new(cluster.slots(), &options);
         cluster.serve(ServiceId::ROOMS, Arc::new(RoomsForPeers(rooms.clone())));
         let (budget, board) = (TailBudget::new(options.tails_bytes_max), HotRoomBoard::default());
@@ -115,13 +119,8 @@ impl Actors {
             hubs: hubs.clone(),
             supervisor: supervisor.clone(),
         };
-        let shedder = match options.shedding {
-            OnOff::On => {
-                let (cluster, hubs, encoder) = (cluster.clone(), hubs.clone(), encoder.clone());
-                Some(shed::start(cluster, hubs, encoder, meter.counters.clone()))
-            }
-            OnOff::Off => None,
-        };
+        let shedder = (options.shedding == OnOff::On)
+            .then(|| shed::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone()));
         let arguments = SupervisorArguments {
             cluster,
             rooms: rooms.clone(),
@@ -144,6 +143,7 @@ impl Actors {
             presence,
             devices,
             session_ends,
+            live_parts,
             heats,
             meter,
             root,
@@ -176,6 +176,11 @@ impl Actors {
     /// Carries out the ends of sessions.
     pub fn session_ends(&self) -> &Arc<SessionEnds> {
         &self.session_ends
+    }
+
+    /// Brings the parts of live messages to listeners.
+    pub fn live_parts(&self) -> &LivePartRelay {
+        &self.live_parts
     }
 
     /// The actors' counters and gauges.

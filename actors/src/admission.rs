@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use crate::options::SendRate;
+pub use crate::room::{TooFast, UserRates};
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 /// The longest deferral: with a longer queue most have given up by then.

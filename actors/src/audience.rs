@@ -8,12 +8,14 @@
 //!
 //! Reading order: `machine` (the table, and what is read when), `feed_progress` (how far the feed was
 //! delivered), `feed_interest` (whether this node needs the feed), `receipt_batch` and `member_counts` (what
-//! is batched), `mailbox`, `frame_sink` (frames for the hubs), `user_events` (changes of users' rooms and
+//! is batched), `early_frames` (what waits for events),
+//! `mailbox`, `frame_sink` (frames for the hubs), `user_events` (changes of users' rooms and
 //! sessions), `admission` (the first pushes of a room that was entered), `lease_renewal`, `read_pushes`,
 //! `actor`, `audiences` (the entry point for other modules).
 
 mod machine;
 
+mod early_frames;
 mod feed_interest;
 mod feed_progress;
 mod member_counts;

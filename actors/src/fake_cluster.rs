@@ -425,9 +425,20 @@ impl RoomViewer for FakeViewer {
         let my = Some(OwnMembership::new(&row, row.counters(&head), None));
         let (last, peer, freshness) = (None, None, Freshness::Current);
         let kept = head.retention.own;
-        let (default_title, last_in_room) = (None, None);
-        let view =
-            RoomView { room: *room, head, default_title, kept, last, last_in_room, my, peer, freshness };
+        let (room, default_title, last_in_room, key, custom) = (*room, None, None, None, None);
+        let view = RoomView {
+            room,
+            head,
+            default_title,
+            kept,
+            last,
+            last_in_room,
+            my,
+            peer,
+            key,
+            custom,
+            freshness,
+        };
         Box::pin(ready(Ok(Some(view))))
     }
 }

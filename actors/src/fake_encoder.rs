@@ -10,6 +10,7 @@ use madang_rules::event::RoomEvent;
 use crate::fake_cluster::text_of;
 use crate::feed_position::Positions;
 use crate::frame_encoder::FrameEncoder;
+use crate::live_parts::LivePart;
 use crate::presence::{Availability, VisiblePresence};
 use crate::shed::{ShedClass, ShedLevel};
 use crate::typing::Typing;
@@ -83,6 +84,10 @@ impl FrameEncoder for Words {
 
     fn typing(&self, _: &RoomId, user: &UserId, typing: Typing) -> Bytes {
         format!("{user} types: {typing:?}\n").into()
+    }
+
+    fn part(&self, part: &LivePart) -> Bytes {
+        format!("part {} {}\n", part.offset, part.text).into()
     }
 
     fn shed(&self, _: &RoomId, level: ShedLevel, _: &[ShedClass], _: u64) -> Bytes {

@@ -9,6 +9,7 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use crate::feed_position::Positions;
+use crate::live_parts::LivePart;
 use crate::presence::VisiblePresence;
 use crate::shed::{ShedClass, ShedLevel};
 use crate::typing::Typing;
@@ -60,6 +61,9 @@ pub trait FrameEncoder: Send + Sync + 'static {
 
     /// `typing`: a user types in a room, or has stopped.
     fn typing(&self, room: &RoomId, user: &UserId, typing: Typing) -> Bytes;
+
+    /// `part`: new text of a live message.
+    fn part(&self, part: &LivePart) -> Bytes;
 
     /// `shed`: a room's shed level, what is left out at that level, and over how many milliseconds clients
     /// spread their requests.

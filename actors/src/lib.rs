@@ -14,7 +14,8 @@
 //! Reading order: [`rooms`] (commands: router `shard_router`, owner `room`), [`audience`] (events, with
 //! [`hub`], [`outbound`] and [`feed_position`]), [`session_lease`] and [`session_ends`],
 //! [`presence`], [`hot_rooms`], [`shed`] (load shedding for
-//! rooms that cost too much), [`typing`], [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
+//! rooms that cost too much), [`typing`] and [`live_parts`] (both by `notice_relay`),
+//! [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
 //! stops all of them).
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
@@ -31,7 +32,9 @@ mod feed_subscription;
 pub mod frame_encoder;
 pub mod hot_rooms;
 pub mod hub;
+pub mod live_parts;
 mod metrics;
+mod notice_relay;
 pub mod options;
 pub mod outbound;
 pub mod presence;

@@ -19,6 +19,7 @@ pub(crate) use heat::HeatReading;
 
 mod newest_events;
 mod send_rate;
+pub use send_rate::{TooFast, UserRates};
 mod typing_rate;
 pub(crate) use newest_events::TailBudget;
 mod heat_report;

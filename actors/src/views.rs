@@ -52,6 +52,8 @@ pub struct ProfileView {
     pub picture: Option<FileId>,
     /// Who owns it, if it is a bot.
     pub bot_owner: Option<UserId>,
+    /// What a server has stored with the user, as compact JSON.
+    pub custom: Option<String>,
 }
 
 /// A room as one user sees it.
@@ -73,6 +75,10 @@ pub struct RoomView {
     pub my: Option<OwnMembership>,
     /// The other user in a direct room.
     pub peer: Option<ProfileView>,
+    /// The name by which a server knows the room.
+    pub key: Option<String>,
+    /// What a server has stored with the room, as compact JSON.
+    pub custom: Option<String>,
     /// Whether it may be outdated.
     pub freshness: Freshness,
 }

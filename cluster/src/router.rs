@@ -260,6 +260,7 @@ fn is_repeatable(op: &Op) -> bool {
         Op::Effect(_)
         | Op::OutboxDone(_)
         | Op::Meta(_)
+        | Op::OwnWebhook { .. }
         | Op::Staff { .. }
         | Op::Sweep(_)
         | Op::Reindex(_)
@@ -278,6 +279,8 @@ fn is_repeatable(op: &Op) -> bool {
                 | RoomOp::LeaveForGood { .. }
                 | RoomOp::Webhook(_)
                 | RoomOp::Import(_)
+                | RoomOp::ByServer { .. }
+                | RoomOp::Live(_)
         ),
         Op::User { op, .. } => {
             matches!(
@@ -286,6 +289,7 @@ fn is_repeatable(op: &Op) -> bool {
                     | AccountOp::SessionSeen(_)
                     | AccountOp::Notification(_)
                     | AccountOp::Bot(_)
+                    | AccountOp::Server(_)
                     | AccountOp::SignUpIdentity { .. }
                     | AccountOp::OpenIdentitySession { .. }
             )

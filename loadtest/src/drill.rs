@@ -63,6 +63,8 @@ mod push_service;
 
 mod notifications;
 
+mod live;
+
 mod any_drill;
 
 mod headline;
@@ -75,6 +77,7 @@ pub use faults::Wrong;
 pub use grow::{GrowOptions, GrowReport, StepReport};
 pub use idle::{IdleCost, IdleDrillReport, IdleOptions, IdleStep, IdleStreams, IdleTls, KernelMemory};
 pub use lists::{ListsOptions, ListsReport, ListsRow};
+pub use live::{AnswerCost, AnswerPace, LiveDrillOptions, LiveDrillReport};
 pub use members::{MembersCost, MembersOptions, MembersReport, MembersStep};
 pub use notifications::{NotificationsOptions, NotificationsReport};
 pub use push_service::StubAnswers;

@@ -96,6 +96,9 @@ enum CliCommand {
     /// List accounts, give new passwords, suspend users, appoint admins.
     #[command(subcommand)]
     User(operator::user::UserAction),
+    /// Make, list and end the keys by which a product's server acts.
+    #[command(subcommand)]
+    Key(operator::key::KeyAction),
     /// Print or check the settings.
     #[command(subcommand)]
     Config(config::Action),
@@ -148,6 +151,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Recover(args) => done(recover::run(args)),
         CliCommand::Import(args) => import::run(args),
         CliCommand::User(action) => operator::user::run(action),
+        CliCommand::Key(action) => operator::key::run(action),
         CliCommand::Config(action) => done(config::run(action)),
         CliCommand::Completions { shell } => done(print(&completions(shell))),
         CliCommand::ManPages { folder } => done(man_pages(&folder)),

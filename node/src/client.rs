@@ -9,6 +9,8 @@ mod forwarded;
 #[doc(hidden)]
 pub mod fuzz;
 mod origin;
+mod source;
 
 pub use address::{ClientAddress, NotANetwork, ProxyNetwork, TrustedProxies};
 pub use origin::{NotAnOrigin, WebOrigin};
+pub use source::RequestSource;

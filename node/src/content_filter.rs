@@ -5,9 +5,10 @@
 //! keep the order of their commands, however long each request takes ([`waiting_order`]).
 //!
 //! Reading order: `shown_text` (which texts are checked), `rules` (words, with `links`), `webhook`,
-//! `waiting_order`, then this file.
+//! `waiting_order`, this file, then `live` (messages that come in parts).
 
 pub mod links;
+mod live;
 mod rules;
 pub mod shown_text;
 mod waiting_order;
@@ -20,7 +21,7 @@ use madang_protocol::{ApiError, ErrorKind};
 
 use crate::config::{HookDown, Safety};
 use rules::Rules;
-use shown_text::{ShownText, WordUse};
+use shown_text::ShownText;
 use waiting_order::{LinePlace, WaitingLine};
 use webhook::{HookQuestion, Webhook};
 
@@ -78,7 +79,7 @@ impl ContentFilter {
     /// did not answer and `safety.hook_down` is `closed`.
     pub async fn ask_webhook(&self, user: &UserId, words: &ShownText<'_>) -> Result<(), ApiError> {
         let Some(hook) = &self.0.hook else { return Ok(()) };
-        if words.what == WordUse::Reaction {
+        if !words.is_for_webhook() {
             return Ok(());
         }
         let ShownText { what, room, .. } = *words;

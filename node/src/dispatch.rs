@@ -7,7 +7,7 @@ use madang_protocol::error::ApiError;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{Request, Response};
 
-use crate::client::ClientAddress;
+use crate::client::{ClientAddress, RequestSource};
 
 /// The caller of a request.
 #[derive(Debug, Clone)]
@@ -16,6 +16,8 @@ pub struct ClientCaller {
     pub token: Option<Secret>,
     /// The address of the client.
     pub remote: ClientAddress,
+    /// Whether it is a web page.
+    pub source: RequestSource,
 }
 
 /// Carries out requests.

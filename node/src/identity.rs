@@ -37,12 +37,26 @@ pub struct Issuers {
     pub tokens: Option<Arc<DeviceTokens>>,
     /// Logs people in on the chat page.
     pub openid: Option<Arc<OpenIdLogin>>,
+    /// Their names, each once.
+    names: Arc<[String]>,
 }
 
 impl Issuers {
     /// Reads the files with keys and secrets.
     pub fn new(config: &Config, shared_key: SharedKey) -> Result<Self, IdentitySettingsError> {
         let tokens = DeviceTokens::new(&config.jwt)?.map(Arc::new);
-        Ok(Self { tokens, openid: OpenIdLogin::new(&config.openid, shared_key)?.map(Arc::new) })
+        let openid = OpenIdLogin::new(&config.openid, shared_key)?.map(Arc::new);
+        let mut names = vec![config.jwt.issuer.clone(), config.openid.issuer.clone()];
+        names.dedup();
+        Ok(Self { tokens, openid, names: names.into_iter().filter(|name| !name.is_empty()).collect() })
+    }
+
+    /// The issuer that is meant if nobody names one: empty without any, `None` with two.
+    pub fn only_one(&self) -> Option<&str> {
+        match &*self.names {
+            [] => Some(""),
+            [only] => Some(only.as_str()),
+            _ => None,
+        }
     }
 }

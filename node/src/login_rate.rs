@@ -238,7 +238,7 @@ mod tests {
         C: Clock + Clone + Send + Sync + 'static,
         C::Instant: Send + Sync,
     {
-        let caller = ClientCaller { token: None, remote };
+        let caller = ClientCaller { token: None, remote, source: crate::client::RequestSource::Program };
         throttle.dispatch(caller, request).await.map(drop)
     }
 

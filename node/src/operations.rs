@@ -5,19 +5,23 @@
 //! connected, and calls [`Operations::run`]. Deliberately absent: decisions. Everything but translation
 //! belongs to the service.
 
+mod access;
 mod accounts;
 mod all_rooms;
 mod bots;
+mod buttons;
 mod dispatch;
 mod errors;
 mod files;
 mod history_page;
 mod invitations;
+mod live;
 mod message_content;
 mod messages;
 mod moderation;
 mod notifications;
 mod own_messages;
+mod own_webhook;
 mod people;
 mod polls;
 mod presence;
@@ -28,6 +32,7 @@ mod rooms;
 mod saved;
 mod search;
 mod sending;
+mod server;
 mod staff;
 mod staff_accounts;
 mod suspension;
@@ -48,6 +53,7 @@ pub use reading::read_mark as read_mark_answer;
 pub(crate) use responses::room_for as room_answer_for;
 pub use responses::{event as event_answer, room as room_answer};
 pub use room_settings::until_ms as until_answer;
+pub(crate) use server::key as key_answer;
 
 #[cfg(doc)]
 use crate::dispatch::Dispatch;

@@ -78,7 +78,8 @@ impl UserRateLimits {
     pub fn check(&self, caller: &Caller, request: &Request) -> Result<(), ApiError> {
         let operation = request.operation();
         let own = match operation.pace() {
-            Pace::Commands if caller.scopes.is_some() => &self.bot_commands,
+            Pace::Parts => return Ok(()),
+            Pace::Commands if caller.scopes.is_some() && !caller.is_server() => &self.bot_commands,
             Pace::Commands => &self.commands,
             Pace::Searches => &self.searches,
             Pace::WebPreviews => &self.web_previews,

@@ -34,6 +34,14 @@ export async function signedUp(url, user, display_name) {
   return createClient(url, token);
 }
 
+/** A new bot of `owner`, who brings it into a room. */
+export async function botIn(url, owner, room, bot, display_name) {
+  await owner.post('me/bots', { bot, display_name });
+  const { token } = await owner.post(`me/bots/${bot}/tokens`, { name: 'test', scopes: ['read', 'send'] });
+  await owner.post(`rooms/${room}/invite`, { user: bot });
+  return createClient(url, token);
+}
+
 /** This many sends are on their way at once. */
 const SENDS_AT_ONCE = 25;
 

@@ -45,10 +45,10 @@ export async function startNode({ settings = [] } = {}) {
     folder: path.join(dir, 'data'),
     /** What the node has printed since its start. */
     said: () => running.said(),
-    /** Runs a command of operators, such as `user delete`. */
+    /** Runs a command of operators, such as `user delete`. Resolves with what it prints. */
     async operate(...words) {
       const { peer } = JSON.parse(await readFile(path.join(dir, 'ready.json'), 'utf8'));
-      await promisify(execFile)(bin, [...words, '--node', peer]);
+      return (await promisify(execFile)(bin, [...words, '--node', peer])).stdout;
     },
     /**
      * Kills the node. Returns a function that starts it again with the same data and port. `changed` are settings that it

@@ -22,8 +22,10 @@ pub const FORMAT_6: &str = "dba24d10";
 pub const FORMAT_7: &str = "cbb2ca90";
 /// The last release that writes format 8.
 pub const FORMAT_8: &str = "67466d66";
-/// The release before this one. It writes format 9.
-pub const PREVIOUS: &str = "083dc2b9";
+/// The last release that writes format 9.
+pub const FORMAT_9: &str = "083dc2b9";
+/// The release before this one. It writes format 10.
+pub const PREVIOUS: &str = "c0be07fb";
 
 /// The script's exit code when the repository lacks the commit.
 const NO_SUCH_COMMIT: i32 = 3;

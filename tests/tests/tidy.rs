@@ -72,11 +72,14 @@ const CLUSTER_MODULES: [&str; 19] = [
 ];
 
 /// Types that stand for the same thing as a stored row and as JSON of the client API, under one name.
-const SAME_IN_TWO_LAYERS: [&str; 18] = [
+const SAME_IN_TWO_LAYERS: [&str; 21] = [
+    "Button",
+    "ButtonStyle",
     "Content",
     "EditMark",
     "Features",
     "Forward",
+    "LiveState",
     "Media",
     "MemberState",
     "Mentions",

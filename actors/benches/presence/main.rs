@@ -19,6 +19,7 @@ use madang_actors::audience::Audiences;
 use madang_actors::cluster_port::ClusterPort;
 use madang_actors::feed_position::Positions;
 use madang_actors::hub::{HubOptions, Hubs};
+use madang_actors::live_parts::LivePart;
 use madang_actors::options::{ActorOptions, OnOff, PresenceOptions};
 use madang_actors::outbound::{Outbound, frame};
 use madang_actors::presence::{Availability, VisiblePresence};
@@ -111,6 +112,10 @@ impl FrameEncoder for Lines {
     }
 
     fn typing(&self, _: &RoomId, _: &UserId, _: Typing) -> Bytes {
+        Bytes::new()
+    }
+
+    fn part(&self, _: &LivePart) -> Bytes {
         Bytes::new()
     }
 

@@ -5,13 +5,14 @@
 //! rules make.
 //!
 //! Reading order: [`auth`] (passwords and tokens), [`files`] (uploaded files), [`search`], [`notifications`],
-//! [`webhooks`] (posts events to programs), and on top [`service`].
+//! [`webhooks`] (posts events to programs), [`live`] (messages that are being written), and on top [`service`].
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 pub mod auth;
 mod feed_gathering;
 pub mod files;
+pub mod live;
 pub mod notifications;
 pub mod search;
 pub mod service;

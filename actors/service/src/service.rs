@@ -6,7 +6,7 @@
 //!
 //! Absent on purpose: JSON, sockets, and the rules of rooms and accounts, which the cluster's state machines
 //! decide. Reading order: `views` (what is returned), then the operations in `accounts`, `rooms`, `messages`,
-//! `files`, `people` and `staff`, and what operators do from a command line: `operators`, `import`.
+//! `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
 pub mod caller;
@@ -19,7 +19,9 @@ pub mod import;
 mod json_size;
 pub mod messages;
 pub mod operators;
+mod own_webhooks;
 pub(crate) mod people;
+mod products;
 pub(crate) mod readers;
 pub(crate) mod rooms;
 mod signing_keys;
@@ -44,6 +46,7 @@ use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 
 use crate::auth::Passwords;
 use crate::files::{ClusterFiles, FileMetrics};
+use crate::live::LiveMessages;
 use crate::notifications::Notifications;
 use crate::search::{ClusterSearch, SearchMetrics};
 use crate::splits;
@@ -71,6 +74,7 @@ pub use error::ServiceError;
 pub use files::uploads::{FileLimits, NewUpload, UploadState};
 pub use messages::annotations::PinPage;
 pub use messages::changes::{MessageAt, Quote};
+pub use messages::live::{AppendedPart, LiveEnding, LiveText};
 pub use messages::mentions::MentionPage;
 pub use messages::own::OwnMessagePage;
 pub use messages::polls::{OwnVote, VotePage};
@@ -82,10 +86,15 @@ pub use messages::search::{MatchedMessage, SearchFor, SearchResults};
 pub use messages::send::{HistoryPage, MyReactions, NewMessage, OwnReaction, PendingCommand, SentMessage};
 pub use messages::threads::{FollowedThreadView, FollowedThreadViews};
 pub use messages::unread::UnreadTotals;
+pub use own_webhooks::OwnWebhookView;
 pub use people::contacts::{BlockView, ContactStep, ContactView, PeopleList, PrivacyView};
 pub use people::notifications::InboxView;
 pub use people::presence::{OwnPresence, PresenceMode};
 pub use people::search::PersonView;
+pub use products::PRODUCTS_SINCE_FORMAT;
+pub use products::keys::{IssuedServerKey, ServerKeyView};
+pub use products::rooms::{NewServerRoom, ServerRoomChange};
+pub use rooms::commands::RoomCommands;
 pub use rooms::default_rooms::{DefaultRoomState, DefaultRoomView};
 pub use rooms::invitations::InvitationView;
 pub use rooms::links::{LinkCardView, LinkPreview, LinkView};
@@ -161,6 +170,8 @@ pub struct ServiceParts {
     pub notifications: Notifications,
     /// Posts events to programs.
     pub webhooks: WebhookDelivery,
+    /// Holds the texts of messages that are being written.
+    pub live: LiveMessages,
 }
 
 /// The operations of a node. Clones share everything.
@@ -187,6 +198,7 @@ struct ServiceShared {
     search: ClusterSearch,
     notifications: Notifications,
     webhooks: WebhookDelivery,
+    live: LiveMessages,
 }
 
 impl Service {
@@ -203,6 +215,7 @@ impl Service {
             search,
             notifications,
             webhooks,
+            live,
         } = parts;
         let seen = LastSeenWriter::start(cluster.clone(), options.seen);
         let _reindexing = Reindexing::start(cluster.clone());
@@ -226,6 +239,7 @@ impl Service {
             search,
             notifications,
             webhooks,
+            live,
             _reindexing,
             _removal,
             _review,
@@ -240,6 +254,7 @@ impl Service {
     pub async fn stop(&self, limit: Duration) {
         self.0.notifications.stop();
         self.0.webhooks.stop();
+        self.0.live.stop();
         self.0.seen.write_all(limit).await;
         self.0.search.stop().await;
     }

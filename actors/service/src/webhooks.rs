@@ -5,8 +5,11 @@
 //! how far each receiver is, not the events, which are in the room's log. Before a request, its end is stored: a
 //! new leader repeats the request with the same events and the same id, so that receivers can drop it. So does the leader
 //! of a new shard that has got the room.
+//!
+//! `own` does the same for the one webhook of a bot or of the product, in each room that it hears.
 
 mod follower;
+pub(crate) mod own;
 mod receiver;
 
 use std::sync::Arc;
@@ -23,6 +26,8 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use crate::notifications::PushOutcome;
+
+pub use own::{OwnWebhookGateway, WebhookReplier};
 
 /// The first format version with webhooks.
 pub(crate) const WEBHOOKS_SINCE_FORMAT: u32 = 4;
@@ -83,6 +88,32 @@ struct WebhooksShared {
     places: Semaphore,
     taken: AtomicU64,
     failed: AtomicU64,
+}
+
+impl WebhooksShared {
+    /// Counts a request. Errors: it was not taken.
+    fn judge(&self, outcome: PushOutcome) -> Result<(), RequestFailure> {
+        let counter = if outcome == PushOutcome::Taken { &self.taken } else { &self.failed };
+        counter.fetch_add(1, Ordering::Relaxed);
+        let off_after_ms = u64::try_from(self.options.off_after.as_millis()).unwrap_or(u64::MAX);
+        let (why, after, off_after_ms) = match outcome {
+            PushOutcome::Taken => return Ok(()),
+            PushOutcome::Gone => ("the receiver answered 410 Gone".to_owned(), None, 0),
+            PushOutcome::Later { after, why } => (why, after, off_after_ms),
+            PushOutcome::Refused { why } | PushOutcome::Denied { why } => (why, None, off_after_ms),
+        };
+        Err(RequestFailure { why, wait: after.unwrap_or_default(), off_after_ms })
+    }
+}
+
+/// A request that was not taken.
+struct RequestFailure {
+    /// For people to read.
+    why: String,
+    /// How long the receiver has asked to wait.
+    wait: Duration,
+    /// After how long without a success the receiver is switched off.
+    off_after_ms: u64,
 }
 
 impl WebhookDelivery {

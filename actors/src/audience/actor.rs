@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use madang_cluster::{ClusterError, LogEnds, LogPage};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::UnreadCounts;
@@ -13,6 +14,7 @@ use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::Semaphore;
 
 use super::audiences::ShardAudience;
+use super::early_frames::EarlyFrames;
 use super::feed_interest::{FeedInterest, FeedWish, ListenerState};
 use super::feed_progress::{FeedProgress, LookId, Looked};
 use super::frame_sink::HubSink;
@@ -72,6 +74,7 @@ pub(crate) struct AudienceState {
     interest: FeedInterest,
     receipts: PendingReceipts,
     sizes: ChangedCounts,
+    early: EarlyFrames,
     _feed: TaskGuard,
 }
 
@@ -118,6 +121,7 @@ impl Actor for Audience {
             interest: FeedInterest::default(),
             receipts,
             sizes,
+            early: EarlyFrames::default(),
             _feed: feed,
         };
         // Finds what an earlier instance of this actor missed. The feed is already open, so no event falls in
@@ -160,6 +164,7 @@ impl Actor for Audience {
             AudienceMessage::SendProgress => {
                 state.look_who_listens();
                 state.tell_reach();
+                state.early.tick();
             }
             AudienceMessage::SendReceipts => state.tell_receipts(),
             AudienceMessage::ReadMemberCounts => state.read_sizes(&myself),
@@ -176,9 +181,14 @@ impl Actor for Audience {
                     table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
                 }
             }
+            AudienceMessage::SendBehind { room, after_seq, frame } => {
+                state.send_behind(room, after_seq, frame);
+                return Ok(());
+            }
             #[cfg(test)]
             AudienceMessage::Fail => panic!("told to fail"),
         }
+        state.send_early_frames();
         Ok(())
     }
 }
@@ -381,6 +391,26 @@ impl AudienceState {
         for (room, members) in sizes {
             let frame = self.parts.encoder.size(room, *members);
             table.hubs(room).for_each(|hub| sink.tell(hub, *room, &frame));
+        }
+    }
+
+    fn send_behind(&mut self, room: RoomId, after_seq: u64, frame: Bytes) {
+        let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
+        let table = self.audience.table.lock();
+        if self.early.has(&room) || !table.has_delivered(&room, after_seq) {
+            return self.early.add(room, after_seq, frame);
+        }
+        table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
+    }
+
+    fn send_early_frames(&mut self) {
+        if self.early.is_empty() {
+            return;
+        }
+        let mut sink = HubSink::new(&self.parts.hubs, &*self.parts.encoder, self.parts.shard);
+        let table = self.audience.table.lock();
+        for (room, frame) in self.early.take_due(|room, seq| table.has_delivered(room, seq)) {
+            table.hubs(&room).for_each(|hub| sink.tell(hub, room, &frame));
         }
     }
 

@@ -214,6 +214,13 @@ impl Audiences {
         }
     }
 
+    /// Sends a frame that is not logged to the room's listeners on this node, once they have the event `after_seq`.
+    pub(crate) fn send_behind(&self, room: RoomId, after_seq: u64, frame: Bytes) {
+        if let Some(seats) = self.of_shard(self.slots().of_room(&room)) {
+            seats.actor.cast(AudienceMessage::SendBehind { room, after_seq, frame });
+        }
+    }
+
     /// Makes a shard's audience panic as a bug would.
     #[cfg(test)]
     pub(crate) fn fail(&self, shard: ShardId) {

@@ -161,6 +161,16 @@ impl AudienceMachine {
         self.rooms.get(room).is_none_or(|room| room.state != ListenState::Unknown { head: None })
     }
 
+    /// Whether no hub still has to get an event of the room up to this seq.
+    pub(super) fn has_delivered(&self, room: &RoomId, seq: u64) -> bool {
+        self.rooms.get(room).is_none_or(|room| match room.state {
+            ListenState::Unknown { head } => head.is_some_and(|head| head >= seq),
+            ListenState::Live | ListenState::Healing => {
+                room.listeners.iter().all(|listener| listener.delivered_seq >= seq)
+            }
+        })
+    }
+
     /// All rooms: their newest seqs must be read because the feed skipped or the actor is new.
     pub(super) fn all_rooms(&mut self) -> Vec<RoomId> {
         self.rooms.keys().copied().collect()

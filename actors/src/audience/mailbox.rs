@@ -60,6 +60,9 @@ pub(crate) enum AudienceMessage {
         rooms: Vec<RoomId>,
         frame: Bytes,
     },
+    /// From the relay of parts: a frame for the room's listeners, once they have the event `after_seq`. It is not logged,
+    /// and may be dropped.
+    SendBehind { room: RoomId, after_seq: u64, frame: Bytes },
     /// Panics, as a bug would.
     #[cfg(test)]
     Fail,

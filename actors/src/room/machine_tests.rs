@@ -326,7 +326,12 @@ fn what_has_expired_is_not_given_any_more_and_nothing_older_is_promised() {
     let mut machine = machine(ActorOptions::default());
     log(10).into_iter().for_each(|event| machine.logged(event));
     let mut edit = (*event(ROOM, 11, &user("jun"), "")).clone();
-    let now = Some(Box::new(EditedTo { text: "gone".into(), data: None, mentions: Mentions::default() }));
+    let now = Some(Box::new(EditedTo {
+        text: "gone".into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: None,
+    }));
     edit.row.body = EventBody::Edited { target: 3, cid: None, now };
     machine.logged(Arc::new(edit));
     let mut notice = (*event(ROOM, 12, &user("jun"), "")).clone();

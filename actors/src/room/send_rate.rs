@@ -1,4 +1,4 @@
-//! Rate limits for the users who send to one room: one [`Bucket`] for each.
+//! Rate limits for users, such as those who send to one room: one [`Bucket`] for each.
 
 use std::collections::HashMap;
 
@@ -12,7 +12,7 @@ const USERS_MAX: usize = 16_384;
 
 /// The buckets of users who sent lately.
 #[derive(Debug, Default)]
-pub(super) struct UserRates {
+pub struct UserRates {
     buckets: HashMap<UserId, Bucket>,
     /// At this number of buckets, the ones that are due are removed.
     prune_at: usize,
@@ -20,16 +20,22 @@ pub(super) struct UserRates {
 
 /// Why a message is refused.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum TooFast {
+pub enum TooFast {
     /// The user sends too fast.
-    Wait { retry_after_ms: u64 },
+    Wait {
+        /// After this time the next try is accepted.
+        retry_after_ms: u64,
+    },
     /// Too many users send at the same time to count each of them.
-    TooMany { users_max: usize },
+    TooMany {
+        /// How many can be counted.
+        users_max: usize,
+    },
 }
 
 impl UserRates {
     /// Takes one message of `user`, or returns why not.
-    pub(super) fn admit(&mut self, user: &UserId, rate: SendRate, now_us: u64) -> Result<(), TooFast> {
+    pub fn admit(&mut self, user: &UserId, rate: SendRate, now_us: u64) -> Result<(), TooFast> {
         if let Some(bucket) = self.buckets.get_mut(user) {
             return bucket.admit(rate, now_us).map_err(|retry_after_ms| TooFast::Wait { retry_after_ms });
         }

@@ -29,6 +29,9 @@ mod presence_tests;
 pub(super) mod room_list;
 pub mod saved;
 mod search_names;
+mod server;
+#[cfg(test)]
+mod server_tests;
 pub(super) mod suspension;
 #[cfg(test)]
 mod suspension_tests;
@@ -45,6 +48,8 @@ use crate::account::account_row::{end, mark_seen, save};
 use crate::command::{AccountOp, BotOp, NotificationOp, Refusal, Reply};
 use crate::event::SessionEnd;
 
+pub use server::SERVER_KEYS_MAX;
+
 /// Applies one command. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
     turn: &mut CommandScope<'_, '_>,
@@ -52,17 +57,31 @@ pub(super) fn decide(
     op: &AccountOp,
 ) -> Result<Option<Reply>, CommandStop> {
     let known: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    if let AccountOp::Server(op) = op {
+        return server::decide(turn, (user, known), op).map(|()| None);
+    }
+    if user.is_server() && !matches!(op, AccountOp::SessionSeen(_)) {
+        return Err(Refusal::NoUser.into());
+    }
     if let Some(new) = new_account(op) {
         return create(turn, (user, known), new, op).map(|()| None);
     }
     if known.as_ref().is_some_and(UserRow::is_deleted) {
         return after_deletion(turn, user, op).map(|()| None);
     }
-    let mut row =
-        known.filter(|row| row.bot_owner().is_none() || !needs_password(op)).ok_or(Refusal::NoUser)?;
+    let row = known.filter(|row| row.bot_owner().is_none() || !needs_password(op)).ok_or(Refusal::NoUser)?;
+    change(turn, (user, row), op)
+}
+
+/// Applies an operation to an existing account.
+fn change(
+    turn: &mut CommandScope<'_, '_>,
+    (user, mut row): (&UserId, UserRow),
+    op: &AccountOp,
+) -> Result<Option<Reply>, CommandStop> {
     match op {
         AccountOp::SignUp { .. } | AccountOp::SignUpInvited { .. } | AccountOp::SignUpIdentity { .. } => {}
-        AccountOp::Readmit { .. } => return Ok(None),
+        AccountOp::Readmit { .. } | AccountOp::Server(_) => return Ok(None),
         AccountOp::OpenSession { .. } | AccountOp::OpenIdentitySession { .. } => {
             if log_in(turn, (user, &mut row), op)? == SessionOpening::Repeated {
                 return Ok(None);
@@ -204,7 +223,7 @@ fn sign_up(
     }
     let (display_name, password_hash) = (display_name.to_owned(), password_hash.to_owned());
     let (created_ms, sessions, picture) = (turn.at_ms, Vec::new(), None);
-    let row = UserRow { display_name, password_hash, created_ms, sessions, state, picture };
+    let row = UserRow { display_name, password_hash, created_ms, sessions, state, picture, custom: None };
     save(turn, user, &row)?;
     Ok(search_names::rename(turn, user, names)?)
 }

@@ -1,7 +1,7 @@
 //! The audit log of actions by staff and moderators. An entry is written in the same command as the action.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{AuditAction, EventBody, RoomAuditAction, RoomChange, Until};
+use madang_model::row::{AuditAction, EventBody, RoomAuditAction, RoomChange, ServerAct, Until};
 
 /// The audited action behind the event at `seq`, if it is one. Every room event passes through here. Deleting
 /// another user's message or link is audited where it is applied, since the event does not tell whose it was.
@@ -11,6 +11,10 @@ pub(super) fn audited_action(
     user: &UserId,
     body: &EventBody,
 ) -> Option<AuditAction> {
+    // What a server does is audited where it is applied, with the name of its key.
+    if user.is_server() {
+        return None;
+    }
     let (target, act) = match body {
         EventBody::Kicked { target } => (Some(target), RoomAuditAction::Kicked),
         EventBody::Role { target, role } => (Some(target), RoomAuditAction::Role(*role)),
@@ -36,6 +40,11 @@ fn configures(change: &RoomChange) -> bool {
         change;
     let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
     !features.is_empty() || !rights.is_empty() || is_limited
+}
+
+/// An act of the server key with this name, or on it.
+pub(super) fn of_key(key: &str, act: ServerAct, user: Option<&UserId>) -> AuditAction {
+    AuditAction::Server { key: key.to_owned(), act, room: None, user: user.cloned(), seq: None }
 }
 
 /// An action in a room.

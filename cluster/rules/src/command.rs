@@ -17,20 +17,25 @@ mod golden_newcomer_tests;
 #[cfg(test)]
 mod golden_notification_tests;
 #[cfg(test)]
+mod golden_server_tests;
+#[cfg(test)]
 mod golden_split_tests;
 #[cfg(test)]
 mod golden_tests;
 mod import;
+mod live;
 mod message;
 mod meta;
 mod moderation;
 #[cfg(test)]
 mod moderation_tests;
 mod notification;
+mod own_webhook;
 mod presence;
 mod refusal;
 mod reindex;
 mod room;
+mod server;
 mod staff;
 mod sweep;
 #[cfg(test)]
@@ -49,6 +54,7 @@ pub use bot::BotOp;
 pub use contacts::ContactOp;
 pub use file::FileOp;
 pub use import::{ImportOp, ImportedMessage};
+pub use live::LiveOp;
 pub use message::MessageOp;
 pub use meta::serde_id;
 pub use meta::{MetaOp, NewNode};
@@ -57,10 +63,12 @@ pub use notification::{
     InboxCorrection, NotificationCall, NotificationDelivery, NotificationOp, QuietHoursChange,
     ReadNotifications, Ring,
 };
+pub use own_webhook::OwnWebhookOp;
 pub use presence::{PresenceOp, StatusChange};
 pub use refusal::{MetaRefusal, Refusal};
 pub use reindex::ReindexOp;
 pub use room::{BotEntry, MarkerMove, NewcomerOp, RoomOp, StaffRoomOp, StandsIn};
+pub use server::{ServerAccountOp, ServerRoomOp};
 pub use staff::{Authority, StaffOp};
 pub use sweep::{AccountSweep, SweepOp};
 pub use webhook::{DeliveredUpTo, WebhookOp, WebhookTarget};
@@ -177,6 +185,14 @@ pub enum Op {
         /// The operation.
         op: StaffOp,
     },
+    /// An operation on the webhook of a bot or of the product. From format 11 on.
+    #[serde(rename = "200")]
+    OwnWebhook {
+        /// The bot, or [`UserId::of_server`].
+        owner: UserId,
+        /// The operation.
+        op: OwnWebhookOp,
+    },
 }
 
 /// The reply to a command that was applied.
@@ -276,10 +292,15 @@ impl Op {
             Self::Room { op: RoomOp::Create { members, topic, .. }, .. } => members.len() * 32 + topic.len(),
             Self::Room { op: RoomOp::Moderation(op), .. } => op.approx_bytes(),
             Self::Room { op: RoomOp::Import(op), .. } => op.approx_bytes(),
+            Self::Room { op: RoomOp::Live(op), .. } => op.approx_bytes(),
+            Self::Room { op: RoomOp::ByServer { op, .. }, .. } => op.approx_bytes(),
             Self::Sweep(op) => op.approx_bytes(),
             Self::OutboxDone(ids) => ids.len() * 9,
+            Self::User { op: AccountOp::Server(op), .. } => 256 + op.approx_bytes(),
+            Self::User { op: AccountOp::Bot(op), .. } => 256 + op.approx_bytes(),
             Self::User { .. } => 256,
             Self::Staff { op, .. } => op.approx_bytes(),
+            Self::OwnWebhook { op, .. } => op.approx_bytes(),
             _ => 0,
         }
     }

@@ -152,7 +152,8 @@ impl CommandScope<'_, '_> {
     /// Puts on the feed's copy of an edit or deletion, which was logged last, whom its message named before.
     pub(super) fn note_named_before(&mut self, before: Extra) {
         if let Some(ShardEvent::Room(event)) = self.events.last_mut() {
-            let named = Extra { content: Content::Text, forward: None, ..before };
+            let named =
+                Extra { content: Content::Text, forward: None, custom: None, buttons: Vec::new(), ..before };
             Arc::make_mut(event).named_before = Some(Box::new(named));
         }
     }

@@ -18,6 +18,7 @@ pub mod event;
 pub mod fault_switch;
 pub mod meta;
 pub mod notice;
+pub mod own_webhooks;
 pub mod ownership;
 mod reindex;
 pub mod replica_id;
@@ -30,6 +31,8 @@ pub mod staff;
 pub mod sweep;
 pub mod time;
 
+#[cfg(test)]
+mod own_webhooks_tests;
 #[cfg(test)]
 mod pinned_tests;
 #[cfg(test)]

@@ -48,10 +48,10 @@ pub fn slot_of_row(table: u8, key: &[u8]) -> Option<Slot> {
         | DELETED_ACCOUNT
         | ACCOUNT_IDENTITY
         | BOTS
+        | BOT_COMMANDS
         | OWNER_SUSPENDED => user_first(key),
-        STAFF | REPORT | REPORT_QUEUE | SUSPENSION | SIGN_UP_LINKS | SIGN_UP_USE | DEFAULT_ROOMS => {
-            Some(Slot::of_staff())
-        }
+        STAFF | REPORT | REPORT_QUEUE | SUSPENSION | SIGN_UP_LINKS | SIGN_UP_USE | DEFAULT_ROOMS
+        | OWN_WEBHOOKS | OWN_WEBHOOK => Some(Slot::of_staff()),
         NAME | HIDDEN_NAME => key.rsplit(|byte| *byte == 0).next().map(Slot::of_user_name),
         DIRECTORY => key.last_chunk().map(|id| Slot::of_room(&RoomId(*id))),
         WAITING_FILE => room_first(key.get(TIME_BYTES..)?),
@@ -74,6 +74,7 @@ pub fn slot_of_op(op: &Op) -> Option<Slot> {
         Op::User { user, .. } | Op::Reindex(ReindexOp::User { user, .. }) => Some(Slot::of_user(user)),
         Op::NameIdentity { identity, .. } => Some(Slot::of_identity(identity)),
         Op::Staff { .. } => Some(Slot::of_staff()),
+        Op::OwnWebhook { op, .. } => Some(op.slot()),
         Op::Effect(effect) => Some(match effect.target() {
             EffectTarget::Room(room) => Slot::of_room(room),
             EffectTarget::User(user) => Slot::of_user(user),

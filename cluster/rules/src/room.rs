@@ -1,6 +1,7 @@
 //! The state machine of a room: permissions, the next event in its log, and detection of repeated sends.
 
 mod archive;
+mod buttons;
 mod edits;
 pub mod expiry;
 #[cfg(test)]
@@ -14,6 +15,9 @@ mod import_tests;
 #[cfg(test)]
 mod large_tests;
 pub mod links;
+mod live;
+#[cfg(test)]
+mod live_tests;
 mod markers;
 #[cfg(test)]
 mod markers_tests;
@@ -48,6 +52,9 @@ mod rights_tests;
 mod roles;
 mod self_chat;
 mod send;
+mod server;
+#[cfg(test)]
+mod server_tests;
 mod settings;
 mod sweep;
 #[cfg(test)]
@@ -72,6 +79,7 @@ pub use edits::EDITS_MAX;
 pub(super) use expiry::expire;
 pub use files::{WAITING_FILE_MS, evidence_room};
 pub(super) use files::{review_reported, sweep_files};
+pub use live::OPEN_LIVE_MAX;
 pub use markers::THREAD_MARKERS_MAX;
 use member_context::MemberContext;
 pub use member_rows::PLACES_CEILING;
@@ -80,6 +88,7 @@ pub use moderation::BANS_MAX;
 pub use pins::PINS_MAX;
 pub use reactions::REACTION_KINDS_MAX;
 pub use receipts::{RECEIPTS_MEMBERS_MAX, shares_positions as tells_receipts};
+pub use server::keyed_room;
 pub(super) use sweep::sweep_members;
 pub use webhooks::WEBHOOKS_MAX;
 
@@ -90,26 +99,41 @@ pub(super) fn decide(
     user: &UserId,
     op: &RoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    if let RoomOp::Create { kind, title, topic, members, sort_title } = op {
-        return settings::create(turn, room, user, *kind, (title, topic, sort_title), members).map(|()| None);
-    }
     match op {
+        RoomOp::Create { kind, title, topic, members, sort_title } => {
+            return settings::create(turn, room, user, *kind, (title, topic, sort_title), members)
+                .map(|()| None);
+        }
+        RoomOp::ByServer { key, op } => return server::decide(turn, (room, user), key, op).map(|()| None),
+        RoomOp::Live(op) => return live::decide(turn, room, user, op),
         RoomOp::CreateSelfChat => return self_chat::create(turn, room, user).map(|()| None),
         RoomOp::Webhook(op) => return webhooks::decide(turn, room, user, op),
         RoomOp::Import(op) => return import::decide(turn, room, user, op),
         _ => {}
     }
-    let mut place = MemberContext::load(turn, room, user)?;
-    if let RoomOp::ByStaff(op) = op {
-        return by_staff(turn, place, *op);
+    let place = MemberContext::load(turn, room, user)?;
+    match op {
+        RoomOp::ByStaff(op) => by_staff(turn, place, *op),
+        RoomOp::Newcomer(op) => newcomers::decide(turn, place, op).map(|()| None),
+        RoomOp::BotEnters { owner, entry } => {
+            restrictions::check_owner(turn, &place, owner, entry)?;
+            decide(turn, room, user, &entry.of_person())
+        }
+        RoomOp::Send { cid, text, after, extra, stands_in } if user.is_server() => {
+            let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
+            send::send_as_system(turn, place, &send::SendCommand { cid, text, after, extra, stands_in })
+                .map(Some)
+        }
+        _ => by_member(turn, place, op),
     }
-    if let RoomOp::Newcomer(op) = op {
-        return newcomers::decide(turn, place, op).map(|()| None);
-    }
-    if let RoomOp::BotEnters { owner, entry } = op {
-        restrictions::check_owner(turn, &place, owner, entry)?;
-        return decide(turn, room, user, &entry.of_person());
-    }
+}
+
+/// Applies an operation that needs a place in the room, or seeks one.
+fn by_member(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    op: &RoomOp,
+) -> Result<Option<Reply>, CommandStop> {
     let comes_in = matches!(op, RoomOp::Join | RoomOp::JoinByLink(_));
     // A direct room cannot be joined. Its id follows from its two users, so others must not learn whether it
     // exists.
@@ -126,6 +150,8 @@ pub(super) fn decide(
         | RoomOp::Import(_)
         | RoomOp::ByStaff(_)
         | RoomOp::Newcomer(_)
+        | RoomOp::ByServer { .. }
+        | RoomOp::Live(_)
         | RoomOp::BotEnters { .. } => Ok(()),
         RoomOp::Send { cid, text, after, extra, stands_in } => {
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
@@ -165,7 +191,7 @@ pub(super) fn decide(
 /// Whether the command's cid is recorded. Such a command checks the record before it checks for blocks, so
 /// that a retry of an acknowledged command gets the same answer whatever happened in between.
 fn is_remembered(op: &RoomOp) -> bool {
-    matches!(op, RoomOp::Send { .. } | RoomOp::Message(MessageOp::Edit { .. }))
+    matches!(op, RoomOp::Send { .. } | RoomOp::Message(MessageOp::Edit { .. } | MessageOp::Press { .. }))
 }
 
 /// Applies an operation of a moderator or admin.
@@ -224,6 +250,7 @@ fn apply_message_op(
         MessageOp::Pin { target, to } => pins::pin(turn, place, *target, *to),
         MessageOp::Vote { target, answers } => polls::vote(turn, place, *target, answers),
         MessageOp::EndPoll { target } => polls::end(turn, place, *target),
+        MessageOp::Press { target, cid, button } => buttons::press(turn, place, *target, cid, button),
     }
 }
 

@@ -7,7 +7,7 @@ use madang_model::row::table;
 use super::command_scope::{CommandScope, CommandStop, ShardCounters};
 use super::rows::RowSet;
 use super::time::ClockStep;
-use super::{account, effect, notice, reindex, room, staff, sweep};
+use super::{account, effect, notice, own_webhooks, reindex, room, staff, sweep};
 use crate::command::{Command, Op, Outcome, Refusal, Reply, StampedBy};
 use crate::event::ShardEvent;
 use crate::ownership::slot_of_op;
@@ -38,6 +38,7 @@ pub fn apply(
             Ok(account::identity::name(&mut turn, identity, user, before)?).map(|()| None)
         }
         Op::Staff { by, standing, op } => staff::decide(&mut turn, by, *standing, op).map(|()| None),
+        Op::OwnWebhook { owner, op } => own_webhooks::decide(&mut turn, owner, op).map(|()| None),
         Op::Effect(effect) => effect::apply_effect(&mut turn, effect).map(|()| None),
         Op::Sweep(op) => sweep::decide(&mut turn, op).map(|()| None),
         Op::Reindex(op) => reindex::decide(&mut turn, op).map(|()| None),

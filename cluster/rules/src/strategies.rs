@@ -10,5 +10,6 @@ mod imports;
 mod moderation;
 mod notifications;
 mod people;
+mod servers;
 
 pub use commands::commands;

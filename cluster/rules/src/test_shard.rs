@@ -1,7 +1,7 @@
 //! A shard for tests of its state machines: runs commands by script, and keeps what they write and tell.
 
 use madang_model::id::UserId;
-use madang_model::row::{Effect, OutboxRow, Row, table};
+use madang_model::row::{AuditAction, AuditRow, Effect, OutboxRow, Row, ServerAct, table};
 
 use super::command::{AccountOp, Command, Op, Outcome, StampedBy};
 use super::command_scope::ShardCounters;
@@ -49,6 +49,16 @@ impl TestShard {
         RowSet::new(&self.base).load(table, key).unwrap()
     }
 
+    /// The audit log, which must have only acts of the server key `shop`, or on it.
+    pub(super) fn server_acts(&self) -> Vec<ServerAct> {
+        let log = self.base.0.iter().filter(|((table, _), _)| *table == table::AUDIT);
+        let act = |row: &[u8]| match AuditRow::decode(row).unwrap().act {
+            AuditAction::Server { key, act, .. } if key == "shop" => act,
+            other => panic!("{other:?}"),
+        };
+        log.map(|(_, row)| act(row)).collect()
+    }
+
     /// The effects that wait for delivery, in order.
     pub(super) fn effects(&self) -> Vec<Effect> {
         let outbox = self.base.0.iter().filter(|((table, _), _)| *table == table::OUTBOX);
@@ -64,7 +74,7 @@ impl TestShard {
 }
 
 pub(super) fn user(name: &str) -> UserId {
-    UserId::parse(name).unwrap()
+    UserId::stored(name).unwrap()
 }
 
 pub(super) fn sign_up(name: &str) -> AccountOp {

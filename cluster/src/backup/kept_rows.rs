@@ -1,14 +1,17 @@
 //! What a backup and a restored cluster keep of a row: nobody is logged in, and what waited to be sent to devices is not
-//! sent, since it may have been. META's live key is left out too. Effects between shards stay.
+//! sent, since it may have been. META's live key is left out too. Effects between shards stay, and so do the server keys.
 
 use bytes::Bytes;
 use madang_model::StorageError;
+use madang_model::id::UserId;
 use madang_model::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, table};
 use madang_rules::meta::{META_KEY, MetaRow};
+use madang_rules::rows::user_key;
 
 /// The value that is kept of a row; `None`: nothing. The tokens of bots are sessions too. `key` begins with the table.
 pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
     let row = match key.first().copied() {
+        Some(table::SESSION | table::USER) if is_of_server(key) => return Ok(Some(value)),
         Some(table::SESSION | table::PUSH_QUEUE) => return Ok(None),
         Some(table::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
         Some(table::NOTIFICATION_SETTINGS) => {
@@ -22,6 +25,12 @@ pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageErr
         _ => return Ok(Some(value)),
     };
     Ok(Some(row.into()))
+}
+
+/// Whether the key, behind its table, begins with the account whose sessions are the server keys.
+fn is_of_server(key: &[u8]) -> bool {
+    let user = key.get(1..).and_then(|rest| rest.split(|byte| *byte == 0).next());
+    user == Some(user_key(&UserId::of_server()).as_slice())
 }
 
 #[cfg(test)]
@@ -47,6 +56,7 @@ mod tests {
             sessions: vec![session],
             state: AccountState::Open,
             picture: None,
+            custom: None,
         };
         assert_eq!(after(table::USER, &user), UserRow { sessions: vec![], ..user.clone() });
         let device =
@@ -61,5 +71,14 @@ mod tests {
         }
         let other = Bytes::from_static(b"anything");
         assert_eq!(kept(&[table::OUTBOX], other.clone()).unwrap(), Some(other));
+    }
+
+    #[test]
+    fn server_keys_stay() {
+        let (server, row) = (UserId::of_server(), Bytes::from_static(b"as it is"));
+        let session = madang_rules::rows::session_key(&server, &SessionId([1; 16]));
+        for (table, key) in [(table::USER, user_key(&server)), (table::SESSION, session)] {
+            assert_eq!(kept(&[vec![table], key].concat(), row.clone()).unwrap(), Some(row.clone()));
+        }
     }
 }

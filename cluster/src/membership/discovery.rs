@@ -16,8 +16,7 @@ use crate::router::ClusterRouter;
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// A node that could not be reached for this many rounds is logged.
 const MISSED_MAX: u32 = 5;
-const REMOVED_AT_JOIN: &str =
-    "this node was removed from the cluster while it joined. With an empty data folder it joins as a new node";
+const REMOVED_AT_JOIN: &str = "this node was removed from the cluster while it joined. With an empty data folder it joins as a new node";
 
 /// For how many rounds in a row each node could not be reached.
 #[derive(Default)]

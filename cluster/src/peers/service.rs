@@ -41,6 +41,10 @@ impl ServiceId {
     pub const NOTIFICATIONS: Self = Self(39);
     /// Whether a node is ready for clients.
     pub const READINESS: Self = Self(143);
+    /// Messages that are written live, at the node that holds their text.
+    pub const LIVE: Self = Self(41);
+    /// The parts of such messages, for listeners.
+    pub const LIVE_PARTS: Self = Self(42);
 }
 
 /// Handles other nodes' requests to a service.

@@ -5,7 +5,7 @@
 //!
 //! Reading order: `local.rs` (the rows on this node), `query.rs` (a read as a value that can be sent), `scope.rs`,
 //! this file, then the reads by subject: `rooms.rs`, `messages.rs` and `message_reads.rs`, `contacts.rs`,
-//! `staff.rs`, `webhooks.rs`.
+//! `staff.rs`, `webhooks.rs`, `servers.rs`.
 
 pub(crate) mod contact_reads;
 mod contacts;
@@ -17,10 +17,12 @@ pub(crate) mod log_page;
 mod message_reads;
 mod messages;
 mod notifications;
+mod own_webhooks;
 mod query;
 pub(crate) mod room_reads;
 mod rooms;
 mod scope;
+mod servers;
 mod staff;
 pub(crate) mod staff_reads;
 mod unread;
@@ -47,6 +49,7 @@ pub use files::FileEntry;
 pub(crate) use local::LocalReader;
 pub use notifications::CalleeSettings;
 pub use rooms::{DirectoryEntry, SharedRooms};
+pub use servers::OpenLiveEntry;
 pub use staff::{AuditPosition, ReportPosition};
 pub use unread::{CountableMessage, CountedPart, NewestReply};
 pub use webhooks::WebhookPosition;

@@ -3,7 +3,8 @@
 
 use madang_model::row::{RoomKind, Switch};
 use madang_rules::command::{
-    AccountOp, BotOp, FileOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, StaffOp, WebhookOp,
+    AccountOp, BotOp, FileOp, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, ServerAccountOp,
+    ServerRoomOp, StaffOp, WebhookOp,
 };
 
 /// Whether a command makes the data grow.
@@ -16,6 +17,9 @@ pub(crate) fn grows_data(op: &Op) -> bool {
             op,
             RoomOp::Send { .. }
                 | RoomOp::Message(MessageOp::Edit { .. } | MessageOp::React { to: Switch::On, .. })
+                | RoomOp::Message(MessageOp::Press { .. })
+                | RoomOp::Live(LiveOp::Finish { .. })
+                | RoomOp::ByServer { op: ServerRoomOp::Create { .. } | ServerRoomOp::Change { .. }, .. }
                 | RoomOp::File(FileOp::Add { .. })
                 | RoomOp::Moderation(ModerationOp::SetPicture(_))
                 | RoomOp::Webhook(WebhookOp::Post { .. })
@@ -28,6 +32,9 @@ pub(crate) fn grows_data(op: &Op) -> bool {
                 | AccountOp::SignUpInvited { .. }
                 | AccountOp::SignUpIdentity { .. }
                 | AccountOp::SetPicture(Some(_))
+                | AccountOp::Server(
+                    ServerAccountOp::CreateUser { .. } | ServerAccountOp::DescribeUser { .. }
+                )
                 | AccountOp::SetSaved { to: Switch::On, .. }
                 | AccountOp::Bot(BotOp::List { .. } | BotOp::Create { .. })
         ),

@@ -199,6 +199,7 @@ fn deleted_account(user: &UserId) -> Result<BackupRow, StorageError> {
         sessions: Vec::new(),
         state: AccountState::Deleted { at_ms: 0 },
         picture: None,
+        custom: None,
     };
     Ok(([vec![table::USER], user_key(user)].concat().into(), row.encode()?.into()))
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod common_args;
 mod connections;
+mod live;
 mod members;
 mod notifications;
 mod recovery;
@@ -14,6 +15,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 
 use self::connections::{IdleDrillArgs, SlowArgs, StormArgs};
+use self::live::LiveDrillArgs;
 use self::members::MembersArgs;
 use self::notifications::NotificationsArgs;
 use self::recovery::RecoveryArgs;
@@ -70,6 +72,8 @@ enum DrillName {
     Split(SplitDrillArgs),
     /// Put the same load on more and more nodes: what does a message cost in CPU time, and in bytes between them?
     Scale(ScaleArgs),
+    /// Write many answers at once, live and by edits: how late is a part, and what does an answer cost?
+    Live(LiveDrillArgs),
 }
 
 #[derive(Debug, Args)]
@@ -234,6 +238,7 @@ impl DrillName {
             Self::Recovery(args) => args.chosen(),
             Self::Split(args) => args.chosen(),
             Self::Scale(args) => args.chosen(),
+            Self::Live(args) => args.chosen(),
         }
     }
 }

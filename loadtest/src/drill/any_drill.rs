@@ -12,6 +12,7 @@ use super::faults::Wrong;
 use super::grow::{GrowOptions, GrowReport};
 use super::idle::{IdleDrillReport, IdleOptions};
 use super::lists::{ListsOptions, ListsReport};
+use super::live::{LiveDrillOptions, LiveDrillReport};
 use super::members::{MembersOptions, MembersReport};
 use super::notifications::{NotificationsOptions, NotificationsReport};
 use super::recovery::{RecoveryOptions, RecoveryReport};
@@ -22,8 +23,8 @@ use super::split::{SplitDrillOptions, SplitDrillReport};
 use super::steady::{SteadyOptions, SteadyReport};
 use super::storm::{StormOptions, StormReport};
 use crate::drill::{
-    cost, failover, grow, idle, lists, members, notifications, recovery, rolling, scale, slow, split, steady,
-    storm,
+    cost, failover, grow, idle, lists, live, members, notifications, recovery, rolling, scale, slow, split,
+    steady, storm,
 };
 use crate::goal::Goal;
 
@@ -58,6 +59,8 @@ pub enum Drill {
     Split(SplitDrillOptions),
     /// The same load on more and more nodes.
     Scale(ScaleOptions),
+    /// Many answers are written at once.
+    Live(LiveDrillOptions),
 }
 
 /// What came of it.
@@ -92,6 +95,8 @@ pub enum DrillReport {
     Split(Box<SplitDrillReport>),
     /// Of `scale`.
     Scale(ScaleReport),
+    /// Of `live`.
+    Live(Box<LiveDrillReport>),
 }
 
 /// Runs a drill. Its nodes end with it, whatever happens: also at Ctrl-C and SIGTERM.
@@ -120,6 +125,7 @@ async fn run_undisturbed(drill: &Drill) -> anyhow::Result<DrillReport> {
         Drill::Recovery(options) => DrillReport::Recovery(recovery::run(options).await?),
         Drill::Split(options) => DrillReport::Split(Box::new(split::run(options).await?)),
         Drill::Scale(options) => DrillReport::Scale(scale::run(options).await?),
+        Drill::Live(options) => DrillReport::Live(Box::new(live::run(options).await?)),
     })
 }
 
@@ -141,6 +147,7 @@ impl DrillReport {
             Self::Recovery(report) => report.drill,
             Self::Split(report) => report.drill,
             Self::Scale(report) => report.drill,
+            Self::Live(report) => report.drill,
         }
     }
 
@@ -161,6 +168,7 @@ impl DrillReport {
             Self::Recovery(report) => &report.wrong,
             Self::Split(report) => &report.wrong,
             Self::Scale(report) => &report.wrong,
+            Self::Live(report) => &report.wrong,
         }
     }
 
@@ -181,6 +189,7 @@ impl DrillReport {
             Self::Recovery(report) => (report.text(), &report.goals),
             Self::Split(report) => (report.text(), &report.goals),
             Self::Scale(report) => (report.text(), &report.goals),
+            Self::Live(report) => (report.text(), &report.goals),
         };
         let _ = write!(text, "{}", self.wrong().text());
         for goal in goals {

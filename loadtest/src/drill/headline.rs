@@ -1,9 +1,9 @@
 //! The result of each drill in one line, for the page of benchmarks. Pure.
 
 use super::{
-    CostReport, DrillReport, FailoverReport, GrowReport, IdleDrillReport, ListsReport, MembersReport,
-    NotificationsReport, RecoveryReport, RollingReport, ScaleReport, SlowReport, SplitDrillReport,
-    SteadyReport, StormReport,
+    CostReport, DrillReport, FailoverReport, GrowReport, IdleDrillReport, ListsReport, LiveDrillReport,
+    MembersReport, NotificationsReport, RecoveryReport, RollingReport, ScaleReport, SlowReport,
+    SplitDrillReport, SteadyReport, StormReport,
 };
 use crate::report::{count, milliseconds};
 
@@ -25,6 +25,7 @@ impl DrillReport {
             Self::Recovery(report) => recovery(report),
             Self::Split(report) => split(report),
             Self::Scale(report) => scale(report),
+            Self::Live(report) => live(report),
         }
     }
 }
@@ -200,6 +201,20 @@ fn scale(report: &ScaleReport) -> String {
         )
     });
     loads.collect::<Vec<_>>().join("; ")
+}
+
+fn live(report: &LiveDrillReport) -> String {
+    let [live, edits] = [&report.live, &report.edits].map(|cost| {
+        format!(
+            "a part p50 {}, p99 {}, an answer {:.1} raft entries, {:.1} commands and {:.1} ms of CPU",
+            milliseconds(cost.delay.p50_us),
+            milliseconds(cost.delay.p99_us),
+            cost.entries,
+            cost.commands,
+            cost.cpu_ms
+        )
+    });
+    format!("{} at once: {live}; by edits: {edits}", report.answers)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ struct MeasuredDrill {
 }
 
 /// Those that do bad things to nodes come first; the others measure what something costs.
-const DRILLS: [MeasuredDrill; 15] = [
+const DRILLS: [MeasuredDrill; 16] = [
     MeasuredDrill { name: "failover", row: "node with all clients killed", words: "failover" },
     MeasuredDrill { name: "rolling", row: "rolling restart", words: "rolling" },
     MeasuredDrill {
@@ -43,6 +43,7 @@ const DRILLS: [MeasuredDrill; 15] = [
     MeasuredDrill { name: "storm", row: "all connections cut at once", words: "storm" },
     MeasuredDrill { name: "slow", row: "members who never read", words: "slow" },
     MeasuredDrill { name: "notifications", row: "slow push service", words: "notifications" },
+    MeasuredDrill { name: "live", row: "answers written live, three nodes", words: "live" },
     MeasuredDrill { name: "recovery", row: "ready after kill -9", words: "recovery" },
 ];
 /// Those that run unless others are named.

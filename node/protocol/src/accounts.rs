@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use self::invitations::SignUpCode;
+use super::custom::Custom;
 use super::fields::{Check, DeviceName, DisplayName, Password, Secret};
 
 /// An object without fields.
@@ -282,6 +283,9 @@ pub struct Profile {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub without_password: bool,
+    /// The product's data on the user.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub custom: Option<Custom>,
 }
 
 impl Check for Empty {}

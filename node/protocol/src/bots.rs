@@ -1,5 +1,7 @@
 //! Requests and responses of bots and their tokens.
 
+pub mod commands;
+
 use madang_model::id::{SessionId, UserId};
 use madang_model::reserved_names::check_new_name;
 use serde::{Deserialize, Serialize};

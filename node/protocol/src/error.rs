@@ -91,6 +91,10 @@ errors! {
     ContentRefused = 1040, "content_refused", 422, false;
     /// The feature is turned off in the room or in the whole cluster, or the room is too large for it.
     SwitchedOff = 1060, "switched_off", 409, false;
+    /// The part does not go on from the text that the live message has: send again from `length`.
+    WrongOffset = 1070, "wrong_offset", 409, false;
+    /// The live message has ended.
+    LiveEnded = 1071, "live_ended", 409, false;
 }
 
 /// An error as a client receives it.
@@ -102,12 +106,14 @@ pub struct ApiError {
     pub message: String,
     /// How long to wait before trying again, if waiting helps.
     pub retry_after_ms: Option<u64>,
+    /// With `wrong_offset`: the bytes that the live message has.
+    pub length: Option<u64>,
 }
 
 impl ApiError {
     /// An error without a waiting time.
     pub fn new(kind: ErrorKind, message: impl Into<String>) -> Self {
-        Self { kind, message: message.into(), retry_after_ms: None }
+        Self { kind, message: message.into(), retry_after_ms: None, length: None }
     }
 
     /// A malformed command.
@@ -131,7 +137,7 @@ impl fmt::Display for ApiError {
 
 impl std::error::Error for ApiError {}
 
-/// The WebSocket form: {code, name, message, temporary, retry_after_ms?}.
+/// The WebSocket form: {code, name, message, temporary, retry_after_ms?, length?}.
 impl Serialize for ApiError {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let mut map = to.serialize_map(None)?;
@@ -141,6 +147,9 @@ impl Serialize for ApiError {
         map.serialize_entry("temporary", &self.kind.is_temporary())?;
         if let Some(wait_ms) = self.retry_after_ms {
             map.serialize_entry("retry_after_ms", &wait_ms)?;
+        }
+        if let Some(length) = self.length {
+            map.serialize_entry("length", &length)?;
         }
         map.end()
     }
@@ -164,6 +173,9 @@ pub struct Problem {
     /// How long to wait before trying again, if waiting helps.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry_after_ms: Option<u64>,
+    /// With `wrong_offset`: the bytes that the live message has. Send again from there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub length: Option<u64>,
 }
 
 impl From<ApiError> for Problem {
@@ -177,6 +189,7 @@ impl From<ApiError> for Problem {
             code: error.kind.code(),
             temporary: error.kind.is_temporary(),
             retry_after_ms: error.retry_after_ms,
+            length: error.length,
         }
     }
 }
@@ -197,6 +210,13 @@ mod tests {
             serde_json::to_string(&error).unwrap(),
             r#"{"code":1008,"name":"rate_limited","message":"slower","temporary":true,"retry_after_ms":250}"#
         );
+    }
+
+    #[test]
+    fn a_wrong_offset_has_the_length_in_both_forms() {
+        let error = ApiError { length: Some(0), ..ApiError::new(ErrorKind::WrongOffset, "a gap") };
+        assert_eq!(serde_json::to_value(&error).unwrap()["length"], 0);
+        assert_eq!(serde_json::to_value(Problem::from(error)).unwrap()["length"], 0);
     }
 
     #[test]

@@ -6,6 +6,8 @@ use std::fmt;
 use madang_text::unicode;
 use serde::{Deserialize, Deserializer, Serialize, de};
 
+use super::custom::Custom;
+
 /// Defines a text type with a minimum and a maximum length in characters. `$clean` may normalise the text
 /// first.
 macro_rules! text_field {
@@ -263,6 +265,20 @@ pub trait Check {
     fn check(&self) -> Result<(), String> {
         Ok(())
     }
+
+    /// The request's field `custom`, if it has one.
+    fn custom(&mut self) -> Option<&mut Custom> {
+        None
+    }
+}
+
+/// Refuses a text that is not one visible line of up to `chars_max` characters.
+pub(crate) fn check_line(field: &str, text: &str, chars_max: usize) -> Result<(), String> {
+    let is_line = unicode::is_visible(text) && !text.chars().any(unicode::disturbs_layout);
+    if is_line && text.chars().count() <= chars_max {
+        return Ok(());
+    }
+    Err(format!("field `{field}`: one line of 1 to {chars_max} characters is wanted"))
 }
 
 #[cfg(test)]

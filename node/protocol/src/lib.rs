@@ -8,12 +8,14 @@
 
 pub mod accounts;
 pub mod bots;
+pub mod custom;
 pub mod fields;
 pub mod files;
 pub mod messages;
 pub mod people;
 pub mod rooms;
 pub mod search;
+pub mod server;
 pub mod staff;
 pub mod web_previews;
 pub mod webhooks;

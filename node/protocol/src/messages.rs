@@ -1,7 +1,9 @@
 //! Requests and responses of messages and history; the events of a room's log.
 
 pub mod annotations;
+pub mod buttons;
 pub mod content;
+pub mod live;
 pub mod polls;
 pub mod reading;
 pub mod saved;
@@ -14,8 +16,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
+use super::custom::Custom;
 use super::fields::{Check, PageLimit};
+use super::messages::buttons::{Button, check_buttons};
 use super::messages::content::{Content, Mentions, Message};
+use super::messages::live::LiveState;
 use super::rooms::role::{Role, RoomKind};
 use super::rooms::settings::Changed;
 
@@ -29,7 +34,7 @@ pub struct Send {
     /// The client's own id for this send, unique per user and room.
     #[schema(value_type = String, min_length = 1, max_length = 64)]
     pub cid: Cid,
-    /// The text, 1 to `limits.text_bytes_max` bytes; may be empty beside media or opaque content.
+    /// The text, 1 to `limits.text_bytes_max` bytes; may be empty beside media or opaque content, or with `live`.
     pub text: String,
     /// The cid of the previous send, which must already be in the log.
     #[schema(value_type = Option<String>)]
@@ -43,16 +48,40 @@ pub struct Send {
     /// The users that the message mentions.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub mentions: Option<Mentions>,
+    /// The sender's data on the message.
+    pub custom: Option<Custom>,
+    /// Up to 10 buttons below the message, from bots.
+    pub buttons: Option<Vec<Button>>,
+    /// Whether the text goes on with `append`, until `finish`.
+    pub live: Option<bool>,
+}
+
+impl Send {
+    /// Whether it opens a live message.
+    pub fn is_live(&self) -> bool {
+        self.live == Some(true)
+    }
 }
 
 impl Check for Send {
     fn check(&self) -> Result<(), String> {
         self.mentions.as_ref().map_or(Ok(()), Mentions::check)?;
         self.content.as_deref().map_or(Ok(()), Content::check)?;
-        if self.text.is_empty() && !self.content.as_deref().is_some_and(Content::stands_alone) {
+        self.buttons.as_deref().map_or(Ok(()), check_buttons)?;
+        if self.is_live() && self.content.is_some() {
+            return Err("field `content`: a live message is only text".into());
+        }
+        if self.text.is_empty()
+            && !self.is_live()
+            && !self.content.as_deref().is_some_and(Content::stands_alone)
+        {
             return Err("field `text`: a message has at least one byte".into());
         }
         Ok(())
+    }
+
+    fn custom(&mut self) -> Option<&mut Custom> {
+        self.custom.as_mut()
     }
 }
 
@@ -177,6 +206,16 @@ pub enum EventKind {
         /// The users that the new text mentions.
         #[serde(skip_serializing_if = "Option::is_none")]
         mentions: Option<Mentions>,
+        /// There if this is the end of a live message: how it ended. The message does not count as edited then.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        live: Option<LiveState>,
+        /// The buttons that the live message has now.
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        #[schema(required = false)]
+        buttons: Vec<Button>,
+        /// The data that the live message has now.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        custom: Option<Custom>,
     },
     /// The user deleted a message.
     Deleted {
@@ -220,6 +259,13 @@ pub enum EventKind {
     PollEnded {
         /// The seq of the poll.
         target: u64,
+    },
+    /// The user pressed a button.
+    Pressed {
+        /// The seq of the message.
+        target: u64,
+        /// The id of the button.
+        button: String,
     },
     /// The room was created.
     Created {

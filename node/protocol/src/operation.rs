@@ -2,11 +2,13 @@
 //! document and the dispatch are made from it, so they cannot disagree. A row without one of its columns does
 //! not compile.
 
+mod products;
 mod types;
 
 pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Response, Schemas};
 
-/// Hands the table to the macro `$make`. It has a chapter for each subject of `docs/operations.md`. A row is
+/// Hands the table to the macro `$make`. It has a chapter for each subject of `docs/operations.md`; the last
+/// ones are in `operation/products.rs`. A row is
 ///
 /// ```text
 /// Variant "name on the wire" [METHOD "path" status] (Request => Response)
@@ -16,7 +18,7 @@ pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Respons
 /// | column | means |
 /// |---|---|
 /// | access | who may use it: see [`Access`] |
-/// | bots | which scopes a bot's token needs: see [`BotAccess`]. `Send + Read`: both |
+/// | bots | what a bot's token or a server key needs: see [`BotAccess`]. `Send + Read`: both |
 /// | pace | which rate limit by user counts it: see [`Pace`] |
 /// | answer size | see [`AnswerSize`]; `Pages(50)`: 50 items if the client names no number |
 /// | words | `Shown`: other people see words of the request, so the content filter checks them. Else `Hidden` |
@@ -24,11 +26,12 @@ pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Respons
 #[macro_export]
 macro_rules! for_each_operation {
     ($make:ident) => {
-        $make! {
+        $crate::with_operations_of_products! {
+            $make,
             "Connecting" {
                 /// Opens a session on this connection.
                 Connect "connect" [] (Connect => Connected)
-                    (Public, Read, Commands, Small, Hidden, accounts::connect);
+                    (Public, Read + AnyKey, Commands, Small, Hidden, accounts::connect);
                 /// Replaces the token of this connection before it expires.
                 RenewToken "renew_token" [] (RenewToken => TokenRenewed)
                     (Session, Never, Commands, Small, Hidden, accounts::renew_token);
@@ -45,7 +48,7 @@ macro_rules! for_each_operation {
                     (Public, Never, Commands, Small, Hidden, accounts::login);
                 /// The nodes to which the caller can connect, the best one first.
                 Nodes "nodes" [GET "/v1/connect" 200] (Empty => Nodes)
-                    (Session, Any, Commands, Small, Hidden, accounts::nodes);
+                    (Session, Any + AnyKey, Commands, Small, Hidden, accounts::nodes);
                 /// A ticket that opens an event stream (`GET /v1/stream`) without a token.
                 StreamTicket "stream_ticket" [POST "/v1/stream-tickets" 201] (Empty => StreamTicket)
                     (Session, Read, Commands, Small, Hidden, accounts::stream_ticket);

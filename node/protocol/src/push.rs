@@ -136,6 +136,18 @@ pub enum Push {
         /// Whether the user is typing.
         on: bool,
     },
+    /// New text of a live message. It may be lost: after a gap, ask `live_text`.
+    Part {
+        /// The room.
+        #[schema(value_type = String)]
+        room: RoomId,
+        /// The seq of the message.
+        seq: u64,
+        /// The UTF-8 bytes of the whole text before this part.
+        offset: u64,
+        /// The part.
+        text: String,
+    },
     /// Load shedding in a room changed: the room is so expensive for the node that listeners get fewer pushes
     /// for a while, or they get all of them again.
     Shed {

@@ -14,6 +14,10 @@ pub const ID_MAX: u64 = (1 << 53) - 1;
 
 /// One JSON object from a client.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "nearly every object is a command; a box would cost each an allocation"
+)]
 pub enum IncomingObject {
     /// `{}`: the client is still there.
     Ping,

@@ -89,6 +89,10 @@ mod tests {
             replies: None,
             pinned_ms: None,
             poll: None,
+            server: false,
+            custom: crate::custom::Custom::stored(r#"{"b":1.50,"a":[]}"#),
+            buttons: Vec::new(),
+            live: None,
         }));
         let changed = EventKind::Changed(Changed {
             title: Some("T".into()),
@@ -102,7 +106,10 @@ mod tests {
             retention: None,
         });
         let rows = [
-            (event(message), format!(r#"{head}"kind":"message","cid":"c1","text":"hi"}}}}"#)),
+            (
+                event(message),
+                format!(r#"{head}"kind":"message","cid":"c1","text":"hi","custom":{{"b":1.50,"a":[]}}}}}}"#),
+            ),
             (event(EventKind::Joined {}), format!(r#"{head}"kind":"joined"}}}}"#)),
             (event(changed), format!(r#"{head}"kind":"changed","title":"T"}}}}"#)),
             (Push::RoomRemoved { room }, format!(r#"{{"room_removed":{{"room":"{room}"}}}}"#)),

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::accounts::Profile;
+use super::custom::Custom;
 use super::fields::{Check, PageLimit, Search, Title, Topic};
 use super::is_zero;
 use super::messages::Event;
@@ -240,6 +241,12 @@ pub struct Room {
     /// The other user of a direct room; in a chat with oneself, the caller.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peer: Option<Profile>,
+    /// The product's own name for the room.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    /// The product's data on the room.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub custom: Option<Custom>,
     /// Present and true while this node cannot reach the leaders: the data is correct but may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]

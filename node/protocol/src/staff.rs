@@ -351,6 +351,60 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
+    /// Made a server key.
+    KeyMade {
+        /// The key's name.
+        name: String,
+    },
+    /// Ended a server key.
+    KeyRevoked {
+        /// The key's name.
+        name: String,
+    },
+    /// A product's server changed something.
+    Server {
+        /// The name of its key.
+        name: String,
+        /// What it did.
+        deed: KeyDeed,
+        /// The room, if it was about one.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(value_type = Option<String>)]
+        room: Option<RoomId>,
+        /// The user affected, or as whom it sent.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(value_type = Option<String>)]
+        user: Option<UserId>,
+        /// The seq of the message.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        seq: Option<u64>,
+    },
+}
+
+/// What a product's server did with its key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum KeyDeed {
+    /// Created or updated a user.
+    UserSet,
+    /// Made a room.
+    RoomMade,
+    /// Changed a room.
+    RoomSet,
+    /// Added a member.
+    MemberAdded,
+    /// Gave a member another role.
+    RoleSet,
+    /// Removed a member.
+    MemberRemoved,
+    /// Sent a message.
+    Sent,
+    /// Finished a live message.
+    Finished,
+    /// Set the product's webhook.
+    WebhookSet,
+    /// Deleted the product's webhook.
+    WebhookDeleted,
 }
 
 /// An action on a room or its members.

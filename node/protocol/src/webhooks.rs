@@ -118,6 +118,42 @@ pub struct OfWebhook {
     pub webhook: LinkId,
 }
 
+/// Sets the one webhook of the calling bot, or of the product.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetMyWebhook {
+    /// An https address to which events are posted.
+    pub url: String,
+}
+
+/// The one webhook of a bot, or of the product.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+pub struct MyWebhook {
+    /// Where events are posted to.
+    pub url: String,
+    /// With what requests are signed, by Standard Webhooks. Only `set_my_webhook` shows it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub secret: Option<String>,
+    /// When it was set.
+    pub created_ms: u64,
+    /// Whether events reach `url`.
+    pub state: WebhookState,
+    /// Since when it has failed or been off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+    /// What went wrong last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
+}
+
+impl Check for SetMyWebhook {
+    fn check(&self) -> Result<(), String> {
+        match self.url.len() {
+            0..=ADDRESS_BYTES_MAX => Ok(()),
+            _ => Err(format!("field `url`: it has up to {ADDRESS_BYTES_MAX} bytes")),
+        }
+    }
+}
 impl Check for CreateWebhook {
     fn check(&self) -> Result<(), String> {
         match (&self.address, &self.bot) {

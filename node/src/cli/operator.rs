@@ -2,7 +2,7 @@
 //! nodes.
 //!
 //! [`contact`] finds a node that answers. [`status`], [`ring`], [`shards`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
-//! [`clock`], [`upgrade`], [`certificate`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
+//! [`clock`], [`upgrade`], [`certificate`], [`key`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
 //! output.
 
 pub(super) mod certificate;
@@ -11,6 +11,7 @@ pub(super) mod contact;
 #[cfg(test)]
 mod example;
 pub(super) mod expiry;
+pub(super) mod key;
 pub(super) mod node_steps;
 pub(super) mod remove;
 pub(super) mod ring;

@@ -281,6 +281,10 @@ section! {
         commands_per_second: u32 = 1_000, number("commands per second", 0, 1_000_000), Restart;
         /// The same for a bot, whose program may have a bug. 0: no limit.
         bot_commands_per_second: u32 = 100, number("commands per second", 0, 1_000_000), Restart;
+        /// Parts of live messages from one user on one node, on average; all server keys are one user. 0: no limit.
+        parts_per_second: u32 = 1_000, number("parts per second", 0, 1_000_000), Restart;
+        /// How long a live message may go without a part. Then it is closed as abandoned.
+        live_idle_ms: u64 = 30_000, number("milliseconds", 100, HOUR_MS), Restart;
         /// Bots that a user may have. 0: none.
         bots_per_user_max: u16 = 20, number("bots", 0, 1_000), Restart;
         /// Tokens that a bot may have. One more is refused.

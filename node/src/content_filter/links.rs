@@ -17,6 +17,10 @@ impl LinkFilter {
         Self { rule: settings.links, hosts }
     }
 
+    pub(super) fn allows_all(&self) -> bool {
+        matches!(self.rule, LinkRule::Allow)
+    }
+
     /// Whether all links in a text are allowed.
     pub(super) fn allow(&self, text: &str) -> bool {
         match self.rule {

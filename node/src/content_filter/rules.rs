@@ -10,6 +10,7 @@ use crate::config::Safety;
 pub(super) struct Rules {
     words: Option<AhoCorasick>,
     links: LinkFilter,
+    spaces_max: usize,
 }
 
 impl Rules {
@@ -23,7 +24,18 @@ impl Rules {
             // Building only fails for a list of gigabytes.
             AhoCorasick::builder().match_kind(MatchKind::Standard).build(&words).ok()
         };
-        Self { words: automaton, links: LinkFilter::new(settings) }
+        let spaces = words.iter().map(|word| word.matches(char::is_whitespace).count());
+        Self { words: automaton, links: LinkFilter::new(settings), spaces_max: spaces.max().unwrap_or(0) }
+    }
+
+    /// Whether there is no rule.
+    pub(super) fn allows_all(&self) -> bool {
+        self.words.is_none() && self.links.allows_all()
+    }
+
+    /// The most spaces inside one forbidden word.
+    pub(super) fn spaces_max(&self) -> usize {
+        self.spaces_max
     }
 
     /// Checks a text. The error is the reason for the refusal.

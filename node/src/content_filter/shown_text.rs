@@ -2,20 +2,24 @@
 //! webhook.
 //!
 //! Reports are excluded, because reporters must be able to quote. Reactions are checked by the rules but not
-//! sent to the webhook.
+//! sent to the webhook. `custom` is data, which nobody is shown.
 
 use madang_model::id::RoomId;
 use madang_model::row;
 use madang_protocol::Request;
 use madang_protocol::accounts::{SetProfile, SignUp};
 use madang_protocol::bots::CreateBot;
+use madang_protocol::bots::commands::OwnCommands;
 use madang_protocol::messages::Send;
 use madang_protocol::messages::annotations::{Edit, React};
+use madang_protocol::messages::buttons::Button;
 use madang_protocol::messages::content::Content;
+use madang_protocol::messages::live::FinishMessage;
 use madang_protocol::operation::for_each_operation;
 use madang_protocol::people::presence::SetPresence;
 use madang_protocol::rooms::CreateRoom;
 use madang_protocol::rooms::moderation::{Ban, SetRoom};
+use madang_protocol::server::{MakeServerRoom, PutServerUser, ServerSend, SetServerRoom};
 use madang_protocol::webhooks::CreateWebhook;
 use serde::Serialize;
 
@@ -42,12 +46,35 @@ pub struct ShownText<'a> {
     pub(super) room: Option<RoomId>,
     /// No text is empty.
     pub(super) texts: Vec<&'a str>,
+    /// Whether the webhook is asked without any text too: it may refuse by the user alone.
+    is_always_asked: bool,
 }
 
 impl<'a> ShownText<'a> {
     fn new(what: WordUse, room: Option<RoomId>, texts: impl IntoIterator<Item = Option<&'a str>>) -> Self {
         let texts = texts.into_iter().flatten().filter(|text| !text.is_empty()).collect();
-        Self { what, room, texts }
+        Self { what, room, texts, is_always_asked: true }
+    }
+
+    /// The same, but without any text the webhook is not asked.
+    fn if_any(self) -> Self {
+        Self { is_always_asked: false, ..self }
+    }
+
+    /// Adds the labels of buttons.
+    fn with_labels(mut self, buttons: Option<&'a [Button]>) -> Self {
+        self.texts.extend(buttons.into_iter().flatten().map(|button| button.label.as_str()));
+        self
+    }
+
+    /// The whole text of a live message.
+    pub(super) fn written_live(room: RoomId, text: &'a str) -> Self {
+        Self::new(WordUse::Message, Some(room), [Some(text)])
+    }
+
+    /// Whether the webhook is asked about them.
+    pub(super) fn is_for_webhook(&self) -> bool {
+        self.what != WordUse::Reaction && (self.is_always_asked || !self.texts.is_empty())
     }
 
     /// The texts of a message that is forwarded to `room`.
@@ -95,12 +122,61 @@ impl<'a> From<&'a Send> for ShownText<'a> {
             Some(Content::Image(media) | Content::Voice(media) | Content::File(media)) => Some(media),
             Some(Content::Poll(poll)) => {
                 let texts = [&send.text].into_iter().chain(&poll.answers).map(|text| Some(text.as_str()));
-                return Self::new(WordUse::Message, Some(send.room), texts);
+                return Self::new(WordUse::Message, Some(send.room), texts)
+                    .with_labels(send.buttons.as_deref());
             }
             Some(Content::System {} | Content::Opaque { .. }) | None => None,
         };
         let (name, url) = (media.map(|media| media.name.as_str()), media.and_then(|m| m.url.as_deref()));
-        Self::new(WordUse::Message, Some(send.room), [Some(send.text.as_str()), name, url])
+        let shown = Self::new(WordUse::Message, Some(send.room), [Some(send.text.as_str()), name, url])
+            .with_labels(send.buttons.as_deref());
+        if send.is_live() { shown.if_any() } else { shown }
+    }
+}
+
+impl<'a> From<&'a ServerSend> for ShownText<'a> {
+    fn from(send: &'a ServerSend) -> Self {
+        Self::new(WordUse::Message, Some(send.room), [Some(send.text.as_str())])
+            .with_labels(send.buttons.as_deref())
+    }
+}
+
+/// Only the labels: the last part is checked together with the text before it.
+impl<'a> From<&'a FinishMessage> for ShownText<'a> {
+    fn from(finish: &'a FinishMessage) -> Self {
+        Self::new(WordUse::Message, Some(finish.room), []).with_labels(finish.buttons.as_deref()).if_any()
+    }
+}
+
+impl<'a> From<&'a OwnCommands> for ShownText<'a> {
+    fn from(set: &'a OwnCommands) -> Self {
+        let texts = set.commands.iter();
+        let texts =
+            texts.flat_map(|it| [Some(it.name.as_str()), Some(it.description.as_str()), it.usage.as_deref()]);
+        Self::new(WordUse::Profile, None, texts).if_any()
+    }
+}
+
+impl<'a> From<&'a PutServerUser> for ShownText<'a> {
+    fn from(ask: &'a PutServerUser) -> Self {
+        let (user, name) =
+            (ask.user.as_ref().map(|user| user.as_str()), ask.name.as_ref().map(|name| name.as_str()));
+        Self::new(WordUse::Profile, None, [user, name]).if_any()
+    }
+}
+
+impl<'a> From<&'a MakeServerRoom> for ShownText<'a> {
+    fn from(make: &'a MakeServerRoom) -> Self {
+        let topic = make.topic.as_ref().map(|topic| topic.as_str());
+        Self::new(WordUse::Room, None, [Some(make.title.as_str()), topic]).if_any()
+    }
+}
+
+impl<'a> From<&'a SetServerRoom> for ShownText<'a> {
+    fn from(set: &'a SetServerRoom) -> Self {
+        let title = set.title.as_ref().map(|title| title.as_str());
+        let topic = set.topic.as_ref().map(|topic| topic.as_str());
+        Self::new(WordUse::Room, Some(set.room), [title, topic]).if_any()
     }
 }
 
@@ -221,6 +297,23 @@ mod tests {
                 WordUse::Message,
                 "q\na\nb",
             ),
+            (
+                r#""send":{"room":"R","cid":"c","text":"a","buttons":[{"id":"i","label":"l"}],"custom":{"x":"y"}}"#,
+                WordUse::Message,
+                "a\nl",
+            ),
+            (
+                r#""finish":{"room":"R","seq":1,"offset":0,"buttons":[{"id":"i","label":"l"}]}"#,
+                WordUse::Message,
+                "l",
+            ),
+            (
+                r#""set_commands":{"commands":[{"name":"n","description":"d","usage":"u"}]}"#,
+                WordUse::Profile,
+                "n\nd\nu",
+            ),
+            (r#""server_user":{"subject":"7","user":"jun","name":"d"}"#, WordUse::Profile, "jun\nd"),
+            (r#""server_room":{"key":"k","title":"t","topic":"u"}"#, WordUse::Room, "t\nu"),
             (r#""edit":{"room":"R","seq":1,"text":"b"}"#, WordUse::Message, "b"),
             (r#""react":{"room":"R","seq":1,"emoji":"word"}"#, WordUse::Reaction, "word"),
             (r#""create_room":{"kind":"open","title":"t","topic":"u"}"#, WordUse::Room, "t\nu"),

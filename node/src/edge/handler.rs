@@ -13,7 +13,7 @@ use futures_util::FutureExt;
 use madang_actors::outbound::{Close, Outbound, Pushed, frame};
 
 use super::pending_replies;
-use crate::client::ClientAddress;
+use crate::client::{ClientAddress, RequestSource};
 
 /// The logic of one session. It lives on one worker thread, and its methods must return at once: longer work is
 /// [spawned](SessionLink::spawn) and answers through the link. A panic closes this connection (4003) but not
@@ -87,17 +87,25 @@ struct LinkShared {
     /// See [`SessionLink::translated`].
     session: OnceCell<SessionLink>,
     remote: ClientAddress,
+    source: RequestSource,
 }
 
 impl SessionLink {
-    pub(super) fn new(outbound: Outbound, remote: ClientAddress) -> Self {
-        Self(Rc::new(LinkShared { outbound, label: Cell::new(None), session: OnceCell::new(), remote }))
+    pub(super) fn new(outbound: Outbound, remote: ClientAddress, source: RequestSource) -> Self {
+        Self(Rc::new(LinkShared {
+            outbound,
+            label: Cell::new(None),
+            session: OnceCell::new(),
+            remote,
+            source,
+        }))
     }
 
     /// The link of a session whose frames the handler translates before it sends them here. What the node itself says to
     /// the session, such as where to go when it drains, goes there too.
     pub fn translated(&self) -> Self {
-        let session = || Self::new(Outbound::new(self.0.outbound.limit_bytes()), self.0.remote);
+        let session =
+            || Self::new(Outbound::new(self.0.outbound.limit_bytes()), self.0.remote, self.0.source);
         self.0.session.get_or_init(session).clone()
     }
 
@@ -145,6 +153,11 @@ impl SessionLink {
     /// The address of the client.
     pub fn remote(&self) -> ClientAddress {
         self.0.remote
+    }
+
+    /// Whether a web page has opened the connection.
+    pub fn source(&self) -> RequestSource {
+        self.0.source
     }
 
     /// Runs asynchronous work of the session on this thread. If it panics, the connection is closed (4003).

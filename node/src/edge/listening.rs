@@ -7,7 +7,7 @@ use madang_actors::outbound::Outbound;
 
 use super::handler::SessionLink;
 use super::open_connections::{AdmissionRefusal, ConnectionKind, Permit, Worker};
-use crate::client::ClientAddress;
+use crate::client::{ClientAddress, RequestSource};
 
 /// When a client comes back to a full node.
 const FULL_RETRY: Duration = Duration::from_secs(10);
@@ -26,7 +26,8 @@ impl ListeningConnection {
     /// time.
     pub async fn open(remote: ClientAddress, outbound_bytes_max: usize) -> Result<Self, Duration> {
         let worker = Worker::current().ok_or(DRAINING_RETRY)?;
-        let link = SessionLink::new(Outbound::new(outbound_bytes_max), remote);
+        // Its token is checked already, with the request's own source. It takes no other.
+        let link = SessionLink::new(Outbound::new(outbound_bytes_max), remote, RequestSource::Page);
         let (permit, turn) =
             worker.admit(link.clone(), ConnectionKind::Http).map_err(|refusal| match refusal {
                 AdmissionRefusal::Limit => FULL_RETRY,

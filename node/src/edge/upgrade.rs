@@ -23,6 +23,7 @@ use super::open_connections::{AdmissionRefusal, ConnectionKind, Permit, Worker};
 use super::refusal::{ConnectionRefusal, REFUSAL_TIMEOUT, refuse};
 use super::session::DrivenSession;
 use super::websocket_io::WebSocketIo;
+use crate::client::RequestSource;
 
 /// How much a client may have sent while it waits for its turn. It should send nothing before the response (RFC
 /// 6455, section 4.1).
@@ -68,7 +69,7 @@ impl Upgrader {
         };
         let outbound = Outbound::new(self.config.outbound_bytes_max);
         let client = self.config.trusted_proxies.client(request.head());
-        let link = SessionLink::new(outbound.clone(), client);
+        let link = SessionLink::new(outbound.clone(), client, RequestSource::of(&request.head().headers));
         let (permit, turn) = match self.worker.admit(link.clone(), ConnectionKind::WebSocket) {
             Ok(admitted) => admitted,
             Err(AdmissionRefusal::Limit) => return Err((ConnectionRefusal::Full, connection)),

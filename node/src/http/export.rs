@@ -3,7 +3,7 @@
 //! It asks the same operations as any client, one page after the other, and only as fast as the client reads. So it
 //! shows nothing that the caller could not see, and each page counts towards the caller's rate limit.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,7 +14,9 @@ use futures_util::stream;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request};
 use madang_service::service::MessageAt;
 use madang_service::service::caller::Caller;
-use serde_json::{Map, Value, json};
+use serde::Serialize;
+use serde_json::Value;
+use serde_json::value::RawValue;
 
 use super::state::HttpState;
 use super::{handle, problem};
@@ -48,6 +50,9 @@ const MESSAGES: usize = 200;
 /// How often a page is tried that a node cannot answer now, and how long to wait if nobody says.
 const TRIES: u32 = 10;
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
+
+/// An object whose fields stay as they are written. A tree would change the numbers in `custom`.
+type WrittenFields = BTreeMap<String, Box<RawValue>>;
 
 /// Registers the path.
 pub(super) fn routes(config: &mut web::ServiceConfig) {
@@ -133,7 +138,7 @@ impl RunningExport {
         match std::mem::replace(&mut self.step, ExportStep::Done) {
             ExportStep::Parts { mut parts, next } => {
                 let Some((operation, kind, list)) = parts.front().copied() else { return Ok(Bytes::new()) };
-                let (items, next) = items(self.ask(operation, next).await?, list);
+                let (items, next) = items(self.ask(operation, next).await?, list).map_err(unwritten)?;
                 if next.is_none() {
                     parts.pop_front();
                 }
@@ -151,7 +156,7 @@ impl RunningExport {
                     Some(_) => ExportStep::Votes { after },
                     None => ExportStep::Messages { next: None },
                 };
-                lines("vote", votes)
+                lines("vote", votes.iter().map(fields_of).collect::<Result<_, _>>()?)
             }
             ExportStep::Messages { next } => {
                 // Counts the page, and ends the export with the session.
@@ -160,23 +165,19 @@ impl RunningExport {
                     async || self.operations.own_messages(&self.caller, MESSAGES, next.as_deref()).await;
                 let (messages, next) = patiently(page).await?;
                 self.step = next.map_or(ExportStep::Done, |next| ExportStep::Messages { next: Some(next) });
-                let messages = messages.iter().map(serde_json::to_value).collect::<Result<_, _>>();
-                lines("message", messages.map_err(unwritten)?)
+                lines("message", messages.iter().map(fields_of).collect::<Result<_, _>>()?)
             }
             ExportStep::Done => Ok(Bytes::new()),
         }
     }
 
     /// The answer to one request.
-    async fn ask(&self, operation: Operation, next: Option<Value>) -> Result<Map<String, Value>, ApiError> {
+    async fn ask(&self, operation: Operation, next: Option<Value>) -> Result<WrittenFields, ApiError> {
         let fields = next.into_iter().map(|next| ("next".to_owned(), next)).collect();
         let request = Request::read(operation, Value::Object(fields))?;
         let answer =
             patiently(async || self.dispatch.dispatch(self.asked_by.clone(), request.clone()).await).await?;
-        match serde_json::to_value(&answer).map_err(unwritten)? {
-            Value::Object(answer) => Ok(answer),
-            _ => Err(ApiError::new(ErrorKind::Internal, "an answer is no object")),
-        }
+        fields_of(&answer)
     }
 }
 
@@ -194,24 +195,31 @@ async fn patiently<T>(request: impl AsyncFn() -> Result<T, ApiError>) -> Result<
     }
 }
 
-/// The items of an answer, and where its next page begins.
-fn items(mut answer: Map<String, Value>, list: Option<&str>) -> (Vec<Value>, Option<Value>) {
-    let Some(list) = list else { return (vec![Value::Object(answer)], None) };
-    let next = answer.remove("next").filter(|next| !next.is_null());
-    match answer.remove(list) {
-        Some(Value::Array(items)) => (items, next),
-        _ => (Vec::new(), next),
-    }
+fn fields_of(object: &impl Serialize) -> Result<WrittenFields, ApiError> {
+    serde_json::to_string(object).and_then(|text| serde_json::from_str(&text)).map_err(unwritten)
 }
 
-/// A line `{"type": …, "data": …}` for each item.
-fn lines(kind: &str, items: Vec<Value>) -> Result<Bytes, ApiError> {
+/// The items of an answer, and where its next page begins.
+fn items(
+    answer: WrittenFields,
+    list: Option<&str>,
+) -> serde_json::Result<(Vec<WrittenFields>, Option<Value>)> {
+    let Some(list) = list else { return Ok((vec![answer], None)) };
+    let next = serde_json::from_str(answer.get("next").map_or("null", |next| next.get()))?;
+    Ok((serde_json::from_str(answer.get(list).map_or("[]", |items| items.get()))?, next))
+}
+
+/// A line `{"data": …, "type": …}` for each item.
+fn lines(kind: &str, items: Vec<WrittenFields>) -> Result<Bytes, ApiError> {
+    #[derive(Serialize)]
+    struct ExportLine<'a> {
+        data: WrittenFields,
+        r#type: &'a str,
+    }
     let mut lines = Vec::new();
-    for mut item in items {
-        if let Value::Object(fields) = &mut item {
-            fields.retain(|name, _| !OF_OTHERS.contains(&(kind, name.as_str())));
-        }
-        serde_json::to_writer(&mut lines, &json!({ "type": kind, "data": item })).map_err(unwritten)?;
+    for mut data in items {
+        data.retain(|name, _| !OF_OTHERS.contains(&(kind, name.as_str())));
+        serde_json::to_writer(&mut lines, &ExportLine { data, r#type: kind }).map_err(unwritten)?;
         lines.push(b'\n');
     }
     Ok(lines.into())

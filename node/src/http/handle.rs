@@ -17,7 +17,7 @@ use super::problem;
 use super::problem::HttpRefusal;
 use super::route::{ROUTES, Route};
 use super::state::HttpState;
-use crate::client::ClientAddress;
+use crate::client::{ClientAddress, RequestSource};
 use crate::dispatch::ClientCaller;
 use crate::telemetry::traces;
 
@@ -84,30 +84,32 @@ async fn carry_out(
     let request = if matches!(route.method, Method::GET | Method::DELETE) {
         from_query(route, http.query_string(), &path)?
     } else {
-        let mut fields = body_fields(&read_body(http, body, state).await?, path)?;
+        let body = read_body(http, body, state).await?;
+        let mut fields = body_fields(&body, path)?;
         if route.operation.access() == Access::Ordered && !fields.contains_key("cid") {
             fields.extend(idempotency_key(http).map(|key| ("cid".to_owned(), Value::String(key))));
         }
-        Request::read(route.operation, Value::Object(fields))?
+        Request::read_parsed(route.operation, Value::Object(fields), &body)?
     };
     Ok(state.dispatch.dispatch(caller, request).await?)
 }
 
 /// Who asks: the token in the header, if there is one.
 pub(super) fn caller(http: &HttpRequest, remote: ClientAddress) -> Result<ClientCaller, ApiError> {
+    let source = RequestSource::of(http.headers());
     let Some(value) = http.headers().get(header::AUTHORIZATION) else {
-        return Ok(ClientCaller { token: None, remote });
+        return Ok(ClientCaller { token: None, remote, source });
     };
     if value.as_bytes().trim_ascii().eq_ignore_ascii_case(b"bearer") {
         // A client that has no token yet, such as before it logs in.
-        return Ok(ClientCaller { token: None, remote });
+        return Ok(ClientCaller { token: None, remote, source });
     }
     let token = value.to_str().ok().and_then(|text| text.split_once(' ')).and_then(|(scheme, token)| {
         let token = token.trim();
         (scheme.eq_ignore_ascii_case("bearer") && !token.is_empty()).then_some(token)
     });
     match token {
-        Some(token) => Ok(ClientCaller { token: Some(Secret::new(token)), remote }),
+        Some(token) => Ok(ClientCaller { token: Some(Secret::new(token)), remote, source }),
         None => Err(ApiError::new(ErrorKind::Unauthenticated, "Authorization is not `Bearer <token>`")),
     }
 }
@@ -159,7 +161,7 @@ fn body_fields(body: &[u8], path: BTreeMap<String, String>) -> Result<Map<String
 fn success(route: &Route, answer: &Response) -> HttpResponse {
     let status = match answer {
         // Nothing was created by this request: the first one did.
-        Response::Send(sent) | Response::Forward(sent) if sent.dup => 200,
+        Response::Send(sent) | Response::Forward(sent) | Response::ServerSend(sent) if sent.dup => 200,
         _ => route.status,
     };
     match serde_json::to_vec(answer) {

@@ -56,7 +56,7 @@ pub fn document() -> Value {
         "components": {
             "schemas": schemas,
             "securitySchemes": {
-                (endpoint::TOKEN): bearer("The token of a session or a bot."),
+                (endpoint::TOKEN): bearer("The token of a session or a bot, or a server key."),
                 (operators::SECRET): bearer("The cluster's secret (`peer.secret`)."),
             },
         },

@@ -120,7 +120,7 @@ async fn caller(request: &HttpRequest, state: &HttpState, parts: &SessionParts) 
     let client = handle::caller(request, state.trusted_proxies.client(request.head()))?;
     let message = "this needs a header `Authorization: Bearer <token>`; a stream also takes `ticket`";
     let token = client.token.ok_or_else(|| ApiError::new(ErrorKind::Unauthenticated, message))?;
-    parts.operations.authenticate(token.expose()).await
+    parts.operations.authenticate(token.expose(), client.source).await
 }
 
 /// The body of a response with events.

@@ -3,6 +3,7 @@ mod messages;
 mod moderation;
 mod operators;
 mod people;
+mod products;
 mod routes;
 
 use std::sync::{Arc, Mutex};
@@ -265,6 +266,7 @@ async fn every_route_makes_the_request_that_the_command_makes() {
     rows.extend(people::rows());
     rows.extend(messages::rows());
     rows.extend(messages::of_polls());
+    rows.extend(products::rows());
     assert_eq!(rows.len(), ROUTES.len());
     for (method, path, body, name, fields) in rows {
         let fixture = fixture();

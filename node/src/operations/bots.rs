@@ -66,7 +66,7 @@ pub(super) async fn revoke_token(
 fn token(view: BotTokenView) -> BotToken {
     let BotTokenView { session, scopes } = view;
     let SessionView { session, device: name, created_ms, seen_ms, connected } = session;
-    let scopes = BotScope::ALL.into_iter().filter(|scope| scopes.has(*scope)).map(shown).collect();
+    let scopes = BotScope::ALL.into_iter().filter(|scope| scopes.has(*scope)).filter_map(shown).collect();
     let online = connected == DeviceConnection::Yes;
     BotToken { session, name, scopes, created_ms, seen_ms, online }
 }
@@ -79,10 +79,11 @@ fn asked(scope: Scope) -> BotScope {
     }
 }
 
-fn shown(scope: BotScope) -> Scope {
+fn shown(scope: BotScope) -> Option<Scope> {
     match scope {
-        BotScope::Read => Scope::Read,
-        BotScope::Send => Scope::Send,
-        BotScope::Rooms => Scope::Rooms,
+        BotScope::Read => Some(Scope::Read),
+        BotScope::Send => Some(Scope::Send),
+        BotScope::Rooms => Some(Scope::Rooms),
+        BotScope::Users | BotScope::Webhook => None,
     }
 }

@@ -12,11 +12,13 @@ use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
+use super::access::{check_access, check_source};
 use super::{
-    accounts, all_rooms, bots, errors, files, invitations, messages, moderation, notifications, people,
-    polls, presence, reading, rooms, saved, search, sending, staff, staff_accounts, suspension, tunables,
-    web_previews, webhooks,
+    accounts, all_rooms, bots, buttons, errors, files, invitations, live, messages, moderation,
+    notifications, own_webhook, people, polls, presence, reading, rooms, saved, search, sending, server,
+    staff, staff_accounts, suspension, tunables, web_previews, webhooks,
 };
+use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
 use crate::content_filter::ContentFilter;
 use crate::dispatch::{ClientCaller, Dispatch};
@@ -124,8 +126,8 @@ impl Operations {
     }
 
     /// The caller to whom a token belongs, for a connection that hears events. A bot's token needs the scope for it.
-    pub async fn authenticate(&self, token: &str) -> Result<Caller, ApiError> {
-        self.authenticate_for(token, Operation::Connect.bots()).await
+    pub async fn authenticate(&self, token: &str, source: RequestSource) -> Result<Caller, ApiError> {
+        check_source(self.authenticate_for(token, Operation::Connect.bots()).await?, source)
     }
 
     /// The caller of a request that changes something. Errors: also if this node cannot tell whether the session has ended.
@@ -168,16 +170,6 @@ impl Operations {
     pub fn service(&self) -> &Service {
         &self.service
     }
-}
-
-/// Refuses a bot whose token lacks a scope, or if this is for people only.
-fn check_access(caller: &Caller, needed: &[BotAccess]) -> Result<(), ApiError> {
-    if caller.scopes.is_some() && needed.contains(&BotAccess::Never) {
-        return Err(ApiError::new(ErrorKind::Forbidden, "this is for people, not for bots"));
-    }
-    let mut scopes = needed.iter().filter_map(|access| access.scope());
-    let checked = scopes.try_for_each(|scope| caller.check_scope(scope));
-    checked.map_err(|error| errors::api_error(Operation::Connect, &error))
 }
 
 /// Checks the words of a request with the content filter, if other people will see them.
@@ -261,14 +253,15 @@ impl Dispatch for Operations {
         let Some(token) = caller.token.filter(|_| request.operation().access() != Access::Public) else {
             return self.handle_public(request);
         };
-        let operations = self.clone();
+        let (operations, source) = (self.clone(), caller.source);
         async move {
             let (operation, began) = (request.operation(), Instant::now());
             if !operation.only_reads() {
                 let caller = operations.authenticate_command(token.expose(), operation.bots()).await?;
-                return operations.run(caller, request).await;
+                return operations.run(check_source(caller, source)?, request).await;
             }
             let caller = operations.authenticate_for(token.expose(), operation.bots()).await?;
+            let caller = check_source(caller, source)?;
             let response = operations.run(caller.clone(), request).await?;
             let checked = operations.service.check_after_read(&caller, began).await;
             checked.map(|()| response).map_err(|error| errors::api_error(operation, &error))

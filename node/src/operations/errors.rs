@@ -18,7 +18,8 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::Unauthenticated(_) => ErrorKind::Unauthenticated,
         ServiceError::SignUpClosed(_) => ErrorKind::SignUpClosed,
         ServiceError::Refused(refusal) | ServiceError::RefusedBecause { refusal, .. } => refused(refusal),
-        ServiceError::LacksScope(_) => ErrorKind::Forbidden,
+        ServiceError::LacksScope(_) | ServiceError::KeyLacksScope(_) => ErrorKind::Forbidden,
+        ServiceError::ContentRefused(_) => ErrorKind::ContentRefused,
         ServiceError::NoUser(_) | ServiceError::NoRoom(_) | ServiceError::NoSession(_) => ErrorKind::NotFound,
         ServiceError::TooLarge { .. } => ErrorKind::TooLarge,
         ServiceError::RateLimited { .. } => ErrorKind::RateLimited,
@@ -45,6 +46,9 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ) => api_error.retry_after_ms(*wait_ms),
         ServiceError::Overloaded | ServiceError::Unavailable(_) | ServiceError::Timeout => {
             api_error.retry_after_ms(RETRY_AFTER_MS)
+        }
+        ServiceError::Refused(Refusal::WrongOffset { length }) => {
+            ApiError { length: Some(*length), ..api_error }
         }
         _ => api_error,
     }
@@ -91,6 +95,10 @@ fn refused(refusal: &Refusal) -> ErrorKind {
         Refusal::NoThread | Refusal::OtherContent => ErrorKind::BadRequest,
         Refusal::NoPoll | Refusal::NoAnswer { .. } | Refusal::OneAnswer => ErrorKind::BadRequest,
         Refusal::PollEnded | Refusal::PollFixed => ErrorKind::Conflict,
+        Refusal::NoButton | Refusal::NotLive => ErrorKind::BadRequest,
+        Refusal::StillWriting | Refusal::OwnerFixed => ErrorKind::Conflict,
+        Refusal::WrongOffset { .. } => ErrorKind::WrongOffset,
+        Refusal::LiveEnded => ErrorKind::LiveEnded,
         Refusal::Muted { .. } => ErrorKind::Muted,
         Refusal::Banned { .. } => ErrorKind::Banned,
         Refusal::SlowMode { .. } => ErrorKind::SlowMode,

@@ -6,23 +6,27 @@ use madang_model::row::{
     AnnotationsRow, AutomaticAuthor, Content, EditedTo, Everybody, Extra, InThread, Media, MediaPlace,
     Mentions,
 };
+use madang_protocol::custom::Custom;
 use madang_protocol::messages::{EventKind, Send, content as parts};
 use madang_rules::event::RoomEvent;
 use madang_service::service::messages::reactions;
 use madang_service::service::{NewMessage, OwnReaction};
 
-use super::polls;
+use super::{buttons, live, polls};
 
 /// The message that a client sends.
 pub(super) fn new_message(send: Send) -> NewMessage {
-    let Send { room: _, cid, text, after, content, reply, thread, mentions } = send;
+    let live = send.is_live().then_some(row::LiveState::Writing);
+    let Send { room: _, cid, text, after, content, reply, thread, mentions, custom, buttons, live: _ } = send;
     let extra = Extra {
         content: content.map_or(Content::Text, |content| content_asked(*content)),
         reply,
         thread: thread.map(|root| InThread { root, number: 0 }),
         mentions: mentions.map_or_else(Mentions::default, mentions_asked),
-        forward: None,
-        automatic: None,
+        custom: custom.map(custom_asked),
+        buttons: buttons::asked(buttons),
+        live,
+        ..Extra::default()
     };
     NewMessage { cid, text, extra, after }
 }
@@ -62,11 +66,15 @@ pub(super) fn deleted_event(
 
 /// An edit. It has its text only as long as it is the newest edit.
 pub(super) fn edit_event(target: u64, cid: Option<Cid>, now: Option<Box<EditedTo>>) -> EventKind {
-    let (text, data, mentions) = match now.map(|now| *now) {
-        Some(EditedTo { text, data, mentions }) => (Some(text), data, mentions_shown(mentions)),
-        None => (None, None, None),
+    let (text, data, mentions, end) = match now.map(|now| *now) {
+        Some(EditedTo { text, data, mentions, live }) => (Some(text), data, mentions_shown(mentions), live),
+        None => (None, None, None, None),
     };
-    EventKind::Edited { target, cid, text, data, mentions }
+    let (live, buttons, custom) = match end {
+        Some(end) => (Some(live::state(end.state)), buttons::shown(end.buttons), custom_shown(end.custom)),
+        None => (None, Vec::new(), None),
+    };
+    EventKind::Edited { target, cid, text, data, mentions, live, buttons, custom }
 }
 
 /// A reaction, with the number of such reactions on the message. The event itself counts only one spelling of
@@ -88,7 +96,19 @@ pub(super) fn reaction_event(
 }
 
 fn message(cid: Cid, text: String, extra: Extra) -> parts::Message {
-    let Extra { content, reply, thread, mentions, forward, automatic } = extra;
+    let Extra {
+        content,
+        reply,
+        thread,
+        mentions,
+        forward,
+        automatic,
+        custom,
+        buttons,
+        server,
+        live,
+        live_end_seq: _,
+    } = extra;
     let bot = automatic == Some(AutomaticAuthor::Bot);
     let imported = automatic == Some(AutomaticAuthor::Import);
     let webhook = match automatic {
@@ -118,6 +138,10 @@ fn message(cid: Cid, text: String, extra: Extra) -> parts::Message {
         replies: None,
         pinned_ms: None,
         poll: None,
+        server: server.is_some(),
+        custom: custom_shown(custom),
+        buttons: buttons::shown(buttons),
+        live: live.map(live::state),
     }
 }
 
@@ -141,6 +165,14 @@ fn annotate(message: &mut parts::Message, annotations: Option<&AnnotationsRow>, 
         .thread
         .map(|thread| parts::ThreadMark { count: thread.replies, last_seq: thread.last_seq });
     message.pinned_ms = annotations.pinned_ms;
+}
+
+pub(super) fn custom_asked(custom: Custom) -> row::CustomData {
+    row::CustomData(custom.into_string())
+}
+
+fn custom_shown(custom: Option<row::CustomData>) -> Option<Custom> {
+    Custom::stored(&custom?.0)
 }
 
 pub(super) fn mentions_asked(ask: parts::Mentions) -> Mentions {

@@ -35,7 +35,7 @@ pub(super) async fn edit(
 ) -> Result<Sent, ServiceError> {
     let at = MessageAt { room: ask.room, seq: ask.seq };
     let mentions = ask.mentions.map_or_else(Mentions::default, mentions_asked);
-    let to = EditedTo { text: ask.text, data: ask.data, mentions };
+    let to = EditedTo { text: ask.text, data: ask.data, mentions, live: None };
     Ok(responses::sent(operations.service.edit(caller, at, ask.cid, to).await?))
 }
 

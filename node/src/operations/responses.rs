@@ -8,6 +8,7 @@ use madang_model::id::{FileId, RoomId, SessionId, UserId};
 use madang_model::row::{
     BotScope, EventBody, MemberState, PictureRow, Role, RoomKind, RoomLife, Switch, Until,
 };
+use madang_protocol::custom::Custom;
 use madang_protocol::people::presence;
 use madang_protocol::{accounts, messages, rooms as json};
 use madang_rules::command::Repeat;
@@ -24,10 +25,21 @@ pub(super) fn logged_in(login: NewSession, nodes: Vec<String>) -> accounts::Logg
 
 /// A profile, as answers show it.
 pub(super) fn profile(profile: ProfileView) -> accounts::Profile {
-    let ProfileView { user, display_name, created_ms, deleted, picture, bot_owner: owner } = profile;
+    let ProfileView { user, display_name, created_ms, deleted, picture, bot_owner: owner, custom } = profile;
     let picture = picture_path(&user, picture);
     let (bot, without_password) = (owner.is_some(), false);
-    accounts::Profile { user, display_name, created_ms, deleted, picture, bot, owner, without_password }
+    let custom = custom.as_deref().and_then(Custom::stored);
+    accounts::Profile {
+        user,
+        display_name,
+        created_ms,
+        deleted,
+        picture,
+        bot,
+        owner,
+        without_password,
+        custom,
+    }
 }
 
 /// Where a user's picture is read.
@@ -52,7 +64,7 @@ pub(super) fn sessions(sessions: Vec<SessionView>, current: SessionId) -> accoun
     accounts::Sessions { sessions: sessions.into_iter().map(info).collect() }
 }
 
-/// A room, as operations answer it that a bot may use without the scope `read`: then messages and members are left out.
+/// A room, as operations answer it that a bot or a server key may use without the scope `read`: then messages and members are left out.
 pub(crate) fn room_for(caller: &Caller, view: RoomView) -> json::Room {
     match caller.check_scope(BotScope::Read) {
         Ok(()) => room(view),
@@ -62,7 +74,8 @@ pub(crate) fn room_for(caller: &Caller, view: RoomView) -> json::Room {
 
 /// A room, as pushes and answers show it.
 pub fn room(view: RoomView) -> json::Room {
-    let RoomView { room, head, default_title, kept, last, last_in_room, my, peer, freshness } = view;
+    let RoomView { room, head, default_title, kept, last, last_in_room, my, peer, freshness, key, custom } =
+        view;
     json::Room {
         room,
         kind: room_kind(head.kind),
@@ -85,6 +98,8 @@ pub fn room(view: RoomView) -> json::Room {
         last_in_room: last_in_room.as_deref().map(|last| Box::new(event(last))),
         my: my.map(own_membership),
         peer: peer.map(profile),
+        key,
+        custom: custom.as_deref().and_then(Custom::stored),
         stale: freshness == Freshness::Stale,
     }
 }
@@ -152,6 +167,7 @@ pub(super) fn event_for(event: &RoomEvent, mine: &MyReactions) -> messages::Even
             messages::EventKind::Voted { target, answers, counts, voters }
         }
         EventBody::PollEnded { target } => messages::EventKind::PollEnded { target },
+        EventBody::Pressed { target, cid: _, button } => messages::EventKind::Pressed { target, button },
         EventBody::Created { kind, title } => {
             messages::EventKind::Created { room_kind: room_kind(kind), title }
         }

@@ -1,4 +1,4 @@
-//! The handlers of `send` and `forward`. Messages of one session to one room keep their order.
+//! The handlers of `send`, `server_send` and `forward`. Messages of one session to one room keep their order.
 
 use std::sync::Arc;
 
@@ -6,6 +6,7 @@ use futures_util::FutureExt;
 use futures_util::future::ready;
 use madang_protocol::messages::Send;
 use madang_protocol::messages::annotations::Forward;
+use madang_protocol::server::ServerSend;
 use madang_protocol::{Operation, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{MessageAt, ServiceError};
@@ -42,6 +43,29 @@ pub(super) fn send(operations: &Operations, caller: Caller, send: Send) -> Respo
         let answer = begin(&operations, &caller, send);
         drop(place);
         answer.await
+    }
+    .boxed()
+}
+
+/// The same for a product's server. The service reads the sender before it queues the message, so the key's next message
+/// to the room waits until this one is answered.
+pub(super) fn server_send(operations: &Operations, caller: Caller, ask: ServerSend) -> ResponseFuture {
+    let mut place = operations.filter.reserve_turn(caller.session, ask.room);
+    let Operations { service, filter, limits, .. } = operations.clone();
+    async move {
+        let (user, send) = ask.into_parts();
+        let verdict = filter.check(user.as_ref().unwrap_or(&caller.user), &ShownText::from(&send)).await;
+        place.first().await;
+        if let Err(error) = verdict
+            && !service.server_was_sent(&caller, send.room, user.clone(), &send.cid).await.unwrap_or(false)
+        {
+            return Err(error);
+        }
+        let room = send.room;
+        let sent = service.server_send(&caller, room, user, new_message(send)).await;
+        drop(place);
+        let sent = sent.map_err(|error| errors::of_message(Operation::ServerSend, &error, &limits))?;
+        Ok(Response::ServerSend(responses::sent(sent)))
     }
     .boxed()
 }

@@ -1,7 +1,9 @@
 //! The handlers of reports, the staff and the audit log.
 
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    AuditAction, AuditRow, Reason, ReportRow, ReportState, ReportTarget, RoomAuditAction, StaffRole,
+    AuditAction, AuditRow, Reason, ReportRow, ReportState, ReportTarget, RoomAuditAction, ServerAct,
+    StaffRole,
 };
 use madang_protocol::accounts::Empty;
 use madang_protocol::{Operation, staff as json};
@@ -150,6 +152,7 @@ fn audit_entry(view: AuditView) -> json::AuditEntry {
         AuditAction::AccountDeleted { user } => json::Act::AccountDeleted { user },
         AuditAction::Invited { link } => json::Act::Invited { link },
         AuditAction::InvitationRevoked { link } => json::Act::InvitationRevoked { link },
+        AuditAction::Server { key, act, room, user, seq } => server_act(key, act, (room, user, seq)),
         AuditAction::Room { room, user, act } => {
             let (deed, given, seq, reason) = match act {
                 RoomAuditAction::Kicked => (json::RoomDeed::Kicked, None, None, None),
@@ -176,6 +179,30 @@ fn audit_entry(view: AuditView) -> json::AuditEntry {
         }
     };
     json::AuditEntry { at_ms, by, act }
+}
+
+/// What was done with the key `name`, or to it.
+fn server_act(
+    name: String,
+    act: ServerAct,
+    about: (Option<RoomId>, Option<UserId>, Option<u64>),
+) -> json::Act {
+    let deed = match act {
+        ServerAct::KeyMade => return json::Act::KeyMade { name },
+        ServerAct::KeyRevoked => return json::Act::KeyRevoked { name },
+        ServerAct::UserCreated | ServerAct::UserChanged => json::KeyDeed::UserSet,
+        ServerAct::RoomCreated => json::KeyDeed::RoomMade,
+        ServerAct::RoomChanged => json::KeyDeed::RoomSet,
+        ServerAct::MemberAdded => json::KeyDeed::MemberAdded,
+        ServerAct::RoleChanged => json::KeyDeed::RoleSet,
+        ServerAct::MemberRemoved => json::KeyDeed::MemberRemoved,
+        ServerAct::MessageSent => json::KeyDeed::Sent,
+        ServerAct::MessageFinished => json::KeyDeed::Finished,
+        ServerAct::WebhookSet => json::KeyDeed::WebhookSet,
+        ServerAct::WebhookRemoved => json::KeyDeed::WebhookDeleted,
+    };
+    let (room, user, seq) = about;
+    json::Act::Server { name, deed, room, user, seq }
 }
 
 pub(super) fn staff_role(role: Option<StaffRole>) -> json::StaffRole {

@@ -105,15 +105,17 @@ impl Operations {
 fn webhook(view: WebhookView) -> WebhookInfo {
     let WebhookView { webhook: row::RoomWebhook { id, name, by, created_ms, .. }, receiver, state } = view;
     let (address, bot) = receiver.map_or((None, None), |it| (Some(it.address), it.bot));
-    let (state, since_ms, why) = match state {
-        None => (None, None, None),
-        Some(row::ReceiverState::Working) => (Some(WebhookState::Working), None, None),
-        Some(row::ReceiverState::Failing { since_ms, why }) => {
-            (Some(WebhookState::Failing), Some(since_ms), Some(why))
-        }
-        Some(row::ReceiverState::Off { since_ms, why }) => {
-            (Some(WebhookState::Off), Some(since_ms), Some(why))
-        }
-    };
+    let (state, since_ms, why) = state
+        .map(receiver_state)
+        .map_or((None, None, None), |(state, since_ms, why)| (Some(state), since_ms, why));
     WebhookInfo { webhook: id, name, by, created_ms, address, bot, state, since_ms, why }
+}
+
+/// Whether events reach a receiver; if not, since when and why.
+pub(super) fn receiver_state(state: row::ReceiverState) -> (WebhookState, Option<u64>, Option<String>) {
+    match state {
+        row::ReceiverState::Working => (WebhookState::Working, None, None),
+        row::ReceiverState::Failing { since_ms, why } => (WebhookState::Failing, Some(since_ms), Some(why)),
+        row::ReceiverState::Off { since_ms, why } => (WebhookState::Off, Some(since_ms), Some(why)),
+    }
 }

@@ -83,7 +83,11 @@ pub(crate) async fn ask(request: RequestBuilder) -> Result<ServiceAnswer, PushOu
 
 /// The same if a user is told the answer: of a private host the status only.
 pub(crate) async fn ask_for_user(request: RequestBuilder) -> Result<ServiceAnswer, PushOutcome> {
-    let response = request.send().await.map_err(no_answer)?;
+    read_for_user(request.send().await.map_err(no_answer)?).await
+}
+
+/// Reads an answer that a user is told.
+pub(crate) async fn read_for_user(response: Response) -> Result<ServiceAnswer, PushOutcome> {
     let may_be_told = response.remote_addr().is_some_and(|address| is_public(address.ip()));
     let answer = read(response).await?;
     Ok(if may_be_told { answer } else { ServiceAnswer { text: String::new(), ..answer } })
@@ -100,7 +104,8 @@ async fn read(mut response: Response) -> Result<ServiceAnswer, PushOutcome> {
     Ok(ServiceAnswer { status, retry_after, text: String::from_utf8_lossy(&body).into_owned() })
 }
 
-fn no_answer(error: reqwest::Error) -> PushOutcome {
+/// The outcome of a request that got no whole answer.
+pub(crate) fn no_answer(error: reqwest::Error) -> PushOutcome {
     if let Some(error) = address_error(&error) {
         return refused(error.to_string());
     }

@@ -15,6 +15,7 @@ use madang_cluster::{Beginning, Cluster, ClusterError, ClusterOptions};
 use madang_search::{IndexOptions, SearchIndex};
 use madang_service::auth::Passwords;
 use madang_service::files::ClusterFiles;
+use madang_service::live::LiveMessages;
 use madang_service::notifications::{NotificationParts, Notifications, PushGateway};
 use madang_service::search::ClusterSearch;
 use madang_service::service::{ClusterRoomViewer, Service, ServiceParts};
@@ -49,7 +50,7 @@ use crate::session::{JsonFrames, SessionParts, WebSocketSession};
 use crate::stomp::StompSession;
 use crate::telemetry::{MeasuredParts, Metrics, Readiness, Ready};
 use crate::web_previews::WebPreviews;
-use crate::webhooks::{WebhookPace, WebhookSender};
+use crate::webhooks::{OwnWebhookSender, WebhookPace, WebhookSender};
 
 /// The time limit for recording when the connected devices were last seen.
 const LAST_SEEN_TIMEOUT: Duration = Duration::from_secs(1);
@@ -93,8 +94,7 @@ impl RunningNode {
         // Read only once, because it may be a pipe.
         let spellings = SecretForms::read(&config)?;
         let bucket = bucket::options(&config.files)?;
-        setting_warnings(&config).into_iter().for_each(|caution| tracing::warn!("{caution}"));
-        crate::outgoing_http::warn_without_authorities();
+        warn_of_settings(&config);
         let room = SocketLimits::make(config.http.connections_max);
         let memory = options::memory(&config);
         let (log, state) = stores::open_watched(&config, &memory, overrides).await?;
@@ -130,7 +130,7 @@ impl RunningNode {
             disk,
         };
         let operations = operations(&config, below).await?;
-        let this_edge = Arc::new(OnceLock::new());
+        let (service, this_edge) = (operations.service().clone(), Arc::new(OnceLock::new()));
         let measured = MeasuredParts {
             memory,
             log,
@@ -138,9 +138,10 @@ impl RunningNode {
             actors: actors.meter().clone(),
             edge: Arc::clone(&this_edge),
             tls: tls.clone(),
-            service: operations.service().clone(),
+            service: service.clone(),
         };
-        let service = operations.service().clone();
+        let own_webhooks = OwnWebhookSender::new(&config, operations.clone())?;
+        beside.start("own webhooks", own_webhooks, OwnWebhookSender::run);
         let metrics = metrics(&push, &operations, measured);
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
         let edge = Arc::new(start_edge(&live, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
@@ -311,6 +312,11 @@ struct BelowService<'a> {
     disk: &'a DiskWatch,
 }
 
+fn warn_of_settings(config: &Config) {
+    setting_warnings(config).into_iter().for_each(|caution| tracing::warn!("{caution}"));
+    crate::outgoing_http::warn_without_authorities();
+}
+
 /// Runs a step of the start that blocks.
 pub(super) async fn blocking<T: Send + 'static>(
     what: &str,
@@ -347,6 +353,9 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
     let notifications = Notifications::start(parts, options::notifications(config));
     let sender = Arc::new(WebhookSender::new(&config.safety, &config.webhooks)?);
     let webhooks = WebhookDelivery::start(cluster.clone(), sender, options::webhooks(config));
+    let filter = ContentFilter::new(&config.safety)?;
+    let relay = actors.live_parts().clone();
+    let live = LiveMessages::start(cluster.clone(), relay, Arc::new(filter.clone()), options::live(config));
     let parts = ServiceParts {
         cluster: cluster.clone(),
         rooms: actors.rooms().clone(),
@@ -358,9 +367,9 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
         search,
         notifications,
         webhooks,
+        live,
     };
     let service = Service::new(parts, options::service(config));
-    let filter = ContentFilter::new(&config.safety)?;
     let web_previews = WebPreviews::new(&config.safety, filter.clone())?;
     let keys = cluster.clone();
     let issuers = Issuers::new(config, Arc::new(move || keys.agreed_key()))?;

@@ -13,6 +13,7 @@ use madang_protocol::accounts::invitations::SignUpBy;
 use madang_protocol::staff::tunables::ConfiguredSettings;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_service::auth::PasswordOptions;
+use madang_service::live::LiveOptions;
 use madang_service::notifications::NotificationOptions;
 use madang_service::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions, SignUpPolicy};
 use madang_service::webhooks::WebhookOptions;
@@ -303,6 +304,11 @@ pub(super) fn client_limits(config: &Config) -> ClientLimits {
         file_bytes_max: config.files.file_bytes_max,
         focus_ms: config.notifications.focus_ms,
     }
+}
+
+pub(super) fn live(config: &Config) -> LiveOptions {
+    let limits = &config.limits;
+    LiveOptions { idle: Duration::from_millis(limits.live_idle_ms), parts_per_s: limits.parts_per_second }
 }
 
 pub(super) fn configured(config: &Config) -> ConfiguredSettings {

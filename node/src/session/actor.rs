@@ -155,7 +155,8 @@ impl SessionShared {
             SessionEffect::CheckToken { id, token } => {
                 let live = Rc::clone(self);
                 self.link.spawn(async move {
-                    let checked = live.parts.operations.authenticate(token.expose()).await;
+                    let checked =
+                        live.parts.operations.authenticate(token.expose(), live.link.source()).await;
                     let effects = live.machine.borrow_mut().on_token(id, checked);
                     live.update_expected_bytes();
                     effects.into_iter().for_each(|effect| live.carry_out(effect));
@@ -163,7 +164,8 @@ impl SessionShared {
             }
             SessionEffect::Welcome { id, caller, cursor } => self.welcome(Some(id), caller, cursor),
             SessionEffect::RunPublic { id, request } => {
-                let caller = ClientCaller { token: None, remote: self.link.remote() };
+                let caller =
+                    ClientCaller { token: None, remote: self.link.remote(), source: self.link.source() };
                 let answer = self.parts.public.dispatch(caller, request);
                 self.answer(id, answer, AfterAnswer::Continue, None);
             }

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use madang_actors::feed_position::{Cursors, Positions};
 use madang_actors::frame_encoder::FrameEncoder;
+use madang_actors::live_parts::LivePart;
 use madang_actors::outbound::frame;
 use madang_actors::presence::VisiblePresence;
 use madang_actors::shed::{ShedClass, ShedLevel};
@@ -104,6 +105,10 @@ impl FrameEncoder for JsonFrames {
 
     fn typing(&self, room: &RoomId, user: &UserId, typing: Typing) -> Bytes {
         encode(&Push::Typing { room: *room, user: user.clone(), on: typing == Typing::On })
+    }
+
+    fn part(&self, part: &LivePart) -> Bytes {
+        encode(&Push::Part { room: part.room, seq: part.seq, offset: part.offset, text: part.text.clone() })
     }
 
     fn shed(&self, room: &RoomId, level: ShedLevel, taken: &[ShedClass], spread_ms: u64) -> Bytes {

@@ -8,13 +8,14 @@ use std::time::{Duration, Instant};
 
 use madang_actors::outbound::Close;
 use madang_protocol::{ApiError, ErrorKind};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::json;
 
 use super::about_frame::AboutFrame;
 use super::connect::{ConnectIdentity, ConnectRequest};
 use super::effect::{StompEffect, Wake};
 use super::frame::{ClientFrame, ServerFrame, StompCommand, StompVersion, unescape};
-use super::send::{send_request, transaction};
+use super::send::{command_text, send_operation, send_request, transaction};
 use super::session_object::{SessionError, SessionObject, SessionOpened};
 use super::subscriptions::{StompSubscription, StompTopic, Subscriptions, acknowledged};
 
@@ -299,7 +300,8 @@ impl StompMachine {
     fn send(&mut self, frame: &ClientFrame, about: &AboutFrame, out: &mut Effects) -> Result<(), ApiError> {
         let made_up = format!("{}-{}", self.connection, self.last_id);
         let message = send_request(frame, made_up)?;
-        self.ask("send", &message, about.clone(), FrameStep::Send, out);
+        let operation = send_operation(self.open.as_ref().map(|open| open.connected.user.as_str()));
+        self.ask(operation, &message, about.clone(), FrameStep::Send, out);
         Ok(())
     }
 
@@ -441,13 +443,13 @@ impl StompMachine {
     fn ask(
         &mut self,
         operation: &str,
-        request: &Value,
+        request: &impl Serialize,
         about: AboutFrame,
         step: FrameStep,
         out: &mut Effects,
     ) {
         let id = self.next_id();
-        let command = json!({ "id": id, operation: request }).to_string();
+        let command = command_text(id, operation, request);
         out.push(StompEffect::Command(command.clone()));
         self.current = Some(CurrentFrame { id, command, about, step, begun: self.now });
     }

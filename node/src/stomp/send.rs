@@ -1,6 +1,12 @@
 //! Reads the SEND frame.
 
+use std::collections::BTreeMap;
+
+use madang_model::id::UserId;
 use madang_protocol::ApiError;
+use madang_protocol::custom::Custom;
+use serde::Serialize;
+use serde_json::value::to_raw_value;
 use serde_json::{Map, Value};
 
 use super::frame::ClientFrame;
@@ -8,8 +14,18 @@ use super::subscriptions::room_of;
 
 const JSON: &str = "application/json";
 
-/// The request of the operation `send`. `made_up` is the cid of a message that has none.
-pub(super) fn send_request(frame: &ClientFrame, made_up: String) -> Result<Value, ApiError> {
+/// The request of the operation `send`.
+#[derive(Serialize)]
+pub(super) struct StompSend {
+    #[serde(flatten)]
+    fields: Map<String, Value>,
+    /// As it was written.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    custom: Option<Custom>,
+}
+
+/// Reads the frame. `made_up` is the cid of a message that has none.
+pub(super) fn send_request(frame: &ClientFrame, made_up: String) -> Result<StompSend, ApiError> {
     if frame.header("transaction").is_some() {
         return Err(transaction());
     }
@@ -26,7 +42,11 @@ pub(super) fn send_request(frame: &ClientFrame, made_up: String) -> Result<Value
     message.insert("cid".to_owned(), cid.unwrap_or_else(|| made_up.into()));
     message.insert("room".to_owned(), room.to_string().into());
     message.entry("text").or_insert_with(|| "".into());
-    Ok(message.into())
+    let custom = match message.remove("custom") {
+        Some(_) => Custom::written_in(&frame.body)?,
+        None => None,
+    };
+    Ok(StompSend { fields: message, custom })
 }
 
 /// The error for everything that belongs to a transaction.
@@ -42,4 +62,18 @@ fn message_of(body: &str) -> Result<Map<String, Value>, ApiError> {
         Ok(_) => Err(ApiError::bad_request("the body of SEND is neither an object nor a text")),
         Err(error) => Err(ApiError::bad_request(format!("the body of SEND is no JSON: {error}"))),
     }
+}
+
+/// A command for the session. It is no tree, which would change the numbers in `custom`.
+pub(super) fn command_text(id: u64, operation: &str, request: &impl Serialize) -> String {
+    let fields = [("id", to_raw_value(&id)), (operation, to_raw_value(request))];
+    // Cannot fail for these types.
+    let command: BTreeMap<_, _> =
+        fields.into_iter().filter_map(|(name, value)| Some((name, value.ok()?))).collect();
+    serde_json::to_string(&command).unwrap_or_default()
+}
+
+/// The operation that a SEND of this user is: a server key speaks as a member, or as the system.
+pub(super) fn send_operation(user: Option<&str>) -> &'static str {
+    if user == Some(UserId::of_server().as_str()) { "server_send" } else { "send" }
 }

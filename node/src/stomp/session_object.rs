@@ -17,6 +17,7 @@ pub(super) struct SessionObject<'a> {
     pub(super) error: Option<SessionError>,
     pub(super) login: Option<StompLogin>,
     pub(super) connect: Option<SessionOpened>,
+    #[serde(alias = "server_send")]
     pub(super) send: Option<LoggedSend>,
     pub(super) sessions: Option<DeviceList>,
     pub(super) room: Option<ReadRoom>,
@@ -73,7 +74,7 @@ pub(super) struct SessionError {
 }
 
 impl From<ApiError> for SessionError {
-    fn from(ApiError { kind, message, retry_after_ms }: ApiError) -> Self {
+    fn from(ApiError { kind, message, retry_after_ms, length: _ }: ApiError) -> Self {
         let (code, name, temporary) = (kind.code(), kind.name().to_owned(), kind.is_temporary());
         Self { code, name, message, temporary, retry_after_ms }
     }

@@ -8,6 +8,7 @@ use madang_cluster::{Cluster, ClusterMetrics, Shortfalls};
 use madang_link::LinkMeters;
 use madang_model::disk_space::{DiskSpace, DiskState};
 use madang_service::files::FileMetrics;
+use madang_service::live::LiveMetrics;
 use madang_service::notifications::NotificationMetrics;
 use madang_service::search::SearchMetrics;
 use madang_service::service::{RoomOrderMetrics, SeenMetrics, Service};
@@ -68,6 +69,8 @@ impl MeasuredParts {
         }));
         let webhooks = service.clone();
         registry.register_collector(MetricTable::new(WEBHOOKS, move || webhooks.webhook_metrics()));
+        let live = service.clone();
+        registry.register_collector(MetricTable::new(LIVE, move || live.live_metrics()));
         let search = service.clone();
         registry.register_collector(MetricTable::new(SEARCH, move || search.search_metrics()));
         let lists = service.clone();
@@ -415,6 +418,11 @@ const WEBHOOKS: &[MetricRow<WebhookMetrics>] = &[
         "Requests with events of rooms that failed, repeats included",
         |sent| sent.failed,
     ),
+];
+
+const LIVE: &[MetricRow<LiveMetrics>] = &[
+    gauge("live_messages", "Live messages whose text this node holds", |live| live.held),
+    bytes("live_text", "Bytes of these texts", MetricSource::Gauge(|live| live.held_bytes)),
 ];
 
 const SEARCH: &[MetricRow<SearchMetrics>] = &[

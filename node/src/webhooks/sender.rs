@@ -8,7 +8,7 @@ use futures_util::future::BoxFuture;
 use madang_protocol::messages::Event;
 use madang_service::notifications::PushOutcome;
 use madang_service::webhooks::{WebhookGateway, WebhookRequest};
-use reqwest::Method;
+use reqwest::{Method, RequestBuilder};
 use serde::Serialize;
 
 use super::signing::signed;
@@ -45,26 +45,24 @@ impl WebhookSender {
         Ok(Self { http })
     }
 
-    async fn send(&self, request: WebhookRequest) -> PushOutcome {
+    async fn send(&self, request: WebhookRequest) -> Result<PushOutcome, PushOutcome> {
+        Ok(answer::ask_for_user(self.call(request)?).await?.standard_outcome())
+    }
+
+    /// The signed request. Errors: its address is not allowed.
+    pub(super) fn call(&self, request: WebhookRequest) -> Result<RequestBuilder, PushOutcome> {
         let WebhookRequest { address, secret, id, webhook, room, events } = request;
         let data = EventNoticeData {
             webhook: webhook.to_string(),
             room: room.to_string(),
             events: events.iter().map(|event| event_answer(event)).collect(),
         };
-        let body = match serde_json::to_string(&EventNotice { r#type: "room.events", data }) {
-            Ok(body) => body,
-            Err(error) => return answer::refused(error.to_string()),
-        };
-        let call = match self.http.request(Method::POST, &address) {
-            Ok(call) => call,
-            Err(error) => return answer::refused(error.to_string()),
-        };
+        let body = serde_json::to_string(&EventNotice { r#type: "room.events", data });
+        let body = body.map_err(|error| answer::refused(error.to_string()))?;
+        let call = self.http.request(Method::POST, &address);
+        let call = call.map_err(|error| answer::refused(error.to_string()))?;
         let key = hmac::Key::new(hmac::HMAC_SHA256, &secret.0);
-        match answer::ask_for_user(signed(call, &key, (&id, now_seconds()), body)).await {
-            Ok(answer) => answer.standard_outcome(),
-            Err(outcome) => outcome,
-        }
+        Ok(signed(call, &key, (&id, now_seconds()), body))
     }
 }
 
@@ -75,6 +73,6 @@ impl WebhookGateway for WebhookSender {
 
     fn post(&self, request: WebhookRequest) -> BoxFuture<'static, PushOutcome> {
         let sender = self.clone();
-        async move { sender.send(request).await }.boxed()
+        async move { sender.send(request).await.unwrap_or_else(|failure| failure) }.boxed()
     }
 }

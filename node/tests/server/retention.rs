@@ -15,14 +15,14 @@ use crate::node::{LIMIT, TestNode};
 const OLD: usize = 600;
 
 /// Runs the program; it must be content.
-fn run(arguments: &[&str]) {
+pub(crate) fn run(arguments: &[&str]) {
     let mut program = Command::new(env!("CARGO_BIN_EXE_madang"));
     let ended = tokio::task::block_in_place(|| program.args(arguments).output().unwrap());
     assert!(ended.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&ended.stderr));
 }
 
 /// Runs the program on the node.
-fn operate(node: &TestNode, arguments: &[&str]) {
+pub(crate) fn operate(node: &TestNode, arguments: &[&str]) {
     run(&[arguments, &["--node", &node.peer()]].concat());
 }
 

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::node::TestNode;
-use scene::Scene;
+use scene::{Product, Scene};
 
 /// The operations that set nothing up and take no right. Some end one thing by its name, or give a right back.
 const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile remove_picture sessions profile rooms \
@@ -26,7 +26,8 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     inbox read_inbox report reports move_report delete_reported staff restore readmit suspensions sign_up_invitations \
     revoke_sign_up_invitation audit accounts account all_rooms inspect_room archive_any_room unarchive_any_room tunables \
     tune bots delete_bot bot_tokens revoke_bot_token webhooks delete_webhook listeners presence set_presence typing \
-    unsave_message saved_messages";
+    unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
+    my_webhook delete_my_webhook ask_to_stop";
 
 /// The table of `docs/security.md` whose header begins so, with its header.
 fn table(first: &str) -> Vec<Vec<String>> {
@@ -90,15 +91,16 @@ async fn each_thing_ends_and_stays_as_the_table_says() {
     let node = TestNode::start_in(node.stop().await, |config| {
         settings(config);
         config.auth.sign_up = SignUpRule::Invited;
+        config.limits.live_idle_ms = 3_600_000;
     })
     .await;
     let invitation =
         attempt(&node, Some(&root), "invite_to_sign_up", json!({})).await.unwrap()["code"].take();
 
-    let table = table("thing");
-    let (node, root, invitation, table) = (&node, &root, &invitation, &table);
+    let (table, product) = (table("thing"), Product::set_up(&node).await);
+    let (node, root, invitation, table, product) = (&node, &root, &invitation, &table, &product);
     let columns = table[0].iter().enumerate().skip(2).map(|(column, loss)| async move {
-        let mut scene = Scene::set_up(node, root, invitation, column).await;
+        let mut scene = Scene::set_up(node, root, invitation, product, column).await;
         scene.lose(loss).await;
         let mut wrong = Vec::new();
         for row in &table[1..] {

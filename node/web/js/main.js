@@ -16,6 +16,7 @@ import { createAttention } from './sync/attention.js';
 import { createCall, createClient, createUserCall } from './sync/client.js';
 import { createFileAddresses } from './sync/file-addresses.js';
 import { createFocus } from './sync/focus.js';
+import { keepLiveTexts } from './sync/live.js';
 import { keepNotice } from './sync/notice.js';
 import { createNotifications } from './sync/notifications.js';
 import { createOwnProfile } from './sync/own-profile.js';
@@ -50,6 +51,7 @@ const attention = createAttention(store);
 const client = createClient({
   onLink: connectionChanged,
   onPush: (name, body) => {
+    if (name === 'part') receivePart(body);
     app.sync.receivePush(name, body);
     app.notifications.receivePush(name, body);
   },
@@ -63,6 +65,7 @@ const unsent = createUnsentStorage(store, files, createUnsentBackup());
 const lastState = createLastState(store, () => ownToken !== null && token.read() === ownToken);
 keepHiddenRooms(store);
 keepNotice(store, call);
+const receivePart = keepLiveTexts(store, call);
 addEventListener('focus', keepSecretVotes(store, call));
 const worker = createPageWorker({ mayReload, onMessage: ({ address }) => target.follow(address) });
 let view = null;

@@ -6,6 +6,7 @@ import { blocked } from './state/blocked.js';
 import { contacts } from './state/contacts.js';
 import { drafts } from './state/drafts.js';
 import { inbox } from './state/inbox.js';
+import { live } from './state/live.js';
 import { notices } from './state/notice.js';
 import { outbox } from './state/outbox.js';
 import { people } from './state/people.js';
@@ -94,6 +95,7 @@ const PARTS = [
   timelines,
   thread,
   polls,
+  live,
   notices,
   rooms,
   outbox,

@@ -70,6 +70,14 @@ export interface AllRooms {
   rooms: Array<SharedRoom>;
 }
 
+/** The part is taken. It is durable only with the finish. */
+export interface Appended {
+  /** The UTF-8 bytes of the whole text so far. */
+  length: number;
+  /** There if a reader has asked to stop: finish now. */
+  stop_asked?: boolean;
+}
+
 /** A page of the audit log, newest first. */
 export interface Audit {
   /** The entries. */
@@ -79,7 +87,7 @@ export interface Audit {
 }
 
 /** An action of a moderator or a member of the staff. */
-export type AuditEntry = (AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed);
+export type AuditEntry = (AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer);
 
 /** Deleted the account of a user. */
 export interface AuditEntryAccountDeleted {
@@ -125,6 +133,28 @@ export interface AuditEntryInvited {
   by: string;
   /** The invitation. */
   link: string;
+}
+
+/** Made a server key. */
+export interface AuditEntryKeyMade {
+  act: 'key_made';
+  /** When it was taken. */
+  at_ms: number;
+  /** The user who took it. */
+  by: string;
+  /** The key's name. */
+  name: string;
+}
+
+/** Ended a server key. */
+export interface AuditEntryKeyRevoked {
+  act: 'key_revoked';
+  /** When it was taken. */
+  at_ms: number;
+  /** The user who took it. */
+  by: string;
+  /** The key's name. */
+  name: string;
 }
 
 /** Gave a user a new password. */
@@ -192,6 +222,25 @@ export interface AuditEntryRoom {
   /** The seq of the deleted message, or of the event with the new settings. */
   seq?: number;
   /** The user affected, if there is one. */
+  user?: string;
+}
+
+/** A product's server changed something. */
+export interface AuditEntryServer {
+  act: 'server';
+  /** When it was taken. */
+  at_ms: number;
+  /** The user who took it. */
+  by: string;
+  /** What it did. */
+  deed: KeyDeed;
+  /** The name of its key. */
+  name: string;
+  /** The room, if it was about one. */
+  room?: string;
+  /** The seq of the message. */
+  seq?: number;
+  /** The user affected, or as whom it sent. */
   user?: string;
 }
 
@@ -289,6 +338,18 @@ export interface Bots {
   bots: Array<Profile>;
 }
 
+/** A button below a message. */
+export interface Button {
+  /** What a press names: 1 to 64 bytes, unique in the message. */
+  id: string;
+  /** What people read: one line. */
+  label: string;
+  style?: ButtonStyle;
+}
+
+/** How a button stands out. */
+export type ButtonStyle = 'primary' | 'danger';
+
 /** The changes of a room's profile and settings. Only changed fields are present. */
 export interface Changed {
   features?: FeaturesChange;
@@ -337,6 +398,8 @@ export type ClusterReport = Record<string, unknown>;
 export interface CommandError {
   /** The error's code in the error table. */
   code: number;
+  /** With `wrong_offset`: the bytes that the live message has. */
+  length?: number;
   /** Details for people. */
   message: string;
   /** Its name there. */
@@ -522,6 +585,9 @@ export interface ContentVoice {
   width?: number;
 }
 
+/** Data of your own: a JSON object of up to 4,096 bytes, up to 8 deep. */
+export type Custom = Record<string, unknown>;
+
 /** A room that everybody is brought into. */
 export interface DefaultRoom {
   /** The admin who marked it. */
@@ -592,7 +658,7 @@ export interface Entry {
 }
 
 /** One entry of a room's log. */
-export type Event = (EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired);
+export type Event = (EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired);
 
 /** The user archived the room: it is read-only now. */
 export interface EventArchived {
@@ -690,11 +756,15 @@ export interface EventDeleted {
 export interface EventEdited {
   /** When it was logged. */
   at_ms: number;
+  /** The buttons that the live message has now. */
+  buttons?: Array<Button>;
   /** The sender's own id for the edit, if there is one. */
   cid?: string;
+  custom?: Custom;
   /** The new data, for an opaque message. */
   data?: string;
   kind: 'edited';
+  live?: LiveState;
   mentions?: Mentions;
   /** The room. */
   room: string;
@@ -800,15 +870,19 @@ export interface EventMessage {
   at_ms: number;
   /** There if a bot sent it. */
   bot?: boolean;
+  /** The buttons below the message. */
+  buttons?: Array<Button>;
   /** The sender's own id for the message. */
   cid: string;
   content?: Content;
+  custom?: Custom;
   deleted?: DeleteMark;
   edited?: EditMark;
   forward?: Forwarded;
   /** There if it was said in another program and imported. It notifies nobody and is never unread. */
   imported?: boolean;
   kind: 'message';
+  live?: LiveState;
   mentions?: Mentions;
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;
@@ -822,6 +896,8 @@ export interface EventMessage {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** There if a product's server sent it. The `user` of the event is `_server` if it speaks as the system. */
+  server?: boolean;
   /** The text after all edits; empty if the message was deleted. */
   text: string;
   /** The seq of the message that started the thread, if this one belongs to a thread. */
@@ -877,6 +953,23 @@ export interface EventPollEnded {
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
   /** The seq of the poll. */
+  target: number;
+  /** The user who caused it. */
+  user: string;
+}
+
+/** The user pressed a button. */
+export interface EventPressed {
+  /** When it was logged. */
+  at_ms: number;
+  /** The id of the button. */
+  button: string;
+  kind: 'pressed';
+  /** The room. */
+  room: string;
+  /** Its position in the room's log: 1, 2, 3 … without gaps. */
+  seq: number;
+  /** The seq of the message. */
   target: number;
   /** The user who caused it. */
   user: string;
@@ -1164,6 +1257,12 @@ export interface KeptMessages {
   messages?: number;
 }
 
+/** What a product's server did with its key. */
+export type KeyDeed = 'user_set' | 'room_made' | 'room_set' | 'member_added' | 'role_set' | 'member_removed' | 'sent' | 'finished' | 'webhook_set' | 'webhook_deleted';
+
+/** Something that a server key may be allowed to do. */
+export type KeyScope = 'users' | 'rooms' | 'send' | 'webhook';
+
 /** The language of fixed words in notifications. */
 export type Language = 'en' | 'ko';
 
@@ -1203,6 +1302,19 @@ export interface LinkInfo {
 export interface Links {
   /** The valid links, oldest first. */
   links: Array<LinkInfo>;
+}
+
+/** How far a live message is. */
+export type LiveState = 'writing' | 'finished' | 'stopped' | 'abandoned';
+
+/** The text of a live message so far. */
+export interface LiveText {
+  /** Its UTF-8 bytes: the offset of the next part. */
+  length: number;
+  /** How far the message is. */
+  live: LiveState;
+  /** The whole text. */
+  text: string;
 }
 
 /** The new session. */
@@ -1306,14 +1418,18 @@ export interface Mentions {
 export interface Message {
   /** There if a bot sent it. */
   bot?: boolean;
+  /** The buttons below the message. */
+  buttons?: Array<Button>;
   /** The sender's own id for the message. */
   cid: string;
   content?: Content;
+  custom?: Custom;
   deleted?: DeleteMark;
   edited?: EditMark;
   forward?: Forwarded;
   /** There if it was said in another program and imported. It notifies nobody and is never unread. */
   imported?: boolean;
+  live?: LiveState;
   mentions?: Mentions;
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;
@@ -1323,6 +1439,8 @@ export interface Message {
   replies?: ThreadMark;
   /** The seq of the message that this one replies to. */
   reply?: number;
+  /** There if a product's server sent it. The `user` of the event is `_server` if it speaks as the system. */
+  server?: boolean;
   /** The text after all edits; empty if the message was deleted. */
   text: string;
   /** The seq of the message that started the thread, if this one belongs to a thread. */
@@ -1372,6 +1490,22 @@ export interface MyPresence {
   /** Whether others see the caller as offline. */
   invisible: boolean;
   status?: Status;
+}
+
+/** The one webhook of a bot, or of the product. */
+export interface MyWebhook {
+  /** When it was set. */
+  created_ms: number;
+  /** With what requests are signed, by Standard Webhooks. Only `set_my_webhook` shows it. */
+  secret?: string;
+  /** Since when it has failed or been off. */
+  since_ms?: number;
+  /** Whether events reach `url`. */
+  state: WebhookState;
+  /** Where events are posted to. */
+  url: string;
+  /** What went wrong last. */
+  why?: string;
 }
 
 /** A new token of a bot. */
@@ -1481,6 +1615,34 @@ export interface NotificationSettings {
   show: Shows;
   /** The key with which browsers subscribe; absent: this cluster has no web push. */
   web_push_key?: string;
+}
+
+/** A command of a bot in a room. */
+export interface OfferedCommand {
+  /** The bot. */
+  bot: string;
+  /** What it does. */
+  description: string;
+  /** What follows the slash. */
+  name: string;
+  /** What follows the name. */
+  usage?: string;
+}
+
+/** A command of the calling bot. */
+export interface OwnCommand {
+  /** What it does: one line. */
+  description: string;
+  /** What follows the slash: `a-z 0-9 _ -`, or letters of other scripts. */
+  name: string;
+  /** What follows the name, such as `<city>`: one line. */
+  usage?: string;
+}
+
+/** The commands of the calling bot. */
+export interface OwnCommands {
+  /** Up to 50. They replace all earlier ones. */
+  commands: Array<OwnCommand>;
 }
 
 /** A page of a room's log, oldest first. */
@@ -1639,6 +1801,8 @@ export interface Problem {
   code: number;
   /** Details for people. */
   detail: string;
+  /** With `wrong_offset`: the bytes that the live message has. Send again from there. */
+  length?: number;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
   /** The HTTP status. */
@@ -1657,6 +1821,7 @@ export interface Profile {
   bot?: boolean;
   /** When the account was created. */
   created_ms: number;
+  custom?: Custom;
   /** There if the account was deleted. The display name is "Deleted user" then. */
   deleted?: boolean;
   /** The name shown to other users. */
@@ -1672,7 +1837,7 @@ export interface Profile {
 }
 
 /** A push. As JSON it is an object without `id` whose only key is the name of the push. */
-export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushShed | PushHead | PushSize | PushCursor | PushDrain);
+export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
 
 /** The user blocked or unblocked somebody on another device. */
 export interface PushBlock {
@@ -1786,6 +1951,23 @@ export interface PushNotification {
 export interface PushNotificationChanged {
   /** The notification with this tag gets these words without a sound, or is `closed`. A page that has done so, or does not show it, says so with `notification_shown`. */
   notification_changed: Notification;
+}
+
+/** New text of a live message. It may be lost: after a gap, ask `live_text`. */
+export interface PushPart {
+  part: PushPartData;
+}
+
+/** New text of a live message. It may be lost: after a gap, ask `live_text`. */
+export interface PushPartData {
+  /** The UTF-8 bytes of the whole text before this part. */
+  offset: number;
+  /** The room. */
+  room: string;
+  /** The seq of the message. */
+  seq: number;
+  /** The part. */
+  text: string;
 }
 
 /** The presence of a contact, or of a member of one of the user's rooms, changed. */
@@ -2136,10 +2318,13 @@ export interface Room {
   archived: boolean;
   /** When it was created. */
   created_ms: number;
+  custom?: Custom;
   /** What to call a group without a title: the names of the other members, as in `Ara, Jun, Minji +2`. */
   default_title?: string;
   /** The features that are turned on. */
   features: Features;
+  /** The product's own name for the room. */
+  key?: string;
   /** Its kind. */
   kind: RoomKind;
   last: (Event | null);
@@ -2172,6 +2357,14 @@ export interface Room {
   title: string;
   /** Its topic, empty if it has none. */
   topic: string;
+}
+
+/** The commands of a room's bots. */
+export interface RoomCommands {
+  /** The commands, bot by bot. */
+  commands: Array<OfferedCommand>;
+  /** There if the list may not be complete. */
+  more?: boolean;
 }
 
 /** An action on a room or its members. */
@@ -2293,6 +2486,26 @@ export interface Sent {
 
 /** What a file is sent as: the `type` of the message's `content`. */
 export type SentAs = 'image' | 'voice' | 'file';
+
+/** A server key, without its secret. */
+export interface ServerKeyInfo {
+  /** When it was created. */
+  created_ms: number;
+  /** Its id. */
+  id: string;
+  /** Its name, which the audit log shows. */
+  name: string;
+  /** What it may do. */
+  scopes: Array<KeyScope>;
+  /** When it was last used, accurate to about five minutes. */
+  seen_ms: number;
+}
+
+/** The server keys. */
+export interface ServerKeys {
+  /** The keys, oldest first. */
+  keys: Array<ServerKeyInfo>;
+}
 
 /** One session. */
 export interface SessionInfo {
@@ -2711,6 +2924,20 @@ export interface Operations {
     };
     answer: AllRooms;
   };
+  /** Adds a part to a message that was sent with `live`. */
+  append: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
+      /** The UTF-8 bytes of the whole text before this part. */
+      offset: number;
+      /** The part. An empty one says that the sender is still there. */
+      text: string;
+    };
+    answer: Appended;
+  };
   /** Gives a user a role in the staff, or takes it away. */
   appoint: {
     request: {
@@ -2734,6 +2961,16 @@ export interface Operations {
     request: {
       /** The room. */
       room: string;
+    };
+    answer: Empty;
+  };
+  /** Asks the sender of a live message to stop. */
+  ask_to_stop: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
     };
     answer: Empty;
   };
@@ -2813,6 +3050,14 @@ export interface Operations {
       old_password: string;
     };
     answer: Empty;
+  };
+  /** The commands of a room's bots. */
+  commands: {
+    request: {
+      /** The room. */
+      room: string;
+    };
+    answer: RoomCommands;
   };
   /** The caller's contacts, and the contact requests that wait. */
   contacts: {
@@ -2945,6 +3190,11 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Deletes the webhook of the calling bot, or of the product. */
+  delete_my_webhook: {
+    request: Record<string, never>;
+    answer: Empty;
+  };
   /** Deletes the message that a report is about, for the staff. */
   delete_reported: {
     request: {
@@ -3039,6 +3289,23 @@ export interface Operations {
       prefix: string;
     };
     answer: People;
+  };
+  /** Ends a live message. The answer means that its whole text is on stable storage. */
+  finish: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
+      /** Up to 10 buttons below the message, from bots and server keys. */
+      buttons?: Array<Button>;
+      custom?: Custom;
+      /** The UTF-8 bytes of the whole text before the last part. */
+      offset: number;
+      /** The last part. */
+      text?: string;
+    };
+    answer: Sent;
   };
   /** While there is no admin: the command that makes the caller the first. */
   first_admin: {
@@ -3190,6 +3457,16 @@ export interface Operations {
     };
     answer: RoomListeners;
   };
+  /** The text of a live message so far. */
+  live_text: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
+    };
+    answer: LiveText;
+  };
   /** Logs in: creates a session with a token of its own. */
   login: {
     request: {
@@ -3293,6 +3570,11 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** The webhook of the calling bot, or of the product. */
+  my_webhook: {
+    request: Record<string, never>;
+    answer: MyWebhook;
+  };
   /** The nodes to which the caller can connect, the best one first. */
   nodes: {
     request: Record<string, never>;
@@ -3378,6 +3660,20 @@ export interface Operations {
       users: Array<string>;
     };
     answer: Presences;
+  };
+  /** Presses a button of a message. */
+  press: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The seq of the message. */
+      seq: number;
+      /** The id of the button. */
+      button: string;
+      /** The client's own id for this press, unique as for `send`. */
+      cid: string;
+    };
+    answer: Sent;
   };
   /** The room to which an invitation link leads. */
   preview_link: {
@@ -3556,6 +3852,14 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Ends a server key, for admins. */
+  revoke_server_key: {
+    request: {
+      /** The id of the key. */
+      id: string;
+    };
+    answer: Empty;
+  };
   /** Revokes an invitation to sign up, for admins. */
   revoke_sign_up_invitation: {
     request: {
@@ -3631,23 +3935,131 @@ export interface Operations {
       room: string;
       /** The cid of the previous send, which must already be in the log. */
       after?: string;
+      /** Up to 10 buttons below the message, from bots. */
+      buttons?: Array<Button>;
       /** The client's own id for this send, unique per user and room. */
       cid: string;
       content?: Content;
+      custom?: Custom;
+      /** Whether the text goes on with `append`, until `finish`. */
+      live?: boolean;
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
-      /** The text, 1 to `limits.text_bytes_max` bytes; may be empty beside media or opaque content. */
+      /** The text, 1 to `limits.text_bytes_max` bytes; may be empty beside media or opaque content, or with `live`. */
       text: string;
       /** The seq of the message whose thread this one belongs to. */
       thread?: number;
     };
     answer: Sent;
   };
+  /** Makes a user a member without an invitation, for server keys. */
+  server_add_member: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The user. */
+      user: string;
+      role?: Role;
+    };
+    answer: Empty;
+  };
+  /** The keys of products' servers, for admins. */
+  server_keys: {
+    request: Record<string, never>;
+    answer: ServerKeys;
+  };
+  /** Removes a member, for server keys. */
+  server_remove_member: {
+    request: {
+      /** The room. */
+      room: string;
+      /** The user. */
+      user: string;
+    };
+    answer: Empty;
+  };
+  /** Makes a room with its members, or finds the one with this key, for server keys. */
+  server_room: {
+    request: {
+      custom?: Custom;
+      /** The product's own name for the room, 1 to 128 bytes. */
+      key?: string;
+      /** Up to 99 users, who join at once. */
+      members?: Array<string>;
+      /** Its title. */
+      title: string;
+      /** Its topic. */
+      topic?: string;
+    };
+    answer: Room;
+  };
+  /** Sends a message as a member or as the system, for server keys. */
+  server_send: {
+    request: {
+      /** The room to send to. */
+      room: string;
+      /** The cid of the sender's previous send, which must already be in the log. */
+      after?: string;
+      /** Up to 10 buttons below the message. */
+      buttons?: Array<Button>;
+      /** The server's own id for this send, unique per sender and room. */
+      cid: string;
+      custom?: Custom;
+      /** Whether the text goes on with `append`, until `finish`. */
+      live?: boolean;
+      mentions?: Mentions;
+      /** The seq of the message that this one replies to. */
+      reply?: number;
+      /** The text, 1 to `limits.text_bytes_max` bytes; may be empty with `live`. */
+      text: string;
+      /** The seq of the message whose thread this one belongs to. */
+      thread?: number;
+      /** The member who says it; the system if absent. */
+      user?: string;
+    };
+    answer: Sent;
+  };
+  /** Changes a room's title, topic or data, for server keys. */
+  server_set_room: {
+    request: {
+      /** The room. */
+      room: string;
+      custom?: Custom;
+      /** Its title. */
+      title?: string;
+      /** Its topic. */
+      topic?: string;
+    };
+    answer: Room;
+  };
+  /** Creates or updates the user to whom the product's tokens with this subject lead, for server keys. */
+  server_user: {
+    request: {
+      custom?: Custom;
+      /** `iss` in these tokens; may be absent unless the settings name two issuers. */
+      issuer?: string;
+      /** The name shown to other users. */
+      name?: string;
+      /** The product's own id of the user: `sub` in its tokens. 1 to 255 bytes. */
+      subject: string;
+      /** The wish for the user id of a new user. The answer has the id that it got. */
+      user?: string;
+    };
+    answer: Profile;
+  };
   /** The caller's sessions. */
   sessions: {
     request: Record<string, never>;
     answer: Sessions;
+  };
+  /** Names the commands of the calling bot. */
+  set_commands: {
+    request: {
+      /** Up to 50. They replace all earlier ones. */
+      commands: Array<OwnCommand>;
+    };
+    answer: OwnCommands;
   };
   /** Marks a room as one that everybody is brought into, or takes the mark away, for admins. */
   set_default_room: {
@@ -3673,6 +4085,14 @@ export interface Operations {
       quiet_until_ms?: number;
     };
     answer: Room;
+  };
+  /** Sets the address to which the events of a bot's rooms are posted; with a server key, of all rooms. */
+  set_my_webhook: {
+    request: {
+      /** An https address to which events are posted. */
+      url: string;
+    };
+    answer: MyWebhook;
   };
   /** Changes the caller's settings for notifications. */
   set_notification_settings: {
@@ -4008,6 +4428,8 @@ export interface Pushes {
   my_presence: MyPresence;
   /** Somebody is typing in a room, or has stopped. A notice expires by itself after a while. */
   typing: PushTypingData;
+  /** New text of a live message. It may be lost: after a gap, ask `live_text`. */
+  part: PushPartData;
   /** Load shedding in a room changed: the room is so expensive for the node that listeners get fewer pushes for a while, or they get all of them again. */
   shed: PushShedData;
   /** How far a room's log goes. Clients read the events that were not pushed. */
@@ -4030,6 +4452,7 @@ export const READS: readonly OperationName[] = [
   'blocks',
   'bot_tokens',
   'bots',
+  'commands',
   'contacts',
   'default_rooms',
   'edits',
@@ -4042,9 +4465,11 @@ export const READS: readonly OperationName[] = [
   'link_card',
   'links',
   'listeners',
+  'live_text',
   'me',
   'members',
   'mentions',
+  'my_webhook',
   'nodes',
   'notification_settings',
   'open_rooms',
@@ -4061,6 +4486,7 @@ export const READS: readonly OperationName[] = [
   'rooms',
   'saved_messages',
   'search',
+  'server_keys',
   'sessions',
   'sign_up_invitations',
   'sign_up_policy',

@@ -4,7 +4,7 @@
 import type { ClientLimits, Connected, OperationName, Operations, UploadedFile } from './api.js';
 import type { BaseClientEvents, PagedOperation, RequestOptions, Sendable, Session } from './base-types.js';
 import { wrongAddresses } from './connection/address-check.js';
-import { type CallOptions, Calls } from './connection/calls.js';
+import { type Call, type CallOptions, Calls } from './connection/calls.js';
 import { type ClientConnection, Connection, type ConnectionState } from './connection/connection.js';
 import { endSession, post, request } from './connection/http.js';
 import { watchPlatform } from './connection/platform.js';
@@ -18,12 +18,16 @@ import { type ClientOptions, type Settings, settings } from './options.js';
 import type { UnsentMessage } from './outbox/outbox.js';
 import { Sender } from './outbox/sender.js';
 import { clear, memoryStorage } from './outbox/storage.js';
+import { type Streamed, type StreamOptions, stream } from './stream.js';
 import { SharedConnection } from './tabs/shared-connection.js';
 import { TypingNotices } from './typing.js';
 import { type UploadOptions, upload } from './upload.js';
 
 /** A body may be a large picture on a slow line. */
 const BODY_MS = 300_000;
+
+/** @internal The user of all server keys. */
+export const SERVER = '_server';
 
 type Online = Extract<ConnectionState, { state: 'online' }>;
 
@@ -181,6 +185,31 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     this.connection.leaveIfSilent();
     const fields = typeof message === 'string' ? { text: message } : message;
     return this.#sender.send({ text: '', cid: newId(), ...fields, room });
+  }
+
+  /**
+   * Writes a message live: listeners see each text as the iterable gives it. Resolves once the whole message is durable.
+   * It goes on at another node after a break, and ends the iterable if a reader asks to stop.
+   */
+  stream(room: string, texts: AsyncIterable<string>, options: StreamOptions = {}): Promise<Streamed> {
+    const { buttons, mentions, cid = newId(), ...fields } = options;
+    const atEnd = { ...(buttons && { buttons }), ...(mentions && { mentions }) };
+    const { session } = this.connection;
+    const call: Call = (...asked) => unlessAborted(session, () => this.calls.call(...asked));
+    const open = async () => {
+      await unlessAborted(session, () => this.#ready.promise);
+      const message = { ...fields, cid, text: '', live: true };
+      const { seq } = await (this.user === SERVER
+        ? call('server_send', { ...message, room })
+        : this.send(room, message));
+      return { seq, bytesMax: this.limits?.text_bytes_max ?? 0 };
+    };
+    return this.#sender === null ? Promise.reject(closed()) : stream({ call, room, open, atEnd }, texts);
+  }
+
+  /** Presses a button of a message. Its sender hears of it once, also if the call is repeated after a break. */
+  press(room: string, seq: number, button: string): Promise<Operations['press']['answer']> {
+    return this.call('press', { room, seq, button, cid: newId() });
   }
 
   /** Call it with every key: others are told as often as they need. `false`: the user has given up the text. */

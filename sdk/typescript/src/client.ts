@@ -1,7 +1,7 @@
 // The client: what most applications use. It adds rooms and timelines to the session.
 
 import type { OperationName, Operations, Pushes } from './api.js';
-import { BaseClient } from './base-client.js';
+import { BaseClient, SERVER } from './base-client.js';
 import type { BaseClientEvents, Session } from './base-types.js';
 import type { CallOptions } from './connection/calls.js';
 import type { ClientOptions } from './options.js';
@@ -24,6 +24,7 @@ export class Client extends BaseClient<ClientEvents> {
     super(urls, options);
     this.#sync = new RoomSync({
       call: this.calls.call,
+      stream: (...given) => this.stream(...given),
       emit: (name, value) => this.emit(name, value as ClientEvents[typeof name]),
       storage: this.settings.storage,
       onFailure: (error) => this.connection.stop(error),
@@ -71,7 +72,8 @@ export class Client extends BaseClient<ClientEvents> {
 
   /** @internal */
   protected override synchronise(resume: Parameters<RoomSync['connected']>[0]): Promise<void> {
-    return this.#sync.connected(resume);
+    // A key is in no room, and may not ask for a list of them.
+    return this.user === SERVER ? Promise.resolve() : this.#sync.connected(resume);
   }
 
   /** @internal */

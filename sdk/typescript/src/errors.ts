@@ -8,6 +8,7 @@ export interface ErrorFields {
   temporary?: boolean;
   retry_after_ms?: number;
   status?: number;
+  length?: number | undefined;
 }
 
 /**
@@ -23,20 +24,23 @@ export class MadangError extends Error {
   readonly retryAfterMs: number;
   /** The status of an answer over HTTP, or 0. */
   readonly status: number;
+  /** Of `wrong_offset`: the byte from which to send again. */
+  readonly length: number | undefined;
 
-  constructor({ name, message, code = 0, temporary = false, retry_after_ms = 0, status = 0 }: ErrorFields) {
+  constructor({ name, message, code = 0, temporary = false, retry_after_ms = 0, status = 0, length }: ErrorFields) {
     super(message);
     this.name = name;
     this.code = code;
     this.temporary = temporary;
     this.retryAfterMs = retry_after_ms;
     this.status = status;
+    this.length = length;
   }
 
   /** @internal The error for another tab, where `new MadangError` makes it again. */
   get fields(): ErrorFields {
-    const { name, message, code, temporary, retryAfterMs: retry_after_ms } = this;
-    return { name, message, code, temporary, retry_after_ms };
+    const { name, message, code, temporary, retryAfterMs: retry_after_ms, length } = this;
+    return { name, message, code, temporary, retry_after_ms, ...(length !== undefined && { length }) };
   }
 }
 

@@ -32,12 +32,12 @@ function run(t, file, user, ...more) {
   return { child, said: () => text, ended };
 }
 
-test('each example has at most 30 lines', async () => {
+test('each example has at most 30 lines, the assistant 60', async () => {
   const files = await readdir(FOLDER);
-  assert.equal(files.length, 5);
+  assert.equal(files.length, 6);
   for (const file of files) {
     const lines = (await readFile(FOLDER + file, 'utf8')).trimEnd().split('\n');
-    assert.ok(lines.length <= 30, `${file}: ${lines.length}`);
+    assert.ok(lines.length <= (file === 'assistant.mjs' ? 60 : 30), `${file}: ${lines.length}`);
   }
 });
 

@@ -50,6 +50,8 @@ pub const EMOJI_BYTES_MAX: usize = 64;
 /// The longest emoji, in bytes, that nodes with data format 1 can read.
 pub const EMOJI_BYTES_MAX_OF_FORMAT_1: usize = 32;
 
+const SERVER_NAME: &str = "_server";
+
 /// A user's login name. It never changes and is never given to another user. Shape: see [`IdError::User`].
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct UserId(Arc<str>);
@@ -75,6 +77,22 @@ impl UserId {
     /// Who wrote the messages of webhooks. Nobody can sign up with this name.
     pub fn of_webhooks() -> Self {
         Self("webhook".into())
+    }
+
+    /// The account whose sessions are the server keys, and who sends as the system. From format 11 on. Only
+    /// [`Self::stored`] reads its name, so nothing that a client writes can name it.
+    pub fn of_server() -> Self {
+        Self(SERVER_NAME.into())
+    }
+
+    /// Whether it is [`Self::of_server`].
+    pub fn is_server(&self) -> bool {
+        self.as_str() == SERVER_NAME
+    }
+
+    /// Parses what a node wrote, which may name [`Self::of_server`].
+    pub fn stored(text: &str) -> Result<Self, IdError> {
+        if text == SERVER_NAME { Ok(Self::of_server()) } else { Self::parse(text) }
     }
 
     /// The id as text.
@@ -213,7 +231,7 @@ id128!(FileId, IdError::File);
 /// Implements the conversions of a checked text id. Human-readable formats (JSON, settings) carry what a
 /// person typed, so they are parsed by `$typed`.
 macro_rules! text_id {
-    ($name:ident, $typed:ident) => {
+    ($name:ident, $typed:ident, $stored:ident) => {
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(&self.0)
@@ -234,7 +252,7 @@ macro_rules! text_id {
 
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-                let read = if from.is_human_readable() { Self::$typed } else { Self::parse };
+                let read = if from.is_human_readable() { Self::$typed } else { Self::$stored };
                 let text = std::borrow::Cow::<'de, str>::deserialize(from)?;
                 read(&text).map_err(de::Error::custom)
             }
@@ -242,9 +260,9 @@ macro_rules! text_id {
     };
 }
 
-text_id!(UserId, typed);
-text_id!(Cid, parse);
-text_id!(Emoji, parse);
+text_id!(UserId, typed, stored);
+text_id!(Cid, parse, parse);
+text_id!(Emoji, parse, parse);
 
 /// A visitor that reads exactly 16 bytes.
 struct Bytes16;
@@ -285,6 +303,16 @@ mod tests {
         for bad in ["", "@", "min ji", "Ｍinji", "@@minji"] {
             assert_eq!(UserId::typed(bad), Err(IdError::User), "{bad}");
         }
+    }
+
+    #[test]
+    fn only_nodes_can_name_the_server() {
+        let server = UserId::of_server();
+        assert_eq!(UserId::parse(server.as_str()), Err(IdError::User));
+        assert_eq!(UserId::typed("@_server"), Err(IdError::User));
+        assert_eq!(UserId::stored("_other"), Err(IdError::User));
+        let bytes = rmp_serde::to_vec(&server).unwrap();
+        assert!(rmp_serde::from_slice::<UserId>(&bytes).unwrap().is_server());
     }
 
     /// If a new compiler fails this, its tables have changed, and ours must not follow.

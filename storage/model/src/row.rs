@@ -10,6 +10,7 @@ mod access_tests;
 mod account;
 mod annotations;
 mod bot;
+mod button;
 mod check;
 mod contacts;
 mod content;
@@ -24,10 +25,14 @@ mod golden_notification_tests;
 #[cfg(test)]
 mod golden_people_tests;
 #[cfg(test)]
+mod golden_server_tests;
+#[cfg(test)]
 mod golden_tests;
 mod identity;
+mod live;
 mod notification;
 mod outbox;
+mod own_webhook;
 mod poll;
 mod presence;
 mod read_markers;
@@ -36,6 +41,7 @@ mod room;
 mod room_activity;
 mod room_settings;
 mod saved;
+mod server;
 mod staff;
 mod suspension;
 mod webhook;
@@ -49,7 +55,8 @@ pub use annotations::{
     AnnotationsRow, EditMark, MentionNumberRow, MentionRow, MyReactionsRow, Pin, PinsRow, ReactionCount,
     ReactionRow, ThreadMark, VersionRow,
 };
-pub use bot::{BotScope, BotScopes, BotsRow};
+pub use bot::{BotCommand, BotCommandsRow, BotScope, BotScopes, BotsRow};
+pub use button::{Button, ButtonStyle};
 pub use check::check_row;
 pub use contacts::{
     BlockRow, Blocked, ContactRow, ContactSettingsRow, ContactSide, DirectBlocksRow, Findable, ReadPrivacy,
@@ -64,12 +71,14 @@ pub use file::{
     StoredFile,
 };
 pub use identity::{AccountIdentityRow, FormerAccounts, IdentityRow, LateTokens};
+pub use live::{LiveEnd, LiveState, OpenLive, OpenLiveRow};
 pub use notification::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow,
     NotificationSubject, PushAddress, PushDevice, PushDueRow, PushLanguage, QueuedPushRow, QuietHours,
     RoomNotifications, ShownInNotification,
 };
 pub use outbox::{Effect, EffectTarget, OutboxRow};
+pub use own_webhook::{ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, WebhookVersion};
 pub use poll::{Ballot, ChosenAnswers, Poll, PollChoice, PollTally, VoteRow};
 pub use presence::{PresenceRow, Status, Visibility};
 pub use read_markers::{ReadMarkers, ThreadCounts, ThreadMarker, UnreadCounts};
@@ -78,6 +87,7 @@ pub use room::{MemberRow, MemberState, Role, RoomKind, RoomRow, SentRow};
 pub use room_activity::RoomActivity;
 pub use room_settings::{Feature, Features, Right, Rights, RoomChange, RoomLife, Until};
 pub use saved::{SavedEntry, SavedRow};
+pub use server::{CustomData, ServerAct, ServerRoomRow};
 pub use staff::{
     AuditAction, AuditRow, Reason, ReportQuote, ReportRow, ReportState, ReportStep, ReportTarget,
     RoomAuditAction, StaffRole, StaffRow,
@@ -221,13 +231,25 @@ pub mod table {
     pub const WEBHOOK_TARGET: u8 = 113;
     /// room, seq, user → [`super::VoteRow`].
     pub const VOTE: u8 = 124;
+    /// room → [`super::ServerRoomRow`].
+    pub const SERVER_ROOM: u8 = 160;
+    /// room, user → [`super::OpenLiveRow`]: the messages that a sender is still writing.
+    pub const OPEN_LIVE: u8 = 161;
+    /// bot → [`super::BotCommandsRow`].
+    pub const BOT_COMMANDS: u8 = 162;
+    /// `webhooks` → [`super::OwnWebhooksRow`], in the staff shard.
+    pub const OWN_WEBHOOKS: u8 = 200;
+    /// owner → [`super::OwnWebhookRow`], in the staff shard.
+    pub const OWN_WEBHOOK: u8 = 201;
+    /// room, owner → [`super::OwnDeliveryRow`].
+    pub const OWN_DELIVERY: u8 = 202;
 
     /// The tables whose keys begin with a user and whose rows are deleted with the account, after its rooms and
     /// contacts.
     pub const ACCOUNT_TABLES: [u8; 3] = [LEFT_ROOM, MENTION, MENTION_AT];
 
     /// The tables whose keys begin with a room's id and whose rows are deleted with the room.
-    pub const ROOM_TABLES: [u8; 17] = [
+    pub const ROOM_TABLES: [u8; 20] = [
         ROOM_LOG,
         SENT,
         ANNOTATIONS,
@@ -245,6 +267,9 @@ pub mod table {
         WEBHOOKS,
         WEBHOOK_TARGET,
         VOTE,
+        SERVER_ROOM,
+        OPEN_LIVE,
+        OWN_DELIVERY,
     ];
 }
 

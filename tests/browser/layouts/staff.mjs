@@ -49,6 +49,7 @@ const VIEWS = {
   suspensions: '.hint',
   rooms: '.staff-row',
   settings: '[data-setting]',
+  keys: '.hint code',
   audit: '.entry',
   staff: 'li[data-user]',
 };

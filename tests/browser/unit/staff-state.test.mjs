@@ -27,12 +27,12 @@ test('nothing is shown before the role is known, nor to who has none', () => {
   assert.equal(shown(online, staff('moderator')), 'reports');
 });
 
-test('settings are for admins', () => {
+test('settings and server keys are for admins', () => {
   const shown = (role) => shownPlace(after(at('#settings'), online, staff(role))).part;
   assert.deepEqual([shown('admin'), shown('moderator')], ['settings', 'users']);
   assert.deepEqual(
     PARTS.filter((part) => !partsFor('moderator').includes(part)),
-    ['settings'],
+    ['settings', 'keys'],
   );
 });
 

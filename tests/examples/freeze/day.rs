@@ -84,6 +84,9 @@ pub(crate) async fn morning(visit: &mut Visit, host: &FrozenHost, home: &Path, r
     if visit.format >= 9 {
         plaza(visit).await;
     }
+    if visit.format >= 10 {
+        host.operate(&["shards", "3", "--timeout", "2m"]);
+    }
 }
 
 /// Nothing is ever sent to `receiver`.

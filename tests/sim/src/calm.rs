@@ -8,6 +8,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::machine::Machine;
 use crate::neighbours::Neighbours;
+use crate::shop::Shop;
 use crate::timeline::complain;
 use crate::world::World;
 
@@ -27,12 +28,12 @@ const EMPTY: [&str; 7] = [
 ];
 
 /// Waits until all is true, or complains of what is not.
-pub(crate) async fn check(world: &'static World, neighbours: &Neighbours) {
+pub(crate) async fn check(world: &'static World, neighbours: &Neighbours, shop: &Shop) {
     sleep(COMPARED_WITHIN).await;
     join_all(world.in_service().into_iter().map(async |machine| {
         let deadline = Instant::now() + TRUE_WITHIN;
         loop {
-            let found = untruths(machine, neighbours).await;
+            let found = untruths(machine, neighbours, shop).await;
             if found.is_empty() {
                 return;
             }
@@ -48,8 +49,9 @@ pub(crate) async fn check(world: &'static World, neighbours: &Neighbours) {
     .await;
 }
 
-async fn untruths(machine: &Machine, neighbours: &Neighbours) -> Vec<String> {
+async fn untruths(machine: &Machine, neighbours: &Neighbours, shop: &Shop) -> Vec<String> {
     let mut found = neighbours.untruths(&machine.url()).await.unwrap_or_else(|error| vec![error.to_string()]);
+    found.extend(shop.untruths(&machine.url()).await.unwrap_or_else(|error| vec![error.to_string()]));
     let metrics = machine.node().map(|node| node.metrics()).unwrap_or_default();
     let filled =
         EMPTY.iter().map(|name| (name, metrics.get(*name))).filter(|(_, value)| *value != Some(&0.0));

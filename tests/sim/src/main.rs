@@ -1,7 +1,7 @@
 //! The whole cluster in simulated time. One seed decides the nodes, their limits, the clients, the operator and the
 //! faults; the same seed gives the same run. The nodes and the clients are those of the real program and its tests.
 //!
-//! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `operator`, `neighbours` and `calm`.
+//! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `operator`, `neighbours`, `shop` and `calm`.
 //! Below them: `world` (the steps), `process`, `libc_hooks`, `network`, `machine`, `node`, `timeline`. Above: `campaign`
 //! (many seeds, each in a process of its own), `tests`.
 
@@ -18,6 +18,7 @@ mod outcome;
 mod plan;
 mod process;
 mod scenario;
+mod shop;
 mod tests;
 mod timeline;
 mod world;

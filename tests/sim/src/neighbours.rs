@@ -15,8 +15,8 @@ use crate::operator::PATIENCE;
 use crate::timeline::{count_fault, note};
 use crate::world::World;
 
-const ANSWER_WITHIN: Duration = Duration::from_secs(3);
-const AGAIN_AFTER: Duration = Duration::from_millis(100);
+pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+pub(crate) const AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// How many messages the room with retention keeps.
 const KEPT: usize = 4;
 /// Retention removes nothing that is younger than an hour.
@@ -189,7 +189,7 @@ impl Neighbours {
     }
 }
 
-async fn sign_up(http: &HttpClient, user: &str) -> Person {
+pub(crate) async fn sign_up(http: &HttpClient, user: &str) -> Person {
     let mut may_exist = false;
     loop {
         let session = match http.sign_up(user, PASSWORD, user).await {
@@ -206,26 +206,42 @@ async fn sign_up(http: &HttpClient, user: &str) -> Person {
     }
 }
 
-async fn ask(http: &HttpClient, method: Method, path: &str, body: &Value) -> Result<Value, ClientError> {
+pub(crate) async fn ask(
+    http: &HttpClient,
+    method: Method,
+    path: &str,
+    body: &Value,
+) -> Result<Value, ClientError> {
     http.request(method, path, &Value::Null, Some(body).filter(|body| !body.is_null())).await
 }
 
 /// Asks one node after the other until one answers.
-async fn insist(http: &HttpClient, method: Method, path: &str, body: Value) -> Value {
+pub(crate) async fn persist(
+    http: &HttpClient,
+    method: Method,
+    path: &str,
+    body: &Value,
+) -> Result<Value, ClientError> {
     let deadline = Instant::now() + 2 * PATIENCE;
     loop {
-        match ask(http, method.clone(), path, &body).await {
-            Ok(answer) => return answer,
+        match ask(http, method.clone(), path, body).await {
             Err(error) if error.is_temporary() && Instant::now() < deadline => sleep(AGAIN_AFTER).await,
-            Err(error) => panic!("a neighbour's {method} {path}: {error}"),
+            answer => return answer,
         }
     }
 }
 
-fn text(value: &Value) -> String {
+/// The same for what must not be refused.
+pub(crate) async fn insist(http: &HttpClient, method: Method, path: &str, body: Value) -> Value {
+    persist(http, method.clone(), path, &body)
+        .await
+        .unwrap_or_else(|error| panic!("{method} {path}: {error}"))
+}
+
+pub(crate) fn text(value: &Value) -> String {
     value.as_str().expect("a text").to_owned()
 }
 
-fn number(value: &Value) -> u64 {
+pub(crate) fn number(value: &Value) -> u64 {
     value.as_u64().expect("a number")
 }

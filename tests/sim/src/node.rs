@@ -86,7 +86,9 @@ pub(crate) async fn run(
     };
     let node = match started {
         Ok(node) => node,
-        Err(error) if is_new && !error.to_string().contains("was removed") => return complain(format!("{machine} does not start: {error}")),
+        Err(error) if is_new && !error.to_string().contains("was removed") => {
+            return complain(format!("{machine} does not start: {error}"));
+        }
         // Right if it was removed. Otherwise the cluster does not become whole.
         Err(error) => {
             note(format_args!("does not start again: {error}"));
@@ -153,6 +155,7 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
         ("auth.argon2_iterations", 1),
         ("files.disk_free_bytes_min", 1),
         ("http.connections_max", 200),
+        ("limits.live_idle_ms", 5_000),
         // All clients have one address.
         ("limits.logins_per_minute", 0),
         ("limits.password_changes_per_minute", 0),

@@ -14,6 +14,7 @@ use tokio::time::sleep;
 use crate::machine::Machine;
 use crate::neighbours::Neighbours;
 use crate::operator::{PATIENCE, SimOperator};
+use crate::shop::Shop;
 use crate::timeline::{self, complain, count_path, note};
 use crate::world::World;
 use crate::{calm, faults};
@@ -34,7 +35,8 @@ pub(crate) async fn run(world: &'static World) {
 
     let (urls, name): (Vec<String>, _) = (world.machines.iter().map(Machine::url).collect(), plan.name());
     let begun = Workload::begin_by(clock, &urls, plan.spares.into(), &name, plan.chat);
-    let (chat, mut neighbours) = tokio::join!(begun, Neighbours::meet(world, &urls));
+    let (chat, mut neighbours, mut shop) =
+        tokio::join!(begun, Neighbours::meet(world, &urls), Shop::open(world, &urls));
     if plan.has_old_messages {
         neighbours.pass_a_night().await;
     }
@@ -45,7 +47,7 @@ pub(crate) async fn run(world: &'static World) {
         note(format_args!("== the faults are over"));
         operator.wait_until_whole().await
     };
-    let (is_whole, ()) = tokio::join!(mended, neighbours.talk());
+    let (is_whole, (), ()) = tokio::join!(mended, neighbours.talk(), shop.trade());
     note(format_args!("== people stop talking"));
 
     let mut settled = chat.settle(PATIENCE).await;
@@ -56,7 +58,7 @@ pub(crate) async fn run(world: &'static World) {
     }
     let place = |machine: &Machine| (NodeIndex(usize::from(machine.number) - 1), machine.url());
     let nodes: Vec<_> = world.in_service().into_iter().map(place).collect();
-    let (logs, ()) = tokio::join!(settled.read_back(&nodes), calm::check(world, &neighbours));
+    let (logs, ()) = tokio::join!(settled.read_back(&nodes), calm::check(world, &neighbours, &shop));
     settled.record.first_shards = Some(plan.first_shards());
     let verdict = checker::check(&settled.record, &logs);
     timeline::add_record(&settled.record, verdict.acked);

@@ -7,14 +7,14 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
-use madang_loadtest::client::SendMessage;
+use madang_loadtest::client::{HttpClient, SendMessage};
 use madang_loadtest::local::SECRET;
 use madang_test_support::{ask_until, skip};
 use madang_tests::clock::{NodeClock, now_ms};
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
 use reqwest::Method;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
 const DAY_S: u32 = 86_400;
@@ -271,4 +271,46 @@ async fn a_limit_counts_the_messages_that_only_their_first_hour_protects() {
         .unwrap();
     let said = scene.node().output(&["tune", "retention.messages=1"]);
     assert!(said.contains("1 message would be removed"), "{said}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn data_buttons_presses_and_live_texts_expire_with_their_messages_and_keys_stay() {
+    let Some(mut scene) = Scene::begin(1).await else { return };
+    let (url, user) = (scene.node().url(), scene.minji.token.clone());
+    let key = scene.node().ask(&["key", "create", "shop", "--scopes", "rooms,send"]).unwrap();
+    let post = async |token: &str, path: &str, body: Value| {
+        let http = HttpClient::new(&url, LIMIT).unwrap().with_token(token.trim());
+        patiently(LIMIT, || http.request::<Value>(Method::POST, path, &Value::Null, Some(&body))).await
+    };
+    let order =
+        json!({ "key": "order/7", "title": "Order 7", "members": ["minji"], "custom": { "total": 12 } });
+    let room = post(&key, "/v1/server/rooms", order).await.unwrap()["room"].as_str().unwrap().to_owned();
+    let mut messages = Vec::new();
+    for cid in ["finished", "open"] {
+        let (buttons, custom) = (json!([{ "id": "expiring", "label": "Track" }]), json!({ "expiring": 1 }));
+        let opening =
+            json!({ "cid": cid, "text": "expiring", "live": true, "buttons": buttons, "custom": custom });
+        let sent = post(&key, &format!("/v1/server/rooms/{room}/messages"), opening).await.unwrap();
+        messages.push(format!("/v1/rooms/{room}/messages/{}", sent["seq"]));
+    }
+    let (part, press) = (json!({ "offset": 8, "text": " soon" }), format!("{}/presses", messages[0]));
+    post(&key, &format!("{}/finish", messages[0]), part.clone()).await.unwrap();
+    post(&user, &press, json!({ "cid": "p1", "button": "expiring" })).await.unwrap();
+
+    assert!(scene.cluster.node_mut(0).stop().await.success());
+    scene.clock.set_ahead(WRONG_S);
+    scene.cluster.node_mut(0).start_and_wait(WHOLE_WITHIN).await;
+    scene.hear("run `madang clock --agree`").await;
+    scene.node().operate(&["clock", "--agree"]);
+    let history = format!("/v1/rooms/{room}/messages");
+    ask_until("nothing of them is shown", LIMIT, async || {
+        !scene.get(&history).await.to_string().contains("expiring")
+    })
+    .await;
+    let pressed = post(&user, &press, json!({ "cid": "p2", "button": "expiring" })).await.unwrap_err();
+    let appended = post(&key, &format!("{}/parts", messages[1]), part).await.unwrap_err();
+    assert!(pressed.is("not_found") && appended.is("not_found"), "{pressed}; {appended}");
+    let found =
+        post(&key, "/v1/server/rooms", json!({ "key": "order/7", "title": "Another" })).await.unwrap();
+    assert_eq!(json!([found["room"], found["custom"]]), json!([room, { "total": 12 }]));
 }

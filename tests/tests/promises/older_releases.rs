@@ -12,7 +12,7 @@ use madang_tests::frozen::compare;
 use madang_tests::node::{NO_RATE_LIMITS, Node, binary, launch};
 use madang_tests::people::{LIMIT, Person};
 use madang_tests::release::{
-    FIRST, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6, FORMAT_7, FORMAT_8, Release,
+    FIRST, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6, FORMAT_7, FORMAT_8, FORMAT_9, Release,
 };
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -97,6 +97,11 @@ async fn a_cluster_of_format_7_goes_there_and_back_too() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_format_8_goes_there_and_back_too() {
     goes_there_and_back(FORMAT_8, 8).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_of_format_9_goes_there_and_back_too() {
+    goes_there_and_back(FORMAT_9, 9).await;
 }
 
 /// Who asks for something, how, where (`R`: the room's id) and with what.

@@ -59,7 +59,7 @@ impl SessionToken {
         };
         let user = String::from_utf8(decode(user)?).map_err(|_| TokenError)?;
         Ok(Self {
-            user: UserId::parse(&user).map_err(|_| TokenError)?,
+            user: UserId::stored(&user).map_err(|_| TokenError)?,
             session: SessionId::parse(session).map_err(|_| TokenError)?,
             secret: decode(secret)?.try_into().map_err(|_| TokenError)?,
         })
@@ -108,6 +108,8 @@ mod tests {
     fn a_token_comes_back_from_its_text() {
         let token = token();
         assert_eq!(SessionToken::parse(&token.reveal()), Ok(token));
+        let key = SessionToken::new(UserId::of_server(), SessionId([7; 16]));
+        assert_eq!(SessionToken::parse(&key.reveal()), Ok(key));
     }
 
     #[test]

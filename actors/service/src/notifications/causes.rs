@@ -250,7 +250,7 @@ impl<'a> Causes<'a> {
     ) -> Result<Option<InboxCause>, ClusterError> {
         let JudgedEntry { entry, reader, id, room, .. } = judged;
         let by = &event.row.user;
-        if by == self.user || event.row.body.is_imported() {
+        if by == self.user || event.row.body.is_imported() || concerned::says_nothing_yet(event) {
             return Ok(None);
         }
         let (reason, message) = match (&event.row.body, &entry.subject) {

@@ -54,6 +54,8 @@ pub(super) enum EndedFor {
 /// Whether [`find`] or [`ended_for`] may return anything.
 pub(super) fn may_concern(body: &EventBody) -> bool {
     match body {
+        // A live message calls at its end.
+        EventBody::Message { extra: Some(extra), .. } if extra.live.is_some() => false,
         EventBody::Message { .. } => !body.is_imported(),
         EventBody::Reacted { .. }
         | EventBody::Invited { .. }
@@ -72,7 +74,10 @@ pub(super) fn may_concern(body: &EventBody) -> bool {
 pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result<Concerned, ClusterError> {
     let Some(room) = reader.room(&event.room).await? else { return Ok(Concerned::default()) };
     let mut found = Concerned::default();
+    let ended = live_message_ended_by(reader, event).await?;
+    let event = ended.as_ref().unwrap_or(event);
     match &event.row.body {
+        EventBody::Message { .. } if says_nothing_yet(event) => {}
         // Whatever is said in a room of two is said to the other one.
         EventBody::Message { .. } if room.pair.is_some() => {
             let (message, subject, named) = (Arc::clone(event), Subject::Room(event.room), BTreeSet::new());
@@ -108,11 +113,38 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
     Ok(found)
 }
 
+/// The live message that this event ends, as if it were sent now.
+async fn live_message_ended_by(
+    reader: &ShardReader,
+    event: &RoomEvent,
+) -> Result<Option<Arc<RoomEvent>>, ClusterError> {
+    let EventBody::Edited { target, now, .. } = &event.row.body else { return Ok(None) };
+    // After a later edit only the message tells which event ended it.
+    if now.as_ref().is_some_and(|now| now.live.is_none()) {
+        return Ok(None);
+    }
+    let is_ended =
+        |message: &Arc<RoomEvent>| extra_of(message).is_some_and(|extra| extra.live_end_seq == event.seq);
+    let mut message = reader.event(&event.room, *target).await?.filter(is_ended);
+    if let Some(message) = &mut message {
+        Arc::make_mut(message).row.at_ms = event.row.at_ms;
+    }
+    Ok(message)
+}
+
+/// Whether it is a live message that is still being written, or has ended without a word.
+pub(super) fn says_nothing_yet(event: &RoomEvent) -> bool {
+    let EventBody::Message { text, extra: Some(extra), .. } = &event.row.body else { return false };
+    extra.is_being_written() || (extra.live.is_some() && text.is_empty())
+}
+
 /// Finds the people for whom an event may have ended a cause. An edit counts: it changes the words.
 pub(super) async fn ended_for(reader: &ShardReader, event: &RoomEvent) -> Result<EndedFor, ClusterError> {
     let users = match &event.row.body {
         EventBody::Expired { .. } => return Ok(EndedFor::Members),
         EventBody::Reacted { target, to: Switch::Off, .. } => author(reader, &event.room, *target).await?,
+        // A live message has called nobody before its end.
+        EventBody::Edited { now: Some(now), .. } if now.live.is_some() => None,
         EventBody::Edited { target, .. } | EventBody::Deleted { target } => {
             let is_large =
                 reader.room(&event.room).await?.is_some_and(|room| room.joined > MEMBERS_CALLED_MAX);
@@ -247,8 +279,9 @@ pub(super) fn everybody(room: &RoomRow, extra: &Extra) -> Option<Reason> {
     if extra.mentions.everybody == Everybody::Yes {
         return Some(Reason::Everybody);
     }
-    // Whoever writes by a webhook is in no room, so that somebody alone in it is called too.
-    let is_by_member = !matches!(extra.automatic, Some(AutomaticAuthor::Webhook { .. }));
+    // A webhook and a server are in no room, so that somebody alone in it is called too.
+    let is_by_member =
+        extra.server.is_none() && !matches!(extra.automatic, Some(AutomaticAuthor::Webhook { .. }));
     let others = room.joined.saturating_sub(u64::from(is_by_member));
     let is_called = extra.thread.is_none() && others > 0 && room.joined <= MEMBERS_CALLED_MAX;
     is_called.then_some(Reason::Message)

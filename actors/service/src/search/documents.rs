@@ -22,6 +22,7 @@ pub(super) enum IndexStep {
 /// What a new event means for the index.
 pub(super) fn step(event: &RoomEvent) -> IndexStep {
     match &event.row.body {
+        EventBody::Message { extra: Some(extra), .. } if extra.is_being_written() => IndexStep::Nothing,
         EventBody::Message { .. } | EventBody::Tombstone { .. } => IndexStep::Take(current(event)),
         EventBody::Edited { target, .. } => IndexStep::Reread(*target),
         EventBody::Deleted { target } => {
@@ -43,9 +44,13 @@ pub(super) fn current(event: &RoomEvent) -> IndexChange {
     }
 }
 
-/// What can be found of a message. Encrypted ones and everything that is no message are not in the index.
+/// What can be found of a message. Encrypted ones, those that are still being written, and everything that is no message
+/// are not in the index.
 pub(crate) fn indexed(event: &RoomEvent) -> Option<IndexedMessage> {
     let EventBody::Message { text, extra, .. } = &event.row.body else { return None };
+    if extra.as_deref().is_some_and(Extra::is_being_written) {
+        return None;
+    }
     let (beside, mut has) = match extra.as_deref().map(|Extra { content, .. }| content) {
         Some(Content::Opaque { .. }) => return None,
         Some(Content::Image(media)) => (media.name.clone(), vec![ContentKind::Image]),
@@ -70,7 +75,7 @@ pub(crate) fn indexed(event: &RoomEvent) -> Option<IndexedMessage> {
 #[cfg(test)]
 mod tests {
     use madang_model::id::RoomId;
-    use madang_model::row::{Media, MediaPlace};
+    use madang_model::row::{LiveState, Media, MediaPlace};
 
     use super::*;
     use crate::test_values::{event, user};
@@ -100,6 +105,19 @@ mod tests {
         assert_eq!((message.text.as_str(), message.has), ("my\ncat.png", vec![ContentKind::Image]));
         let secret = of(Content::Opaque { scheme: "s".into(), data: "d".into() });
         assert_eq!(secret, IndexStep::Take(IndexChange::Removed { room: ROOM.0, seq: 3 }));
+    }
+
+    #[test]
+    fn a_live_message_is_indexed_once_it_has_ended() {
+        let of = |state| {
+            let extra = Extra { live: Some(state), ..Extra::default() }.boxed();
+            let cid = madang_model::id::Cid::parse("c").unwrap();
+            step(&with(EventBody::Message { cid, text: "so far".into(), extra }))
+        };
+        assert_eq!(of(LiveState::Writing), IndexStep::Nothing);
+        for state in [LiveState::Finished, LiveState::Stopped, LiveState::Abandoned] {
+            assert!(matches!(of(state), IndexStep::Take(IndexChange::Added(_))), "{state:?}");
+        }
     }
 
     #[test]

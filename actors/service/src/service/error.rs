@@ -38,6 +38,12 @@ pub enum ServiceError {
     /// The token of a bot may not do this.
     #[error("this token lacks the scope `{}`: the bot's owner can make one that has it", .0.name())]
     LacksScope(BotScope),
+    /// The server key may not do this.
+    #[error("this key lacks the scope `{}`: the operator can make one that has it", .0.name())]
+    KeyLacksScope(BotScope),
+    /// The content filter refuses the text, for this reason.
+    #[error("{0}")]
+    ContentRefused(String),
     /// There is no such user.
     #[error("there is no user {0}")]
     NoUser(UserId),

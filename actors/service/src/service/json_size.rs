@@ -2,7 +2,7 @@
 //! bytes were counted, one user's texts could make other users' pages longer than their connections accept.
 
 use madang_actors::views::RoomView;
-use madang_model::row::{EventBody, ReportQuote, ReportRow};
+use madang_model::row::{BotCommand, EventBody, ReportQuote, ReportRow};
 use madang_rules::event::RoomEvent;
 
 /// The approximate size of a room in a page, in bytes.
@@ -12,7 +12,9 @@ pub(super) fn room(view: &RoomView) -> usize {
     let last = view.last.iter().chain(&view.last_in_room).map(|last| event(last)).sum::<usize>();
     let texts = [&view.head.title, &view.head.topic, &view.head.picture];
     let threads = view.my.as_ref().map_or(0, |my| my.counts.threads.len() * THREAD);
-    BASE + texts.into_iter().chain(&view.default_title).map(|part| text(part)).sum::<usize>() + last + threads
+    let texts = texts.into_iter().chain(&view.default_title).chain(&view.key).map(|part| text(part));
+    let custom = view.custom.iter().chain(view.peer.iter().flat_map(|peer| &peer.custom)).map(String::len);
+    BASE + texts.chain(custom).sum::<usize>() + last + threads
 }
 
 /// The size of an event, a quote or a report besides its texts.
@@ -37,6 +39,11 @@ pub(super) fn event(event: &RoomEvent) -> usize {
         _ => "",
     };
     BASE + event.approx_bytes() + text(said) - said.len()
+}
+
+/// A command of a bot.
+pub(super) fn command(command: &BotCommand) -> usize {
+    BASE + text(&command.name) + text(&command.description) + command.usage.as_deref().map_or(0, text)
 }
 
 /// A report with the messages that it quotes.

@@ -1,7 +1,9 @@
 //! Messages: sending, history, changes, mentions, receipts, and resuming a session.
 
 pub(crate) mod annotations;
+mod buttons;
 pub(crate) mod changes;
+pub(crate) mod live;
 pub(crate) mod mentions;
 pub(crate) mod own;
 pub(crate) mod polls;

@@ -1,6 +1,7 @@
 //! Rooms: creating and finding them, joining and leaving, moderation, and each user's own room list.
 
 pub(crate) mod bots;
+pub(crate) mod commands;
 pub(crate) mod default_rooms;
 pub(crate) mod directory;
 pub(crate) mod invitations;

@@ -19,7 +19,15 @@ use super::rooms::summary;
 /// The profile for clients that know nothing of webhooks.
 pub(super) fn profile_of_webhooks() -> ProfileView {
     let (user, display_name) = (UserId::of_webhooks(), "Webhook".to_owned());
-    ProfileView { user, display_name, created_ms: 0, deleted: false, picture: None, bot_owner: None }
+    ProfileView {
+        user,
+        display_name,
+        created_ms: 0,
+        deleted: false,
+        picture: None,
+        bot_owner: None,
+        custom: None,
+    }
 }
 
 /// What deleted users are called.
@@ -131,8 +139,12 @@ impl ShardReaders {
             None => None,
         };
         let kept = self.default_retention().in_room(head.retention.own);
+        let (key, custom) =
+            if my.is_some() { key_and_custom(reader, room, &head).await? } else { (None, None) };
         Ok(RoomView {
             room: *room,
+            key,
+            custom,
             head,
             default_title,
             kept,
@@ -140,6 +152,27 @@ impl ShardReaders {
             last_in_room,
             my,
             peer,
+            freshness: self.freshness(),
+        })
+    }
+
+    /// The room as a server sees it: without messages, which no key reads.
+    pub(super) async fn room_for_server(&self, room: &RoomId) -> Result<RoomView, ServiceError> {
+        let reader = self.of_room(room).await?;
+        let head = reader.room(room).await?.filter(|head| head.life != RoomLife::Deleted);
+        let head = head.ok_or(ServiceError::NoRoom(*room))?;
+        let (key, custom) = key_and_custom(reader, room, &head).await?;
+        Ok(RoomView {
+            room: *room,
+            key,
+            custom,
+            kept: self.default_retention().in_room(head.retention.own),
+            head,
+            default_title: None,
+            last: None,
+            last_in_room: None,
+            my: None,
+            peer: None,
             freshness: self.freshness(),
         })
     }
@@ -155,8 +188,8 @@ impl ShardReaders {
             true => row.display_name,
             false => user.as_str().to_owned(),
         };
-        let (created_ms, picture) = (row.created_ms, row.picture);
-        Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner })
+        let (created_ms, picture, custom) = (row.created_ms, row.picture, row.custom.map(|custom| custom.0));
+        Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner, custom })
     }
 
     /// Refuses if there is no such user, or no longer.
@@ -195,6 +228,16 @@ impl ShardReaders {
         }
         Ok((head, place))
     }
+}
+
+/// The name and the data that a product has given a room.
+async fn key_and_custom(
+    reader: &ShardReader,
+    room: &RoomId,
+    head: &RoomRow,
+) -> Result<(Option<String>, Option<String>), ServiceError> {
+    let row = if head.has_server_row { reader.server_room(room).await? } else { None };
+    Ok(row.map_or((None, None), |row| (row.key, row.custom.map(|custom| custom.0))))
 }
 
 async fn newest_message(

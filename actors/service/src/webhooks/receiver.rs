@@ -1,6 +1,5 @@
 //! Brings one receiver up to date, with one request at a time.
 
-use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -12,14 +11,13 @@ use madang_rules::event::RoomEvent;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::{WebhookRequest, WebhooksShared};
-use crate::notifications::PushOutcome;
+use super::{RequestFailure, WebhookRequest, WebhooksShared};
 use crate::standing::{self, AccountStanding, RIGHTS_SINCE_FORMAT};
 
 /// The most events of one request.
-const EVENTS_MAX: usize = 100;
+pub(super) const EVENTS_MAX: usize = 100;
 /// The most bytes of stored events of one request. One event always fits.
-const BYTES_MAX: usize = 256 * 1024;
+pub(super) const BYTES_MAX: usize = 256 * 1024;
 /// The first pause after a failure. Each one is twice as long as the one before …
 const FIRST_PAUSE: Duration = Duration::from_secs(1);
 /// … up to this one.
@@ -27,7 +25,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(600);
 /// How long until the next look if nothing wakes the task.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// How long until the next try if the cluster cannot be asked.
-const CLUSTER_AGAIN_AFTER: Duration = Duration::from_millis(500);
+pub(super) const CLUSTER_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 /// The task for one receiver.
 pub(super) struct WebhookReceiver {
@@ -116,7 +114,8 @@ impl WebhookReceiver {
     ) -> Result<NextStep, ClusterError> {
         // Before the events are read: those who wait for a place hold none.
         let place = shared.places.acquire().await;
-        let events = self.between(reader, row, from).await?;
+        let mut events = between(reader, &self.room, from).await?;
+        events.retain(|event| concerns(event, row, self.webhook));
         let now = reader.webhook_target(&self.room, &self.webhook).await?;
         if now.is_none_or(|now| matches!(now.state, ReceiverState::Off { .. })) {
             return Ok(NextStep::Events);
@@ -130,35 +129,24 @@ impl WebhookReceiver {
         }
         self.check_room_is_here(shared)?;
         let outcome = if events.is_empty() {
-            PushOutcome::Taken
+            Ok(())
         } else {
             let (address, secret, webhook, room) = (row.address.clone(), row.secret, self.webhook, self.room);
             let id = format!("{webhook}-{}", from.done_seq + 1);
             let request = WebhookRequest { address, secret, id, webhook, room, events };
-            let outcome = shared.gateway.post(request).await;
-            let counter = if outcome == PushOutcome::Taken { &shared.taken } else { &shared.failed };
-            counter.fetch_add(1, Ordering::Relaxed);
-            outcome
+            shared.judge(shared.gateway.post(request).await)
         };
         drop(place);
-        let (why, after, off_after) = match outcome {
-            PushOutcome::Taken => {
-                self.failures = 0;
-                let done_seq = from.until_seq;
-                let next = self.next_request(reader, row, done_seq).await?;
-                let idle = DeliveredUpTo { done_seq, until_seq: done_seq };
-                self.save(shared, from, next.unwrap_or(idle)).await?;
-                return Ok(if next.is_some() { NextStep::Now } else { NextStep::Events });
-            }
-            PushOutcome::Gone => ("the receiver answered 410 Gone".to_owned(), None, Duration::ZERO),
-            PushOutcome::Later { after, why } => (why, after, shared.options.off_after),
-            PushOutcome::Refused { why } | PushOutcome::Denied { why } => {
-                (why, None, shared.options.off_after)
-            }
+        let Err(RequestFailure { why, wait, off_after_ms }) = outcome else {
+            self.failures = 0;
+            let done_seq = from.until_seq;
+            let next = self.next_request(reader, row, done_seq).await?;
+            let idle = DeliveredUpTo { done_seq, until_seq: done_seq };
+            self.save(shared, from, next.unwrap_or(idle)).await?;
+            return Ok(if next.is_some() { NextStep::Now } else { NextStep::Events });
         };
-        let off_after_ms = u64::try_from(off_after.as_millis()).unwrap_or(u64::MAX);
         self.propose(shared, WebhookOp::Fail { webhook: self.webhook, why, off_after_ms }).await?;
-        let pause = pause_after(self.failures).max(after.unwrap_or_default());
+        let pause = pause_after(self.failures).max(wait);
         self.failures = self.failures.saturating_add(1);
         self.again_at = Instant::now() + pause;
         Ok(NextStep::Pause(FIRST_PAUSE))
@@ -211,26 +199,6 @@ impl WebhookReceiver {
         }
     }
 
-    /// The events that are under way.
-    async fn between(
-        &self,
-        reader: &ShardReader,
-        row: &WebhookTargetRow,
-        DeliveredUpTo { done_seq, until_seq }: DeliveredUpTo,
-    ) -> Result<Vec<Arc<RoomEvent>>, ClusterError> {
-        let (mut events, mut read_seq) = (Vec::new(), done_seq);
-        while read_seq < until_seq {
-            // Edits may have made them longer than they were, so it may take several pages.
-            let page = reader.events(&self.room, LogPage::After(read_seq), EVENTS_MAX, BYTES_MAX).await?;
-            let Some(last) = page.events.last() else { break };
-            read_seq = last.seq;
-            let are_meant =
-                |event: &Arc<RoomEvent>| event.seq <= until_seq && concerns(event, row, self.webhook);
-            events.extend(page.events.into_iter().filter(are_meant));
-        }
-        Ok(events)
-    }
-
     async fn save(
         &self,
         shared: &WebhooksShared,
@@ -252,6 +220,23 @@ impl WebhookReceiver {
     }
 }
 
+/// The events that are under way, also those that do not concern the receiver.
+pub(super) async fn between(
+    reader: &ShardReader,
+    room: &RoomId,
+    DeliveredUpTo { done_seq, until_seq }: DeliveredUpTo,
+) -> Result<Vec<Arc<RoomEvent>>, ClusterError> {
+    let (mut events, mut read_seq) = (Vec::new(), done_seq);
+    while read_seq < until_seq {
+        // Edits may have made them longer than they were, so it may take several pages.
+        let page = reader.events(room, LogPage::After(read_seq), EVENTS_MAX, BYTES_MAX).await?;
+        let Some(last) = page.events.last() else { break };
+        read_seq = last.seq;
+        events.extend(page.events.into_iter().filter(|event| event.seq <= until_seq));
+    }
+    Ok(events)
+}
+
 /// Whether a receiver hears of an event. It does not hear itself, or two programs would talk for ever.
 fn concerns(event: &RoomEvent, row: &WebhookTargetRow, webhook: LinkId) -> bool {
     let is_own = match &event.row.body {
@@ -266,7 +251,7 @@ fn concerns(event: &RoomEvent, row: &WebhookTargetRow, webhook: LinkId) -> bool 
 }
 
 /// The pause after so many earlier failures.
-fn pause_after(failures: u32) -> Duration {
+pub(super) fn pause_after(failures: u32) -> Duration {
     FIRST_PAUSE.saturating_mul(1 << failures.min(16)).min(PAUSE_MAX)
 }
 

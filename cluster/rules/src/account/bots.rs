@@ -3,7 +3,9 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BotsRow, Effect, MemberState, SessionRow, SuspendedRow, UserRow, table};
+use madang_model::row::{
+    BotCommand, BotCommandsRow, BotsRow, Effect, MemberState, SessionRow, SuspendedRow, UserRow, table,
+};
 
 use super::account_row::save;
 use super::deletion;
@@ -25,7 +27,10 @@ pub(super) fn decide(
         BotOp::Unlist(bot) => Ok(unlist(turn, user, bot)?),
         // Such an account is new: see `sign_up`.
         BotOp::Create { .. } => Ok(()),
-        BotOp::AddToken { .. } if row.bot_owner().is_none() => Err(Refusal::NoUser.into()),
+        BotOp::AddToken { .. } | BotOp::SetCommands(_) if row.bot_owner().is_none() => {
+            Err(Refusal::NoUser.into())
+        }
+        BotOp::SetCommands(commands) => Ok(set_commands(turn, user, commands)?),
         BotOp::AddToken { session, token_hash, name, scopes, tokens_max } => {
             if row.sessions.contains(session) {
                 return Ok(());
@@ -48,6 +53,25 @@ pub(super) fn decide(
             Ok(save(turn, user, &row)?)
         }
     }
+}
+
+/// Without commands there is no row. If there was none, nothing is written, as in the releases that know none.
+fn set_commands(
+    turn: &mut CommandScope<'_, '_>,
+    bot: &UserId,
+    commands: &[BotCommand],
+) -> Result<(), StorageError> {
+    if !commands.is_empty() {
+        return turn.rows.save(
+            table::BOT_COMMANDS,
+            user_key(bot),
+            &BotCommandsRow { commands: commands.to_vec() },
+        );
+    }
+    if turn.rows.has(table::BOT_COMMANDS, &user_key(bot))? {
+        turn.rows.remove(table::BOT_COMMANDS, user_key(bot));
+    }
+    Ok(())
 }
 
 fn list(
@@ -95,6 +119,7 @@ pub(super) fn deleted(
     if let Some(owner) = row.bot_owner() {
         turn.effect(Effect::BotDeleted { bot: user.clone(), owner: owner.clone() })?;
         turn.rows.remove(table::OWNER_SUSPENDED, user_key(user));
+        set_commands(turn, user, &[])?;
     }
     for bot in load(turn, user)?.bots {
         turn.effect(Effect::OwnerDeleted { bot, owner: user.clone() })?;

@@ -44,7 +44,7 @@ pub(super) fn delete(
     bots::deleted(turn, user, &row)?;
     let state = AccountState::Deleted { at_ms: turn.at_ms };
     let (display_name, password_hash) = (String::new(), String::new());
-    let gone = UserRow { display_name, password_hash, state, picture: None, ..row };
+    let gone = UserRow { display_name, password_hash, state, picture: None, custom: None, ..row };
     save(turn, user, &gone)?;
     if let Some(by) = by {
         turn.audit(by, AuditAction::AccountDeleted { user: user.clone() })?;

@@ -5,7 +5,7 @@ use madang_model::row::{PictureRow, Switch, Until};
 use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;
-use super::{BotOp, NotificationOp, PresenceOp};
+use super::{BotOp, NotificationOp, PresenceOp, ServerAccountOp};
 
 /// An operation on an account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -187,6 +187,9 @@ pub enum AccountOp {
         /// Who allows it.
         by: UserId,
     },
+    /// An operation on the server keys, or by one. From format 11 on.
+    #[serde(rename = "160")]
+    Server(ServerAccountOp),
 }
 
 /// Serializes 32 bytes as one binary value.

@@ -1,7 +1,7 @@
 //! Operations on bots. From format 4 on.
 
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::BotScopes;
+use madang_model::row::{BotCommand, BotScopes};
 use serde::{Deserialize, Serialize};
 
 use super::account::serde_hash;
@@ -45,4 +45,18 @@ pub enum BotOp {
         /// The most tokens that a bot may have.
         tokens_max: u16,
     },
+    /// Replace the commands that the bot understands. From format 11 on.
+    #[serde(rename = "5")]
+    SetCommands(Vec<BotCommand>),
+}
+
+impl BotOp {
+    /// Approximate size in bytes, beside what every operation on an account has.
+    pub(super) fn approx_bytes(&self) -> usize {
+        let Self::SetCommands(commands) = self else { return 0 };
+        let bytes = |command: &BotCommand| {
+            command.name.len() + command.description.len() + command.usage.as_ref().map_or(0, String::len)
+        };
+        commands.iter().map(bytes).sum()
+    }
 }

@@ -56,6 +56,16 @@ pub enum MessageOp {
         /// Seq of the poll.
         target: u64,
     },
+    /// Press a button of the message. From format 11 on.
+    #[serde(rename = "17")]
+    Press {
+        /// Seq of the message.
+        target: u64,
+        /// The client-chosen id of this press, so that a retry is not a second one.
+        cid: Cid,
+        /// The button's id.
+        button: String,
+    },
 }
 
 impl MessageOp {
@@ -66,6 +76,7 @@ impl MessageOp {
                 to.text.len() + to.data.as_ref().map_or(0, String::len) + to.mentions.users.len() * 32
             }
             Self::Vote { answers, .. } => answers.len(),
+            Self::Press { button, .. } => button.len(),
             Self::Delete { .. } | Self::React { .. } | Self::Pin { .. } | Self::EndPoll { .. } => 0,
         }
     }

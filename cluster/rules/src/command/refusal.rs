@@ -248,6 +248,33 @@ pub enum Refusal {
     #[serde(rename = "125")]
     #[error("a poll cannot be edited, since its votes would mean something else: delete it and ask again")]
     PollFixed,
+    /// The message has no such button. From format 11 on, like all that follow.
+    #[serde(rename = "160")]
+    #[error("field `button`: this message has no button with that id")]
+    NoButton,
+    /// The message is still being written.
+    #[serde(rename = "161")]
+    #[error("this message is still being written: finish it before you edit it")]
+    StillWriting,
+    /// The message was written live, and has ended.
+    #[serde(rename = "162")]
+    #[error("this message has ended and takes no more text: edit it, or send a new one")]
+    LiveEnded,
+    /// The message was not written live.
+    #[serde(rename = "163")]
+    #[error("the message at that seq was not sent with `live`")]
+    NotLive,
+    /// A part does not continue the text. Decided by the node that holds the text, not by a state machine.
+    #[serde(rename = "164")]
+    #[error("this part does not continue the text, which has {length} bytes: send again from that offset")]
+    WrongOffset {
+        /// The length of the text so far, in bytes.
+        length: u64,
+    },
+    /// A server does not decide who owns a room.
+    #[serde(rename = "165")]
+    #[error("a server cannot appoint, demote or remove the owner of a room: the owner hands it over first")]
+    OwnerFixed,
 }
 
 fn because(reason: &str) -> String {

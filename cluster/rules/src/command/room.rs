@@ -4,7 +4,7 @@ use madang_model::id::{Cid, LinkId, LinkSecret, UserId};
 use madang_model::row::{Extra, ReadPrivacy, Role, RoomKind};
 use serde::{Deserialize, Serialize};
 
-use super::{FileOp, ImportOp, MessageOp, ModerationOp, WebhookOp};
+use super::{FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, ServerRoomOp, WebhookOp};
 
 /// An operation on a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,6 +116,18 @@ pub enum RoomOp {
     /// Move a read marker. From format 9 on.
     #[serde(rename = "133")]
     Mark(MarkerMove, ReadPrivacy),
+    /// An operation of a product's server. The sender is [`UserId::of_server`]; the node that accepts it checks the key.
+    /// Its messages are ordinary sends with [`Extra::server`]. From format 11 on.
+    #[serde(rename = "160")]
+    ByServer {
+        /// The name of the key, for the audit log.
+        key: String,
+        /// The operation.
+        op: ServerRoomOp,
+    },
+    /// End a message that is written live. The sender is that of the message. From format 11 on.
+    #[serde(rename = "161")]
+    Live(LiveOp),
 }
 
 /// A move of a member's read markers.

@@ -247,6 +247,8 @@ impl MetaRow {
     pub const BACKED_UP_SINCE_FORMAT: u32 = 6;
     /// The switch to this format makes the row equal on replicas whose releases had other defaults.
     pub const ALIGNED_SINCE_FORMAT: u32 = 6;
+    /// The first format with server keys, custom data, buttons, commands, own webhooks and live messages.
+    pub const SERVERS_SINCE_FORMAT: u32 = 11;
 
     /// The newest format in which rows, log entries and messages may be written: every node reads it. It
     /// never goes back.

@@ -16,7 +16,7 @@ pub(super) fn check(base: &MemoryBase) {
     let mut pictures = rows::<PictureRow>(base, table::PICTURE);
     for (key, row) in rows::<UserRow>(base, table::USER) {
         assert_eq!(pictures.remove(&key).map(|picture| picture.picture), row.picture, "{row:?}");
-        let user = UserId::parse(std::str::from_utf8(&key).unwrap()).unwrap();
+        let user = UserId::stored(std::str::from_utf8(&key).unwrap()).unwrap();
         for session in &row.sessions {
             assert!(base.0.contains_key(&(table::SESSION, session_key(&user, session))), "{user}: {row:?}");
         }

@@ -8,8 +8,9 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use crate::command::{
-    AccountOp, BotOp, ContactOp, FileOp, ImportOp, MessageOp, ModerationOp, NotificationOp, Op, PresenceOp,
-    ReindexOp, RoomOp, StaffOp, StandsIn, SweepOp, WebhookOp,
+    AccountOp, BotOp, ContactOp, FileOp, ImportOp, LiveOp, MessageOp, ModerationOp, NotificationOp, Op,
+    OwnWebhookOp, PresenceOp, ReindexOp, RoomOp, ServerAccountOp, ServerRoomOp, StaffOp, StandsIn, SweepOp,
+    WebhookOp,
 };
 use crate::strategies::commands;
 
@@ -158,6 +159,24 @@ kinds! {
     "remove what has expired": Op::Sweep(SweepOp::Expire { .. }),
     "file a user": Op::Reindex(ReindexOp::User { .. }),
     "file a room": Op::Reindex(ReindexOp::Room { .. }),
+    "press": Op::Room { op: RoomOp::Message(MessageOp::Press { .. }), .. },
+    "finish a live message": Op::Room { op: RoomOp::Live(LiveOp::Finish { .. }), .. },
+    "close a live message": Op::Room { op: RoomOp::Live(LiveOp::Close { .. }), .. },
+    "create as a server": Op::Room { op: RoomOp::ByServer { op: ServerRoomOp::Create { .. }, .. }, .. },
+    "change as a server": Op::Room { op: RoomOp::ByServer { op: ServerRoomOp::Change { .. }, .. }, .. },
+    "add a member": Op::Room { op: RoomOp::ByServer { op: ServerRoomOp::AddMember { .. }, .. }, .. },
+    "remove a member": Op::Room { op: RoomOp::ByServer { op: ServerRoomOp::RemoveMember(_), .. }, .. },
+    "add a key": Op::User { op: AccountOp::Server(ServerAccountOp::AddKey { .. }), .. },
+    "revoke a key": Op::User { op: AccountOp::Server(ServerAccountOp::RevokeKey { .. }), .. },
+    "create a user": Op::User { op: AccountOp::Server(ServerAccountOp::CreateUser { .. }), .. },
+    "describe a user": Op::User { op: AccountOp::Server(ServerAccountOp::DescribeUser { .. }), .. },
+    "set commands": Op::User { op: AccountOp::Bot(BotOp::SetCommands(_)), .. },
+    "set an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Set { .. }, .. },
+    "delete an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Delete { .. }, .. },
+    "end an own webhook": Op::OwnWebhook { op: OwnWebhookOp::End(_), .. },
+    "fail at an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Fail { .. }, .. },
+    "recover an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Recover(_), .. },
+    "advance an own webhook": Op::OwnWebhook { op: OwnWebhookOp::Advance { .. }, .. },
     "split": Op::Split(_),
     "what is META's": Op::Meta(_),
 }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use madang_model::row::{
-    AnnotationsRow, EventBody, EventRow, LinksRow, MemberRow, MemberState, MyReactionsRow, PinsRow, Role,
-    RoomKind, RoomLife, RoomRow, Row, SentRow, Switch, VoteRow, table,
+    AnnotationsRow, EventBody, EventRow, LinksRow, MemberRow, MemberState, MyReactionsRow, OpenLiveRow,
+    PinsRow, Role, RoomKind, RoomLife, RoomRow, Row, SentRow, ServerRoomRow, Switch, VoteRow, table,
 };
 
 use crate::event::ShardEvent;
@@ -29,7 +29,9 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
     for (room, head) in rows::<RoomRow>(base, table::ROOM) {
         let of_room: Vec<&MemberRow> =
             members.iter().filter(|(key, _)| key.starts_with(&room)).map(|(_, row)| row).collect();
-        check_people(&head, &of_room);
+        let of_server = rows::<ServerRoomRow>(base, table::SERVER_ROOM).remove(&room);
+        assert_eq!(head.has_server_row, of_server.is_some(), "{head:?}");
+        check_people(&head, &of_server.unwrap_or_default(), &of_room);
         let seqs: Vec<u64> =
             log.keys().filter_map(|key| key.strip_prefix(room.as_slice())).map(number).collect();
         let expired = head.retention.expired;
@@ -40,6 +42,7 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
     check_memory_of_sends(base, &log);
     check_what_hangs_on_messages(base, &log);
     check_votes(base);
+    check_open_live(base, &log);
     check_doors(base);
 }
 
@@ -80,11 +83,11 @@ fn check_doors(base: &MemoryBase) {
     }
 }
 
-fn check_people(head: &RoomRow, people: &[&MemberRow]) {
+fn check_people(head: &RoomRow, of_server: &ServerRoomRow, people: &[&MemberRow]) {
     let count = |state| people.iter().filter(|row| row.state == state).count() as u64;
     assert_eq!((head.joined, head.invited), (count(MemberState::Joined), count(MemberState::Invited)));
     let owners = people.iter().filter(|row| row.role == Role::Owner).count();
-    let expected = usize::from(head.kind != RoomKind::Direct && head.joined > 0);
+    let expected = usize::from(head.kind != RoomKind::Direct && head.joined > 0 && !of_server.is_ownerless);
     assert_eq!(owners, expected, "{head:?} {people:?}");
     for row in people {
         assert!(row.read_seq <= head.last_seq && row.read_messages <= head.messages, "{row:?}");
@@ -100,7 +103,7 @@ fn check_people(head: &RoomRow, people: &[&MemberRow]) {
     }
 }
 
-/// One row for each message, and one for each edit with a cid. Those of imported messages stay for good.
+/// One row for each message, each press and each edit with a cid. Those of imported messages stay for good.
 fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
     let heads = rows::<RoomRow>(base, table::ROOM);
     let is_left = |(key, row): &(Vec<u8>, SentRow)| row.seq > heads[&key[..16]].retention.expired.through;
@@ -108,6 +111,7 @@ fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
     assert!(expired.iter().all(|(_, row)| row.hash.is_none()), "{expired:?}");
     let named = log.values().filter(|row| match &row.body {
         EventBody::Edited { cid, .. } => cid.is_some(),
+        EventBody::Pressed { .. } => true,
         body => body.is_message(),
     });
     assert_eq!(left.len(), named.count());
@@ -136,6 +140,22 @@ fn check_what_hangs_on_messages(base: &MemoryBase, log: &BTreeMap<Vec<u8>, Event
     let mine = rows::<MyReactionsRow>(base, table::MY_REACTIONS);
     let mine: usize = mine.values().map(|row| row.emojis.len()).sum();
     assert_eq!(mine as u64, count(base, table::REACTION, &[]));
+}
+
+/// The table of open messages names exactly those that are being written, under their senders.
+fn check_open_live(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
+    let mut listed = BTreeSet::new();
+    for (key, row) in rows::<OpenLiveRow>(base, table::OPEN_LIVE) {
+        assert!(!row.open.is_empty());
+        listed.extend(row.open.iter().map(|open| (key.clone(), open.seq)));
+    }
+    let written = log.iter().filter_map(|(key, row)| match &row.body {
+        EventBody::Message { extra: Some(extra), .. } if extra.is_being_written() => {
+            Some(([&key[..16], row.user.as_str().as_bytes()].concat(), number(&key[16..])))
+        }
+        _ => None,
+    });
+    assert_eq!(listed, written.collect::<BTreeSet<_>>());
 }
 
 /// A result is the sum of its votes. Votes without a result are about to be swept.

@@ -10,7 +10,8 @@ use madang_model::row::{
 };
 
 use crate::command::{
-    Authority, Command, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, StampedBy, SweepOp, WebhookOp,
+    Authority, Command, LiveOp, MessageOp, ModerationOp, NewcomerOp, Op, RoomOp, StampedBy, SweepOp,
+    WebhookOp,
 };
 use crate::event::RoomEvent;
 use crate::room::links::link_id;
@@ -63,6 +64,9 @@ impl<'a> Before<'a> {
             );
             return;
         }
+        if self.needs_no_role(head, event, op) {
+            return;
+        }
         if let Op::Room { room, user, op: RoomOp::BotEnters { owner, entry } } = op {
             let is_muted = self.member(owner).is_some_and(|row| row.muted.holds(event.row.at_ms));
             assert!(!self.is_banned(owner, event.row.at_ms) && !is_muted, "{event:?} for {owner}");
@@ -104,6 +108,7 @@ impl<'a> Before<'a> {
             EventBody::Deleted { target } => {
                 role.is_some() && (self.sender(*target) == *user || has(Right::DeleteOthers))
             }
+            EventBody::Pressed { .. } => inside.is_some_and(|row| !row.muted.holds(event.row.at_ms)),
             EventBody::Pinned { .. } => has(Right::Pin),
             EventBody::Voted { .. } => self.may_vote(event, op),
             EventBody::PollEnded { target } => keeps_order || role.is_some() && self.sender(*target) == *user,
@@ -150,6 +155,33 @@ impl<'a> Before<'a> {
             head.life == RoomLife::Live || self.goes_on_in(head.life, &event.row.body),
             "{event:?} in {head:?}"
         );
+    }
+
+    /// Whether a server or the shard's leader caused the event. Panics if it is more than they may do.
+    fn needs_no_role(&self, head: &RoomRow, event: &RoomEvent, op: &Op) -> bool {
+        let Op::Room { user, op, .. } = op else { return false };
+        let is_live = head.life == RoomLife::Live;
+        let allowed = match (op, &event.row.body) {
+            (RoomOp::ByServer { .. }, body) => {
+                let is_own = match body {
+                    EventBody::Joined => is_live && !self.is_banned(&event.row.user, event.row.at_ms),
+                    EventBody::Role { role, .. } => *role != Role::Owner,
+                    EventBody::Changed(_) => is_live,
+                    body => matches!(body, EventBody::Kicked { .. }),
+                };
+                is_own && user.is_server() && head.kind != RoomKind::Direct
+            }
+            (RoomOp::Live(LiveOp::Close { .. }), EventBody::Edited { target, .. }) => {
+                self.sender(*target) == *user
+            }
+            (RoomOp::Live(_), EventBody::Edited { target, .. }) if user.is_server() => {
+                is_live && self.sender(*target).is_server()
+            }
+            (RoomOp::Send { .. }, _) if user.is_server() => is_live,
+            _ => return false,
+        };
+        assert!(allowed && head.life != RoomLife::Deleted, "{op:?} caused {event:?} in {head:?}");
+        true
     }
 
     /// The event names the voter together with the choice, or else who asked.

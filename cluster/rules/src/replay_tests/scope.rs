@@ -3,10 +3,10 @@
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Effect, EffectTarget, table};
 
-use crate::command::{AccountOp, Op, ReindexOp, SweepOp};
+use crate::command::{AccountOp, Op, OwnWebhookOp, ReindexOp, SweepOp};
 use crate::notice::NOTICED_KEY;
 use crate::room::evidence_room;
-use crate::rows::{FILES_KEY, MemoryBase, RowKey, user_key, user_prefix};
+use crate::rows::{FILES_KEY, MemoryBase, RowKey, member_key, user_key, user_prefix};
 
 /// Panics if the command changed a row outside its scope.
 pub(super) fn check(before: &MemoryBase, after: &MemoryBase, op: &Op) {
@@ -33,6 +33,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
                 AccountOp::Delete { .. }
                 | AccountOp::EndSession { .. }
                 | AccountOp::GivePassword { .. }
+                | AccountOp::Server(_)
                 | AccountOp::Readmit { .. },
         } => table == table::AUDIT || of_user(user, table, key),
         Op::User { user, .. } => of_user(user, table, key),
@@ -64,6 +65,13 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         }
         Op::Sweep(SweepOp::CorrectTimes { table: wrong, keys }) => {
             table == *wrong && keys.iter().any(|wrong| key == wrong)
+        }
+        Op::OwnWebhook { owner, op: OwnWebhookOp::Advance { room, .. } } => {
+            table == table::OWN_DELIVERY && key == member_key(room, owner)
+        }
+        Op::OwnWebhook { owner, .. } => {
+            [table::OWN_WEBHOOKS, table::AUDIT].contains(&table)
+                || (table == table::OWN_WEBHOOK && key == user_key(owner))
         }
         Op::NameIdentity { identity, .. } => table == table::IDENTITY && key == identity.0,
         Op::Noticed(_) => table == table::SHARD && key == NOTICED_KEY,
@@ -100,6 +108,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::SUSPENDED
         | table::OWNER_SUSPENDED
         | table::BOTS
+        | table::BOT_COMMANDS
         | table::ACCOUNT_IDENTITY
         | table::DELETED_ACCOUNT => key == user_key(user),
         table::SESSION | table::USER_ROOM | table::LEFT_ROOM | table::CONTACT | table::BLOCK => {

@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 use super::message::{FoundMessage, LoggedMessage};
 use super::rights::RoomAction;
 use super::send::hash_of;
-use super::{MemberContext, files, markers, mentions, pins, polls};
+use super::{MemberContext, files, live, markers, mentions, pins, polls};
 use crate::audit;
 use crate::command::{Refusal, Repeat, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
@@ -58,7 +58,7 @@ pub(super) fn edit(
     let is_kept = |root: &u64| has_markers && *root > place.room_row.retention.expired.through;
     let thread = message.extra.thread.map(|thread| thread.root).filter(is_kept);
     keep_version(turn, place.room, &message, overlay.edited, cid)?;
-    changes.extend(forget_edit(turn, place.room, overlay.edited)?);
+    changes.extend(forget_edit(turn, place.room, overlay.edited, &message.extra)?);
     mentions::change(turn, &mut place, target, (&message.extra.mentions, &to.mentions))?;
     let count = overlay.edited.map_or(1, |edited| edited.count + 1);
     overlay.edited =
@@ -67,7 +67,11 @@ pub(super) fn edit(
     let before = message.extra.clone();
     message.rewrite(turn, place.room, body.clone())?;
     changes.push(message::save_annotations(turn, place.room, target, overlay, Some(body))?);
-    let body = EventBody::Edited { target, cid: cid.cloned(), now: Some(Box::new(to.clone())) };
+    let body = EventBody::Edited {
+        target,
+        cid: cid.cloned(),
+        now: Some(Box::new(EditedTo { live: None, ..to.clone() })),
+    };
     let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
     turn.note_named_before(before);
     if let Some(root) = thread {
@@ -83,10 +87,15 @@ pub(super) fn edit(
 /// The content after the edit. Refuses if the sender may not edit it that way.
 fn edited(place: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -> Result<Extra, CommandStop> {
     place.may_take_part()?;
-    // A forwarded message holds another user's words, and that of a webhook was written by nobody here.
-    let is_foreign = message.extra.forward.is_some() || message.is_of_webhook();
+    // A forwarded message holds another user's words, that of a webhook was written by nobody here, and a server
+    // vouches for its own.
+    let is_foreign =
+        message.extra.forward.is_some() || message.is_of_webhook() || message.extra.server.is_some();
     if message.user != *place.user || is_foreign {
         return Err(Refusal::Forbidden.into());
+    }
+    if message.extra.is_being_written() {
+        return Err(Refusal::StillWriting.into());
     }
     if message.extra.content == Content::System {
         place.may(RoomAction::Moderate)?;
@@ -120,13 +129,17 @@ fn keep_version(
     turn.rows.save(table::VERSION, version_key(room, message.seq, number), &version)
 }
 
-/// Removes the text from the newest edit event in the log.
+/// Removes the text from the newest edit event of a message. The end of one that was written live is such an event.
 pub(super) fn forget_edit(
     turn: &mut CommandScope<'_, '_>,
     room: &RoomId,
     edited: Option<EditMark>,
+    extra: &Extra,
 ) -> Result<Option<LogChange>, StorageError> {
-    let Some(EditMark { seq, .. }) = edited else { return Ok(None) };
+    let seq = edited.map_or(extra.live_end_seq, |edited| edited.seq);
+    if seq == 0 {
+        return Ok(None);
+    }
     let key = event_key(room, seq);
     let Some(row) = turn.rows.load::<EventRow>(table::ROOM_LOG, &key)? else { return Ok(None) };
     let EventBody::Edited { target, cid, .. } = row.body else { return Ok(None) };
@@ -183,7 +196,7 @@ fn erase(
     let target = message.seq;
     let overlay = message::annotations(turn, place.room, target)?;
     let mut changes = Vec::new();
-    changes.extend(forget_edit(turn, place.room, overlay.edited)?);
+    changes.extend(forget_edit(turn, place.room, overlay.edited, &message.extra)?);
     forget_versions(turn, place.room, (target, &message.user, &message.cid), overlay.edited)?;
     if overlay.pinned_ms.is_some() {
         pins::take_off(turn, place.room, target)?;
@@ -191,7 +204,11 @@ fn erase(
     polls::forget(turn, place.room, target, &overlay)?;
     files::release(turn, place.room, &message.extra.content)?;
     // The mentions end with the message.
-    let before = message.extra.clone();
+    let mut before = message.extra.clone();
+    if before.is_being_written() {
+        before.mentions = Mentions::default();
+        live::forget(turn, place.room, &message.user, target)?;
+    }
     mentions::change(turn, &mut place, target, (&before.mentions, &Mentions::default()))?;
     let body = EventBody::Tombstone {
         cid: message.cid.clone(),

@@ -6,7 +6,7 @@ use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId};
 use madang_model::row::{DefaultRetention, EventBody, EventRow, ExpiredLog, Extra, RoomLife, RoomRow, table};
 
-use super::{edits, files, message, pins, polls, reactions};
+use super::{edits, files, live, message, pins, polls, reactions};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::rows::{annotations_key, event_key, room_key, sent_key, thread_key};
 
@@ -120,6 +120,7 @@ fn sent_as(event: &EventRow, before: ExpiredLog) -> Option<&Cid> {
     match &event.body {
         EventBody::Message { cid, .. } | EventBody::Tombstone { cid, .. } if !is_imported => Some(cid),
         EventBody::Edited { cid, .. } => cid.as_ref(),
+        EventBody::Pressed { cid, .. } => Some(cid),
         _ => None,
     }
 }
@@ -132,8 +133,11 @@ fn forget_content(
     extra: Option<&Extra>,
 ) -> Result<(), CommandStop> {
     let marks = message::annotations(turn, room, seq)?;
+    edits::forget_edit(turn, room, marks.edited, extra.unwrap_or(&Extra::default()))?;
+    if extra.is_some_and(Extra::is_being_written) {
+        live::forget(turn, room, &event.user, seq)?;
+    }
     if marks.edited.is_some() {
-        edits::forget_edit(turn, room, marks.edited)?;
         edits::forget_versions(turn, room, (seq, &event.user, cid), marks.edited)?;
     }
     if marks.pinned_ms.is_some() {

@@ -96,6 +96,16 @@ pub(super) fn sent(
     }
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
     announce(turn, place, (place.user, me), Some(MarkerMove::Thread { root, seq }));
+    add_followers_of_reply(turn, place, extra)
+}
+
+/// Has those follow a thread whom a reply in it concerns.
+pub(super) fn add_followers_of_reply(
+    turn: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    extra: &Extra,
+) -> Result<(), CommandStop> {
+    let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
     add_followers(turn, place, root, &extra.mentions.users)?;
     let author = match message::find(turn, place.room, root)? {
         FoundMessage::Message(message) => Some(message.user),

@@ -5,7 +5,7 @@ use madang_model::row::{EventBody, MemberRow, MemberState, Right, Role, RoomKind
 
 use super::member_rows::{check_places, notify_invited, notify_user_shard, save_member};
 use super::rights::RoomAction;
-use super::{MemberContext, moderation, roles};
+use super::{MemberContext, moderation, roles, server};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::rows::member_key;
@@ -42,8 +42,9 @@ pub(super) fn enter(
         // The ban has expired; otherwise the command would have been refused.
         crate::room::restrictions::forget_ban(turn, place, place.user);
     }
-    // Whoever joins an empty room becomes its owner, so a room with members always has one.
-    let first = if place.room_row.joined == 0 { Role::Owner } else { Role::Member };
+    // Whoever joins an empty room becomes its owner, so a room with members always has one, unless a server made it.
+    let is_first = place.room_row.joined == 0 && !server::row_of(turn, place)?.is_ownerless;
+    let first = if is_first { Role::Owner } else { Role::Member };
     place.room_row.joined += 1;
     let seq = turn.log(place.room, &mut place.room_row, place.user, EventBody::Joined)?;
     // Earlier messages do not count as unread for a new member.

@@ -41,7 +41,7 @@ fn calling(id: &str, users: &[&str], everybody: Everybody) -> RoomOp {
 }
 
 fn to(text: &str) -> Box<EditedTo> {
-    Box::new(EditedTo { text: text.into(), data: None, mentions: Mentions::default() })
+    Box::new(EditedTo { text: text.into(), data: None, mentions: Mentions::default(), live: None })
 }
 
 fn edit(target: u64, text: &str) -> RoomOp {
@@ -371,7 +371,7 @@ fn calling_everybody_is_a_right_in_open_rooms() {
     assert_eq!(yard.run("jun", calling("b", &[], Everybody::Yes)), Err(Refusal::Forbidden));
     yard.ok("jun", send("b", "x"));
     let mentions = Mentions { users: vec![], everybody: Everybody::Yes };
-    let to = Box::new(EditedTo { text: "all".into(), data: None, mentions });
+    let to = Box::new(EditedTo { text: "all".into(), data: None, mentions, live: None });
     let edit = RoomOp::Message(MessageOp::Edit { target: 5, cid: None, to });
     assert_eq!(yard.run("jun", edit), Err(Refusal::Forbidden));
 }
@@ -394,7 +394,12 @@ fn an_opaque_message_is_edited_by_other_data_only() {
     let content = Content::Opaque { scheme: "mls".into(), data: "AAAA".into() };
     yard.ok("jun", with("b", "", Extra { content, ..Extra::default() }));
     let edit = |target, text: &str, data: Option<&str>| {
-        let to = EditedTo { text: text.into(), data: data.map(Into::into), mentions: Mentions::default() };
+        let to = EditedTo {
+            text: text.into(),
+            data: data.map(Into::into),
+            mentions: Mentions::default(),
+            live: None,
+        };
         RoomOp::Message(MessageOp::Edit { target, cid: None, to: Box::new(to) })
     };
     yard.ok("jun", edit(5, "", Some("BBBB")));

@@ -41,6 +41,15 @@ pub(crate) fn check_owner(
     if !is_new {
         return Ok(());
     }
+    check_owner_of_new_bot(turn, place, owner)
+}
+
+/// The same for a bot that is not in the room yet, however it enters.
+pub(super) fn check_owner_of_new_bot(
+    turn: &CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    owner: &UserId,
+) -> Result<(), CommandStop> {
     place.check_ban(ban_of(turn, place.room, owner)?.as_ref())?;
     let former: Option<FormerMemberRow> =
         turn.rows.load(table::FORMER_MEMBER, &member_key(place.room, owner))?;

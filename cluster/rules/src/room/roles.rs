@@ -49,7 +49,8 @@ pub(super) fn hand_over(
     give(turn, place, successor, row.ok_or(Refusal::NotMember)?, Role::Owner)
 }
 
-fn give(
+/// Gives a member a role, whoever asks.
+pub(super) fn give(
     turn: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,

@@ -1,12 +1,12 @@
 //! Sending messages.
 
 use madang_model::id::Cid;
-use madang_model::row::{Content, EventBody, Extra, MemberRow, Mentions, SentRow, table};
+use madang_model::row::{Content, EventBody, Extra, MemberRow, Mentions, SentRow, ServerAct, table};
 use sha2::{Digest, Sha256};
 
 use super::member_rows::save_member;
 use super::rights::RoomAction;
-use super::{MemberContext, files, markers, mentions, message, threads};
+use super::{MemberContext, files, live, markers, mentions, message, server, threads};
 use crate::command::{Refusal, Repeat, Reply, StandsIn};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
@@ -35,45 +35,102 @@ pub(super) fn send(
     said: &SendCommand<'_>,
 ) -> Result<Reply, CommandStop> {
     place.joined()?;
-    let key = sent_key(place.room, place.user, said.cid);
     let hash = said.hash()?;
-    if let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &key)?
-        && turn.rows.fault_switch() != FaultSwitch::WithoutDedup
-    {
-        if sent.hash.is_some_and(|known| known != hash) {
-            return Err(Refusal::CidConflict.into());
-        }
-        return Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again });
+    if let Some(reply) = repeated(turn, &place, said.cid, hash)? {
+        return Ok(reply);
     }
     place.not_blocked(turn)?;
-    if let Some(after) = said.after {
-        let before = sent_key(place.room, place.user, after);
-        if turn.rows.load::<SentRow>(table::SENT, &before)?.is_none() {
-            return Err(Refusal::OutOfOrder.into());
-        }
-    }
+    check_order(turn, &place, said)?;
     place.may_speak()?;
-    let (extra, changes) = match said.extra {
-        Some(extra) => apply_extra(turn, &mut place, extra)?,
-        None => (None, Vec::new()),
-    };
-    let mut me: MemberRow = place.joined()?.clone();
-    let had_unread = me.unread(&place.room_row);
-    let by_content = said.extra.filter(|_| said.stands_in == StandsIn::ByContent);
-    if said.stands_in == StandsIn::Thread || by_content.is_some_and(Extra::is_only_in_thread) {
-        place.room_row.messages_in_threads += 1;
+    if let Some(extra) = said.extra {
+        if extra.content == Content::System {
+            place.may(RoomAction::Moderate)?;
+        }
+        mentions::check(&place, &extra.mentions)?;
     }
-    let body = EventBody::Message { cid: said.cid.clone(), text: said.text.to_owned(), extra };
-    let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
-    let at_ms = place.room_row.last_event_ms;
-    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
+    let had_unread = place.joined()?.unread(&place.room_row);
+    let (seq, at_ms) = log_message(turn, &mut place, said, hash)?;
+    let mut me: MemberRow = place.joined()?.clone();
     me.last_send_ms = at_ms;
-    match by_content {
+    match said.by_content() {
         Some(extra) => markers::sent(turn, &place, &mut me, (extra, had_unread))?,
         None => markers::read_room_to_end(turn, &place, &mut me)?,
     }
     save_member(turn, place.room, place.user, &me)?;
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
+}
+
+/// The same for the system, which is in no room and has every right of a sender.
+pub(super) fn send_as_system(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    said: &SendCommand<'_>,
+) -> Result<Reply, CommandStop> {
+    let hash = said.hash()?;
+    if let Some(reply) = repeated(turn, &place, said.cid, hash)? {
+        return Ok(reply);
+    }
+    check_order(turn, &place, said)?;
+    place.live()?;
+    let (seq, at_ms) = log_message(turn, &mut place, said, hash)?;
+    if let Some(extra) = said.by_content() {
+        markers::add_followers_of_reply(turn, &place, extra)?;
+    }
+    Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
+}
+
+/// The answer to the earlier command with this cid, if there was one. Refuses if that had another hash.
+pub(super) fn repeated(
+    turn: &CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    cid: &Cid,
+    hash: u64,
+) -> Result<Option<Reply>, CommandStop> {
+    let sent: Option<SentRow> = turn.rows.load(table::SENT, &sent_key(place.room, place.user, cid))?;
+    match sent.filter(|_| turn.rows.fault_switch() != FaultSwitch::WithoutDedup) {
+        Some(sent) if sent.hash.is_some_and(|known| known != hash) => Err(Refusal::CidConflict.into()),
+        Some(sent) => Ok(Some(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })),
+        None => Ok(None),
+    }
+}
+
+/// Refuses if the send that must come first is not in the log.
+fn check_order(
+    turn: &CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    said: &SendCommand<'_>,
+) -> Result<(), CommandStop> {
+    match said.after {
+        Some(after) if !turn.rows.has(table::SENT, &sent_key(place.room, place.user, after))? => {
+            Err(Refusal::OutOfOrder.into())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Logs the message of a sender who may send it, with the record of the send. Answers its seq and time.
+fn log_message(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    said: &SendCommand<'_>,
+    hash: u64,
+) -> Result<(u64, u64), CommandStop> {
+    let (extra, changes) = match said.extra {
+        Some(extra) => apply_extra(turn, place, extra)?,
+        None => (None, Vec::new()),
+    };
+    if said.stands_in == StandsIn::Thread || said.by_content().is_some_and(Extra::is_only_in_thread) {
+        place.room_row.messages_in_threads += 1;
+    }
+    let body = EventBody::Message { cid: said.cid.clone(), text: said.text.to_owned(), extra };
+    let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    let at_ms = place.room_row.last_event_ms;
+    let key = sent_key(place.room, place.user, said.cid);
+    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
+    if let Some(key) = said.extra.and_then(|extra| extra.server.as_ref()) {
+        server::audit_message(turn, place, (key, ServerAct::MessageSent), seq)?;
+    }
+    Ok((seq, at_ms))
 }
 
 /// Checks the content beside the text, and updates its thread and the mentioned members. Answers what is
@@ -83,10 +140,9 @@ fn apply_extra(
     place: &mut MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(Option<Box<Extra>>, Vec<LogChange>), CommandStop> {
-    if extra.content == Content::System {
-        place.may(RoomAction::Moderate)?;
+    if extra.live.is_some() {
+        live::check_opening(turn, place, extra)?;
     }
-    mentions::check(place, &extra.mentions)?;
     if let Some(reply) = extra.reply {
         message::find(turn, place.room, reply)?;
     }
@@ -97,7 +153,11 @@ fn apply_extra(
     let file = files::named(turn, place, &extra.content)?;
     // No refusal is possible after this line: it starts to write.
     let seq = place.room_row.last_seq + 1;
-    mentions::change(turn, place, seq, (&Mentions::default(), &extra.mentions))?;
+    if extra.is_being_written() {
+        live::open(turn, place, seq)?;
+    } else {
+        mentions::change(turn, place, seq, (&Mentions::default(), &extra.mentions))?;
+    }
     let mut stored = extra.clone();
     if let Some(file) = file {
         stored.content = file.send(turn, place.room, seq, stored.content)?;
@@ -112,6 +172,11 @@ fn apply_extra(
 }
 
 impl SendCommand<'_> {
+    /// The content beside the text, if that says where the message stands.
+    fn by_content(&self) -> Option<&Extra> {
+        self.extra.filter(|_| self.stands_in == StandsIn::ByContent)
+    }
+
     /// A hash that distinguishes a retry from another message. A forwarded message is identified by its
     /// origin, since the original may be edited in the meantime.
     pub(super) fn hash(&self) -> Result<u64, Refusal> {
@@ -127,7 +192,11 @@ impl SendCommand<'_> {
                 hash.update(self.text.as_bytes());
                 // Byte 255 never occurs in a text.
                 hash.update([u8::MAX]);
-                hash.update(rmp_serde::to_vec(extra).map_err(|_| Refusal::OtherContent)?);
+                // A server may repeat a send with its next key.
+                let nameless =
+                    extra.server.as_ref().map(|_| Extra { server: Some(String::new()), ..extra.clone() });
+                let bytes = rmp_serde::to_vec(nameless.as_ref().unwrap_or(extra));
+                hash.update(bytes.map_err(|_| Refusal::OtherContent)?);
             }
         }
         Ok(hash_of(hash))

@@ -78,6 +78,16 @@ pub(super) fn change(
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
     may_change(place, asked)?;
+    apply_change(turn, place, asked, sort_title)
+}
+
+/// The same, whoever asks.
+pub(super) fn apply_change(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    asked: &RoomChange,
+    sort_title: &str,
+) -> Result<(), CommandStop> {
     let change = what_is_new(&place.room_row, asked);
     if change == RoomChange::default() {
         return Ok(());

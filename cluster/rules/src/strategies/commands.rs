@@ -41,7 +41,7 @@ pub(super) fn switch() -> impl Strategy<Value = Switch> {
     prop_oneof![3 => Just(Switch::On), 2 => Just(Switch::Off)]
 }
 
-fn mentions() -> impl Strategy<Value = Mentions> {
+pub(super) fn mentions() -> impl Strategy<Value = Mentions> {
     let everybody = prop_oneof![3 => Just(Everybody::No), 1 => Just(Everybody::Yes)];
     (prop::collection::btree_set(user(), 0..3), everybody)
         .prop_map(|(users, everybody)| Mentions { users: users.into_iter().collect(), everybody })
@@ -72,7 +72,7 @@ fn extra() -> impl Strategy<Value = Extra> {
         thread,
         mentions,
         forward,
-        automatic: None,
+        ..Extra::default()
     })
 }
 
@@ -84,7 +84,7 @@ fn poll_seq() -> impl Strategy<Value = u64> {
 fn talk() -> impl Strategy<Value = MessageOp> {
     let emoji = prop_oneof!["👍", "🎉"].prop_map(|text| Emoji::parse(&text).unwrap());
     let to = (text(), prop::option::weighted(0.1, text()), mentions())
-        .prop_map(|(text, data, mentions)| Box::new(EditedTo { text, data, mentions }));
+        .prop_map(|(text, data, mentions)| Box::new(EditedTo { text, data, mentions, live: None }));
     prop_oneof![
         3 => (SEQS, prop::option::of(cid()), to).prop_map(|(target, cid, to)| MessageOp::Edit { target, cid, to }),
         2 => SEQS.prop_map(|target| MessageOp::Delete { target }),
@@ -191,12 +191,13 @@ fn clock() -> impl Strategy<Value = Option<u64>> {
     prop_oneof![6 => Just(None), 3 => Just(Some(0)), 1 => Just(Some(3_000)), 3 => Just(Some(70_000)), 1 => Just(Some(200_000))]
 }
 
-/// A sequence of commands. It starts by creating a room with members and a poll.
+/// A sequence of commands. It starts by creating a room with members, a poll and a live message.
 pub fn commands() -> impl Strategy<Value = Vec<Command>> {
     let op = prop_oneof![
         // Boxed: as one type these strategies would be larger than a test's stack.
         16 => (room(), user(), room_op().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }),
         1 => mention(),
+        5 => super::servers::op().boxed(),
         4 => super::people::op().boxed(),
         1 => super::moderation::sweep().prop_map(Op::Sweep).boxed(),
         1 => super::files::sweep().prop_map(Op::Sweep).boxed(),
@@ -232,8 +233,11 @@ pub fn commands() -> impl Strategy<Value = Vec<Command>> {
         let (cid, extra) = (Cid::parse("poll").unwrap(), Extra { content, ..Extra::default() }.boxed());
         let ask =
             RoomOp::Send { cid, text: "which one?".into(), after: None, extra, stands_in: StandsIn::Room };
-        let first =
-            std::iter::once((people[0].clone(), begin)).chain(joins).chain([(people[1].clone(), ask)]);
+        let (cid, extra) = (Cid::parse("live").unwrap(), super::servers::opening().boxed());
+        let open =
+            RoomOp::Send { cid, text: "let me see".into(), after: None, extra, stands_in: StandsIn::Room };
+        let said = [(people[1].clone(), ask), (people[2].clone(), open)];
+        let first = std::iter::once((people[0].clone(), begin)).chain(joins).chain(said);
         let first = first.map(|(user, op)| Command::by_node(1, Op::Room { room, user, op }));
         first.chain(commands).collect()
     })

@@ -123,13 +123,13 @@ fn never_in(
 ) -> Result<ContactsAnswer, ClusterError> {
     let after = after.map(|after| after.as_str().as_bytes());
     let accounts = local.list(table::USER, &[], after, limit, |key, bytes| {
-        Ok((text_id(key, UserId::parse)?, UserRow::decode(bytes)?))
+        Ok((text_id(key, UserId::stored)?, UserRow::decode(bytes)?))
     })?;
     let next = accounts.last().filter(|_| accounts.len() >= limit).map(|(user, _)| user.clone());
     let mut found = Vec::new();
     for (user, row) in accounts {
         let can_come = row.password_hash != NO_PASSWORD || !row.sessions.is_empty();
-        if !can_come || row.is_deleted() || row.bot_owner().is_some() {
+        if !can_come || user.is_server() || row.is_deleted() || row.bot_owner().is_some() {
             continue;
         }
         let listed: Option<UserRoomRow> = local.load(table::USER_ROOM, &user_room_key(&user, room))?;

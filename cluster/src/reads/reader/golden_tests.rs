@@ -13,6 +13,7 @@ use super::contacts::{ContactsAnswer, ContactsQuery};
 use super::files::{FilesAnswer, FilesQuery};
 use super::query::{Query, QueryAnswer};
 use super::rooms::{RoomsAnswer, RoomsQuery, SharedRooms};
+use super::servers::{ServersAnswer, ServersQuery};
 use super::staff::{StaffAnswer, StaffQuery};
 use super::votes::{VotesAnswer, VotesQuery};
 use super::webhooks::{WebhooksAnswer, WebhooksQuery};
@@ -136,4 +137,22 @@ fn questions_about_webhooks_and_bots() {
     );
     answer(WebhooksAnswer::Bots(BotsRow { bots: vec![user] }), "81a331313081a1349191a56d696e6a69");
     answer(WebhooksAnswer::BotSuspensions(vec![SuspendedRow::default()]), "81a331313081a135919300a000");
+}
+
+#[test]
+fn reads_of_what_servers_and_bots_set_up() {
+    let (room, server) = (RoomId([1; 16]), UserId::of_server());
+    let after = Some((room, server.clone()));
+    check(&Query::Servers(ServersQuery::Room(room)), "81a331363081a131c41001010101010101010101010101010101");
+    check(&ServersQuery::Commands(vec![server.clone()]), "81a13291a75f736572766572");
+    check(
+        &ServersQuery::OpenLive { after, limit: 5 },
+        "81a1339292c41001010101010101010101010101010101a75f73657276657205",
+    );
+    check(&QueryAnswer::Servers(ServersAnswer::Room(None)), "81a331363081a131c0");
+    check(&ServersAnswer::Commands(vec![(server.clone(), vec![])]), "81a1329192a75f73657276657290");
+    check(
+        &ServersAnswer::OpenLive(vec![((room, server), vec![])]),
+        "81a133919292c41001010101010101010101010101010101a75f73657276657290",
+    );
 }

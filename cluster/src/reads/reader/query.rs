@@ -18,7 +18,9 @@ use super::files::{FilesAnswer, FilesQuery};
 use super::log_page::{EventPage, LogEnds, LogPage};
 use super::messages::ReactionAt;
 use super::notifications::{NotificationsAnswer, NotificationsQuery};
+use super::own_webhooks::{OwnWebhooksAnswer, OwnWebhooksQuery};
 use super::rooms::{RoomsAnswer, RoomsQuery};
+use super::servers::{ServersAnswer, ServersQuery};
 use super::staff::{StaffAnswer, StaffQuery};
 use super::unread::{UnreadAnswer, UnreadQuery};
 use super::votes::{VotesAnswer, VotesQuery};
@@ -101,6 +103,12 @@ pub(crate) enum Query {
     /// Only from format 9 on.
     #[serde(rename = "122")]
     Votes(VotesQuery),
+    /// Only from format 11 on.
+    #[serde(rename = "160")]
+    Servers(ServersQuery),
+    /// Only from format 11 on.
+    #[serde(rename = "200")]
+    OwnWebhooks(OwnWebhooksQuery),
 }
 
 /// The answer: the variant with the query's name.
@@ -166,6 +174,10 @@ pub(crate) enum QueryAnswer {
     Unread(UnreadAnswer),
     #[serde(rename = "122")]
     Votes(VotesAnswer),
+    #[serde(rename = "160")]
+    Servers(ServersAnswer),
+    #[serde(rename = "200")]
+    OwnWebhooks(OwnWebhooksAnswer),
 }
 
 impl Query {
@@ -207,6 +219,7 @@ impl Query {
             | Self::Identity(_)
             | Self::AccountIdentity(_)
             | Self::Pair(_)
+            | Self::OwnWebhooks(_)
             | Self::GoneBefore(_)
             | Self::UserRoom(..) => false,
             Self::Heads(rooms) => rooms.len() > FEW_ROWS,
@@ -218,6 +231,7 @@ impl Query {
             Self::Safety(query) => query.reads_many_rows(),
             Self::Unread(query) => query.reads_many_rows(),
             Self::Webhooks(query) => query.reads_many_rows(),
+            Self::Servers(query) => query.reads_many_rows(),
             Self::EventsAt { .. }
             | Self::Thread { .. }
             | Self::Reactions { .. }
@@ -265,6 +279,8 @@ impl Query {
             }
             Self::Saved(user) => QueryAnswer::Saved(local.saved(user)?),
             Self::Pins(room) => QueryAnswer::Pins(local.pins(room)?),
+            Self::Servers(query) => QueryAnswer::Servers(query.read(local)?),
+            Self::OwnWebhooks(query) => QueryAnswer::OwnWebhooks(query.read(local)?),
             Self::Votes(query) => QueryAnswer::Votes(query.read(local)?),
             Self::Versions { room, seq } => QueryAnswer::Versions(local.versions(room, *seq)?),
             Self::Mentions { user, before, limit } => {

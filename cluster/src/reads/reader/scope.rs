@@ -92,6 +92,8 @@ impl Query {
             Self::Heads(rooms) | Self::Tails(rooms) => QueryScope::of_rooms(rooms.clone()),
             Self::Rooms(query) => of_rooms_query(query),
             Self::People(query) => of_contacts_query(query),
+            Self::Servers(query) => query.scope(),
+            Self::OwnWebhooks(query) => QueryScope::One(query.slot()),
             Self::Files(
                 FilesQuery::All { .. }
                 | FilesQuery::Bytes

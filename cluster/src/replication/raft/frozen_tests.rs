@@ -9,7 +9,9 @@ use madang_link::PROTOCOL_VERSION;
 use madang_model::GroupId;
 use madang_model::row::{Row, table};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
+use madang_rules::ownership::slot_of_row;
 use madang_rules::rows::{MemoryBase, RowKey, RowSet};
+use madang_rules::slots::SlotMap;
 use madang_rules::{meta, shard};
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::skip;
@@ -22,6 +24,8 @@ use super::types::GroupEntry;
 /// The groups of each frozen folder.
 const META: [u16; 1] = [0];
 const SHARDS: [u16; 2] = [1, 2];
+/// From this format on the folders have a third shard, which was split off. Its log begins with rows, and is not replayed.
+const SPLIT_SINCE_FORMAT: u32 = 10;
 
 type Rows = BTreeMap<RowKey, Vec<u8>>;
 
@@ -42,7 +46,7 @@ fn stored(log: &LogStore, store: &StateStore, group: GroupId) -> (Rows, Vec<Grou
 }
 
 /// The rows that today's state machines make of these entries.
-fn replayed(group: GroupId, entries: &[GroupEntry]) -> Rows {
+fn replayed(format: u32, group: GroupId, entries: &[GroupEntry]) -> Rows {
     let (mut base, mut counters) = (MemoryBase::default(), ShardCounters::default());
     for entry in entries {
         let EntryPayload::Normal(batch) = &entry.payload else { continue };
@@ -55,6 +59,12 @@ fn replayed(group: GroupId, entries: &[GroupEntry]) -> Rows {
         }
         let writes = rows.into_writes();
         base.write(writes);
+    }
+    if group != GroupId::META && format >= SPLIT_SINCE_FORMAT {
+        // The rows of the other slots are the child's.
+        let slots = SlotMap::new(2).with_shards(3);
+        let is_own = |slot| slots.of_slot(slot).0 + 1 == group.0;
+        base.0.retain(|(table, key), _| slot_of_row(*table, key).is_none_or(is_own));
     }
     base.0.insert((table::SHARD, COUNTERS_KEY.to_vec()), counters.encode().unwrap());
     base.0
@@ -83,7 +93,7 @@ fn differences(groups: &[u16]) -> Vec<String> {
             let store = StateStore::open(&data.join("state"), &StateOptions::default()).unwrap();
             for group in groups.iter().map(|group| GroupId(*group)) {
                 let (then, entries) = stored(&log, &store, group);
-                let today = replayed(group, &entries);
+                let today = replayed(format, group, &entries);
                 let place = format!("format {format}, {folder}, group {}", group.0);
                 println!("{place}: {} entries, {} rows", entries.len(), then.len());
                 assert!(then.len() > 1, "{place} has no rows");

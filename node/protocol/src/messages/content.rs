@@ -8,7 +8,10 @@ use madang_model::row;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::buttons::Button;
+use super::live::LiveState;
 use super::polls::{PollContent, PollResult};
+use crate::custom::Custom;
 use crate::json::Fields;
 
 /// How many users one message may mention by name.
@@ -235,6 +238,20 @@ pub struct Message {
     /// The result so far, if the message is a poll.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub poll: Option<PollResult>,
+    /// There if a product's server sent it. The `user` of the event is `_server` if it speaks as the system.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub server: bool,
+    /// The sender's data on the message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub custom: Option<Custom>,
+    /// The buttons below the message.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub buttons: Vec<Button>,
+    /// There if it is or was written live: how far it is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub live: Option<LiveState>,
 }
 
 /// The webhook that posted a message.

@@ -13,7 +13,9 @@ use super::super::accounts::{
     ChangePassword, Connect, Connected, DeleteAccount, Empty, GetProfile, LoggedIn, Login, Nodes, Profile,
     RenewToken, Revoke, Sessions, SetProfile, SignUp, StreamTicket, TokenRenewed,
 };
+use super::super::bots::commands::{OfferedCommands, OwnCommands};
 use super::super::bots::{BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken};
+use super::super::custom::Custom;
 use super::super::error::ApiError;
 use super::super::fields::Check;
 use super::super::files::{FileAddresses, GetFileAddresses};
@@ -22,6 +24,8 @@ use super::super::messages::annotations::{
     AtMessage, Edit, Edits, Forward, MentionList, MentionsPage, Pin, Pins, PinsPage, React, Reactions,
     ReactionsPage, ThreadPage,
 };
+use super::super::messages::buttons::PressButton;
+use super::super::messages::live::{AppendPart, FinishMessage, PartAppended, TextSoFar};
 use super::super::messages::polls::{CastVote, PollVotes, PollVotesPage};
 use super::super::messages::reading::{FollowedThreads, FollowedThreadsPage, MarkRead, ReadMark};
 use super::super::messages::saved::{MessageSaved, SavedMessages, SavedMessagesPage};
@@ -43,6 +47,9 @@ use super::super::rooms::{
     CreateRoom, InRoom, Members, MembersPage, Room, Rooms, RoomsPage, SetRole, UserInRoom,
 };
 use super::super::search::{FoundMessages, SearchMessages};
+use super::super::server::{
+    AddServerMember, MakeServerRoom, OfServerKey, PutServerUser, ServerKeys, ServerSend, SetServerRoom,
+};
 use super::super::staff::accounts::{
     AccountWithSessions, Accounts, EndSession, FindAccounts, RenewedPassword,
 };
@@ -56,7 +63,9 @@ use super::super::staff::{
     Staff,
 };
 use super::super::web_previews::{GetWebPreview, WebPreview};
-use super::super::webhooks::{CreateWebhook, NewWebhook, OfWebhook, RoomListeners, Webhooks};
+use super::super::webhooks::{
+    CreateWebhook, MyWebhook, NewWebhook, OfWebhook, RoomListeners, SetMyWebhook, Webhooks,
+};
 use super::for_each_operation;
 
 /// Who may use an operation.
@@ -70,7 +79,7 @@ pub enum Access {
     Ordered,
 }
 
-/// What a bot's token needs for an operation.
+/// What a bot's token or a server key needs for an operation. Keys can use only what names something for them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BotAccess {
     /// Any token will do.
@@ -83,17 +92,45 @@ pub enum BotAccess {
     Rooms,
     /// It is for people only.
     Never,
+    /// It is for server keys only.
+    OnlyKeys,
+    /// Any server key will do.
+    AnyKey,
+    /// A server key needs the scope `users`.
+    KeyUsers,
+    /// A server key needs the scope `rooms`.
+    KeyRooms,
+    /// A server key needs the scope `send`.
+    KeySend,
+    /// A server key needs the scope `webhook`.
+    KeyWebhook,
 }
 
 impl BotAccess {
-    /// The scope, if a scope helps.
+    /// The scope of a bot, if a scope helps.
     pub const fn scope(self) -> Option<BotScope> {
         match self {
             Self::Read => Some(BotScope::Read),
             Self::Send => Some(BotScope::Send),
             Self::Rooms => Some(BotScope::Rooms),
-            Self::Any | Self::Never => None,
+            _ => None,
         }
+    }
+
+    /// The scope of a server key, if it needs one.
+    pub const fn key_scope(self) -> Option<BotScope> {
+        match self {
+            Self::KeyUsers => Some(BotScope::Users),
+            Self::KeyRooms => Some(BotScope::Rooms),
+            Self::KeySend => Some(BotScope::Send),
+            Self::KeyWebhook => Some(BotScope::Webhook),
+            _ => None,
+        }
+    }
+
+    /// Whether it lets server keys in.
+    pub const fn admits_keys(self) -> bool {
+        matches!(self, Self::AnyKey) || self.key_scope().is_some()
     }
 }
 
@@ -102,6 +139,8 @@ impl BotAccess {
 pub enum Pace {
     /// `limits.commands_per_second`.
     Commands,
+    /// `limits.parts_per_second`, which the service counts.
+    Parts,
     /// `limits.searches_per_minute`.
     Searches,
     /// `limits.searches_per_minute` too, in a count of its own: who scrolls must still be able to search.
@@ -181,7 +220,7 @@ macro_rules! define {
                 match self { $($( Self::$op => Access::$access, )*)* }
             }
 
-            /// What a bot's token needs for it: all of these.
+            /// What a bot's token or a server key needs for it: all of these.
             pub const fn bots(self) -> &'static [BotAccess] {
                 match self { $($( Self::$op => &[BotAccess::$bots $(, BotAccess::$also)*], )*)* }
             }
@@ -245,9 +284,9 @@ macro_rules! define {
             }
 
             /// Private, so that its copy for each deserializer is compiled here, and not again with each caller.
-            fn read_from<'de, D: Deserializer<'de>>(operation: Operation, from: D) -> Result<Self, ApiError> {
+            fn read_from<'de, D: Deserializer<'de>>(operation: Operation, from: D, written: Option<&[u8]>) -> Result<Self, ApiError> {
                 match operation {
-                    $($( Operation::$op => Ok(Self::$op(read_fields::<$request, D>(from)?)), )*)*
+                    $($( Operation::$op => Ok(Self::$op(read_fields::<$request, D>(from, written)?)), )*)*
                 }
             }
 
@@ -256,7 +295,15 @@ macro_rules! define {
             /// # Errors
             /// `bad_request`, with the name of the field.
             pub fn read(operation: Operation, tree: serde_json::Value) -> Result<Self, ApiError> {
-                Self::read_from(operation, tree)
+                Self::read_from(operation, tree, None)
+            }
+
+            /// The same for a tree that was parsed from `written`. It takes `custom` as it stands there.
+            ///
+            /// # Errors
+            /// As [`read`](Self::read); `too_large` for `custom`.
+            pub fn read_parsed(operation: Operation, tree: serde_json::Value, written: &[u8]) -> Result<Self, ApiError> {
+                Self::read_from(operation, tree, Some(written))
             }
 
             /// Reads the fields of `operation` from a query string.
@@ -264,7 +311,7 @@ macro_rules! define {
             /// # Errors
             /// As [`read`](Self::read).
             pub fn read_query(operation: Operation, query: &str) -> Result<Self, ApiError> {
-                Self::read_from(operation, serde_urlencoded::Deserializer::new(form_urlencoded::parse(query.as_bytes())))
+                Self::read_from(operation, serde_urlencoded::Deserializer::new(form_urlencoded::parse(query.as_bytes())), None)
             }
 
             /// Reads the fields of `operation` from a JSON text.
@@ -272,10 +319,10 @@ macro_rules! define {
             /// # Errors
             /// As [`read`](Self::read).
             pub fn read_text(operation: Operation, text: &str) -> Result<Self, ApiError> {
-                match Self::read_from(operation, &mut serde_json::Deserializer::from_str(text)) {
+                match Self::read_from(operation, &mut serde_json::Deserializer::from_str(text), None) {
                     // Rare, so the slower way through a tree is only taken now.
                     Err(error) if json::is_fraction_error(&error.message) => match json::parse_strict(text.as_bytes()) {
-                        Ok(tree) => Self::read(operation, tree),
+                        Ok(tree) => Self::read_parsed(operation, tree, text.as_bytes()),
                         Err(twice) => Err(ApiError::bad_request(json::strip_position(&twice.to_string()))),
                     },
                     read => read,
@@ -301,13 +348,13 @@ macro_rules! define {
 
 for_each_operation!(define);
 
-/// Reads one request type and checks its fields against each other.
-fn read_fields<'de, T, D>(from: D) -> Result<T, ApiError>
+/// Reads one request type and checks its fields against each other. `written`: the text of which `from` is a tree.
+fn read_fields<'de, T, D>(from: D, written: Option<&[u8]>) -> Result<T, ApiError>
 where
     T: serde::Deserialize<'de> + Check,
     D: Deserializer<'de>,
 {
-    let fields: T = serde_path_to_error::deserialize(from).map_err(|error| {
+    let mut fields: T = serde_path_to_error::deserialize(from).map_err(|error| {
         let path = error.path().to_string();
         let inner = error.into_inner().to_string();
         let reason = json::describe_as_json_error(json::strip_position(&inner));
@@ -319,5 +366,11 @@ where
         })
     })?;
     fields.check().map_err(ApiError::bad_request)?;
+    if let Some(custom) = fields.custom() {
+        if let Some(exact) = written.map(Custom::written_in).transpose()?.flatten() {
+            *custom = exact;
+        }
+        custom.check_size()?;
+    }
     Ok(fields)
 }

@@ -171,10 +171,10 @@ pub(in crate::cli) struct UserName {
 pub(in crate::cli) struct Output {
     /// Print one JSON object, for programs
     #[arg(long)]
-    json: bool,
+    pub(super) json: bool,
 
     #[command(flatten)]
-    contact: ContactFlags,
+    pub(super) contact: ContactFlags,
 }
 
 /// A role in the staff.
@@ -319,7 +319,7 @@ fn list(
     shown(json, &report, |report| text::accounts(report, &search))
 }
 
-fn shown<T: serde::Serialize>(
+pub(super) fn shown<T: serde::Serialize>(
     json: bool,
     report: &T,
     text: impl FnOnce(&T) -> String,
@@ -327,7 +327,7 @@ fn shown<T: serde::Serialize>(
     said(&if json { format!("{}\n", serde_json::to_string(report)?) } else { text(report) })
 }
 
-fn said(text: &str) -> anyhow::Result<CommandEnd> {
+pub(super) fn said(text: &str) -> anyhow::Result<CommandEnd> {
     print(text)?;
     Ok(CommandEnd::Done)
 }

@@ -15,7 +15,8 @@ section! {
         /// A receiver of events is switched off after this long without any success. Until then it is tried again after
         /// pauses that grow from a second to ten minutes.
         off_after_ms: u64 = 72 * HOUR_MS, number("milliseconds", 1, 8_760 * HOUR_MS), Restart;
-        /// Requests to receivers at the same time. Each receiver has one at most.
+        /// Requests to receivers at the same time. That of a room has one at most, that of a bot or of the product
+        /// a quarter.
         requests_max: usize = 256, number("requests", 1, 65_536), Restart;
     }
 }

@@ -24,7 +24,7 @@ impl SessionShared {
         caller: Caller,
         token: Secret,
     ) -> Result<Response, ApiError> {
-        let renewed = self.parts.operations.authenticate(token.expose()).await?;
+        let renewed = self.parts.operations.authenticate(token.expose(), self.link.source()).await?;
         if (&renewed.user, renewed.session) != (&caller.user, caller.session) {
             let message = "the token is for another user or device: open another connection with it";
             return Err(ApiError::bad_request(message));

@@ -1,3 +1,5 @@
+use serde_json::Value;
+
 use super::*;
 use crate::stomp::parser::Parser;
 
@@ -177,6 +179,22 @@ fn a_message_is_a_text_or_has_the_fields_of_an_object() {
     assert_eq!(sent(json, "\"hi\"")["text"], "hi");
     assert!(sent(json, "[1]").as_str().unwrap().contains("neither an object nor a text"));
     assert!(sent("transaction:t\n", "hi").as_str().unwrap().contains("there are no transactions"));
+}
+
+#[test]
+fn a_server_key_sends_as_a_server_and_its_data_stays_as_it_was_written() {
+    let mut connection = Connection::new();
+    connection.frame("CONNECT\naccept-version:1.2\npasscode:md1.x\n\n\0");
+    connection.says(&CONNECTED.replace("minji", "_server"));
+    let head = format!("SEND\ndestination:/room/{ROOM}\ncid:c\nreceipt:r\ncontent-type:application/json\n");
+    let body = r#"{"text":"hi","custom":{"b": 1.50, "a": 1}}"#;
+    let fields = format!(r#""cid":"c","room":"{ROOM}","text":"hi","custom":{{"b":1.50,"a":1}}"#);
+    check(
+        &connection.frame(&format!("{head}\n{body}\0")),
+        &[&format!(r#"> {{"id":4,"server_send":{{{fields}}}}}"#)],
+    );
+    let answered = connection.says(r#"{"id":4,"server_send":{"seq":5,"at_ms":1,"dup":false}}"#);
+    assert!(answered[0].starts_with("RECEIPT|receipt-id:r|seq:5|"), "{answered:?}");
 }
 
 #[test]

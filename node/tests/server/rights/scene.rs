@@ -1,12 +1,15 @@
 //! One column of the table: jun, an admin of minji's group and of the staff, sets everything up on his phone, and then
 //! loses one right.
 
+mod products;
+
 use std::sync::{Arc, Mutex};
 
 use madang_test_support::push_service::{Browser, PushService};
 use madang_test_support::{ask_until, wait_until};
 use serde_json::{Value, json};
 
+pub(super) use self::products::Product;
 use super::{attempt, text};
 use crate::checked_http::{self, Http};
 use crate::files::json_of;
@@ -19,6 +22,7 @@ pub(super) struct Scene<'a> {
     node: &'a TestNode,
     /// What lets the people of the scene sign up.
     invitation: &'a Value,
+    product: &'a Product,
     /// Keeps the names of this scene apart from those of the others.
     number: usize,
     /// Tokens, and all that was set up, by name.
@@ -29,7 +33,13 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    pub(super) async fn set_up(node: &'a TestNode, root: &str, invitation: &'a Value, number: usize) -> Self {
+    pub(super) async fn set_up(
+        node: &'a TestNode,
+        root: &str,
+        invitation: &'a Value,
+        product: &'a Product,
+        number: usize,
+    ) -> Self {
         let received: Arc<Mutex<Vec<_>>> = Arc::default();
         let noted = Arc::clone(&received);
         let outside = PushService::start(move |request| {
@@ -40,9 +50,11 @@ impl<'a> Scene<'a> {
             (201, Vec::new(), String::new())
         })
         .await;
-        let mut scene = Self { node, invitation, number, kept: json!({ "root": root }), outside, received };
+        let mut scene =
+            Self { node, invitation, product, number, kept: json!({ "root": root }), outside, received };
         scene.gather().await;
         scene.set_things_up().await;
+        scene.set_up_for_products().await;
         scene
     }
 
@@ -225,7 +237,7 @@ impl<'a> Scene<'a> {
                 ask_until("another owner", LIMIT, is_handed_over).await;
                 self.holder_of("owner").await == Some(self.name("jun"))
             }
-            _ => panic!("say here how `{thing}` is set up and used"),
+            _ => self.works_for_products(thing, expected).await,
         }
     }
 

@@ -7,6 +7,7 @@ import messages from './en/messages.js';
 import notifications from './en/notifications.js';
 import people from './en/people.js';
 import polls from './en/polls.js';
+import programs from './en/programs.js';
 import rooms from './en/rooms.js';
 import saved from './en/saved.js';
 import search from './en/search.js';
@@ -24,6 +25,7 @@ export default {
   ...notifications,
   ...people,
   ...polls,
+  ...programs,
   ...rooms,
   ...saved,
   ...search,

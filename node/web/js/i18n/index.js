@@ -46,7 +46,9 @@ export function t(key, values = {}) {
     return key;
   }
   const plural = typeof text === 'string' ? text : values.n === 1 ? text.one : text.other;
-  return plural.replace(/\{(\w+)\}/g, (_, name) => values[name] ?? '');
+  // The system is no person, so it gets no 님. The particles after both words are the same.
+  const filled = (_, name, title) => `${values[name] ?? ''}${values[name] === ko['server.name'] ? '' : title}`;
+  return plural.replace(/\{(\w+)\}(님?)/g, filled);
 }
 
 /** The text of a key that comes from the server. `otherwise` if this version does not know it. */

@@ -7,6 +7,7 @@ import messages from './ko/messages.js';
 import notifications from './ko/notifications.js';
 import people from './ko/people.js';
 import polls from './ko/polls.js';
+import programs from './ko/programs.js';
 import rooms from './ko/rooms.js';
 import saved from './ko/saved.js';
 import search from './ko/search.js';
@@ -24,6 +25,7 @@ export default {
   ...notifications,
   ...people,
   ...polls,
+  ...programs,
   ...rooms,
   ...saved,
   ...search,

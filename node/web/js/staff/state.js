@@ -2,8 +2,8 @@
 // Inputs are facts in the past tense, as in the chat page's store.js.
 
 /** The parts of the page. The first one opens if the address names none. */
-export const PARTS = ['users', 'reports', 'suspensions', 'rooms', 'settings', 'audit', 'staff'];
-const FOR_ADMINS = ['settings'];
+export const PARTS = ['users', 'reports', 'suspensions', 'rooms', 'settings', 'keys', 'audit', 'staff'];
+const FOR_ADMINS = ['settings', 'keys'];
 
 export const START = Object.freeze({
   hasSession: false,

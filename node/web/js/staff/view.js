@@ -12,6 +12,7 @@ import { staffList } from '../views/staff/staff.js';
 import { suspensionList } from '../views/staff/suspensions.js';
 import { accountView, readmitButton, userList } from './accounts.js';
 import { outsiderView } from './first-admin.js';
+import { keyList } from './keys.js';
 import { roomList, roomView } from './rooms.js';
 import { settingsView } from './settings.js';
 import { addressOf, partsFor, shownPlace } from './state.js';
@@ -23,6 +24,7 @@ const PARTS = {
   suspensions: { title: 'suspensions.title', all: (app) => suspensionList(app).el },
   rooms: { title: 'manage.rooms', all: roomList, one: roomView },
   settings: { title: 'manage.settings', all: settingsView },
+  keys: { title: 'keys.title', all: keyList },
   audit: { title: 'audit.title', all: (app) => auditLog(app, readmitButton) },
   staff: { title: 'staff.title', all: (app) => staffList(app).el },
 };

@@ -2,6 +2,9 @@
 
 import { applyToMessage } from '../sdk.js';
 
+/** Whether the text of a message is still growing. */
+export const isWriting = (message) => message?.live === 'writing' && !message.deleted;
+
 /** Returns a message after an event, and everything else as it is. */
 const afterEvent = (row, event, me) => (row?.kind === 'message' ? applyToMessage(row, event, me) : row);
 

@@ -2,7 +2,7 @@
 
 import { rankOf } from './permissions.js';
 import { isOnline } from './presence.js';
-import { withProfiles } from './profiles.js';
+import { SYSTEM, withProfiles } from './profiles.js';
 import { sortedRooms } from './rooms.js';
 
 export const people = {
@@ -38,6 +38,6 @@ export function knownPeople({ contacts, names, me, ...state }) {
   const person = (user) => ({ user, name: names.get(user) ?? user });
   const others = [...names.keys()].filter((user) => !close.has(user));
   return [...close, ...others]
-    .filter((user) => user !== me?.user)
+    .filter((user) => user !== me?.user && user !== SYSTEM)
     .map((user) => ({ ...person(user), isClose: close.has(user) }));
 }

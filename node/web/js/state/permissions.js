@@ -1,6 +1,8 @@
 // What each role may do in a room. This repeats the table of the protocol, so that the page hides buttons that the
 // server would refuse.
 
+import { isWriting } from './messages.js';
+
 const RANK = { member: 0, moderator: 1, admin: 2, owner: 3 };
 /** Actions whose least role is a setting of the room, with the defaults. */
 const SETTABLE = {
@@ -63,8 +65,8 @@ export function messageRights(room, message, me) {
     reply: talk,
     react: talk && room.features?.reactions !== false,
     thread: message.thread !== undefined || message.replies !== undefined || (talk && room.features?.threads !== false),
-    edit: talk && own && kind === 'text' && !message.forward,
-    forward: !message.deleted && !['opaque', 'system', 'poll'].includes(kind),
+    edit: talk && own && kind === 'text' && !message.forward && !message.server && !isWriting(message),
+    forward: !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
     edits: message.edited !== undefined && !message.deleted && may(room, 'moderate'),
     pin: !message.deleted && may(room, 'pin'),
     delete: (!message.deleted && !room.archived && own) || (!message.deleted && may(room, 'delete_others')),

@@ -2,11 +2,19 @@
 
 import { t } from '../i18n/index.js';
 
-/** Deleted users have a name in the language of the page. */
-const nameOf = ({ display_name, deleted }) => (deleted ? t('delete.user') : display_name);
+/** The user under whose name a product's server writes and acts. It has no profile. */
+export const SYSTEM = '_server';
+
+/** Deleted users and the system have a name in the language of the page. */
+const nameOf = ({ user, display_name, deleted }) =>
+  user === SYSTEM ? t('server.name') : deleted ? t('delete.user') : display_name;
+
+/** A user where the page shows ids, as on the staff page. */
+export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user}`);
 
 /** Who wrote a message, as readers know them. Each webhook shows a name of its own. */
-export const authorName = ({ names }, { user, webhook }) => webhook?.name ?? names.get(user) ?? user;
+export const authorName = ({ names }, { user, webhook }) =>
+  user === SYSTEM ? t('server.name') : (webhook?.name ?? names.get(user) ?? user);
 
 /**
  * The names, pictures and bots of a state with those in `profiles`. They change together, so whoever draws again when

@@ -2,6 +2,8 @@
 
 import { parseMarkdown } from '../text/markdown.js';
 import { leavesOf } from '../text/plain-text.js';
+import { shownText } from '../text/unfinished.js';
+import { isWriting } from './messages.js';
 
 /** Far more links than the page shows at a time. The oldest are forgotten. */
 const KEPT = 1_000;
@@ -13,9 +15,10 @@ const links = new WeakMap();
 
 /** The first link to a web page in the text of a message, unless a spoiler hides it: `{ text, href }`, or null. */
 export function linkIn(message) {
-  if (message.deleted || !message.text || WITHOUT.has(message.content?.type)) return null;
+  // An address that is being written may be there in part.
+  if (message.deleted || isWriting(message) || !message.text || WITHOUT.has(message.content?.type)) return null;
   if (!links.has(message)) {
-    const link = leavesOf(parseMarkdown(message.text)).find(({ href = '' }) => /^http/i.test(href));
+    const link = leavesOf(parseMarkdown(shownText(message))).find(({ href = '' }) => /^http/i.test(href));
     links.set(message, link ? { text: link.address, href: link.href } : null);
   }
   return links.get(message);

@@ -34,14 +34,14 @@ export function keepSecretVotes(store, call) {
 }
 
 /**
- * Reads a page of history. If the end of the log is all votes, the page of the last message comes with it: it has their
+ * Reads a page of history. If the end of the log is all votes or presses, the page of the last message comes with it: it has their
  * result, and reading back to it would take one request for each hundred. Who came or left in between is not shown.
  */
 export async function historyPastVotes(call, fields) {
   const page = await call('history', fields);
   const isEnd = [fields.before, fields.after, fields.around].every((seq) => seq === undefined);
   const has = (kind) => page.events.some((event) => event.kind === kind);
-  if (!isEnd || !page.more || has('message') || !has('voted')) return page;
+  if (!isEnd || !page.more || has('message') || !(has('voted') || has('pressed'))) return page;
   const { last } = await call('room', { room: fields.room });
   if (!last || last.seq > page.events[0].seq) return page;
   const { events, more } = await call('history', { ...fields, before: last.seq + 1 });

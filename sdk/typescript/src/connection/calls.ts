@@ -21,9 +21,13 @@ export type Call = <Name extends OperationName>(
 /** These change something, and say or do the same when they are repeated (docs/operations.md). */
 const REPEATABLE: ReadonlySet<string> = new Set([
   ...READS,
+  'append',
+  'ask_to_stop',
   'delete',
+  'delete_my_webhook',
   'end_poll',
   'file_addresses',
+  'finish',
   'focus',
   'mark_read',
   'mark_received',
@@ -31,12 +35,22 @@ const REPEATABLE: ReadonlySet<string> = new Set([
   'notification_shown',
   'pin',
   'presence',
+  'press',
   'react',
   'read_inbox',
   'vote',
   'save_message',
+  'server_add_member',
+  'server_remove_member',
+  'server_send',
+  'server_set_room',
+  'server_user',
+  'set_commands',
   'unsave_message',
 ]);
+/** Without a key each `server_room` makes another room. */
+const isRepeatable = (operation: string, request: unknown) =>
+  operation === 'server_room' ? typeof (request as { key?: unknown }).key === 'string' : REPEATABLE.has(operation);
 /** With these errors the server has done nothing. */
 const NOTHING_DONE = new Set(['rate_limited', 'overloaded', 'slow_mode']);
 
@@ -90,7 +104,7 @@ export class Calls {
       return this.#connection.command(operation, request, Math.max(1, until - Date.now()));
     };
     const mayRepeat = (error: MadangError) =>
-      error instanceof NotSent || NOTHING_DONE.has(error.name) || (error.temporary && REPEATABLE.has(operation));
+      error instanceof NotSent || NOTHING_DONE.has(error.name) || (error.temporary && isRepeatable(operation, request));
     return repeat(this.#options.timeoutMs, attempt, mayRepeat);
   }
 

@@ -1,4 +1,4 @@
-// Applies later events to a message: edits, its deletion, reactions, votes, pins and replies.
+// Applies later events to a message: the end of its writing, edits, its deletion, reactions, votes, pins and replies.
 
 import type { Event } from '../api.js';
 
@@ -11,7 +11,7 @@ export function applyToMessage(message: MessageEvent, event: Event, me: string):
   if (!('target' in event) || event.target !== message.seq) return message;
   switch (event.kind) {
     case 'edited':
-      return edited(message, event);
+      return event.live === undefined ? edited(message, event) : ended(message, event, event.live);
     case 'deleted':
       return deleted(message, event);
     case 'reacted':
@@ -60,6 +60,20 @@ function edited(message: MessageEvent, { text, data, mentions, at_ms }: Change<'
     ...(data !== undefined && rest.content?.type === 'opaque' && { content: { ...rest.content, data } }),
     ...(mentions && { mentions }),
     edited: { at_ms, count },
+  };
+}
+
+/** The end of a message that was written live is no edit. */
+function ended(message: MessageEvent, event: Change<'edited'>, live: NonNullable<MessageEvent['live']>): MessageEvent {
+  if (message.live !== 'writing') return message;
+  const { text = message.text, mentions, buttons, custom } = event;
+  return {
+    ...message,
+    text,
+    live,
+    ...(mentions && { mentions }),
+    ...(buttons && { buttons }),
+    ...(custom && { custom }),
   };
 }
 

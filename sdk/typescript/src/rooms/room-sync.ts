@@ -5,6 +5,7 @@ import type { Call } from '../connection/calls.js';
 import { oncePerTurn } from '../emitter.js';
 import { asMadangError, MadangError, offline } from '../errors.js';
 import type { Delivered, OutboxStorage } from '../outbox/storage.js';
+import type { Streamed, StreamOptions } from '../stream.js';
 import { DeliveredWriter } from './delivered.js';
 import type { MessageEvent } from './messages.js';
 import { RoomList } from './room-list.js';
@@ -17,6 +18,8 @@ export interface RoomSyncEvents {
   event: Event;
   /** The same, for messages only. Your own are among them. */
   message: MessageEvent;
+  /** The same, for presses of buttons: `user` has pressed `button` of the message `target`. */
+  pressed: Extract<Event, { kind: 'pressed' }>;
   /** More events were missed than `catchUpMax`, or a backup has made the log shorter. */
   skipped: Skipped;
   /** `client.rooms` changed. */
@@ -25,6 +28,7 @@ export interface RoomSyncEvents {
 
 export interface RoomSyncOptions {
   call: Call;
+  stream(room: string, texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
   emit<Name extends keyof RoomSyncEvents>(name: Name, value: RoomSyncEvents[Name]): void;
   storage: OutboxStorage;
   /** The client cannot go on. */
@@ -108,6 +112,8 @@ export class RoomSync {
     else await this.#counter.recountAll('if totals differ').catch(() => {});
     this.#readBlocks().catch(() => {});
     this.#logs.connected();
+    // No resume repeats parts.
+    for (const timeline of this.#timelines.values()) timeline.checkLive();
     this.#writer?.begin();
   }
 
@@ -149,6 +155,7 @@ export class RoomSync {
 
   readonly #handlers: { [Name in keyof Pushes]?: (body: Pushes[Name]) => void } = {
     event: (event) => this.#restoring === null && this.#logs.hear(event),
+    part: (part) => this.#timelines.get(part.room)?.hearPart(part),
     head: ({ room, last_seq }) => this.#logs.reaches(room, last_seq),
     shed: ({ room, level, spread_ms }) => this.#logs.spread(room, level === 'none' ? 0 : spread_ms),
     room_added: (room) => this.#put(room),
@@ -178,6 +185,7 @@ export class RoomSync {
     this.#timelines.get(event.room)?.hear(event);
     this.#options.emit('event', event);
     if (event.kind === 'message') this.#options.emit('message', event);
+    if (event.kind === 'pressed') this.#options.emit('pressed', event);
   }
 
   #put(room: Room): void {
@@ -259,6 +267,8 @@ export class RoomSync {
   #createTimeline(room: string): Timeline {
     return new Timeline({
       read: (where) => this.#options.call('history', { room, limit: this.#options.historyPage(), ...where }),
+      readLive: (where) => this.#options.call('live_text', where),
+      stream: (texts, options) => this.#options.stream(room, texts, options),
       me: this.#me,
       eventsMax: this.#options.timelineEventsMax,
     });

@@ -1,9 +1,11 @@
 // A live window on the newest part of a room's log. Pages never change but through later events, which are applied here,
 // so that a room that was open before opens again without a request.
 
-import type { Event, Page } from '../api.js';
+import type { Event, Page, Pushes } from '../api.js';
 import { Emitter } from '../emitter.js';
 import { MadangError } from '../errors.js';
+import { LiveTexts, type LiveTextsOptions } from '../live-text.js';
+import type { Streamed, StreamOptions } from '../stream.js';
 import { applyToMessage, type MessageEvent, withOwnVote } from './messages.js';
 
 export interface TimelineEvents {
@@ -13,17 +15,20 @@ export interface TimelineEvents {
 
 export interface TimelineOptions {
   read(where: { before?: number; after?: number }): Promise<Page>;
+  readLive: LiveTextsOptions['read'];
+  stream(texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
   me: string;
   eventsMax: number;
 }
 
-/** These change a message and are applied to it. They are no rows of their own. */
-const APPLIED = new Set<Event['kind']>(['edited', 'deleted', 'reacted', 'voted', 'expired']);
+/** These are about a message, and are applied to it. They are no rows of their own. */
+const APPLIED = new Set<Event['kind']>(['edited', 'deleted', 'reacted', 'voted', 'pressed', 'expired']);
 /** A larger gap is not read. The window starts anew at the end. */
 const GAP_MAX = 200;
 
 export class Timeline extends Emitter<TimelineEvents> {
   readonly #options: TimelineOptions;
+  readonly #live: LiveTexts;
   #events: readonly Event[] = [];
   /** The log from the first row's seq through here is in the window. */
   #through = 0;
@@ -37,6 +42,12 @@ export class Timeline extends Emitter<TimelineEvents> {
   constructor(options: TimelineOptions) {
     super();
     this.#options = options;
+    this.#live = new LiveTexts({
+      message: (_, seq) =>
+        this.#events.findLast((row): row is MessageEvent => row.seq === seq && row.kind === 'message'),
+      read: options.readLive,
+      onText: (_, seq, text) => this.#change(seq, (message) => ({ ...message, text })),
+    });
   }
 
   /** What stands in the log, oldest first: messages as they are now, and who came, left or changed the room. */
@@ -64,7 +75,13 @@ export class Timeline extends Emitter<TimelineEvents> {
     this.#from = events[0]?.seq ?? before;
     this.#older = more;
     this.#show([...events.filter(isRow), ...this.#events]);
+    this.checkLive(events);
     return more;
+  }
+
+  /** Writes a message live in this room, as `client.stream` does. */
+  stream(texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed> {
+    return this.#options.stream(texts, options);
   }
 
   /** @internal */
@@ -83,13 +100,26 @@ export class Timeline extends Emitter<TimelineEvents> {
     this.#end = Math.max(this.#end, event.seq);
     if (this.#reading === null && event.seq === this.#through + 1) this.#append([event]);
     else if (this.#through > 0 && event.seq > this.#through) this.refresh().catch(() => {});
+    if (isBeingWritten(event)) this.#live.opened(event);
+  }
+
+  /** @internal */
+  hearPart(part: Pushes['part']): void {
+    this.#live.hear(part);
+  }
+
+  /** @internal Parts of these messages may have been missed. */
+  checkLive(events = this.#events): void {
+    for (const event of events) if (isBeingWritten(event)) this.#live.check(event);
   }
 
   /** @internal The server has taken the user's vote. */
   voted(seq: number, answers: readonly number[]): void {
-    this.#show(
-      this.#events.map((row) => (row.seq === seq && row.kind === 'message' ? withOwnVote(row, answers) : row)),
-    );
+    this.#change(seq, (message) => withOwnVote(message, answers));
+  }
+
+  #change(seq: number, changed: (message: MessageEvent) => MessageEvent): void {
+    this.#show(this.#events.map((row) => (row.seq === seq && row.kind === 'message' ? changed(row) : row)));
   }
 
   async #read(): Promise<void> {
@@ -102,6 +132,7 @@ export class Timeline extends Emitter<TimelineEvents> {
           if (events.length === 0) break;
         }
       } while (this.#through < this.#end);
+      this.checkLive();
     } finally {
       this.#reading = null;
     }
@@ -147,6 +178,8 @@ export class Timeline extends Emitter<TimelineEvents> {
     this.emit('change', undefined);
   }
 }
+
+const isBeingWritten = (event: Event) => event.kind === 'message' && event.live === 'writing';
 
 const isRow = (event: Event) => !APPLIED.has(event.kind);
 

@@ -5,7 +5,7 @@ import type { ConnectionState } from '../connection/connection.js';
 import type { ErrorFields } from '../errors.js';
 
 /** Tabs of different releases share no connection. To be raised with each change of what they say. */
-export const BROADCAST_VERSION = 3;
+export const BROADCAST_VERSION = 4;
 
 /** A place in what holders have said. `term` grows with each holder, `n` with each piece of news. */
 export interface Place {

@@ -3,7 +3,7 @@
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::{BotScopes, LateTokens, MemberState, RoomNotifications, Row, Until};
+use super::{BotScopes, CustomData, LateTokens, MemberState, RoomNotifications, Row, Until};
 use crate::id::{FileId, LinkId, RoomId, SessionId, UserId};
 
 /// An account.
@@ -24,12 +24,16 @@ pub struct UserRow {
     /// reads this row. Only from format 4 on.
     #[serde(default)]
     pub picture: Option<FileId>,
+    /// The data of a product's server. From format 11 on.
+    #[serde(default)]
+    pub custom: Option<CustomData>,
 }
 
 /// Writes the fields up to the last one that says something, so that rows of older formats keep their bytes.
 impl Serialize for UserRow {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let fields = match self {
+            Self { custom: Some(_), .. } => 7,
             Self { picture: Some(_), .. } => 6,
             Self { state: AccountState::Open, .. } => 4,
             _ => 5,
@@ -44,6 +48,9 @@ impl Serialize for UserRow {
         }
         if fields > 5 {
             row.serialize_field("picture", &self.picture)?;
+        }
+        if fields > 6 {
+            row.serialize_field("custom", &self.custom)?;
         }
         row.end()
     }
@@ -106,7 +113,7 @@ pub struct SessionRow {
     /// When the device was last seen, approximately, in milliseconds since the epoch; 0: not since the login.
     #[serde(default)]
     pub seen_ms: u64,
-    /// What the token may do, if it is a bot's. From format 4 on.
+    /// What the token may do, if it is a bot's or a server key. From format 4 on.
     #[serde(default)]
     pub scopes: Option<BotScopes>,
     /// Set while the issuer of its tokens seems to date them back. From format 8 on.

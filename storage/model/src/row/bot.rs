@@ -16,7 +16,29 @@ impl Row for BotsRow {
     const NAME: &'static str = "bots row";
 }
 
-/// Something that a bot's token may be allowed to do.
+/// The commands that a bot understands, kept in its shard. From format 11 on.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BotCommandsRow {
+    /// The commands, in the bot's order; never empty on disk.
+    pub commands: Vec<BotCommand>,
+}
+
+impl Row for BotCommandsRow {
+    const NAME: &'static str = "bot commands row";
+}
+
+/// A command that people send as the message `/name`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BotCommand {
+    /// Its name, without the slash.
+    pub name: String,
+    /// What it does, for people to read.
+    pub description: String,
+    /// What follows the name, for people to read.
+    pub usage: Option<String>,
+}
+
+/// Something that a bot's token or a server key may be allowed to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum BotScope {
     /// Read rooms, messages and profiles, and hear events.
@@ -25,11 +47,17 @@ pub enum BotScope {
     Send,
     /// Create, join, leave and moderate rooms.
     Rooms,
+    /// Create and change users. Only for server keys, from format 11 on.
+    Users,
+    /// Set the webhook of the product. Only for server keys, from format 11 on.
+    Webhook,
 }
 
 impl BotScope {
-    /// All scopes.
+    /// All scopes of bots.
     pub const ALL: [Self; 3] = [Self::Read, Self::Send, Self::Rooms];
+    /// All scopes of server keys.
+    pub const OF_KEYS: [Self; 4] = [Self::Users, Self::Rooms, Self::Send, Self::Webhook];
 
     /// What clients call it.
     pub const fn name(self) -> &'static str {
@@ -37,6 +65,8 @@ impl BotScope {
             Self::Read => "read",
             Self::Send => "send",
             Self::Rooms => "rooms",
+            Self::Users => "users",
+            Self::Webhook => "webhook",
         }
     }
 
@@ -46,11 +76,13 @@ impl BotScope {
             Self::Read => 1,
             Self::Send => 1 << 1,
             Self::Rooms => 1 << 2,
+            Self::Users => 1 << 3,
+            Self::Webhook => 1 << 4,
         }
     }
 }
 
-/// What a bot's token may do.
+/// What a bot's token or a server key may do.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct BotScopes(u8);
 

@@ -51,6 +51,12 @@ pub fn check_row(table: u8, bytes: &[u8]) -> Result<(), StorageError> {
         IDENTITY => is::<IdentityRow>(bytes),
         ACCOUNT_IDENTITY => is::<AccountIdentityRow>(bytes),
         BOTS => is::<BotsRow>(bytes),
+        BOT_COMMANDS => is::<BotCommandsRow>(bytes),
+        SERVER_ROOM => is::<ServerRoomRow>(bytes),
+        OPEN_LIVE => is::<OpenLiveRow>(bytes),
+        OWN_WEBHOOKS => is::<OwnWebhooksRow>(bytes),
+        OWN_WEBHOOK => is::<OwnWebhookRow>(bytes),
+        OWN_DELIVERY => is::<OwnDeliveryRow>(bytes),
         WEBHOOKS => is::<WebhooksRow>(bytes),
         WEBHOOK_TARGET => is::<WebhookTargetRow>(bytes),
         // Rows without content, and the retired table that the first release may have left.

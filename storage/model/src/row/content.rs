@@ -1,13 +1,14 @@
 //! The content of a message beside its text.
 
-use serde::{Deserialize, Serialize};
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Serialize, Serializer};
 
-use super::Poll;
+use super::{Button, CustomData, LiveState, Poll};
 use crate::id::{FileId, LinkId, RoomId, UserId};
 
 /// Everything that a message may carry beside its text. A plain message has none of it and stores no bytes
 /// for it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct Extra {
     /// The type of content, if it is more than text.
     #[serde(default)]
@@ -25,8 +26,60 @@ pub struct Extra {
     #[serde(default)]
     pub forward: Option<Forward>,
     /// What wrote it, if it was no person. From format 4 on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub automatic: Option<AutomaticAuthor>,
+    /// Data of the sender's own. From format 11 on, like all that follow.
+    #[serde(default)]
+    pub custom: Option<CustomData>,
+    /// Its buttons.
+    #[serde(default)]
+    pub buttons: Vec<Button>,
+    /// The name of the server key that sent it. Clients learn only that there is one.
+    #[serde(default)]
+    pub server: Option<String>,
+    /// How far it is, if it is or was written live.
+    #[serde(default)]
+    pub live: Option<LiveState>,
+    /// Seq of the edit that ended its writing, assigned by the room; 0: none.
+    #[serde(default)]
+    pub live_end_seq: u64,
+}
+
+/// Writes the fields up to the last one that says something, so that rows of older formats keep their bytes.
+impl Serialize for Extra {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let fields = match self {
+            Self { live: Some(_), .. } => 11,
+            Self { server: Some(_), .. } => 9,
+            Self { buttons, .. } if !buttons.is_empty() => 8,
+            Self { custom: Some(_), .. } => 7,
+            Self { automatic: Some(_), .. } => 6,
+            _ => 5,
+        };
+        let mut row = to.serialize_struct("Extra", fields)?;
+        row.serialize_field("content", &self.content)?;
+        row.serialize_field("reply", &self.reply)?;
+        row.serialize_field("thread", &self.thread)?;
+        row.serialize_field("mentions", &self.mentions)?;
+        row.serialize_field("forward", &self.forward)?;
+        if fields > 5 {
+            row.serialize_field("automatic", &self.automatic)?;
+        }
+        if fields > 6 {
+            row.serialize_field("custom", &self.custom)?;
+        }
+        if fields > 7 {
+            row.serialize_field("buttons", &self.buttons)?;
+        }
+        if fields > 8 {
+            row.serialize_field("server", &self.server)?;
+        }
+        if fields > 9 {
+            row.serialize_field("live", &self.live)?;
+            row.serialize_field("live_end_seq", &self.live_end_seq)?;
+        }
+        row.end()
+    }
 }
 
 /// What wrote a message that no person wrote.
@@ -54,6 +107,11 @@ impl Extra {
         (self != Self::default()).then(|| Box::new(self))
     }
 
+    /// Whether its sender still appends to it. Until then it is not indexed, calls nobody, and its mentions do not count.
+    pub fn is_being_written(&self) -> bool {
+        self.live == Some(LiveState::Writing)
+    }
+
     /// Whether clients show the message only in its thread. One that also answers the root stands in the room
     /// too.
     pub fn is_only_in_thread(&self) -> bool {
@@ -73,7 +131,9 @@ impl Extra {
     /// Approximate size in bytes.
     pub fn approx_bytes(&self) -> usize {
         const BASE: usize = 32;
-        BASE + self.content.approx_bytes() + self.mentions.users.len() * 16
+        let buttons: usize = self.buttons.iter().map(Button::approx_bytes).sum();
+        let custom = self.custom.as_ref().map_or(0, |custom| custom.0.len());
+        BASE + self.content.approx_bytes() + self.mentions.users.len() * 16 + buttons + custom
     }
 }
 

@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AutomaticAuthor, ChosenAnswers, Extra, Mentions, Role, RoomChange, RoomKind, Row, Switch, Until, is_zero,
+    AutomaticAuthor, ChosenAnswers, Extra, LiveEnd, Mentions, Role, RoomChange, RoomKind, Row, Switch, Until,
+    is_zero,
 };
 use crate::id::{Cid, Emoji, UserId};
 
@@ -205,6 +206,16 @@ pub enum EventBody {
         /// Seq of the poll.
         target: u64,
     },
+    /// The user pressed a button of a message. From format 11 on.
+    #[serde(rename = "160")]
+    Pressed {
+        /// Seq of the message.
+        target: u64,
+        /// The cid of the press.
+        cid: Cid,
+        /// The button's id.
+        button: String,
+    },
 }
 
 /// The content of a message after an edit.
@@ -216,6 +227,9 @@ pub struct EditedTo {
     pub data: Option<String>,
     /// Who is mentioned.
     pub mentions: Mentions,
+    /// Set by the room if the edit ends a message that was written live. From format 11 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live: Option<LiveEnd>,
 }
 
 impl EventBody {
@@ -239,9 +253,12 @@ impl EventBody {
             Self::Changed(change) => change.approx_bytes(),
             Self::Banned { reason, .. } => reason.len(),
             Self::Listening { name } => name.len(),
+            Self::Pressed { button, .. } => button.len(),
             Self::Voted { counts, .. } => size_of_val(counts.as_slice()),
             Self::Edited { now: Some(now), .. } => {
-                now.text.len() + now.data.as_ref().map_or(0, String::len) + now.mentions.users.len() * 16
+                let beside = now.data.as_ref().map_or(0, String::len)
+                    + now.live.as_ref().map_or(0, LiveEnd::approx_bytes);
+                now.text.len() + beside + now.mentions.users.len() * 16
             }
             _ => 0,
         }

@@ -9,7 +9,15 @@ fn bots_and_their_tokens_keep_their_bytes() {
     check(BotsRow { bots: vec![user()] }, "9191a56d696e6a69");
     let state = AccountState::Bot { owner: user() };
     let (display_name, password_hash) = ("B".into(), String::new());
-    let bot = UserRow { display_name, password_hash, created_ms: 1, sessions: vec![], state, picture: None };
+    let bot = UserRow {
+        display_name,
+        password_hash,
+        created_ms: 1,
+        sessions: vec![],
+        state,
+        picture: None,
+        custom: None,
+    };
     check(bot, "95a142a0019081a331313091a56d696e6a69");
     let of = |scopes: &[BotScope]| {
         let scopes = Some(scopes.iter().copied().collect());

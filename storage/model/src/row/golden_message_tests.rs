@@ -40,8 +40,14 @@ fn messages_with_parts_keep_their_bytes() {
         waveform: Vec::new(),
     };
     let thread = Some(InThread { root: 7, number: 1 });
-    let extra =
-        Extra { content: Content::Image(media), reply: Some(6), thread, mentions, forward, automatic: None };
+    let extra = Extra {
+        content: Content::Image(media),
+        reply: Some(6),
+        thread,
+        mentions,
+        forward,
+        ..Extra::default()
+    };
     let room = format!("c410{}", "01".repeat(16));
     event(
         EventBody::Message { cid: cid(), text: "x".into(), extra: extra.boxed() },
@@ -66,7 +72,7 @@ fn what_became_of_messages_keeps_its_bytes() {
         EventBody::Tombstone { cid: cid(), thread: Some(7), by: user(), deleted_ms: 9 },
         "81a2323094a16307a36a756e09",
     );
-    let now = Box::new(EditedTo { text: "y".into(), data: None, mentions: Mentions::default() });
+    let now = Box::new(EditedTo { text: "y".into(), data: None, mentions: Mentions::default(), live: None });
     event(
         EventBody::Edited { target: 4, cid: Some(cid()), now: Some(now) },
         "81a232319304a16393a179c09290a131",

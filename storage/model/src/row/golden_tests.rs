@@ -91,7 +91,15 @@ fn presence_rows_keep_their_bytes() {
 fn account_and_outbox_rows_keep_their_bytes() {
     let (state, picture) = (AccountState::Open, None);
     let (display_name, password_hash) = ("M".into(), "h".into());
-    let account = UserRow { display_name, password_hash, created_ms: 1, sessions: vec![], state, picture };
+    let account = UserRow {
+        display_name,
+        password_hash,
+        created_ms: 1,
+        sessions: vec![],
+        state,
+        picture,
+        custom: None,
+    };
     check(account.clone(), "94a14da1680190");
     let state = AccountState::Deleted { at_ms: 2 };
     check(UserRow { state, ..account.clone() }, "95a14da168019081a1339102");

@@ -65,6 +65,9 @@ pub struct RoomRow {
     /// How long messages stay, and which are gone. From format 4 on.
     #[serde(default)]
     pub retention: RoomRetention,
+    /// Whether it has a [`super::ServerRoomRow`], so that lists look for none in vain. From format 11 on.
+    #[serde(default)]
+    pub has_server_row: bool,
 }
 
 impl RoomRow {
@@ -98,6 +101,7 @@ impl RoomRow {
             sort_title: String::new(),
             messages_in_threads: 0,
             retention: RoomRetention::default(),
+            has_server_row: false,
         }
     }
 }
@@ -106,6 +110,7 @@ impl RoomRow {
 impl Serialize for RoomRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let later_fields = match (self.messages_in_threads, self.retention.is_empty()) {
+            _ if self.has_server_row => 3,
             (0, true) => 0,
             (_, true) => 1,
             _ => 2,
@@ -136,6 +141,9 @@ impl Serialize for RoomRow {
         }
         if later_fields > 1 {
             row.serialize_field("retention", &self.retention)?;
+        }
+        if later_fields > 2 {
+            row.serialize_field("has_server_row", &self.has_server_row)?;
         }
         row.end()
     }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Role, Row, Until};
+use super::{Role, Row, ServerAct, Until};
 use crate::id::{LinkId, ReportId, RoomId, UserId};
 
 /// What a report is about.
@@ -248,6 +248,20 @@ pub enum AuditAction {
     Readmitted {
         /// The deleted account.
         user: UserId,
+    },
+    /// Acted with a server key, or made or ended one. From format 11 on.
+    #[serde(rename = "160")]
+    Server {
+        /// The name of the key.
+        key: String,
+        /// What was done.
+        act: ServerAct,
+        /// The room concerned, if any.
+        room: Option<RoomId>,
+        /// The user concerned, if any.
+        user: Option<UserId>,
+        /// Seq of the message concerned, if any.
+        seq: Option<u64>,
     },
 }
 

@@ -26,7 +26,7 @@ const REFUSED_MAX: u64 = 10_000;
 /// How long. An app that asks on and on with such a token costs one command in this time.
 const REFUSED_FOR: Duration = Duration::from_secs(1);
 /// How often a login tries to agree with others on a name: more than there are names for an identity.
-const TRIES: usize = 12;
+pub(in crate::service) const TRIES: usize = 12;
 /// Keeps the ids of these sessions apart from other hashes.
 const SESSION: &[u8] = b"madang session of an identity 1";
 
@@ -276,14 +276,18 @@ impl Service {
         Ok(row.map(|row| row.former.map_or(row.user, |former| former.first)))
     }
 
-    async fn identity_row(&self, identity: &IdentityId) -> Result<Option<IdentityRow>, ServiceError> {
+    /// The user name of an identity, if it has one.
+    pub(in crate::service) async fn identity_row(
+        &self,
+        identity: &IdentityId,
+    ) -> Result<Option<IdentityRow>, ServiceError> {
         let shard = self.0.cluster.slots().of_identity(identity);
         Ok(self.0.cluster.reader(shard).await?.identity(identity).await?)
     }
 
     /// Gives an identity the first free name, unless another login did so first. `tokens_until_ms`: `taken` is its own
     /// deleted account, and tokens up to this time were for that.
-    async fn name_identity(
+    pub(in crate::service) async fn name_identity(
         &self,
         identity: &VouchedIdentity,
         taken: Option<UserId>,

@@ -29,7 +29,7 @@ pub(super) const TOKEN_OF_DELETED: ServiceError =
 impl Service {
     /// The name of an identity is that of an account that was deleted at `deleted_ms`. Answers up to when tokens were for
     /// that account; `None`: it was somebody else's. Errors: the identity gets no new account.
-    pub(super) async fn end_of_tokens(
+    pub(in crate::service) async fn end_of_tokens(
         &self,
         identity: &IdentityId,
         (user, deleted_ms): (&UserId, u64),
@@ -83,7 +83,7 @@ impl Service {
 }
 
 /// When the account was deleted, if it is.
-pub(super) fn deleted_ms(row: &UserRow) -> Option<u64> {
+pub(in crate::service) fn deleted_ms(row: &UserRow) -> Option<u64> {
     match row.state {
         AccountState::Deleted { at_ms } => Some(at_ms),
         _ => None,

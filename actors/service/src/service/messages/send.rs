@@ -6,15 +6,15 @@ use std::sync::Arc;
 use madang_actors::error::ActorError;
 use madang_actors::rooms::RoomActors;
 use madang_cluster::{EventPage, Freshness, LogPage};
-use madang_model::id::{Cid, Emoji, RoomId};
+use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra};
-use madang_rules::command::{Outcome, Repeat, Reply, RoomOp, StandsIn};
+use madang_rules::command::{Outcome, Refusal, Repeat, Reply, RoomOp, StandsIn};
 use tokio::sync::oneshot;
 
 use super::polls::POLLS_SINCE_FORMAT;
 use super::unread::MARKERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError};
+use crate::service::{PRODUCTS_SINCE_FORMAT, Service, ServiceError};
 
 /// Before this format all messages count as standing in the room.
 const THREADS_COUNTED_SINCE_FORMAT: u32 = 4;
@@ -35,7 +35,7 @@ pub struct SentMessage {
 pub struct NewMessage {
     /// The client's id for this send: a retry with the same `cid` is stored once.
     pub cid: Cid,
-    /// The text. Empty only with media or opaque content.
+    /// The text. Empty only with media or opaque content, or if it is written live.
     pub text: String,
     /// The content besides the text.
     pub extra: Extra,
@@ -92,8 +92,31 @@ impl Service {
         room: RoomId,
         message: NewMessage,
     ) -> Result<PendingCommand, ServiceError> {
+        self.check_message(caller, &message)?;
+        Ok(self.submit_message(caller, room, message))
+    }
+
+    /// Refuses what the room cannot: by this node's limits, the cluster's format, and the kind of the caller.
+    pub(in crate::service) fn check_message(
+        &self,
+        caller: &Caller,
+        message: &NewMessage,
+    ) -> Result<(), ServiceError> {
+        let extra = &message.extra;
         self.check_text("field `text`", message.text.len())?;
-        match &message.extra.content {
+        if extra.custom.is_some() || !extra.buttons.is_empty() || extra.live.is_some() {
+            self.check_format(PRODUCTS_SINCE_FORMAT)?;
+        }
+        if !extra.buttons.is_empty() && caller.scopes.is_none() {
+            let why = "only bots and servers send `buttons`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
+        match &extra.content {
+            Content::Text if extra.live.is_some() => {}
+            _ if extra.live.is_some() => {
+                let what = "field `live`: only plain text is written live, without `content`".to_owned();
+                return Err(ServiceError::BadRequest { what });
+            }
             Content::Opaque { data, .. } => self.check_text("field `content.data`", data.len())?,
             Content::Poll(_) => self.check_format(POLLS_SINCE_FORMAT)?,
             Content::Text | Content::System if message.text.is_empty() => {
@@ -102,30 +125,44 @@ impl Service {
             }
             _ => {}
         }
-        Ok(self.submit_message(caller, room, message))
+        Ok(())
     }
 
     pub(crate) fn submit_message(
         &self,
         caller: &Caller,
         room: RoomId,
+        mut message: NewMessage,
+    ) -> PendingCommand {
+        message.extra.automatic = caller.scopes.map(|_| AutomaticAuthor::Bot);
+        self.submit_as(&caller.user, room, message)
+    }
+
+    /// Submits a message in the name of `user`.
+    pub(in crate::service) fn submit_as(
+        &self,
+        user: &UserId,
+        room: RoomId,
         message: NewMessage,
     ) -> PendingCommand {
-        let NewMessage { cid, text, mut extra, after } = message;
-        extra.automatic = caller.scopes.map(|_| AutomaticAuthor::Bot);
+        let NewMessage { cid, text, extra, after } = message;
         let stands_in = match self.0.cluster.format_version() {
             MARKERS_SINCE_FORMAT.. if extra.thread.is_some() || !extra.reads_room() => StandsIn::ByContent,
             THREADS_COUNTED_SINCE_FORMAT.. => StandsIn::of(&extra),
             _ => StandsIn::Room,
         };
         let op = RoomOp::Send { cid, text, after, extra: extra.boxed(), stands_in };
-        self.submit_command(caller, room, op)
+        self.submit_op(user, room, op)
     }
 
     /// Submits a command that is answered with its position in the room's log.
     pub(crate) fn submit_command(&self, caller: &Caller, room: RoomId, op: RoomOp) -> PendingCommand {
+        self.submit_op(&caller.user, room, op)
+    }
+
+    fn submit_op(&self, user: &UserId, room: RoomId, op: RoomOp) -> PendingCommand {
         let rooms = self.0.rooms.clone();
-        let answer = rooms.submit(room, caller.user.clone(), op);
+        let answer = rooms.submit(room, user.clone(), op);
         PendingCommand { rooms, answer }
     }
 
@@ -156,7 +193,9 @@ impl Service {
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let from = Arc::new(readers.of_room(&room).await?.clone());
-        let page = self.0.rooms.history(from, room, page, limit, self.0.options.history_bytes_max).await?;
+        let mut page =
+            self.0.rooms.history(from, room, page, limit, self.0.options.history_bytes_max).await?;
+        self.add_live_texts(&mut page.events).await;
         let mine = readers.my_reactions(&caller.user, &room, &page.events).await?;
         Ok(HistoryPage { page, mine, freshness: readers.freshness() })
     }

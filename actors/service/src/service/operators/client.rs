@@ -2,10 +2,11 @@
 
 use madang_actors::wire::{WireError, read, write};
 use madang_cluster::{ClusterError, Operator, ServiceId};
-use madang_model::id::{LinkId, UserId};
-use madang_model::row::{RoomLink, StaffRole};
+use madang_model::id::{LinkId, SessionId, UserId};
+use madang_model::row::{BotScopes, RoomLink, StaffRole};
 
 use super::wire::{AccountAnswer, AccountDetails, AccountPage, AccountRefusal, AccountRequest};
+use crate::service::{IssuedServerKey, ServerKeyView};
 
 /// The answer of a node: what was asked for, or why it refuses.
 pub type Answered<T> = Result<Result<T, AccountRefusal>, ClusterError>;
@@ -85,6 +86,27 @@ pub async fn invitations(node: &Operator) -> Answered<Vec<RoomLink>> {
 /// Revokes an invitation to sign up.
 pub async fn revoke_invitation(node: &Operator, link: LinkId) -> Answered<()> {
     done(ask(node, AccountRequest::RevokeInvitation(link)).await?)
+}
+
+/// Makes a server key.
+pub async fn create_key(node: &Operator, name: String, scopes: BotScopes) -> Answered<IssuedServerKey> {
+    match ask(node, AccountRequest::CreateKey { name, scopes }).await? {
+        AccountAnswer::Key(key) => Ok(Ok(key)),
+        other => refused(other),
+    }
+}
+
+/// The server keys, oldest first.
+pub async fn keys(node: &Operator) -> Answered<Vec<ServerKeyView>> {
+    match ask(node, AccountRequest::Keys).await? {
+        AccountAnswer::Keys(keys) => Ok(Ok(keys)),
+        other => refused(other),
+    }
+}
+
+/// Ends a server key.
+pub async fn revoke_key(node: &Operator, key: SessionId) -> Answered<()> {
+    done(ask(node, AccountRequest::RevokeKey(key)).await?)
 }
 
 fn links(answer: AccountAnswer) -> Answered<Vec<RoomLink>> {

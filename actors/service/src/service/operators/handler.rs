@@ -65,6 +65,13 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             service.readmit(&user, operator()?.0).await?;
             Ok(AccountAnswer::Done)
         }
+        AccountRequest::CreateKey { name, scopes } => {
+            Ok(AccountAnswer::Key(service.create_key(name, scopes, operator()?.0).await?))
+        }
+        AccountRequest::Keys => Ok(AccountAnswer::Keys(service.all_keys().await?)),
+        AccountRequest::RevokeKey(key) => {
+            service.revoke_key(key, operator()?.0).await.map(|()| AccountAnswer::Done)
+        }
         AccountRequest::Invitations => Ok(AccountAnswer::Invitations(service.valid_invitations().await?)),
         AccountRequest::RevokeInvitation(link) => {
             service.change_staff_as(operator()?, StaffOp::RevokeInvitation(link)).await?;
@@ -77,6 +84,9 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
 fn refusal(error: ServiceError) -> Result<AccountRefusal, String> {
     match error {
         ServiceError::NoUser(user) => Ok(AccountRefusal::NoUser(user)),
+        ServiceError::NoSession(key) => {
+            Ok(AccountRefusal::Other(format!("there is no key {key}: `madang key list` shows them all")))
+        }
         ServiceError::BadRequest { .. } | ServiceError::Refused(_) | ServiceError::TooLarge { .. } => {
             Ok(AccountRefusal::Other(error.to_string()))
         }

@@ -1,9 +1,11 @@
 //! Requests of operators about accounts, and the answers, as MessagePack. The number of a variant (its serde
 //! name) and the order of fields never change; new fields come last, with `#[serde(default)]`.
 
-use madang_model::id::{LinkId, UserId};
-use madang_model::row::{RoomLink, StaffRole, Until};
+use madang_model::id::{LinkId, SessionId, UserId};
+use madang_model::row::{BotScopes, RoomLink, StaffRole, Until};
 use serde::{Deserialize, Serialize};
+
+use crate::service::{IssuedServerKey, ServerKeyView};
 
 /// What an operator asks a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +75,20 @@ pub(super) enum AccountRequest {
     /// Lets the user of a deleted account, who logs in elsewhere, have a new one.
     #[serde(rename = "12")]
     Readmit(UserId),
+    /// Makes a server key.
+    #[serde(rename = "13")]
+    CreateKey {
+        /// What the audit log calls it.
+        name: String,
+        /// What it may do.
+        scopes: BotScopes,
+    },
+    /// The server keys.
+    #[serde(rename = "14")]
+    Keys,
+    /// Ends a server key.
+    #[serde(rename = "15")]
+    RevokeKey(SessionId),
 }
 
 /// The answer of a node.
@@ -91,6 +107,10 @@ pub(super) enum AccountAnswer {
     Refused(AccountRefusal),
     #[serde(rename = "6")]
     Invitations(Vec<RoomLink>),
+    #[serde(rename = "7")]
+    Key(IssuedServerKey),
+    #[serde(rename = "8")]
+    Keys(Vec<ServerKeyView>),
 }
 
 /// Why a node refuses.
@@ -235,6 +255,22 @@ mod tests {
         ] {
             check(&AccountAnswer::Refused(refusal), &format!("81a135{golden}"));
         }
+    }
+
+    #[test]
+    fn what_operators_ask_and_hear_about_keys_never_changes() {
+        let (id, scopes) = (SessionId([4; 16]), [madang_model::row::BotScope::Send].into_iter().collect());
+        let id_bytes = format!("c410{}", "04".repeat(16));
+        check(&AccountRequest::CreateKey { name: "k".into(), scopes }, "81a2313392a16b02");
+        check(&AccountRequest::Keys, "a23134");
+        check(&AccountRequest::RevokeKey(id), &format!("81a23135{id_bytes}"));
+        let key = ServerKeyView { id, name: "k".into(), scopes, created_ms: 3, seen_ms: 4 };
+        let golden = format!("95{id_bytes}a16b020304");
+        check(&AccountAnswer::Keys(vec![key.clone()]), &format!("81a13891{golden}"));
+        check(
+            &AccountAnswer::Key(IssuedServerKey { key, token: "t".into() }),
+            &format!("81a13792{golden}a174"),
+        );
     }
 
     proptest::proptest! {

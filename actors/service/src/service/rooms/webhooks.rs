@@ -247,7 +247,11 @@ impl Service {
     }
 
     /// Stops the webhooks of those who are put out of the room, until an admin resumes them.
-    pub(super) async fn stop_webhooks_of(&self, room: RoomId, makers: &[UserId]) -> Result<(), ServiceError> {
+    pub(in crate::service) async fn stop_webhooks_of(
+        &self,
+        room: RoomId,
+        makers: &[UserId],
+    ) -> Result<(), ServiceError> {
         if !self.writes_rights() {
             return Ok(());
         }

@@ -8,11 +8,11 @@ import { toast } from '../shared/toast.js';
 /** Longer code stays plain: for some texts the time of the colouring grows with the square of their length. */
 const COLOURED_CHARS_MAX = 5_000;
 
-/** `lines` may be only the beginning (text/shortened.js). `source` is all of it. */
-export function codeBlock({ language, lines, source }) {
+/** `lines` may be only the beginning (text/shortened.js). `source` is all of it. Growing code gets no colours yet. */
+export function codeBlock({ language, lines, source }, { isGrowing }) {
   const text = lines.map((line) => line.text).join('\n');
   const code = h('code', {}, text);
-  if (language !== '' && text.length <= COLOURED_CHARS_MAX) void colour(code, text, language);
+  if (!isGrowing && language !== '' && text.length <= COLOURED_CHARS_MAX) void colour(code, text, language);
   const copy = async () => toast(t((await copyText(source)) ? 'message.copied' : 'message.notCopied'));
   const button = h('button', { type: 'button', data: { do: 'copy-code' }, onclick: copy }, t('message.copyCode'));
   return h(

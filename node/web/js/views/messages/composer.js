@@ -17,6 +17,7 @@ import { newPollDialog } from '../polls/new-poll.js';
 import { inviteMentioned } from '../rooms/invite.js';
 import { openEmojiPicker } from '../shared/emoji-picker.js';
 import { toast } from '../shared/toast.js';
+import { commandList } from './command-list.js';
 import { draftTargetView } from './draft-target.js';
 import { emojiList } from './emoji-list.js';
 import { mentionList } from './mention-list.js';
@@ -46,10 +47,12 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     onblur: () => {
       mentions.hide();
       emojiNames.hide();
+      commands.hide();
     },
   });
   const mentions = mentionList(app, id, key, input);
   const emojiNames = emojiList(input);
+  const commands = commandList(app, id, input);
   const counter = h('span', { class: 'counter', role: 'status' });
   const button = iconButton('send', t('composer.send'), send, { class: 'icon-button send', data: { do: 'send' } });
   const targetLine = draftTargetView(app, id, key);
@@ -65,6 +68,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     { class: 'composer-box' },
     mentions.el,
     emojiNames.el,
+    commands.el,
     attachments.button,
     input,
     counter,
@@ -105,11 +109,12 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     updateControls();
     mentions.update();
     void emojiNames.update();
+    void commands.update();
     if (target?.mode !== 'edit') app.reportTyping(id, input.value.trim() !== '');
   }
 
   function onKeydown(event) {
-    if (mentions.keydown(event) || emojiNames.keydown(event)) return;
+    if (mentions.keydown(event) || emojiNames.keydown(event) || commands.keydown(event)) return;
     // This Enter ends the composition of a Hangul syllable and does not send.
     if (event.isComposing || event.keyCode === 229) return;
     if (event.key === 'Escape' && target) {
@@ -173,6 +178,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     app.store.dispatch({ type: 'draft_sent', key });
     syncDraft(app.store.state);
     setText('');
+    commands.hide();
     input.focus();
   }
 

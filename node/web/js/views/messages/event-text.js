@@ -1,9 +1,10 @@
 // Room events as sentences.
 
 import { t } from '../../i18n/index.js';
+import { authorName } from '../../state/profiles.js';
 
 export function eventText(event, state) {
-  const name = (user) => state.names.get(user) ?? user;
+  const name = (user) => authorName(state, { user });
   const values = {
     user: name(event.user),
     target: name(event.target),

@@ -5,14 +5,17 @@ import { fullTime, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isStoredHere, isVideo } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
+import { isWriting } from '../../state/messages.js';
 import { authorName } from '../../state/profiles.js';
 import { unreadInThread } from '../../state/rooms.js';
 import { isSaved } from '../../state/saved.js';
 import { messageAt } from '../../state/thread.js';
 import { previewOf } from '../../state/web-previews.js';
 import { plainText } from '../../text/plain-text.js';
+import { shownText } from '../../text/unfinished.js';
 import { messageFile } from '../files/message-file.js';
 import { pollView } from '../polls/poll.js';
+import { liveBubble } from './live.js';
 import { richText } from './rich-text.js';
 
 /** One to three emoji without text are shown large. */
@@ -24,7 +27,7 @@ const MEDIA = new Set(['image', 'voice', 'file']);
 const plainTexts = new WeakMap();
 
 function plainOf(message) {
-  const known = plainTexts.get(message) ?? plainText(message.text);
+  const known = plainTexts.get(message) ?? plainText(shownText(message));
   plainTexts.set(message, known);
   return known;
 }
@@ -33,6 +36,7 @@ function plainOf(message) {
 export function previewText(message, state) {
   if (message.deleted) return t('message.deleted');
   if (isFolded(state, message)) return t('message.blocked');
+  if (isWriting(message)) return t('live.writing');
   const type = message.content?.type ?? 'text';
   if (type === 'opaque') return t('content.opaque');
   const text = withNames({ ...message, text: plainOf(message) }, state.names);
@@ -50,9 +54,10 @@ export function bubble(app, message, state, unfolded) {
   if (message.deleted) return h('div', { class: 'bubble deleted' }, t('message.deleted'));
   const type = message.content?.type ?? 'text';
   if (type === 'opaque') return h('div', { class: 'bubble deleted' }, t('content.opaque'));
+  if (isWriting(message)) return liveBubble(app, message, state, unfolded);
   if (message.poll)
     return h('div', { class: 'bubble' }, pollView(app, message, richText(app, message, state, unfolded)));
-  const large = type === 'text' && EMOJI_ONLY.test(message.text);
+  const large = type === 'text' && !message.live && EMOJI_ONLY.test(message.text);
   const forwarded =
     message.forward &&
     h('span', { class: 'forwarded' }, t('message.forwarded', { name: nameOf(state, message.forward.user) }));
@@ -88,7 +93,7 @@ function mediaBubble(app, message, state, forwarded, unfolded) {
   );
 }
 
-const nameOf = (state, user) => state.names.get(user) ?? user;
+const nameOf = (state, user) => authorName(state, { user });
 
 /** Media that are kept elsewhere are not loaded. There is a link, or the name if there is no web address. */
 function mediaLink(content, type) {
@@ -168,9 +173,9 @@ export function threadLink(app, room, { seq, thread, replies }) {
   );
 }
 
-/** The marks beside the time: edited, pinned. */
+/** The marks beside the time: saved, pinned, edited, sent by a server. */
 export function marks(message, state) {
-  const { edited, pinned_ms, deleted } = message;
+  const { edited, pinned_ms, deleted, server } = message;
   return [
     !deleted &&
       isSaved(state, message) &&
@@ -187,6 +192,7 @@ export function marks(message, state) {
         h('span', { class: 'sr-only' }, t('message.pinned')),
       ),
     edited && !deleted && h('span', { class: 'message-mark', title: fullTime(edited.at_ms) }, t('message.edited')),
+    server && h('span', { class: 'message-mark by-server', title: t('server.markText') }, t('server.mark')),
   ].filter(Boolean);
 }
 
@@ -196,7 +202,10 @@ export function contentSignature(message, room, state) {
   const target = reply && messageAt(state, room, reply);
   const quoted = target && [authorName(state, target), previewText(target, state)];
   return JSON.stringify([
-    withNames(message, state.names),
+    // A text that grows is changed in place (live.js).
+    isWriting(message) || withNames(message, state.names),
+    message.live,
+    message.buttons,
     content,
     edited,
     deleted,

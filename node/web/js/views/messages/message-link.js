@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
+import { handleOf } from '../../state/profiles.js';
 import { roomName } from '../../state/rooms.js';
 import { personAvatar } from '../people/person-avatar.js';
 import { previewText } from './message-content.js';
@@ -9,7 +10,7 @@ import { previewText } from './message-content.js';
 /** `more` stands below the text. `close` lets the list give way to the room. A click shows the message, or does `open`. */
 export function messageLink(app, event, close, more, text = previewText(event, app.store.state), open = null) {
   const { state } = app.store;
-  const name = event.webhook?.name ?? state.names.get(event.user) ?? `@${event.user}`;
+  const name = event.webhook?.name ?? state.names.get(event.user) ?? handleOf(event.user);
   app.sync.requestName(event.user);
   const go = () => {
     close();

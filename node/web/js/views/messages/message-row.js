@@ -2,11 +2,14 @@
 
 import { avatar, h, icon } from '../../dom.js';
 import { errorText, fullTime, t, time } from '../../i18n/index.js';
+import { isWriting } from '../../state/messages.js';
 import { HAS_LOCATION } from '../../state/outbox.js';
 import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
 import { personAvatar } from '../people/person-avatar.js';
 import { personDialog } from '../people/person-card.js';
+import { messageButtons } from './buttons.js';
+import { endNote, stopButton } from './live.js';
 import { messageMenu } from './message-actions.js';
 import { blockedBubble, bubble, marks, quote, reactions, threadLink } from './message-content.js';
 import { richText } from './rich-text.js';
@@ -28,8 +31,10 @@ export function messageRow(app, place, row, state) {
         'div',
         { class: 'line' },
         row.folded ? blockedBubble(app, room, message) : bubble(app, message, state, place.unfolded),
-        stamp(row, state),
+        stamp(row, state, stopButton(app, message)),
       ),
+      endNote(message),
+      !row.folded && messageButtons(app, message),
       !row.folded && webCard(app, room, message, state),
       drawnUpload(app, room, row),
       reactions(app, room, message),
@@ -89,7 +94,13 @@ export function tile(app, place, row, state) {
 }
 
 const classesOf = (row) =>
-  [row.own ? 'own' : 'other', row.first && 'first', row.last && 'last', row.status !== 'logged' && row.status]
+  [
+    row.own ? 'own' : 'other',
+    row.first && 'first',
+    row.last && 'last',
+    isWriting(row.event) && 'writing',
+    row.status !== 'logged' && row.status,
+  ]
     .filter(Boolean)
     .join(' ');
 
@@ -132,13 +143,14 @@ const senderName = (app, row) =>
       )
     : h('span', { class: 'sr-only' }, row.own ? t('room.you') : row.name);
 
-const stamp = (row, state) =>
+const stamp = (row, state, stop = null) =>
   h(
     'span',
     { class: 'stamp' },
     statusMark(row),
     row.event && marks(row.event, state),
     h('time', { datetime: new Date(row.at_ms).toISOString(), title: fullTime(row.at_ms) }, time(row.at_ms)),
+    stop,
   );
 
 /**

@@ -3,9 +3,11 @@
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { splitMentions } from '../../state/mentions.js';
+import { isWriting } from '../../state/messages.js';
 import { parseMarkdown } from '../../text/markdown.js';
 import { bulletOf, HIDDEN } from '../../text/plain-text.js';
 import { shortened } from '../../text/shortened.js';
+import { shownText } from '../../text/unfinished.js';
 import { personDialog } from '../people/person-card.js';
 import { codeBlock } from './code-block.js';
 
@@ -16,7 +18,9 @@ import { codeBlock } from './code-block.js';
 export function richText(app, message, state, unfolded = new Set()) {
   const key = `${message.user} ${message.cid}`;
   const draw = drawer(app, message, state, spoilers(`${key} ${message.edited?.at_ms}`, unfolded));
-  const blocks = parseMarkdown(message.text);
+  // What the user has seen grow does not fold at its end.
+  if (isWriting(message)) unfolded.add(key);
+  const blocks = parseMarkdown(shownText(message));
   const start = unfolded.has(key) ? null : shortened(blocks);
   if (start === null) return draw.blocks(blocks);
   const text = h('div', { class: 'folded' }, draw.blocks(start));
@@ -71,7 +75,8 @@ const namedLink = ({ href, leadsTo }, name) =>
     h('span', { class: 'leads-to', dir: 'ltr' }, `(${leadsTo})`),
   );
 
-function drawer(app, { mentions }, state, spoiler) {
+function drawer(app, message, state, spoiler) {
+  const { mentions } = message;
   const users = new Set(mentions?.users ?? []);
   const ELEMENTS = { strong: 'strong', em: 'em', del: 'del' };
 
@@ -104,7 +109,7 @@ function drawer(app, { mentions }, state, spoiler) {
   }
 
   function block(node) {
-    if (node.type === 'code') return codeBlock(node);
+    if (node.type === 'code') return codeBlock(node, { isGrowing: isWriting(message) });
     // It is none of the page's own headings, by which screen readers find their way.
     if (node.type === 'heading')
       return h('p', { class: 'heading', data: { level: node.level } }, h('strong', {}, node.children.flatMap(inline)));

@@ -2,9 +2,11 @@
 
 import { h } from '../../dom.js';
 import { currentLanguage, dayText, t } from '../../i18n/index.js';
+import { isWriting } from '../../state/messages.js';
 import { updatePoll } from '../polls/poll.js';
 import { actionButton } from '../shared/form.js';
 import { eventText } from './event-text.js';
+import { updateLive } from './live.js';
 import { contentSignature } from './message-content.js';
 import { albumRow, drawNotRead, messageRow, tile } from './message-row.js';
 
@@ -74,6 +76,7 @@ export function createRowCache(app, where) {
         return known.el;
       }
       if (keep && row.event?.poll) updatePoll(el);
+      if (keep && isWriting(row.event)) updateLive(el, row.event, state);
       drawNotRead(el, row.notRead);
       next.set(row.key, { signature, type: row.type, el });
       return el;

@@ -4,7 +4,7 @@ import { dayOf, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
 import { notReadIn, receiptsAt } from '../../state/presence.js';
-import { authorName } from '../../state/profiles.js';
+import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread } from '../../state/thread.js';
 import { makesRow } from '../../state/timeline.js';
 
@@ -85,9 +85,9 @@ function grouped(rows, state) {
     row.last = !together(row, rows[index + 1]);
     row.name = authorName(state, row.event);
     row.folded = isFolded(state, row.event);
-    row.program = Boolean(row.event.bot || row.event.webhook);
+    row.program = Boolean(row.event.bot || row.event.webhook) && row.user !== SYSTEM;
     row.picture = row.first && !row.own && state.pictures.get(row.user);
-    row.named = row.first && !row.own && !direct;
+    row.named = row.first && !row.own && (!direct || row.user === SYSTEM);
     row.namesake = row.named && names.get(row.name) > 1;
   });
   return rows;

@@ -2,6 +2,7 @@
 
 import { h, icon, iconButton } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
+import { SYSTEM } from '../../state/profiles.js';
 import { isRemoved } from '../../state/removed.js';
 import { isSaved } from '../../state/saved.js';
 import { selfChatButton } from '../rooms/self-chat.js';
@@ -68,6 +69,7 @@ async function loadPage(app, next) {
 
 async function loadAuthors({ store, call }, messages) {
   const users = new Set(messages.map(({ user }) => user).filter((user) => !store.state.names.has(user)));
+  users.delete(SYSTEM);
   const profiles = await Promise.all([...users].map((user) => call('profile', { user })));
   if (profiles.length > 0) store.dispatch({ type: 'names_loaded', profiles });
 }

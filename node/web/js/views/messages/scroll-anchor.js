@@ -1,7 +1,25 @@
 // Keeps the place in a list of messages whose rows change: what is in view stays where it is.
 
+/** A distance to the end below this counts as the end. */
+const END_PX = 48;
+
 /** `numbered()` returns the elements that have a seq. */
 export function createScrollAnchor(scroll, numbered) {
+  /** Where the end was when the page last scrolled there. */
+  let endTop = 0;
+
+  function toEnd() {
+    scroll.scrollTop = scroll.scrollHeight;
+    endTop = scroll.scrollTop;
+  }
+
+  /** While a message grows, the smallest step up leaves the end. Otherwise each new word would undo the step. */
+  function isAtEnd() {
+    const below = scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
+    const hasLeft = below > 1 && scroll.scrollTop < endTop - 1 && scroll.querySelector('.writing') !== null;
+    return below < END_PX && !hasLeft;
+  }
+
   /** The visible rows: their seq and the position of their text. */
   function visibleRows() {
     const { top: upper, bottom: lower } = scroll.getBoundingClientRect();
@@ -24,10 +42,12 @@ export function createScrollAnchor(scroll, numbered) {
     if (known.length === 0) return;
     const { top: upper } = scroll.getBoundingClientRect();
     const fixed = known.find(({ top }) => top >= upper) ?? known[0];
-    scroll.scrollTop += textTop(rows.get(fixed.seq)) - fixed.top;
+    const moved = textTop(rows.get(fixed.seq)) - fixed.top;
+    // Any assignment ends a swipe that is still rolling.
+    if (moved !== 0) scroll.scrollTop += moved;
   }
 
-  return { visibleRows, restorePosition };
+  return { toEnd, isAtEnd, visibleRows, restorePosition };
 }
 
 const textTop = (row) => (row.querySelector('.line') ?? row).getBoundingClientRect().top;

@@ -4,18 +4,14 @@ import { h, iconButton, reconcile } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { draftKey, draftTarget } from '../../state/drafts.js';
 import { may } from '../../state/permissions.js';
-import { authorName } from '../../state/profiles.js';
 import { actionButton } from '../shared/form.js';
+import { createAnnouncer } from './announcer.js';
 import { composerView } from './composer.js';
 import { messageKeyHandler } from './keyboard.js';
-import { previewText } from './message-content.js';
 import { quickActions } from './quick-actions.js';
 import { createRowCache } from './row-cache.js';
 import { rowsOf } from './rows.js';
 import { createScrollAnchor } from './scroll-anchor.js';
-
-/** A distance to the end below this counts as the end. */
-const END_PX = 48;
 
 export function threadView(app, id, seq) {
   const place = { room: id, thread: seq };
@@ -39,7 +35,7 @@ export function threadView(app, id, seq) {
     },
     list,
   );
-  const announcer = h('div', { class: 'sr-only', 'aria-live': 'polite' });
+  const announcer = createAnnouncer();
   const note = h('p', { class: 'hint thread-note', role: 'status' });
   const again = actionButton(t('thread.again'), () => app.threads.newest(), { class: 'quiet', hidden: true });
   const newest = actionButton(t('room.jump'), () => app.threads.newest(), { class: 'quiet', hidden: true });
@@ -58,7 +54,7 @@ export function threadView(app, id, seq) {
     },
     h('header', { class: 'panel-head' }, h('h2', {}, t('thread.title')), closeButton),
     scroll,
-    announcer,
+    announcer.el,
     note,
     again,
     newest,
@@ -89,14 +85,14 @@ export function threadView(app, id, seq) {
     const parts = { thread, names, webPreviews, saved: state.saved, room: rooms.get(id), waiting: outbox.get(id) };
     if (Object.keys(parts).every((part) => parts[part] === drawn[part])) return;
     // The end stays in view for users who are there. Others keep their place.
-    const atEnd = drawn.thread === undefined || scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight < END_PX;
+    const atEnd = drawn.thread === undefined || anchor.isAtEnd();
     const fromEnd = scroll.scrollHeight - scroll.scrollTop;
     const older = thread.events[0]?.seq < drawn.thread?.events[0]?.seq;
     const before = atEnd || older ? [] : anchor.visibleRows();
     announce(state, drawn.thread, thread);
     drawn = parts;
     draw(state, thread);
-    if (atEnd) scroll.scrollTop = scroll.scrollHeight;
+    if (atEnd) anchor.toEnd();
     else if (older) scroll.scrollTop = scroll.scrollHeight - fromEnd;
     else anchor.restorePosition(before);
     showSought(thread);
@@ -114,8 +110,7 @@ export function threadView(app, id, seq) {
   /** Reads out the next reply of somebody else, but not pages of earlier ones. */
   function announce(state, before, { events, newest }) {
     const [known, last] = [before?.events.at(-1), events.at(-1)];
-    if (!newest || known === undefined || last.seq <= known.seq || last.user === state.me?.user) return;
-    announcer.textContent = `${authorName(state, last)}: ${previewText(last, state)}`;
+    announcer.update(state, events, newest && last?.seq > known?.seq && last);
   }
 
   /** Scrolls to the reply that the user looked for, and lets it stand out. */

@@ -3,18 +3,15 @@
 import { h, icon, reconcile } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { roomReadSeq } from '../../sdk.js';
-import { authorName } from '../../state/profiles.js';
 import { unreadInRoom } from '../../state/rooms.js';
 import { isOnlyInThread } from '../../state/thread.js';
+import { createAnnouncer } from './announcer.js';
 import { messageKeyHandler } from './keyboard.js';
-import { previewText } from './message-content.js';
 import { quickActions } from './quick-actions.js';
 import { createRowCache } from './row-cache.js';
 import { rowsOf } from './rows.js';
 import { createScrollAnchor } from './scroll-anchor.js';
 
-/** A distance to the end below this counts as the end. */
-const END_PX = 48;
 /** The next page is loaded at this distance to an end of the window. Two screens are enough for a fast mouse wheel. */
 const NEAR_PX = 1_600;
 /** The distance between the upper edge and the line "New messages". It leaves some read messages in view. */
@@ -60,8 +57,8 @@ export function timelineView(app, id) {
     h('span', { class: 'sr-only' }, t('room.jump')),
     unreadCount,
   );
-  const announcer = h('div', { class: 'sr-only', 'aria-live': 'polite' });
-  const el = h('div', { class: 'timeline' }, scroll, jump, announcer);
+  const announcer = createAnnouncer();
+  const el = h('div', { class: 'timeline' }, scroll, jump, announcer.el);
   const elements = createRowCache(app, { room: id });
   let drawn = {};
   let announcedSeq = null;
@@ -140,14 +137,14 @@ export function timelineView(app, id) {
   /** A room opens at the line "New messages", or at its end. */
   function scrollToStart() {
     positioned = true;
-    scroll.scrollTop = scroll.scrollHeight;
+    anchor.toEnd();
     scrollToUnreadLine();
     onScroll();
   }
 
   /** Follows the end, but not past new messages that nobody has looked at. */
   function scrollToEnd() {
-    scroll.scrollTop = scroll.scrollHeight;
+    anchor.toEnd();
     if (timeline().unseen && scrollToUnreadLine()) onScroll();
   }
 
@@ -170,8 +167,7 @@ export function timelineView(app, id) {
   function onScroll() {
     const log = timeline();
     if (!log || !positioned) return;
-    const below = scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
-    app.store.dispatch({ type: 'scrolled', room: id, atEnd: log.newest && below < END_PX });
+    app.store.dispatch({ type: 'scrolled', room: id, atEnd: log.newest && anchor.isAtEnd() });
     markSeenRows();
     readMore();
   }
@@ -233,11 +229,8 @@ export function timelineView(app, id) {
   /** Announces new messages of others to screen readers, but not pages of history. */
   function announce(state, log) {
     const last = log.newest ? log.events.at(-1) : undefined;
-    if (!last) return;
-    const isNew =
-      announcedSeq !== null && last.seq > announcedSeq && last.kind === 'message' && last.user !== state.me.user;
-    announcedSeq = last.seq;
-    if (isNew) announcer.textContent = `${authorName(state, last)}: ${previewText(last, state)}`;
+    announcer.update(state, log.events, announcedSeq !== null && last?.seq > announcedSeq && last);
+    announcedSeq = last?.seq ?? announcedSeq;
   }
 
   return {

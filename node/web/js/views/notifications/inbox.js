@@ -3,6 +3,7 @@
 
 import { avatar, h, iconButton, reconcile } from '../../dom.js';
 import { errorText, shortTime, t } from '../../i18n/index.js';
+import { handleOf } from '../../state/profiles.js';
 import { allEntries } from '../../sync/ended-notifications.js';
 import { previewText } from '../messages/message-content.js';
 import { messageLink, roomTitle } from '../messages/message-link.js';
@@ -166,7 +167,7 @@ function entryList(app, leave, isWanted) {
 function entryButton(app, entry, leave) {
   const { tag, reason, room, seq, thread, user, at_ms, unread, message } = entry;
   const { state } = app.store;
-  const name = (reason !== 'reaction' && message?.webhook?.name) || (state.names.get(user) ?? `@${user}`);
+  const name = (reason !== 'reaction' && message?.webhook?.name) || (state.names.get(user) ?? handleOf(user));
   const open = () => {
     const read = (answer) => app.notifications.receivePush('inbox', answer);
     if (unread) app.call('read_inbox', { tags: [tag] }).then(read, () => {});

@@ -5,12 +5,13 @@ import { isFolded } from '../../state/blocked.js';
 import { withNames } from '../../state/mentions.js';
 import { markedParts } from '../../state/search.js';
 import { plainWithMarks } from '../../text/plain-text.js';
+import { shownText } from '../../text/unfinished.js';
 import { previewText } from '../messages/message-content.js';
 import { messageLink, roomTitle } from '../messages/message-link.js';
 
 export function searchResult(app, { event, marks }, close) {
   const marked = event.text && marks?.length > 0 && !isFolded(app.store.state, event);
-  const plain = marked && plainWithMarks(event.text, marks);
+  const plain = marked && plainWithMarks(shownText(event), marks);
   const named = (text) => withNames({ ...event, text }, app.store.state.names);
   const text = marked
     ? markedParts(plain.text, plain.marks).map(({ text, marked }) =>

@@ -8,8 +8,9 @@ const STEPS = { ArrowDown: 1, ArrowUp: -1 };
 const HIDDEN = new Set(['Process', 'Unidentified']);
 let nextId = 1;
 
-/** Items are rooms, people, everyone in a room, or emoji. */
-const isSame = (a, b) => b !== undefined && a.room === b.room && a.user === b.user && a.emoji === b.emoji;
+/** Items are rooms, people, everyone in a room, emoji, or the commands of bots. */
+const isSame = (a, b) =>
+  b !== undefined && ['room', 'user', 'emoji', 'bot', 'name'].every((field) => a[field] === b[field]);
 
 /**
  * `row(item)` returns the content of an option, `pick(item)` uses it. `keydown` must hear the keys of the field first:

@@ -1,7 +1,8 @@
-// The audit log: what staff and room moderators did, newest first.
+// The audit log: what staff, room moderators and server keys did, newest first.
 
 import { h } from '../../dom.js';
 import { fullTime, knownText, t } from '../../i18n/index.js';
+import { handleOf, SYSTEM } from '../../state/profiles.js';
 import { roomTitle } from '../messages/message-link.js';
 import { openDialog } from '../shared/dialog.js';
 import { pager } from '../shared/paged-list.js';
@@ -29,7 +30,14 @@ export const auditLog = (app, actionFor = () => false) =>
 
 /** An entry as a sentence. An unknown act shows the server's name for it. */
 function entryText(entry, state) {
-  const values = { by: `@${entry.by}`, user: `@${entry.user ?? ''}`, room: entry.room && titleIn(state, entry.room) };
+  const { name, room } = entry;
+  const values = { by: handleOf(entry.by), user: handleOf(entry.user ?? ''), room: room && titleIn(state, room), name };
+  if (entry.act === 'server')
+    return knownText(`audit.server.${entry.deed}`, `${name}: ${entry.deed}`, {
+      ...values,
+      user: handleOf(entry.user ?? SYSTEM),
+    });
+  if (entry.act === 'key_revoked' && entry.by === SYSTEM) values.by = t('audit.operator');
   if (entry.act === 'appointed')
     return entry.role === 'none'
       ? t('audit.dismissed', values)

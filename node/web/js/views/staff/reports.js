@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
+import { handleOf, SYSTEM } from '../../state/profiles.js';
 import { nextStates } from '../../state/reports.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton } from '../shared/form.js';
@@ -59,7 +60,7 @@ function reportRow(app, report, reload) {
     h(
       'div',
       { class: 'grow' },
-      h('strong', {}, `${t(`report.${reason}`)} · @${user}`),
+      h('strong', {}, `${t(`report.${reason}`)} · ${handleOf(user)}`),
       h('small', {}, t('reports.by', { by, time: fullTime(at_ms) })),
       note && h('p', {}, note),
       last && h('small', {}, `${t(`reports.${state}`)} · @${last.by}`),
@@ -70,13 +71,15 @@ function reportRow(app, report, reload) {
         'ol',
         { class: 'context', tabindex: 0, 'aria-label': t('reports.context') },
         context.map((line) =>
-          h('li', { class: line.seq === seq ? 'reported' : '' }, h('b', {}, `@${line.user} `), line.text),
+          h('li', { class: line.seq === seq ? 'reported' : '' }, h('b', {}, `${handleOf(line.user)} `), line.text),
         ),
       ),
     h(
       'div',
       { class: 'actions' },
-      app.addressOfUser && h('a', { class: 'button', href: app.addressOfUser(user) }, t('accounts.open')),
+      app.addressOfUser &&
+        user !== SYSTEM &&
+        h('a', { class: 'button', href: app.addressOfUser(user) }, t('accounts.open')),
       seq &&
         h(
           'button',

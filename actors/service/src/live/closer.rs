@@ -1,0 +1,100 @@
+//! Closes the live messages of a shard that are overdue. It goes by the shard's rows, so a new leader, also of a new shard,
+//! finds the messages whose senders are gone.
+
+use std::sync::Weak;
+use std::time::Duration;
+
+use futures_util::{StreamExt, stream};
+use madang_cluster::{ClusterError, ShardReader};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::command::{LiveOp, Op, RoomOp};
+
+use super::holder::live_content;
+use super::machine::LiveDue;
+use super::wire::{LiveAsk, LiveRequest};
+use super::{LIVE_SINCE_FORMAT, LiveShared};
+
+/// How often the open messages are looked at.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// Senders that are read at once: so few are read on the calling thread, and most shards have none.
+const READ_AT_ONCE: usize = 32;
+/// Messages of one shard that are being closed at the same time.
+const CLOSED_AT_ONCE: usize = 64;
+
+/// A message about which something must be done.
+struct DueMessage {
+    room: RoomId,
+    seq: u64,
+    sender: UserId,
+    due: LiveDue,
+}
+
+/// Runs until the live messages stop.
+pub(super) async fn run(shared: Weak<LiveShared>, shard: ShardId) {
+    loop {
+        tokio::time::sleep(LOOK_EVERY).await;
+        let Some(shared) = shared.upgrade() else { return };
+        if shared.cluster.leads(shard)
+            && shared.cluster.format_version() >= LIVE_SINCE_FORMAT
+            && let Err(error) = shared.look(shard).await
+        {
+            tracing::debug!(%shard, %error, "live messages are closed later");
+        }
+        shared.machine.lock().forget(shared.started.elapsed());
+    }
+}
+
+impl LiveShared {
+    async fn look(&self, shard: ShardId) -> Result<(), ClusterError> {
+        let reader = &self.cluster.reader_now(shard)?;
+        let (mut found, mut after) = (Vec::new(), None);
+        loop {
+            let senders = reader.open_live(after, READ_AT_ONCE).await?;
+            for ((room, sender), open) in &senders {
+                for seq in open.iter().map(|open| open.seq) {
+                    let due = self.machine.lock().due(*room, seq, self.started.elapsed());
+                    if due != LiveDue::Nothing {
+                        found.push(DueMessage { room: *room, seq, sender: sender.clone(), due });
+                    }
+                }
+            }
+            if senders.len() < READ_AT_ONCE {
+                break;
+            }
+            after = senders.last().map(|(key, _)| key.clone());
+        }
+        let settle = |message| async move {
+            if let Err(error) = self.settle(shard, reader, message).await {
+                tracing::debug!(%shard, %error, "a live message is closed later");
+            }
+        };
+        stream::iter(found).for_each_concurrent(CLOSED_AT_ONCE, settle).await;
+        Ok(())
+    }
+
+    async fn settle(
+        &self,
+        shard: ShardId,
+        reader: &ShardReader,
+        message: DueMessage,
+    ) -> Result<(), ClusterError> {
+        let DueMessage { room, seq, sender, due } = message;
+        let (state, text) = match due {
+            LiveDue::Nothing => return Ok(()),
+            LiveDue::Close(state, text) => (state, text),
+            LiveDue::Hold => {
+                // If this fails, the message has ended meanwhile, or the next look tries again.
+                let _ = self.answer(&LiveRequest { room, seq, ask: LiveAsk::Shown }).await;
+                return Ok(());
+            }
+        };
+        let event = reader.event(&room, seq).await?;
+        let content = event.as_deref().and_then(|event| live_content(event).ok());
+        let mentions = content.map(|(_, extra)| extra.mentions.clone()).unwrap_or_default();
+        let op = RoomOp::Live(LiveOp::Close { target: seq, text, mentions, state });
+        if let Err(refusal) = self.cluster.propose(shard, Op::Room { room, user: sender, op }).await? {
+            tracing::debug!(%shard, %refusal, "a live message was not closed");
+        }
+        Ok(())
+    }
+}

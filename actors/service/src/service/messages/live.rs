@@ -1,0 +1,187 @@
+//! Messages that are written live: their parts, their end, and their text so far. They are opened by `send`.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use madang_model::row::{BotScope, Button, CustomData, EventBody, LiveEnd, LiveState};
+use madang_rules::command::{LiveOp, Refusal, Reply, RoomOp};
+use madang_rules::event::RoomEvent;
+
+use super::changes::MessageAt;
+use super::send::{SentMessage, unexpected};
+use crate::live::{LIVE_SINCE_FORMAT, LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, live_content};
+use crate::service::caller::Caller;
+use crate::service::{Service, ServiceError};
+
+/// So long a page of history waits for the texts so far.
+const TEXTS_WITHIN: Duration = Duration::from_millis(500);
+
+/// A live message after a part.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AppendedPart {
+    /// Bytes of the whole text: the offset of the next part.
+    pub length: u64,
+    /// Whether a reader has asked the sender to stop.
+    pub stop_asked: bool,
+}
+
+/// The last part of a live message, and what comes with its end.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LiveEnding {
+    /// Bytes of the whole text before `text`.
+    pub offset: u64,
+    /// The last part; may be empty.
+    pub text: String,
+    /// The message's buttons; none keeps those that it has.
+    pub buttons: Vec<Button>,
+    /// The sender's own data; `None` keeps what the message has.
+    pub custom: Option<CustomData>,
+}
+
+/// A live message as it is now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LiveText {
+    /// The text that listeners have seen.
+    pub text: String,
+    /// Whether it is still being written.
+    pub live: LiveState,
+}
+
+impl Service {
+    /// Adds a part to a live message of the caller. A repeat changes nothing; an empty part keeps the message open.
+    pub async fn append(
+        &self,
+        caller: &Caller,
+        at: MessageAt,
+        offset: u64,
+        text: String,
+    ) -> Result<AppendedPart, ServiceError> {
+        let part = self.sent_part(caller, offset, text)?;
+        self.0.live.admit_part(&caller.user)?;
+        let LiveAnswer { length, stop_asked, .. } = self.ask_leader(at, LiveAsk::Append(part)).await?;
+        Ok(AppendedPart { length, stop_asked })
+    }
+
+    /// Ends a live message of the caller, and logs its whole text. A repeat gets the same answer.
+    pub async fn finish(
+        &self,
+        caller: &Caller,
+        at: MessageAt,
+        ending: LiveEnding,
+    ) -> Result<SentMessage, ServiceError> {
+        let LiveEnding { offset, text: last, buttons, custom } = ending;
+        if !buttons.is_empty() && caller.scopes.is_none() {
+            let why = "only bots and servers send `buttons`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
+        let part = self.sent_part(caller, offset, last.clone())?;
+        let whole = match self.ask_leader(at, LiveAsk::Whole(part)).await {
+            Ok(whole) => Some(whole),
+            Err(ServiceError::Refused(Refusal::LiveEnded)) => None,
+            Err(error) => return Err(error),
+        };
+        let event = self.live_event(caller, at).await?;
+        let (logged, extra) = live_content(&event)?;
+        let sender = &event.row.user;
+        let (text, state) = match (whole, extra.live) {
+            (Some(LiveAnswer { text, stop_asked, .. }), _) => {
+                let filter = self.0.live.filter();
+                filter.check(&text).map_err(|why| ServiceError::ContentRefused(why.to_owned()))?;
+                filter.ask_hook(sender.clone(), at.room, text.clone()).await?;
+                (text, if stop_asked { LiveState::Stopped } else { LiveState::Finished })
+            }
+            // A repeat, which the room's log answers.
+            (None, Some(state @ (LiveState::Finished | LiveState::Stopped)))
+                if usize::try_from(offset).ok().and_then(|offset| logged.get(offset..))
+                    == Some(last.as_str()) =>
+            {
+                (logged.to_owned(), state)
+            }
+            (None, _) => return Err(Refusal::LiveEnded.into()),
+        };
+        let key = if caller.is_server() { Some(self.key_name(caller, BotScope::Send).await?) } else { None };
+        let (mentions, end) = (extra.mentions.clone(), Box::new(LiveEnd { state, buttons, custom }));
+        let op = RoomOp::Live(LiveOp::Finish { target: at.seq, text, mentions, end, key });
+        match self.0.rooms.decide(at.room, sender, op).await?? {
+            Reply::Sent { seq, at_ms, dup } => Ok(SentMessage { seq, at_ms, dup }),
+            other => Err(unexpected("finish", &other)),
+        }
+    }
+
+    /// Asks the sender of a live message to finish it. Any member may.
+    pub async fn ask_to_stop(&self, caller: &Caller, at: MessageAt) -> Result<(), ServiceError> {
+        self.check_format(LIVE_SINCE_FORMAT)?;
+        self.readers().joined(&caller.user, &at.room).await?;
+        self.ask_leader(at, LiveAsk::Stop).await.map(drop)
+    }
+
+    /// The text of a live message so far, or its whole text if it has ended.
+    pub async fn live_text(&self, caller: &Caller, at: MessageAt) -> Result<LiveText, ServiceError> {
+        self.check_format(LIVE_SINCE_FORMAT)?;
+        let mut event = self.live_event(caller, at).await?;
+        if live_content(&event)?.1.is_being_written() {
+            match self.ask_leader(at, LiveAsk::Shown).await {
+                Ok(shown) => return Ok(LiveText { text: shown.text, live: LiveState::Writing }),
+                Err(ServiceError::Refused(Refusal::LiveEnded)) => event = self.live_event(caller, at).await?,
+                Err(error) => return Err(error),
+            }
+        }
+        let (text, extra) = live_content(&event)?;
+        Ok(LiveText { text: text.to_owned(), live: extra.live.ok_or(Refusal::NotLive)? })
+    }
+
+    /// How much this node holds of live messages.
+    pub fn live_metrics(&self) -> LiveMetrics {
+        self.0.live.metrics()
+    }
+
+    /// Gives the messages that are being written their text so far, where their leader answers in time.
+    pub(crate) async fn add_live_texts(&self, events: &mut [Arc<RoomEvent>]) {
+        let mut asked = Vec::new();
+        for event in events {
+            if live_content(event).is_ok_and(|(_, extra)| extra.is_being_written()) {
+                asked.push(self.add_live_text(event));
+            }
+        }
+        join_all(asked).await;
+    }
+
+    async fn add_live_text(&self, event: &mut Arc<RoomEvent>) {
+        let shown = self.ask_leader(MessageAt { room: event.room, seq: event.seq }, LiveAsk::Shown);
+        let Ok(Ok(shown)) = tokio::time::timeout(TEXTS_WITHIN, shown).await else { return };
+        // A copy has no rendered form yet.
+        let mut copy = RoomEvent::clone(event);
+        if let EventBody::Message { text, .. } = &mut copy.row.body {
+            *text = shown.text;
+        }
+        *event = Arc::new(copy);
+    }
+
+    fn sent_part(&self, caller: &Caller, offset: u64, text: String) -> Result<SentPart, ServiceError> {
+        self.check_format(LIVE_SINCE_FORMAT)?;
+        caller.check_scope(BotScope::Send)?;
+        self.check_text("field `text`", text.len())?;
+        Ok(SentPart { writer: caller.user.clone(), offset, text, bytes_max: self.text_bytes_max() })
+    }
+
+    async fn ask_leader(&self, at: MessageAt, ask: LiveAsk) -> Result<LiveAnswer, ServiceError> {
+        self.0.live.ask(&LiveRequest { room: at.room, seq: at.seq, ask }).await
+    }
+
+    /// Reads a message for a member, or for a server if a server has opened it.
+    async fn live_event(&self, caller: &Caller, at: MessageAt) -> Result<Arc<RoomEvent>, ServiceError> {
+        let readers = self.readers();
+        if caller.is_server() {
+            caller.check_scope(BotScope::Send)?;
+        } else {
+            readers.joined(&caller.user, &at.room).await?;
+        }
+        let event =
+            readers.of_room(&at.room).await?.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
+        if caller.is_server() && live_content(&event)?.1.server.is_none() {
+            return Err(Refusal::Forbidden.into());
+        }
+        Ok(event)
+    }
+}

@@ -1,0 +1,13 @@
+//! What the server of another product does with a key: its users, its rooms and their members, and its messages.
+//!
+//! Each command carries the key's name, and the rules write the audit log with it.
+
+pub(crate) mod keys;
+pub(crate) mod rooms;
+mod send;
+mod users;
+
+use madang_rules::meta::MetaRow;
+
+/// The first format with server keys, custom data, buttons, commands and live messages.
+pub const PRODUCTS_SINCE_FORMAT: u32 = MetaRow::SERVERS_SINCE_FORMAT;

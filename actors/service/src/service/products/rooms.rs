@@ -1,0 +1,137 @@
+//! Rooms that a server makes, and members that it adds and removes.
+
+use madang_actors::views::RoomView;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BotScope, CustomData, MemberState, Role, RoomLife};
+use madang_rules::command::{Refusal, RoomOp, ServerRoomOp};
+use madang_rules::room::keyed_room;
+
+use crate::service::caller::Caller;
+use crate::service::{RoomDetails, Service, ServiceError, fresh_id};
+use crate::standing;
+
+/// Rooms that one key can name, one after the other. Each that was deleted costs a read whenever the key is asked for.
+const GENERATIONS_MAX: u32 = 1_000;
+
+/// A room that a server asks for.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewServerRoom {
+    /// The product's own name for it. A key names one room until that is deleted.
+    pub key: Option<String>,
+    /// Its title, its topic, and who is joined at once.
+    pub details: RoomDetails,
+    /// The product's data, as JSON.
+    pub custom: Option<String>,
+}
+
+/// What a server changes of a room; `None` stays as it is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ServerRoomChange {
+    /// The title.
+    pub title: Option<String>,
+    /// The topic.
+    pub topic: Option<String>,
+    /// The product's data, as JSON.
+    pub custom: Option<String>,
+}
+
+impl Service {
+    /// Creates a group without an owner, or returns the room that has this key, unchanged. The id follows from the key,
+    /// so all nodes ask one shard for the same room.
+    pub async fn server_room(&self, caller: &Caller, new: NewServerRoom) -> Result<RoomView, ServiceError> {
+        let key = self.key_name(caller, BotScope::Rooms).await?;
+        let Some(room_key) = &new.key else {
+            let room = RoomId(fresh_id(self.now_ms()));
+            self.create_server_room(&key, room, &new).await?;
+            return self.readers().room_for_server(&room).await;
+        };
+        let cluster = &self.0.cluster;
+        for generation in 0..GENERATIONS_MAX {
+            let room = keyed_room(room_key, generation);
+            let head = standing::current(cluster, cluster.slots().of_room(&room)).await?.room(&room).await?;
+            match head {
+                Some(head) if head.life == RoomLife::Deleted => continue,
+                Some(_) => {}
+                None => match self.create_server_room(&key, room, &new).await {
+                    // It was made and deleted since the read.
+                    Err(ServiceError::Refused(Refusal::NoRoom)) => continue,
+                    created => created?,
+                },
+            }
+            return self.readers().room_for_server(&room).await;
+        }
+        Err(ServiceError::TooLarge {
+            what: "the number of deleted rooms with this key",
+            limit: GENERATIONS_MAX.into(),
+        })
+    }
+
+    /// Changes the title, the topic or the data of any room but a direct one.
+    pub async fn server_set_room(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        change: ServerRoomChange,
+    ) -> Result<RoomView, ServiceError> {
+        let key = self.key_name(caller, BotScope::Rooms).await?;
+        let ServerRoomChange { title, topic, custom } = change;
+        let sort_title = title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
+        let change = ServerRoomOp::Change { title, topic, sort_title, custom: custom.map(CustomData) };
+        self.change_as_server(&key, room, change).await?;
+        self.readers().room_for_server(&room).await
+    }
+
+    /// Makes a user a member without an invitation, and sets the role if one is given. Can be repeated.
+    pub async fn server_add_member(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        user: UserId,
+        role: Option<Role>,
+    ) -> Result<(), ServiceError> {
+        let key = self.key_name(caller, BotScope::Rooms).await?;
+        let readers = self.readers();
+        self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
+        let bot_owner = readers.profile(&user).await?.bot_owner;
+        self.change_as_server(&key, room, ServerRoomOp::AddMember { user, role, bot_owner }).await
+    }
+
+    /// Removes a user like a kick: with their bots, and their webhooks stop. A repeat completes a try that broke off.
+    pub async fn server_remove_member(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        user: UserId,
+    ) -> Result<(), ServiceError> {
+        let key = self.key_name(caller, BotScope::Rooms).await?;
+        self.change_as_server(&key, room, ServerRoomOp::RemoveMember(user.clone())).await?;
+        let bots = self.bots_of(&user).await?;
+        self.stop_webhooks_of(room, &[bots.as_slice(), &[user]].concat()).await?;
+        for bot in bots {
+            self.change_as_server(&key, room, ServerRoomOp::RemoveMember(bot)).await?;
+        }
+        Ok(())
+    }
+
+    async fn create_server_room(
+        &self,
+        key: &str,
+        room: RoomId,
+        new: &NewServerRoom,
+    ) -> Result<(), ServiceError> {
+        let NewServerRoom { key: room_key, details: RoomDetails { title, topic, mut members }, custom } =
+            new.clone();
+        members.sort();
+        members.dedup();
+        let readers = self.readers();
+        for user in &members {
+            self.check_limits(&readers, user, &room, MemberState::Joined).await?;
+        }
+        let create = ServerRoomOp::Create { room_key, title, topic, members, custom: custom.map(CustomData) };
+        self.change_as_server(key, room, create).await
+    }
+
+    async fn change_as_server(&self, key: &str, room: RoomId, op: ServerRoomOp) -> Result<(), ServiceError> {
+        self.change_room(room, &UserId::of_server(), RoomOp::ByServer { key: key.to_owned(), op }).await
+    }
+}

@@ -1,0 +1,75 @@
+//! Messages that a server sends, as the system or as a member.
+
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{AutomaticAuthor, BotScope, RoomLife};
+use madang_rules::command::Refusal;
+
+use crate::service::caller::Caller;
+use crate::service::{NewMessage, SentMessage, Service, ServiceError};
+use crate::standing::{self, AccountStanding};
+
+impl Service {
+    /// Sends a message as `user`, with that member's rights, or else as the system.
+    pub async fn server_send(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        user: Option<UserId>,
+        mut message: NewMessage,
+    ) -> Result<SentMessage, ServiceError> {
+        message.extra.server = Some(self.key_name(caller, BotScope::Send).await?);
+        self.check_message(caller, &message)?;
+        let Some(user) = user else { return self.submit_as(&caller.user, room, message).sent().await };
+        // The room does not know of suspensions: they end sessions, and here the user needs none.
+        if let Err(refusal) = self.check_may_act(&user).await
+            && !self.has_sent(room, &user, &message.cid).await?
+        {
+            return Err(refusal);
+        }
+        message.extra.automatic =
+            self.readers().profile(&user).await?.bot_owner.map(|_| AutomaticAuthor::Bot);
+        match self.submit_as(&user, room, message).sent().await {
+            // The room hides from who is not in it, but not from a server.
+            Err(ServiceError::Refused(Refusal::NoRoom | Refusal::NotMember))
+                if self.has_room(&room).await? =>
+            {
+                let why = "that user is not in this room: add them with `server_add_member`";
+                Err(ServiceError::RefusedBecause { refusal: Refusal::NotMember, why })
+            }
+            sent => sent,
+        }
+    }
+
+    /// Whether this `cid` was used in the room for `user`, or else for the system.
+    pub async fn server_was_sent(
+        &self,
+        caller: &Caller,
+        room: RoomId,
+        user: Option<UserId>,
+        cid: &Cid,
+    ) -> Result<bool, ServiceError> {
+        self.key_name(caller, BotScope::Send).await?;
+        self.has_sent(room, user.as_ref().unwrap_or(&caller.user), cid).await
+    }
+
+    /// Refuses an account that is suspended, deleted or unknown.
+    pub(crate) async fn check_may_act(&self, user: &UserId) -> Result<(), ServiceError> {
+        match standing::of_account(&self.0.cluster, user).await? {
+            AccountStanding::Good => Ok(()),
+            AccountStanding::Deleted => Err(ServiceError::NoUser(user.clone())),
+            AccountStanding::Suspended => Err(ServiceError::RefusedBecause {
+                refusal: Refusal::Suspended { reason: String::new(), retry_after_ms: None },
+                why: "that user is suspended: nothing is sent in their name",
+            }),
+        }
+    }
+
+    async fn has_sent(&self, room: RoomId, user: &UserId, cid: &Cid) -> Result<bool, ServiceError> {
+        Ok(self.readers().of_room(&room).await?.sent(&room, user, cid).await?.is_some())
+    }
+
+    async fn has_room(&self, room: &RoomId) -> Result<bool, ServiceError> {
+        let head = self.readers().of_room(room).await?.room(room).await?;
+        Ok(head.is_some_and(|head| head.life != RoomLife::Deleted))
+    }
+}

@@ -1,0 +1,157 @@
+//! Own webhooks: the one address of a bot, or of the product, that hears all its rooms.
+//!
+//! The staff shard has the addresses. The leader of each shard finds the rooms with news (`follower`), keeps them in a
+//! `backlog`, and gives each a `turn`: one request, with the events that `hearing` chooses. Each room stores how far each
+//! webhook is in its log, as for a room's webhook. So these rows go with the room at a split, and a new leader repeats a
+//! request with the same events and the same id. The cid of a reply follows from that id.
+
+mod backlog;
+mod follower;
+mod hearing;
+mod turn;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures_util::future::BoxFuture;
+use madang_cluster::{Cluster, ClusterError};
+use madang_model::id::{Cid, UserId};
+use madang_model::row::{ListedWebhook, OwnWebhookRow, Switch};
+use madang_rules::command::{Op, OwnWebhookOp};
+use madang_supervision::TaskGuard;
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+use tokio::time::Instant;
+
+use super::{WebhookDelivery, WebhookRequest, WebhooksShared};
+use crate::notifications::PushOutcome;
+use crate::service::caller::Caller;
+use crate::standing::{self, AccountStanding};
+
+/// One webhook has at most this part of a node's requests, so that a slow one does not hold up the others.
+const SHARE_OF_PLACES: usize = 4;
+
+/// Sends requests to own webhooks. The node implements it.
+pub trait OwnWebhookGateway: Send + Sync + 'static {
+    /// Sends one request, once, and then the reply in its answer, if there is a `replier`. A reply that may succeed later
+    /// counts as a failure of the request.
+    fn post(&self, request: WebhookRequest, replier: Option<WebhookReplier>) -> BoxFuture<'_, PushOutcome>;
+}
+
+/// Who sends the reply to a request.
+#[derive(Debug, Clone)]
+pub struct WebhookReplier {
+    /// The bot with its token, or the key.
+    pub caller: Caller,
+    /// The same for each repeat of the request.
+    pub cid: Cid,
+}
+
+/// Whether the owner of a webhook may hear.
+pub(crate) enum OwnerStanding {
+    /// It may, as this caller.
+    Good(Caller),
+    /// The bot or its owner is suspended.
+    Suspended,
+}
+
+/// What the tasks of all shards share.
+struct OwnWebhooksShared {
+    webhooks: Arc<WebhooksShared>,
+    gateway: Arc<dyn OwnWebhookGateway>,
+    /// The newest list that was read.
+    known: Mutex<Option<Arc<KnownWebhooks>>>,
+    /// Held by the one task that reads the list.
+    reading: Semaphore,
+}
+
+/// The webhooks to which events are posted.
+struct KnownWebhooks {
+    /// It has all that were set before this time.
+    read_at: Instant,
+    by_owner: BTreeMap<UserId, KnownWebhook>,
+}
+
+#[derive(Clone)]
+struct KnownWebhook {
+    listed: ListedWebhook,
+    /// Its requests that may still begin on this node. Never closed.
+    places: Arc<Semaphore>,
+}
+
+impl WebhookDelivery {
+    /// Posts to own webhooks as long as the answer is kept.
+    pub(crate) fn start_own(&self, gateway: Arc<dyn OwnWebhookGateway>) -> TaskGuard {
+        let (webhooks, known, reading) = (Arc::clone(&self.0), Mutex::default(), Semaphore::new(1));
+        let shared = Arc::new(OwnWebhooksShared { webhooks, gateway, known, reading });
+        let supervisor = self.0.cluster.supervisor().clone();
+        self.0.cluster.known_shards().for_each(self.0.cluster.supervisor(), move |shard| {
+            let shared = Arc::clone(&shared);
+            supervisor.start("own webhook follower", move || follower::run(Arc::clone(&shared), shard))
+        })
+    }
+}
+
+impl OwnWebhooksShared {
+    fn cluster(&self) -> &Cluster {
+        &self.webhooks.cluster
+    }
+
+    /// The list as of `since` or later.
+    async fn list(&self, since: Instant) -> Result<Arc<KnownWebhooks>, ClusterError> {
+        let _reading = self.reading.acquire().await;
+        let before = self.known.lock().clone();
+        if let Some(known) = before.as_ref().filter(|known| known.read_at >= since) {
+            return Ok(Arc::clone(known));
+        }
+        let (cluster, read_at) = (self.cluster(), Instant::now());
+        let list = standing::current(cluster, cluster.slots().staff_shard()).await?.own_webhooks().await?;
+        let places_max = self.webhooks.options.requests_max.div_ceil(SHARE_OF_PLACES);
+        let posted = list.webhooks.into_iter().filter(|listed| listed.posting == Switch::On).map(|listed| {
+            let kept = before.as_ref().and_then(|before| before.by_owner.get(&listed.owner));
+            let places =
+                kept.map_or_else(|| Arc::new(Semaphore::new(places_max)), |kept| Arc::clone(&kept.places));
+            (listed.owner.clone(), KnownWebhook { listed, places })
+        });
+        let known = Arc::new(KnownWebhooks { read_at, by_owner: posted.collect() });
+        *self.known.lock() = Some(Arc::clone(&known));
+        Ok(known)
+    }
+
+    /// An owner's webhook in the newest list that was read.
+    fn known(&self, owner: &UserId) -> Option<KnownWebhook> {
+        self.known.lock().as_ref()?.by_owner.get(owner).cloned()
+    }
+}
+
+/// An owner's webhook as it is now, and whether it may hear. One whose token or key has ended is deleted.
+pub(crate) async fn current_webhook(
+    cluster: &Cluster,
+    owner: &UserId,
+) -> Result<Option<(OwnWebhookRow, OwnerStanding)>, ClusterError> {
+    let staff = standing::current(cluster, cluster.slots().staff_shard()).await?;
+    let Some(row) = staff.own_webhook(owner).await? else { return Ok(None) };
+    let account = standing::current(cluster, cluster.slots().of_user(owner)).await?;
+    if let Some(session) = account.session(owner, &row.session).await? {
+        let (user, scopes) = (owner.clone(), session.scopes);
+        let caller = Caller { user, session: row.session, scopes, token_until_ms: None };
+        let standing = if owner.is_server() {
+            AccountStanding::Good
+        } else {
+            standing::of_account(cluster, owner).await?
+        };
+        match standing {
+            AccountStanding::Good => return Ok(Some((row, OwnerStanding::Good(caller)))),
+            AccountStanding::Suspended => return Ok(Some((row, OwnerStanding::Suspended))),
+            AccountStanding::Deleted => {}
+        }
+    }
+    propose(cluster, owner, OwnWebhookOp::End(row.version)).await?;
+    Ok(None)
+}
+
+/// Proposes what only nodes do. A refusal means that the room is gone, which the next turn sees.
+async fn propose(cluster: &Cluster, owner: &UserId, op: OwnWebhookOp) -> Result<(), ClusterError> {
+    let shard = cluster.slots().of_slot(op.slot());
+    cluster.propose(shard, Op::OwnWebhook { owner: owner.clone(), op }).await.map(|_refused| ())
+}

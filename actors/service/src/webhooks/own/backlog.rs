@@ -1,0 +1,221 @@
+//! The rooms of a shard that may have events for own webhooks, and when each has its turn. Pure.
+//!
+//! Invariant: a webhook has at most one turn at a time in a room. A room that fails holds up no other.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use madang_model::id::{RoomId, UserId};
+use tokio::time::Instant;
+
+use crate::webhooks::receiver::{CLUSTER_AGAIN_AFTER, pause_after};
+
+/// The rooms of one shard in which one webhook has a turn at the same time.
+const ROOMS_AT_ONCE: usize = 32;
+
+/// How a turn ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum WebhookTurnEnd {
+    /// Nothing waits.
+    Idle,
+    /// A request is planned.
+    Planned,
+    /// A request was taken; more may wait.
+    Taken,
+    /// A request failed, and the receiver has asked to wait so long.
+    Failed(Duration),
+    /// The owner is suspended.
+    Held,
+    /// The cluster could not be asked.
+    Broken,
+}
+
+/// At most one entry for each webhook and room.
+#[derive(Default)]
+pub(super) struct WebhookBacklog(BTreeMap<UserId, OwnerBacklog>);
+
+#[derive(Default)]
+struct OwnerBacklog {
+    rooms: BTreeMap<RoomId, WaitingRoom>,
+    /// The rooms that have no turn now, by when it comes.
+    due: BTreeSet<(Instant, RoomId)>,
+}
+
+#[derive(Clone, Copy)]
+struct WaitingRoom {
+    /// Turns in a row that have failed or were held.
+    failures: u32,
+    turn: TurnState,
+}
+
+#[derive(Clone, Copy)]
+enum TurnState {
+    /// It comes at this time.
+    Due(Instant),
+    /// It comes at this time, or with the next event.
+    Held(Instant),
+    Running,
+    /// It runs, and may miss an event that came meanwhile.
+    Overtaken,
+}
+
+impl WebhookBacklog {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// A room has new events. The pause after a failure goes on.
+    pub(super) fn wake(&mut self, owner: &UserId, room: RoomId, now: Instant) {
+        let backlog = self.0.entry(owner.clone()).or_default();
+        match backlog.rooms.get(&room).copied() {
+            None => backlog.put(room, 0, TurnState::Due(now)),
+            Some(WaitingRoom { failures, turn }) => match turn {
+                TurnState::Held(_) => backlog.put(room, failures, TurnState::Due(now)),
+                TurnState::Running => backlog.put(room, failures, TurnState::Overtaken),
+                TurnState::Due(_) | TurnState::Overtaken => {}
+            },
+        }
+    }
+
+    /// Ends all pauses of a webhook: it has a new address.
+    pub(super) fn hurry(&mut self, owner: &UserId, now: Instant) {
+        if let Some(backlog) = self.0.get_mut(owner) {
+            backlog.hurry(now);
+        }
+    }
+
+    /// The turns that begin now. Each must be [ended](Self::end).
+    pub(super) fn begin(&mut self, now: Instant) -> Vec<(UserId, RoomId)> {
+        let mut begun = Vec::new();
+        for (owner, backlog) in &mut self.0 {
+            while let Some((_, room)) = backlog.next().filter(|(at, _)| *at <= now) {
+                backlog.put(room, backlog.failures(room), TurnState::Running);
+                begun.push((owner.clone(), room));
+            }
+        }
+        begun
+    }
+
+    /// When the next turn begins, unless one ends or an event comes before.
+    pub(super) fn next_at(&self) -> Option<Instant> {
+        self.0.values().filter_map(OwnerBacklog::next).map(|(at, _)| at).min()
+    }
+
+    pub(super) fn end(&mut self, owner: &UserId, room: RoomId, end: WebhookTurnEnd, now: Instant) {
+        let Some(backlog) = self.0.get_mut(owner) else { return };
+        let Some(WaitingRoom { failures, turn }) = backlog.rooms.remove(&room) else { return };
+        let (more, pause) = (failures.saturating_add(1), pause_after(failures));
+        match (end, turn) {
+            (WebhookTurnEnd::Idle, TurnState::Running) => {}
+            (WebhookTurnEnd::Idle | WebhookTurnEnd::Planned, _)
+            | (WebhookTurnEnd::Held, TurnState::Overtaken) => {
+                backlog.put(room, failures, TurnState::Due(now));
+            }
+            (WebhookTurnEnd::Taken, _) => {
+                if failures > 0 {
+                    // The receiver is back.
+                    backlog.hurry(now);
+                }
+                backlog.put(room, 0, TurnState::Due(now));
+            }
+            (WebhookTurnEnd::Failed(wait), _) => {
+                backlog.put(room, more, TurnState::Due(now + pause.max(wait)))
+            }
+            (WebhookTurnEnd::Held, _) => backlog.put(room, more, TurnState::Held(now + pause)),
+            (WebhookTurnEnd::Broken, _) => {
+                backlog.put(room, failures, TurnState::Due(now + CLUSTER_AGAIN_AFTER))
+            }
+        }
+        if backlog.rooms.is_empty() {
+            self.0.remove(owner);
+        }
+    }
+}
+
+impl OwnerBacklog {
+    /// The room whose turn is next, if one more may run.
+    fn next(&self) -> Option<(Instant, RoomId)> {
+        self.due.first().copied().filter(|_| self.rooms.len() < self.due.len() + ROOMS_AT_ONCE)
+    }
+
+    fn failures(&self, room: RoomId) -> u32 {
+        self.rooms.get(&room).map_or(0, |waiting| waiting.failures)
+    }
+
+    fn hurry(&mut self, now: Instant) {
+        let paused: Vec<_> = self.due.iter().rev().take_while(|(at, _)| *at > now).copied().collect();
+        for (_, room) in paused {
+            self.put(room, self.failures(room), TurnState::Due(now));
+        }
+    }
+
+    fn put(&mut self, room: RoomId, failures: u32, turn: TurnState) {
+        let before = self.rooms.insert(room, WaitingRoom { failures, turn });
+        if let Some(TurnState::Due(at) | TurnState::Held(at)) = before.map(|before| before.turn) {
+            self.due.remove(&(at, room));
+        }
+        if let TurnState::Due(at) | TurnState::Held(at) = turn {
+            self.due.insert((at, room));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_values::user;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    fn room(number: u8) -> RoomId {
+        RoomId([number; 16])
+    }
+
+    fn begun(backlog: &mut WebhookBacklog, now: Instant) -> Vec<u8> {
+        backlog.begin(now).into_iter().map(|(_, room)| room.0[0]).collect()
+    }
+
+    #[test]
+    fn a_room_has_one_turn_at_a_time_and_one_more_for_an_event_that_came_meanwhile() {
+        let (mut backlog, bot, now) = (WebhookBacklog::default(), user("helper"), Instant::now());
+        backlog.wake(&bot, room(1), now);
+        assert_eq!(begun(&mut backlog, now), [1]);
+        backlog.wake(&bot, room(1), now);
+        assert!(begun(&mut backlog, now).is_empty());
+        backlog.end(&bot, room(1), WebhookTurnEnd::Idle, now);
+        assert_eq!(begun(&mut backlog, now), [1]);
+        backlog.end(&bot, room(1), WebhookTurnEnd::Idle, now);
+        assert!(backlog.is_empty());
+    }
+
+    #[test]
+    fn a_slow_webhook_has_few_turns_at_once_and_holds_up_no_other() {
+        let (mut backlog, slow, now) = (WebhookBacklog::default(), user("slow"), Instant::now());
+        (0..100).for_each(|number| backlog.wake(&slow, room(number), now));
+        assert_eq!((begun(&mut backlog, now).len(), backlog.next_at()), (ROOMS_AT_ONCE, None));
+        backlog.wake(&user("other"), room(200), now);
+        backlog.end(&slow, room(0), WebhookTurnEnd::Failed(Duration::ZERO), now);
+        assert_eq!(begun(&mut backlog, now), [200, 32]);
+    }
+
+    #[test]
+    fn events_end_the_pause_of_a_suspension_and_a_success_those_of_failures() {
+        let (mut backlog, bot, now) = (WebhookBacklog::default(), user("helper"), Instant::now());
+        let ends = [
+            WebhookTurnEnd::Failed(Duration::ZERO),
+            WebhookTurnEnd::Failed(60 * SECOND),
+            WebhookTurnEnd::Held,
+        ];
+        for (number, end) in (1..=3).zip(ends) {
+            backlog.wake(&bot, room(number), now);
+            assert_eq!(begun(&mut backlog, now), [number]);
+            backlog.end(&bot, room(number), end, now);
+            backlog.wake(&bot, room(number), now);
+        }
+        assert_eq!(begun(&mut backlog, now), [3]);
+        assert_eq!(backlog.next_at(), Some(now + SECOND));
+        assert_eq!(begun(&mut backlog, now + SECOND), [1]);
+        backlog.end(&bot, room(1), WebhookTurnEnd::Taken, now + SECOND);
+        assert_eq!(begun(&mut backlog, now + SECOND), [1, 2]);
+    }
+}

@@ -1,0 +1,237 @@
+//! Follows a shard that this node leads: finds the rooms with news for own webhooks, and runs their turns.
+//!
+//! A new leader, also that of a new shard, looks at all its rooms once. After that the feed names them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use madang_cluster::{ClusterError, ShardReader};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::MemberState;
+use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::meta::MetaRow;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::sync::broadcast::Receiver;
+use tokio::sync::broadcast::error::TryRecvError;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+
+use super::backlog::WebhookBacklog;
+use super::{KnownWebhooks, OwnWebhooksShared, current_webhook, turn};
+use crate::standing;
+
+/// How often it looks whether this node leads, and how old the list of webhooks may be.
+const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(500);
+/// How long the feed of a busy shard gathers between two looks.
+const GATHERED_FOR: Duration = Duration::from_millis(25);
+/// How often one webhook is checked, so that those that have ended give their places back.
+const CHECKED_EVERY: Duration = Duration::from_secs(5);
+/// Rooms, and members of one room, that are read at once: so few are read on the calling thread.
+const READ_AT_ONCE: usize = 32;
+
+/// Runs until it is dropped.
+pub(super) async fn run(shared: Arc<OwnWebhooksShared>, shard: ShardId) {
+    loop {
+        let follower =
+            OwnWebhookFollower { shared: &shared, shard, backlog: Mutex::default(), woken: Notify::new() };
+        if follower.leads() {
+            tokio::select! {
+                biased;
+                () = follower.find_rooms() => {}
+                never = follower.take_turns() => match never {},
+                never = follower.check_ends() => match never {},
+            }
+        }
+        sleep(LOOK_AGAIN_AFTER).await;
+    }
+}
+
+struct OwnWebhookFollower<'f> {
+    shared: &'f OwnWebhooksShared,
+    shard: ShardId,
+    backlog: Mutex<WebhookBacklog>,
+    woken: Notify,
+}
+
+impl OwnWebhookFollower<'_> {
+    fn leads(&self) -> bool {
+        let cluster = self.shared.cluster();
+        cluster.leads(self.shard) && cluster.format_version() >= MetaRow::SERVERS_SINCE_FORMAT
+    }
+
+    /// Fills the backlog as long as this node leads.
+    async fn find_rooms(&self) {
+        while self.leads() {
+            if let Err(error) = self.follow().await {
+                tracing::debug!(shard = %self.shard, %error, "own webhooks hear later");
+                sleep(LOOK_AGAIN_AFTER).await;
+            }
+        }
+    }
+
+    /// Returns also if the feed has a gap.
+    async fn follow(&self) -> Result<(), ClusterError> {
+        // Subscribed first, so that nothing is lost between the logs and the feed.
+        let mut feed = self.shared.cluster().feed(self.shard)?;
+        let mut list = self.shared.list(Instant::now()).await?;
+        self.wake_all(&list).await?;
+        // Rooms with events since the list was read: it may lack a webhook that hears them.
+        let mut recent = BTreeMap::new();
+        while self.leads() {
+            let Some(rooms) = rooms_with_events(&mut feed).await else { break };
+            if rooms.is_empty() && recent.is_empty() && self.backlog.lock().is_empty() {
+                continue;
+            }
+            let now = Instant::now();
+            let newer = self.shared.list(now.checked_sub(LOOK_AGAIN_AFTER).unwrap_or(now)).await?;
+            let reader = self.shared.cluster().reader_now(self.shard)?;
+            if !Arc::ptr_eq(&newer, &list) {
+                let set = set_since(&newer, &list);
+                for owner in &set {
+                    self.backlog.lock().hurry(owner, now);
+                    self.woken.notify_one();
+                }
+                self.wake(&reader, recent.keys().copied().collect(), &set).await?;
+                recent.retain(|_, seen_at| *seen_at >= newer.read_at);
+                list = newer;
+            }
+            recent.extend(rooms.iter().map(|room| (*room, now)));
+            self.wake(&reader, rooms.into_iter().collect(), &owners(&list)).await?;
+            sleep(GATHERED_FOR).await;
+        }
+        Ok(())
+    }
+
+    async fn wake_all(&self, list: &KnownWebhooks) -> Result<(), ClusterError> {
+        let (owners, mut after) = (owners(list), None);
+        if owners.is_empty() {
+            return Ok(());
+        }
+        let reader = standing::current(self.shared.cluster(), self.shard).await?;
+        loop {
+            let rooms = reader.rooms_after(after, READ_AT_ONCE).await?;
+            let Some(last) = rooms.last() else { return Ok(()) };
+            after = Some(*last);
+            self.wake(&reader, rooms, &owners).await?;
+            tokio::task::yield_now().await;
+        }
+    }
+
+    /// Gives those of `owners`, which are sorted, a turn in each of the rooms that they hear.
+    async fn wake(
+        &self,
+        reader: &ShardReader,
+        rooms: Vec<RoomId>,
+        owners: &[UserId],
+    ) -> Result<(), ClusterError> {
+        let (product, bots): (Vec<_>, Vec<_>) = owners.iter().cloned().partition(UserId::is_server);
+        for room in rooms {
+            for owner in joined_among(reader, &room, &bots).await?.iter().chain(&product) {
+                self.backlog.lock().wake(owner, room, Instant::now());
+                self.woken.notify_one();
+            }
+        }
+        Ok(())
+    }
+
+    async fn take_turns(&self) -> Infallible {
+        let mut turns = FuturesUnordered::new();
+        loop {
+            let begun = self.backlog.lock().begin(Instant::now());
+            for (owner, room) in begun {
+                turns.push(async move {
+                    let end = turn::take(self.shared, self.shard, &owner, room).await;
+                    self.backlog.lock().end(&owner, room, end, Instant::now());
+                });
+            }
+            let next_at = self.backlog.lock().next_at();
+            tokio::select! {
+                biased;
+                // Turns that wait for nothing would keep the thread.
+                Some(()) = turns.next() => tokio::task::coop::consume_budget().await,
+                () = self.woken.notified() => {}
+                () = sleep_until(next_at.unwrap_or_else(Instant::now)), if next_at.is_some() => {}
+            }
+        }
+    }
+
+    /// The leader of the staff shard checks one webhook after the other, also those that nothing is posted to.
+    async fn check_ends(&self) -> Infallible {
+        let (cluster, mut last) = (self.shared.cluster(), None);
+        loop {
+            sleep(CHECKED_EVERY).await;
+            if cluster.slots().staff_shard() == self.shard
+                && let Err(error) = self.check_next(&mut last).await
+            {
+                tracing::debug!(%error, "an own webhook is checked later");
+            }
+        }
+    }
+
+    async fn check_next(&self, last: &mut Option<UserId>) -> Result<(), ClusterError> {
+        let cluster = self.shared.cluster();
+        let list = cluster.reader_now(self.shard)?.own_webhooks().await?.webhooks;
+        *last = list.into_iter().map(|listed| listed.owner).find(|owner| Some(owner) > last.as_ref());
+        if let Some(owner) = last {
+            current_webhook(cluster, owner).await?;
+        }
+        Ok(())
+    }
+}
+
+fn owners(list: &KnownWebhooks) -> Vec<UserId> {
+    list.by_owner.keys().cloned().collect()
+}
+
+/// Whose webhooks are new in `newer`, or were set again.
+fn set_since(newer: &KnownWebhooks, older: &KnownWebhooks) -> Vec<UserId> {
+    let version = |list: &KnownWebhooks, owner: &UserId| list.by_owner.get(owner).map(|it| it.listed.version);
+    newer.by_owner.keys().filter(|owner| version(newer, owner) != version(older, owner)).cloned().collect()
+}
+
+/// The rooms of all batches that wait, or of the next one if it comes soon. `None`: the feed has a gap, or has ended.
+async fn rooms_with_events(feed: &mut Receiver<FeedBatch>) -> Option<BTreeSet<RoomId>> {
+    let mut rooms = BTreeSet::new();
+    let Ok(first) = timeout(LOOK_AGAIN_AFTER, feed.recv()).await else { return Some(rooms) };
+    let mut batch = first.ok()?;
+    loop {
+        for event in batch.events.iter() {
+            match event {
+                ShardEvent::Room(event) => _ = rooms.insert(event.room),
+                ShardEvent::Skipped => return None,
+                _ => {}
+            }
+        }
+        batch = match feed.try_recv() {
+            Ok(batch) => batch,
+            Err(TryRecvError::Empty) => return Some(rooms),
+            Err(TryRecvError::Lagged(_) | TryRecvError::Closed) => return None,
+        };
+    }
+}
+
+/// Those of `bots`, which are sorted, that have joined the room. Of a small room the members are read, not the bots.
+async fn joined_among(
+    reader: &ShardReader,
+    room: &RoomId,
+    bots: &[UserId],
+) -> Result<Vec<UserId>, ClusterError> {
+    if bots.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut members = None;
+    if bots.len() > READ_AT_ONCE {
+        members =
+            Some(reader.members(room, "", None, READ_AT_ONCE).await?).filter(|all| all.len() < READ_AT_ONCE);
+    }
+    let mut members = match members {
+        Some(members) => members,
+        None => reader.members_among(room, bots.to_vec()).await?,
+    };
+    members.retain(|(user, row)| row.state == MemberState::Joined && bots.binary_search(user).is_ok());
+    Ok(members.into_iter().map(|(user, _)| user).collect())
+}

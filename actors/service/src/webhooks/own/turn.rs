@@ -1,0 +1,150 @@
+//! One turn of an own webhook in a room: it plans a request, or sends the one that is planned.
+
+use madang_cluster::{ClusterError, ShardReader};
+use madang_model::id::{Cid, RoomId, ShardId, UserId};
+use madang_model::row::{MemberState, OwnDeliveryRow, OwnWebhookRow, ReceiverState, RoomLife};
+use madang_rules::command::{DeliveredUpTo, OwnWebhookOp};
+
+use super::backlog::WebhookTurnEnd;
+use super::{
+    KnownWebhook, OwnWebhooksShared, OwnerStanding, WebhookReplier, current_webhook, hearing, propose,
+};
+use crate::standing;
+use crate::webhooks::receiver::between;
+use crate::webhooks::{RequestFailure, WebhookRequest};
+
+/// After so many events that a webhook does not hear, its position is stored without a request.
+const PASSED_MAX: u64 = 100;
+
+/// Takes a turn. Everything is read anew, so it may be dropped at any time.
+pub(super) async fn take(
+    shared: &OwnWebhooksShared,
+    shard: ShardId,
+    owner: &UserId,
+    room: RoomId,
+) -> WebhookTurnEnd {
+    let Some(webhook) = shared.known(owner) else { return WebhookTurnEnd::Idle };
+    let turn = WebhookTurn { shared, shard, owner, room, webhook };
+    turn.take().await.unwrap_or_else(|error| {
+        tracing::debug!(%error, "an own webhook goes on later");
+        WebhookTurnEnd::Broken
+    })
+}
+
+struct WebhookTurn<'t> {
+    shared: &'t OwnWebhooksShared,
+    shard: ShardId,
+    owner: &'t UserId,
+    room: RoomId,
+    webhook: KnownWebhook,
+}
+
+impl WebhookTurn<'_> {
+    async fn take(&self) -> Result<WebhookTurnEnd, ClusterError> {
+        let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
+        let stored = reader.own_delivery(&self.room, self.owner).await?;
+        let done_seq = match stored.filter(|row| row.webhook == self.webhook.listed.version.id) {
+            Some(row) if row.until_seq > row.done_seq => return self.deliver(&reader, row).await,
+            Some(row) => row.done_seq,
+            None => hearing::beginning(&reader, &self.room, &self.webhook.listed).await?,
+        };
+        let next = hearing::next_request(&reader, (&self.room, self.owner), done_seq).await?;
+        if next.until_seq == next.done_seq && next.done_seq < done_seq + PASSED_MAX {
+            return Ok(WebhookTurnEnd::Idle);
+        }
+        self.advance(stored, next).await?;
+        Ok(WebhookTurnEnd::Planned)
+    }
+
+    /// Reads the room as it is now. `None`: it is deleted, the bot is not in it, or a new shard has it and takes the turns.
+    async fn reader_if_it_hears(&self) -> Result<Option<ShardReader>, ClusterError> {
+        let cluster = self.shared.cluster();
+        if cluster.slots().of_room(&self.room) != self.shard {
+            return Ok(None);
+        }
+        if !cluster.leads(self.shard) {
+            return Err(ClusterError::NotLeader { leader: None });
+        }
+        let reader = standing::current(cluster, self.shard).await?;
+        let is_alive = reader.room(&self.room).await?.is_some_and(|room| room.life != RoomLife::Deleted);
+        let is_inside = self.owner.is_server()
+            || reader
+                .member(&self.room, self.owner)
+                .await?
+                .is_some_and(|row| row.state == MemberState::Joined);
+        Ok((is_alive && is_inside).then_some(reader))
+    }
+
+    /// Sends what is under way. The answer is stored together with the end of the next request.
+    async fn deliver(
+        &self,
+        reader: &ShardReader,
+        from: OwnDeliveryRow,
+    ) -> Result<WebhookTurnEnd, ClusterError> {
+        let (room, webhooks) = (self.room, &self.shared.webhooks);
+        // Before the events are read: those who wait for a place hold none.
+        let places = (self.webhook.places.acquire().await, webhooks.places.acquire().await);
+        let OwnDeliveryRow { webhook, done_seq, until_seq } = from;
+        let mut events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
+        events.retain(|event| hearing::concerns(event, self.owner));
+        // After they are read: whoever may read the room now could read them.
+        let (row, caller) = match current_webhook(self.shared.cluster(), self.owner).await? {
+            Some((row, _)) if row.version.id != webhook || matches!(row.state, ReceiverState::Off { .. }) => {
+                return Ok(WebhookTurnEnd::Idle);
+            }
+            Some((row, OwnerStanding::Good(caller))) => (row, caller),
+            Some((_, OwnerStanding::Suspended)) => return Ok(WebhookTurnEnd::Held),
+            None => return Ok(WebhookTurnEnd::Idle),
+        };
+        let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
+        // Retention may have removed them all.
+        if !events.is_empty() {
+            let first_seq = done_seq + 1;
+            let cid = Cid::parse(&format!("{webhook}-{first_seq}")).ok();
+            let cid = cid.filter(|_| events.iter().any(|event| hearing::invites_reply(event)));
+            let (address, id) = (row.address.clone(), format!("{webhook}-{room}-{first_seq}"));
+            let request = WebhookRequest { address, secret: row.secret, id, webhook, room, events };
+            let replier = cid.map(|cid| WebhookReplier { caller, cid });
+            let outcome = webhooks.judge(self.shared.gateway.post(request, replier).await);
+            drop(places);
+            let wait = outcome.as_ref().err().map(|failure| failure.wait);
+            if let Err(error) = self.report(&row, outcome).await {
+                tracing::debug!(%error, "the state of an own webhook is stored with its next request");
+            }
+            if let Some(wait) = wait {
+                return Ok(WebhookTurnEnd::Failed(wait));
+            }
+        }
+        let next = hearing::next_request(&reader, (&room, self.owner), until_seq).await?;
+        self.advance(Some(from), next).await?;
+        Ok(WebhookTurnEnd::Taken)
+    }
+
+    /// Tells the staff shard how a request went, if that changes anything: all rooms of a receiver fail at once.
+    async fn report(
+        &self,
+        row: &OwnWebhookRow,
+        outcome: Result<(), RequestFailure>,
+    ) -> Result<(), ClusterError> {
+        let (cluster, version) = (self.shared.cluster(), row.version);
+        let op = match (outcome, &row.state) {
+            (Ok(()), ReceiverState::Working) => return Ok(()),
+            (Ok(()), _) => OwnWebhookOp::Recover(version),
+            (Err(failure), ReceiverState::Failing { since_ms, why })
+                if failure.why == *why && cluster.now_ms().abs_diff(*since_ms) < failure.off_after_ms =>
+            {
+                return Ok(());
+            }
+            (Err(RequestFailure { why, off_after_ms, .. }), _) => {
+                OwnWebhookOp::Fail { version, why, off_after_ms }
+            }
+        };
+        propose(cluster, self.owner, op).await
+    }
+
+    async fn advance(&self, from: Option<OwnDeliveryRow>, to: DeliveredUpTo) -> Result<(), ClusterError> {
+        let DeliveredUpTo { done_seq, until_seq } = to;
+        let to = OwnDeliveryRow { webhook: self.webhook.listed.version.id, done_seq, until_seq };
+        propose(self.shared.cluster(), self.owner, OwnWebhookOp::Advance { room: self.room, from, to }).await
+    }
+}

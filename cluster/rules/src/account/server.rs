@@ -1,0 +1,112 @@
+//! Server keys, and what a product's server does to accounts. A key is a session of [`UserId::of_server`], which has no
+//! password and no search names.
+
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{AccountState, CustomData, ServerAct, SessionRow, UserRow, table};
+
+use super::account_row::{end, save};
+use super::{NO_PASSWORD, identity, search_names, sign_up};
+use crate::audit;
+use crate::command::{Refusal, ServerAccountOp};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::SessionEnd;
+use crate::rows::session_key;
+
+/// The most server keys of a cluster.
+pub const SERVER_KEYS_MAX: u64 = 100;
+
+/// Applies one operation to an account, which need not exist.
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    (user, known): (&UserId, Option<UserRow>),
+    op: &ServerAccountOp,
+) -> Result<(), CommandStop> {
+    let is_on_keys = matches!(op, ServerAccountOp::AddKey { .. } | ServerAccountOp::RevokeKey { .. });
+    if is_on_keys != user.is_server() {
+        return Err(Refusal::NoUser.into());
+    }
+    match op {
+        ServerAccountOp::AddKey { session, token_hash, name, scopes, by } => {
+            let (token_hash, device, scopes) = (*token_hash, name.clone(), Some(*scopes));
+            let key =
+                SessionRow { token_hash, device, created_ms: turn.at_ms, seen_ms: 0, scopes, late: None };
+            add_key(turn, (user, known), (session, &key), by)
+        }
+        ServerAccountOp::RevokeKey { session, by } => revoke_key(turn, (user, known), session, by),
+        ServerAccountOp::CreateUser { key, display_name, names, identity } => {
+            if identity::belongs(turn, user, identity)? {
+                return Ok(());
+            }
+            sign_up(turn, (user, known), (display_name, NO_PASSWORD, names, AccountState::Open))?;
+            identity::link(turn, user, identity)?;
+            Ok(turn.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserCreated, Some(user)))?)
+        }
+        ServerAccountOp::DescribeUser { key, name, custom } => {
+            let row = known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
+            describe(turn, (user, row), key, (name.as_ref(), custom.as_ref()))
+        }
+    }
+}
+
+fn add_key(
+    turn: &mut CommandScope<'_, '_>,
+    (server, known): (&UserId, Option<UserRow>),
+    (session, key): (&SessionId, &SessionRow),
+    by: &UserId,
+) -> Result<(), CommandStop> {
+    let mut row = known.unwrap_or_else(|| UserRow {
+        display_name: "Server".to_owned(),
+        password_hash: NO_PASSWORD.to_owned(),
+        created_ms: turn.at_ms,
+        sessions: Vec::new(),
+        state: AccountState::Open,
+        picture: None,
+        custom: None,
+    });
+    if row.sessions.contains(session) {
+        return Ok(());
+    }
+    if row.sessions.len() as u64 >= SERVER_KEYS_MAX {
+        return Err(Refusal::TooMany { what: "server keys".to_owned(), max: SERVER_KEYS_MAX }.into());
+    }
+    turn.rows.save(table::SESSION, session_key(server, session), key)?;
+    row.sessions.push(*session);
+    save(turn, server, &row)?;
+    Ok(turn.audit(by, audit::of_key(&key.device, ServerAct::KeyMade, None))?)
+}
+
+fn revoke_key(
+    turn: &mut CommandScope<'_, '_>,
+    (server, known): (&UserId, Option<UserRow>),
+    session: &SessionId,
+    by: &UserId,
+) -> Result<(), CommandStop> {
+    let key: Option<SessionRow> = turn.rows.load(table::SESSION, &session_key(server, session))?;
+    let Some((mut row, key)) = known.zip(key) else { return Ok(()) };
+    row.sessions.retain(|open| open != session);
+    end(turn, server, &[*session], SessionEnd::Revoked)?;
+    save(turn, server, &row)?;
+    Ok(turn.audit(by, audit::of_key(&key.device, ServerAct::KeyRevoked, None))?)
+}
+
+fn describe(
+    turn: &mut CommandScope<'_, '_>,
+    (user, mut row): (&UserId, UserRow),
+    key: &str,
+    (name, custom): (Option<&(String, Vec<String>)>, Option<&CustomData>),
+) -> Result<(), CommandStop> {
+    let name = name.filter(|(display_name, _)| *display_name != row.display_name);
+    let custom = custom.filter(|custom| row.custom.as_ref() != Some(*custom));
+    if name.is_none() && custom.is_none() {
+        return Ok(());
+    }
+    if let Some((display_name, names)) = name {
+        row.display_name.clone_from(display_name);
+        search_names::rename(turn, user, names)?;
+    }
+    if custom.is_some() {
+        row.custom = custom.cloned();
+    }
+    save(turn, user, &row)?;
+    Ok(turn.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserChanged, Some(user)))?)
+}

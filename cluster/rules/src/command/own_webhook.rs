@@ -1,0 +1,101 @@
+//! Operations on the own webhook of a bot or of the product. From format 11 on.
+
+use madang_model::id::{LinkId, RoomId, SessionId};
+use madang_model::row::{OwnDeliveryRow, SigningSecret, WebhookVersion};
+use serde::{Deserialize, Serialize};
+
+use crate::slots::Slot;
+
+/// An operation on an own webhook. A repeat of any of them changes nothing.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OwnWebhookOp {
+    /// Make it, or give it another address. One that is off begins anew.
+    #[serde(rename = "1")]
+    Set {
+        /// Its id, if it begins now.
+        id: LinkId,
+        /// The token or key with which it ends.
+        session: SessionId,
+        /// The address.
+        address: String,
+        /// With what the requests are signed.
+        secret: SigningSecret,
+        /// The name of the key, for the audit log; `None`: a bot sets it.
+        key: Option<String>,
+    },
+    /// Delete it.
+    #[serde(rename = "2")]
+    Delete {
+        /// The name of the key, for the audit log; `None`: a bot deletes it.
+        key: Option<String>,
+    },
+    /// Delete it unless it was set again: its token or key has ended. By a node, like all that follow.
+    #[serde(rename = "3")]
+    End(WebhookVersion),
+    /// A request failed.
+    #[serde(rename = "4")]
+    Fail {
+        /// To which it was sent.
+        version: WebhookVersion,
+        /// What went wrong, for people to read.
+        why: String,
+        /// After how many milliseconds of failures nothing is sent any more.
+        off_after_ms: u64,
+    },
+    /// A request was taken after a failure.
+    #[serde(rename = "5")]
+    Recover(WebhookVersion),
+    /// Events of a room were delivered, or are about to be. The only one that is for the room's shard.
+    #[serde(rename = "6")]
+    Advance {
+        /// The room.
+        room: RoomId,
+        /// What was stored. If it is something else by now, another leader has taken over, and nothing changes.
+        from: Option<OwnDeliveryRow>,
+        /// How far it is now.
+        to: OwnDeliveryRow,
+    },
+}
+
+impl OwnWebhookOp {
+    /// The slot whose rows it changes.
+    pub fn slot(&self) -> Slot {
+        match self {
+            Self::Advance { room, .. } => Slot::of_room(room),
+            _ => Slot::of_staff(),
+        }
+    }
+
+    /// Approximate size in bytes, beside what every command has.
+    pub fn approx_bytes(&self) -> usize {
+        match self {
+            Self::Set { address: text, .. } | Self::Fail { why: text, .. } => text.len(),
+            _ => 0,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Op;
+    use super::super::golden_tests::{check, user};
+    use super::*;
+
+    #[test]
+    fn commands_on_own_webhooks_keep_their_bytes() {
+        let (id, bytes) = (LinkId([1; 16]), format!("c410{}", "01".repeat(16)));
+        let version = WebhookVersion { id, changes: 2 };
+        let (session, secret) = (SessionId([1; 16]), SigningSecret([9; 32]));
+        let set = OwnWebhookOp::Set { id, session, address: "a".into(), secret, key: Some("k".into()) };
+        check(set, &format!("81a13195{bytes}{bytes}a161c420{}a16b", "09".repeat(32)));
+        let delete = Op::OwnWebhook { owner: user(), op: OwnWebhookOp::Delete { key: None } };
+        check(delete, "81a332303092a56d696e6a6981a13291c0");
+        check(OwnWebhookOp::End(version), &format!("81a13392{bytes}02"));
+        let fail = OwnWebhookOp::Fail { version, why: "w".into(), off_after_ms: 7 };
+        check(fail, &format!("81a1349392{bytes}02a17707"));
+        check(OwnWebhookOp::Recover(version), &format!("81a13592{bytes}02"));
+        let to = OwnDeliveryRow { webhook: id, done_seq: 4, until_seq: 5 };
+        let advance = OwnWebhookOp::Advance { room: RoomId([1; 16]), from: None, to };
+        check(advance, &format!("81a13693{bytes}c093{bytes}0405"));
+    }
+}

@@ -1,0 +1,128 @@
+//! Operations on server keys, and those that a product's server asks for with one. Repeats change nothing. From format
+//! 11 on.
+
+use madang_model::id::{IdentityId, SessionId, UserId};
+use madang_model::row::{BotScopes, CustomData, Role};
+use serde::{Deserialize, Serialize};
+
+use super::account::serde_hash;
+
+/// An operation on the account [`UserId::of_server`], or by a key on another one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ServerAccountOp {
+    /// Make a key. The first one creates the account. Unlike a login, it never ends another one.
+    #[serde(rename = "1")]
+    AddKey {
+        /// The key's id, created by the node.
+        session: SessionId,
+        /// SHA-256 of the key's secret.
+        #[serde(with = "serde_hash")]
+        token_hash: [u8; 32],
+        /// Its name for people to read.
+        name: String,
+        /// What it may do.
+        scopes: BotScopes,
+        /// Who makes it.
+        by: UserId,
+    },
+    /// End a key.
+    #[serde(rename = "2")]
+    RevokeKey {
+        /// The key's id.
+        session: SessionId,
+        /// Who ends it.
+        by: UserId,
+    },
+    /// As [`AccountOp::SignUpIdentity`](super::AccountOp::SignUpIdentity), and audited.
+    #[serde(rename = "3")]
+    CreateUser {
+        /// The name of the key.
+        key: String,
+        /// The name shown to others.
+        display_name: String,
+        /// The normalized names under which searches find the user.
+        names: Vec<String>,
+        /// The identity.
+        identity: IdentityId,
+    },
+    /// Change a user; `None` leaves something as it is.
+    #[serde(rename = "4")]
+    DescribeUser {
+        /// The name of the key.
+        key: String,
+        /// The display name, and the normalized names under which searches find the user.
+        name: Option<(String, Vec<String>)>,
+        /// The product's data.
+        custom: Option<CustomData>,
+    },
+}
+
+/// What a server does to a room. It needs no place in it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ServerRoomOp {
+    /// Create a group that nobody owns, with its members. If it was deleted, the answer is that there is no such room.
+    #[serde(rename = "1")]
+    Create {
+        /// The product's name for it: see [`keyed_room`](crate::room::keyed_room).
+        room_key: Option<String>,
+        /// Title, may be empty.
+        title: String,
+        /// Topic, may be empty.
+        topic: String,
+        /// Who is in it at once.
+        members: Vec<UserId>,
+        /// The product's data.
+        custom: Option<CustomData>,
+    },
+    /// Change the room; `None` leaves something as it is.
+    #[serde(rename = "2")]
+    Change {
+        /// The title.
+        title: Option<String>,
+        /// The topic.
+        topic: Option<String>,
+        /// The new title, if any, as the directory sorts it.
+        sort_title: String,
+        /// The product's data. Its change is no event.
+        custom: Option<CustomData>,
+    },
+    /// Make somebody a joined member, without an invitation.
+    #[serde(rename = "3")]
+    AddMember {
+        /// The user.
+        user: UserId,
+        /// The role; `None`: a member keeps it, and a new one has the lowest.
+        role: Option<Role>,
+        /// The owner, if the user is a bot: the owner's ban or mute keeps it out.
+        bot_owner: Option<UserId>,
+    },
+    /// Remove a member, or an invitation.
+    #[serde(rename = "4")]
+    RemoveMember(UserId),
+}
+
+impl ServerAccountOp {
+    /// Approximate size in bytes, beside what every operation on an account has.
+    pub(super) fn approx_bytes(&self) -> usize {
+        if let Self::DescribeUser { custom, .. } = self { bytes_of(custom.as_ref()) } else { 0 }
+    }
+}
+
+impl ServerRoomOp {
+    /// Approximate size in bytes.
+    pub(super) fn approx_bytes(&self) -> usize {
+        256 + match self {
+            Self::Create { topic, members, custom, .. } => {
+                topic.len() + members.len() * 32 + bytes_of(custom.as_ref())
+            }
+            Self::Change { topic, custom, .. } => {
+                topic.as_ref().map_or(0, String::len) + bytes_of(custom.as_ref())
+            }
+            Self::AddMember { .. } | Self::RemoveMember(_) => 0,
+        }
+    }
+}
+
+fn bytes_of(custom: Option<&CustomData>) -> usize {
+    custom.map_or(0, |custom| custom.0.len())
+}

@@ -1,0 +1,168 @@
+//! Own webhooks. The staff shard has their addresses, and each room has how far they are in its log.
+//!
+//! Before a request its end is stored, so that another leader repeats exactly this request, with the same id. Whether an
+//! owner may have one is checked by the service: tokens and keys are in other shards.
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
+    AuditAction, ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RoomLife,
+    RoomRow, ServerAct, Switch, WebhookVersion, table,
+};
+
+use crate::command::{OwnWebhookOp, Refusal};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{member_key, room_key, user_key};
+
+/// The most bots with an own webhook: every node that leads a shard reads their list.
+pub const BOT_WEBHOOKS_MAX: u64 = 500;
+
+/// The key of the list in [`table::OWN_WEBHOOKS`].
+pub const OWN_WEBHOOKS_KEY: &[u8] = b"webhooks";
+
+/// Applies one operation.
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    op: &OwnWebhookOp,
+) -> Result<(), CommandStop> {
+    match op {
+        OwnWebhookOp::Set { id, session, address, secret, key } => {
+            let new = OwnWebhookRow {
+                version: WebhookVersion { id: *id, changes: 0 },
+                session: *session,
+                address: address.clone(),
+                secret: *secret,
+                created_ms: turn.at_ms,
+                state: ReceiverState::Working,
+            };
+            set(turn, owner, new, key.as_deref())?;
+        }
+        OwnWebhookOp::Delete { key } => {
+            if load(turn, owner)?.is_some() {
+                save(turn, owner, None)?;
+                audit(turn, owner, key.as_deref(), ServerAct::WebhookRemoved)?;
+            }
+        }
+        OwnWebhookOp::End(version) => {
+            if load(turn, owner)?.is_some_and(|row| row.version == *version) {
+                save(turn, owner, None)?;
+            }
+        }
+        OwnWebhookOp::Fail { version, why, off_after_ms } => {
+            report(turn, owner, *version, Some((why, *off_after_ms)))?;
+        }
+        OwnWebhookOp::Recover(version) => report(turn, owner, *version, None)?,
+        OwnWebhookOp::Advance { room, from, to } => advance(turn, (room, owner), *from, to)?,
+    }
+    Ok(())
+}
+
+fn set(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    mut new: OwnWebhookRow,
+    key: Option<&str>,
+) -> Result<(), CommandStop> {
+    match load(turn, owner)? {
+        Some(known) if known.secret == new.secret => return Ok(()),
+        Some(OwnWebhookRow { state: ReceiverState::Off { .. }, .. }) => {}
+        Some(OwnWebhookRow { version, created_ms, .. }) => {
+            new.version = WebhookVersion { changes: version.changes.saturating_add(1), ..version };
+            new.created_ms = created_ms;
+        }
+        // Bots cannot take the product's place.
+        None if owner.is_server() => {}
+        None => {
+            let list = load_list(turn)?;
+            let of_bots = list.webhooks.iter().filter(|listed| !listed.owner.is_server());
+            if of_bots.count() as u64 >= BOT_WEBHOOKS_MAX {
+                let what = "bots with a webhook of their own".to_owned();
+                return Err(Refusal::TooMany { what, max: BOT_WEBHOOKS_MAX }.into());
+            }
+        }
+    }
+    save(turn, owner, Some(&new))?;
+    Ok(audit(turn, owner, key, ServerAct::WebhookSet)?)
+}
+
+/// Stores how a request went. After failures for a long time the webhook is off, and stays so.
+fn report(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    version: WebhookVersion,
+    failure: Option<(&String, u64)>,
+) -> Result<(), StorageError> {
+    let Some(row) = load(turn, owner)?.filter(|row| row.version == version) else { return Ok(()) };
+    let since_ms = match row.state {
+        // A time in the future was stored while the clock was ahead.
+        ReceiverState::Failing { since_ms, .. } => since_ms.min(turn.at_ms),
+        ReceiverState::Working => turn.at_ms,
+        ReceiverState::Off { .. } => return Ok(()),
+    };
+    let state = match failure {
+        None => ReceiverState::Working,
+        Some((why, off_after_ms)) if turn.at_ms.saturating_sub(since_ms) >= off_after_ms => {
+            ReceiverState::Off { since_ms: turn.at_ms, why: why.clone() }
+        }
+        Some((why, _)) => ReceiverState::Failing { since_ms, why: why.clone() },
+    };
+    save(turn, owner, Some(&OwnWebhookRow { state, ..row }))
+}
+
+/// Stores how far a webhook is in a room, unless it is elsewhere by now.
+fn advance(
+    turn: &mut CommandScope<'_, '_>,
+    (room, owner): (&RoomId, &UserId),
+    from: Option<OwnDeliveryRow>,
+    to: &OwnDeliveryRow,
+) -> Result<(), CommandStop> {
+    // The rows of a deleted room may have been swept already.
+    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
+    let key = member_key(room, owner);
+    if turn.rows.load::<OwnDeliveryRow>(table::OWN_DELIVERY, &key)? == from {
+        turn.rows.save(table::OWN_DELIVERY, key, to)?;
+    }
+    Ok(())
+}
+
+fn audit(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    key: Option<&str>,
+    act: ServerAct,
+) -> Result<(), StorageError> {
+    let Some(key) = key.map(str::to_owned) else { return Ok(()) };
+    turn.audit(owner, AuditAction::Server { key, act, room: None, user: None, seq: None })
+}
+
+fn load(turn: &CommandScope<'_, '_>, owner: &UserId) -> Result<Option<OwnWebhookRow>, StorageError> {
+    turn.rows.load(table::OWN_WEBHOOK, &user_key(owner))
+}
+
+fn load_list(turn: &CommandScope<'_, '_>) -> Result<OwnWebhooksRow, StorageError> {
+    Ok(turn.rows.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY)?.unwrap_or_default())
+}
+
+/// Writes or removes an owner's webhook, and its line in the list.
+fn save(
+    turn: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    row: Option<&OwnWebhookRow>,
+) -> Result<(), StorageError> {
+    let mut list = load_list(turn)?;
+    list.webhooks.retain(|listed| listed.owner != *owner);
+    match row {
+        Some(row) => {
+            let posting =
+                if matches!(row.state, ReceiverState::Off { .. }) { Switch::Off } else { Switch::On };
+            let at = list.webhooks.partition_point(|listed| listed.owner < *owner);
+            let OwnWebhookRow { version, created_ms, .. } = *row;
+            list.webhooks.insert(at, ListedWebhook { owner: owner.clone(), version, created_ms, posting });
+            turn.rows.save(table::OWN_WEBHOOK, user_key(owner), row)?;
+        }
+        None => turn.rows.remove(table::OWN_WEBHOOK, user_key(owner)),
+    }
+    turn.rows.save(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY.to_vec(), &list)
+}

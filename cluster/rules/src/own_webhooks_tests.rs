@@ -1,0 +1,121 @@
+//! Own webhooks by script.
+
+use madang_model::id::{LinkId, RoomId, SessionId, UserId};
+use madang_model::row::{
+    OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RoomKind, RoomRow, Row, SigningSecret,
+    Switch, WebhookVersion, table,
+};
+
+use crate::command::{Op, Outcome, OwnWebhookOp, Refusal};
+use crate::own_webhooks::{BOT_WEBHOOKS_MAX, OWN_WEBHOOKS_KEY};
+use crate::rows::{member_key, room_key, user_key};
+use crate::test_shard::{TestShard, user};
+
+fn run(shard: &mut TestShard, owner: &UserId, op: OwnWebhookOp) -> Outcome {
+    shard.apply(Op::OwnWebhook { owner: owner.clone(), op })
+}
+
+fn set(number: u8, key: Option<&str>) -> OwnWebhookOp {
+    OwnWebhookOp::Set {
+        id: LinkId([number; 16]),
+        session: SessionId([number; 16]),
+        address: format!("https://example.com/{number}"),
+        secret: SigningSecret([number; 32]),
+        key: key.map(str::to_owned),
+    }
+}
+
+fn version(id: u8, changes: u64) -> WebhookVersion {
+    WebhookVersion { id: LinkId([id; 16]), changes }
+}
+
+fn stored(shard: &TestShard, owner: &UserId) -> Option<OwnWebhookRow> {
+    shard.load(table::OWN_WEBHOOK, &user_key(owner))
+}
+
+fn listed(shard: &TestShard) -> Vec<(WebhookVersion, Switch)> {
+    let list: OwnWebhooksRow = shard.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY).unwrap();
+    list.webhooks.iter().map(|listed| (listed.version, listed.posting)).collect()
+}
+
+#[test]
+fn a_new_address_goes_on_and_what_concerns_the_old_one_changes_nothing() {
+    let (mut shard, bot) = (TestShard::default(), user("helper"));
+    for (now, number) in [(10, 1), (20, 2), (30, 2)] {
+        shard.now = now;
+        run(&mut shard, &bot, set(number, None)).unwrap();
+    }
+    let gone = OwnWebhookOp::Fail { version: version(1, 0), why: "gone".into(), off_after_ms: 0 };
+    run(&mut shard, &bot, gone).unwrap();
+    run(&mut shard, &bot, OwnWebhookOp::End(version(1, 0))).unwrap();
+    let row = stored(&shard, &bot).unwrap();
+    assert_eq!((row.created_ms, row.session, row.state), (10, SessionId([2; 16]), ReceiverState::Working));
+    assert_eq!(listed(&shard), [(version(1, 1), Switch::On)]);
+
+    run(&mut shard, &bot, OwnWebhookOp::End(version(1, 1))).unwrap();
+    assert_eq!((stored(&shard, &bot), listed(&shard)), (None, Vec::new()));
+}
+
+#[test]
+fn a_webhook_that_fails_for_long_is_off_until_it_is_set_anew() {
+    let (mut shard, bot) = (TestShard::default(), user("helper"));
+    run(&mut shard, &bot, set(1, None)).unwrap();
+    let fail = OwnWebhookOp::Fail { version: version(1, 0), why: "503".into(), off_after_ms: 100 };
+    let recover = OwnWebhookOp::Recover(version(1, 0));
+    let failing = |since_ms| ReceiverState::Failing { since_ms, why: "503".into() };
+    let off = ReceiverState::Off { since_ms: 300, why: "503".into() };
+    for (now, op, state) in [
+        (10, &fail, failing(10)),
+        (20, &recover, ReceiverState::Working),
+        (200, &fail, failing(200)),
+        (299, &fail, failing(200)),
+        (300, &fail, off.clone()),
+        (400, &recover, off),
+    ] {
+        shard.now = now;
+        run(&mut shard, &bot, op.clone()).unwrap();
+        assert_eq!(stored(&shard, &bot).unwrap().state, state, "at {now}");
+    }
+    assert_eq!(listed(&shard), [(version(1, 0), Switch::Off)]);
+    run(&mut shard, &bot, set(2, None)).unwrap();
+    assert_eq!(listed(&shard), [(version(2, 0), Switch::On)]);
+    assert_eq!(stored(&shard, &bot).unwrap().created_ms, 400);
+}
+
+#[test]
+fn bots_have_a_limit_which_does_not_keep_the_product_out_and_its_acts_are_audited_once() {
+    let (mut shard, product) = (TestShard::default(), UserId::of_server());
+    for number in 0..BOT_WEBHOOKS_MAX {
+        run(&mut shard, &user(&format!("bot{number}")), set(1, None)).unwrap();
+    }
+    let refused = run(&mut shard, &user("late"), set(1, None));
+    assert!(matches!(refused, Err(Refusal::TooMany { max: BOT_WEBHOOKS_MAX, .. })), "{refused:?}");
+    run(&mut shard, &user("bot0"), set(2, None)).unwrap();
+
+    let delete = OwnWebhookOp::Delete { key: Some("shop".into()) };
+    for op in [set(1, Some("shop")), set(1, Some("shop")), delete.clone(), delete] {
+        run(&mut shard, &product, op).unwrap();
+    }
+    assert_eq!(shard.base.0.keys().filter(|(of, _)| *of == table::AUDIT).count(), 2);
+    assert_eq!(stored(&shard, &product), None);
+}
+
+#[test]
+fn a_former_leader_does_not_move_a_webhook_in_a_room() {
+    let (mut shard, bot, room) = (TestShard::default(), user("helper"), RoomId([7; 16]));
+    let at = |done_seq, until_seq| OwnDeliveryRow { webhook: LinkId([1; 16]), done_seq, until_seq };
+    let advance = |from, to| OwnWebhookOp::Advance { room, from, to };
+    assert_eq!(run(&mut shard, &bot, advance(None, at(0, 3))), Err(Refusal::NoRoom));
+
+    let head = RoomRow::new(RoomKind::Group, "yard".into(), String::new(), 1);
+    shard.base.0.insert((table::ROOM, room_key(&room)), head.encode().unwrap());
+    for (from, to, now) in [
+        (None, at(0, 3), at(0, 3)),
+        (None, at(0, 5), at(0, 3)),
+        (Some(at(0, 3)), at(3, 6), at(3, 6)),
+        (Some(at(0, 3)), at(3, 3), at(3, 6)),
+    ] {
+        run(&mut shard, &bot, advance(from, to)).unwrap();
+        assert_eq!(shard.load(table::OWN_DELIVERY, &member_key(&room, &bot)), Some(now));
+    }
+}

@@ -1,0 +1,196 @@
+//! Messages that are written live. A send opens one, and one more command ends it with its whole text. The end is logged
+//! as an edit, which every client understands, but leaves no edit mark and no earlier version.
+//!
+//! Invariant: [`table::OPEN_LIVE`] names exactly the messages that are being written, until their room is deleted.
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{
+    Content, EditedTo, EventBody, EventRow, Everybody, Extra, LiveEnd, LiveState, Mentions, OpenLive,
+    OpenLiveRow, ServerAct, table,
+};
+
+use super::message::LoggedMessage;
+use super::{MemberContext, markers, mentions, message, server};
+use crate::command::{LiveOp, Refusal, Repeat, Reply};
+use crate::command_scope::{CommandScope, CommandStop};
+use crate::rows::{event_key, member_key};
+
+/// The most messages that one sender writes at once in one room.
+pub const OPEN_LIVE_MAX: u64 = 20;
+
+/// Applies one operation.
+pub(super) fn decide(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    user: &UserId,
+    op: &LiveOp,
+) -> Result<Option<Reply>, CommandStop> {
+    let place = MemberContext::load(turn, room, user)?;
+    match op {
+        LiveOp::Finish { target, text, mentions, end, key } => {
+            let said = FinalText { text, mentions: mentions.clone(), end: LiveEnd::clone(end) };
+            finish(turn, place, *target, said, key.as_deref())
+        }
+        LiveOp::Close { target, text, mentions, state } => {
+            let end = LiveEnd { state: *state, buttons: Vec::new(), custom: None };
+            close(turn, place, *target, FinalText { text, mentions: mentions.clone(), end })
+        }
+    }
+    .map(Some)
+}
+
+/// Refuses a send that cannot open a message.
+pub(super) fn check_opening(
+    turn: &CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    extra: &Extra,
+) -> Result<(), CommandStop> {
+    let is_plain = extra.content == Content::Text && extra.forward.is_none();
+    if !is_plain || !extra.is_being_written() || extra.live_end_seq != 0 {
+        return Err(Refusal::OtherContent.into());
+    }
+    if load(turn, place.room, place.user)?.open.len() as u64 >= OPEN_LIVE_MAX {
+        let what = "unfinished live messages of one sender in a room".to_owned();
+        return Err(Refusal::TooMany { what, max: OPEN_LIVE_MAX }.into());
+    }
+    Ok(())
+}
+
+/// Notes that the message which is logged next, at `seq`, is being written.
+pub(super) fn open(
+    turn: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    seq: u64,
+) -> Result<(), StorageError> {
+    let mut row = load(turn, place.room, place.user)?;
+    row.open.push(OpenLive { seq, at_ms: place.now_ms });
+    turn.rows.save(table::OPEN_LIVE, member_key(place.room, place.user), &row)
+}
+
+/// Notes that the message at `seq` is no longer being written.
+pub(super) fn forget(
+    turn: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    sender: &UserId,
+    seq: u64,
+) -> Result<(), StorageError> {
+    let mut row = load(turn, room, sender)?;
+    row.open.retain(|open| open.seq != seq);
+    if row.open.is_empty() {
+        turn.rows.remove(table::OPEN_LIVE, member_key(room, sender));
+        return Ok(());
+    }
+    turn.rows.save(table::OPEN_LIVE, member_key(room, sender), &row)
+}
+
+/// What a message is at its end.
+struct FinalText<'a> {
+    text: &'a str,
+    mentions: Mentions,
+    end: LiveEnd,
+}
+
+/// Ends a message for its sender. A repeat gets the same answer, whatever has become of the right to send.
+fn finish(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    target: u64,
+    said: FinalText<'_>,
+    key: Option<&str>,
+) -> Result<Reply, CommandStop> {
+    let is_system = place.user.is_server();
+    if !is_system {
+        place.visible()?;
+        place.joined()?;
+    }
+    let message = message::find_alive(turn, place.room, target)?;
+    if message.user != *place.user || message.extra.server.is_some() != key.is_some() {
+        return Err(Refusal::Forbidden.into());
+    }
+    match message.extra.live {
+        None => return Err(Refusal::NotLive.into()),
+        Some(LiveState::Writing) => {}
+        Some(LiveState::Finished | LiveState::Stopped) if message.text == said.text => {
+            let seq = message.extra.live_end_seq;
+            let end: Option<EventRow> = turn.rows.load(table::ROOM_LOG, &event_key(place.room, seq))?;
+            return Ok(Reply::Sent { seq, at_ms: end.ok_or(Refusal::LiveEnded)?.at_ms, dup: Repeat::Again });
+        }
+        Some(_) => return Err(Refusal::LiveEnded.into()),
+    }
+    place.live()?;
+    if !is_system {
+        place.not_blocked(turn)?;
+        place.may_take_part()?;
+        mentions::check(&place, &said.mentions)?;
+    }
+    let reply = log_end(turn, &mut place, *message, said)?;
+    if let Some(key) = key {
+        server::audit_message(turn, &place, (key, ServerAct::MessageFinished), target)?;
+    }
+    Ok(reply)
+}
+
+/// Ends a message for the shard's leader. It calls only whom its sender may still call.
+fn close(
+    turn: &mut CommandScope<'_, '_>,
+    mut place: MemberContext<'_>,
+    target: u64,
+    mut said: FinalText<'_>,
+) -> Result<Reply, CommandStop> {
+    if !load(turn, place.room, place.user)?.open.iter().any(|open| open.seq == target) {
+        return Ok(message::unchanged(&place));
+    }
+    let message = message::find_alive(turn, place.room, target)?;
+    if !place.user.is_server() {
+        if place.may_take_part().is_err() {
+            said.mentions = Mentions::default();
+        } else if mentions::check(&place, &said.mentions).is_err() {
+            said.mentions.everybody = Everybody::No;
+        }
+    }
+    log_end(turn, &mut place, *message, said)
+}
+
+/// Gives the message its whole text, lets its mentions count, and logs that.
+fn log_end(
+    turn: &mut CommandScope<'_, '_>,
+    place: &mut MemberContext<'_>,
+    message: LoggedMessage,
+    FinalText { text, mentions, end }: FinalText<'_>,
+) -> Result<Reply, CommandStop> {
+    if end.state == LiveState::Writing {
+        return Err(Refusal::StillWriting.into());
+    }
+    let (target, before) = (message.seq, Extra { mentions: Mentions::default(), ..message.extra.clone() });
+    let buttons = if end.buttons.is_empty() { before.buttons.clone() } else { end.buttons };
+    let end = LiveEnd { state: end.state, buttons, custom: end.custom.or_else(|| before.custom.clone()) };
+    forget(turn, place.room, place.user, target)?;
+    mentions::change(turn, place, target, (&before.mentions, &mentions))?;
+    let extra = Extra {
+        mentions: mentions.clone(),
+        custom: end.custom.clone(),
+        buttons: end.buttons.clone(),
+        live: Some(end.state),
+        live_end_seq: place.room_row.last_seq + 1,
+        ..before.clone()
+    };
+    let body = EventBody::Message { cid: message.cid.clone(), text: text.to_owned(), extra: extra.boxed() };
+    message.rewrite(turn, place.room, body.clone())?;
+    let overlay = message::annotations(turn, place.room, target)?;
+    let changes = vec![message::save_annotations(turn, place.room, target, overlay, Some(body))?];
+    let named = mentions.users.clone();
+    let now = Some(Box::new(EditedTo { text: text.to_owned(), data: None, mentions, live: Some(end) }));
+    let body = EventBody::Edited { target, cid: None, now };
+    turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    let thread = before.thread.filter(|thread| thread.root > place.room_row.retention.expired.through);
+    turn.note_named_before(before);
+    if let Some(thread) = thread {
+        markers::add_followers(turn, place, thread.root, &named)?;
+    }
+    Ok(message::logged(place))
+}
+
+fn load(turn: &CommandScope<'_, '_>, room: &RoomId, sender: &UserId) -> Result<OpenLiveRow, StorageError> {
+    Ok(turn.rows.load(table::OPEN_LIVE, &member_key(room, sender))?.unwrap_or_default())
+}

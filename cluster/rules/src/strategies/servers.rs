@@ -1,0 +1,153 @@
+//! Arbitrary commands of servers and bots: keys, rooms, live messages, presses and own webhooks.
+
+use madang_model::id::{IdentityId, LinkId, RoomId, UserId};
+use madang_model::row::{
+    BotCommand, BotScope, Button, CustomData, Extra, InThread, LiveEnd, LiveState, OwnDeliveryRow,
+    SigningSecret, WebhookVersion,
+};
+use proptest::prelude::*;
+
+use super::accounts::session;
+use super::commands::{SEQS, cid, mentions, role, text, user};
+use crate::command::{
+    AccountOp, BotOp, LiveOp, MessageOp, Op, OwnWebhookOp, RoomOp, ServerAccountOp, ServerRoomOp, StandsIn,
+};
+
+/// The seq of the live message with which a sequence begins, behind its poll.
+const FIRST_LIVE: u64 = 7;
+
+/// Any of them.
+pub(super) fn op() -> impl Strategy<Value = Op> {
+    let by_server = (room(), room_op().boxed()).prop_map(|(room, op)| Op::Room {
+        room,
+        user: UserId::of_server(),
+        op: RoomOp::ByServer { key: "k".into(), op },
+    });
+    prop_oneof![
+        3 => by_server.boxed(),
+        2 => (room(), sender(), send().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }).boxed(),
+        3 => (room(), sender(), follow_up().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }).boxed(),
+        2 => account_op().boxed(),
+        1 => (sender(), webhook_op().boxed()).prop_map(|(owner, op)| Op::OwnWebhook { owner, op }).boxed(),
+    ]
+}
+
+/// What opens a live message with a button.
+pub(super) fn opening() -> Extra {
+    let buttons = vec![Button { id: "a".into(), label: "A".into(), style: None }];
+    Extra { live: Some(LiveState::Writing), buttons, ..Extra::default() }
+}
+
+/// The room that people made, or one that only a server makes.
+fn room() -> impl Strategy<Value = RoomId> {
+    prop_oneof![2 => Just(RoomId([1; 16])), 1 => Just(RoomId([4; 16]))]
+}
+
+/// Often the sender of the first live message.
+fn sender() -> impl Strategy<Value = UserId> {
+    prop_oneof![2 => Just(UserId::parse("cc").unwrap()), 2 => user(), 1 => Just(UserId::of_server())]
+}
+
+fn custom() -> impl Strategy<Value = Option<CustomData>> {
+    prop::option::of((0..3_u8).prop_map(|n| CustomData(format!("{{\"n\":{n}}}"))))
+}
+
+fn key() -> impl Strategy<Value = Option<String>> {
+    prop::option::weighted(0.3, Just("k".to_owned()))
+}
+
+fn room_op() -> impl Strategy<Value = ServerRoomOp> {
+    let create = (prop::collection::vec(user(), 0..3), custom()).prop_map(|(members, custom)| {
+        let (title, topic) = ("t".to_owned(), String::new());
+        ServerRoomOp::Create { room_key: Some("order".into()), title, topic, members, custom }
+    });
+    let change = (prop::option::of("[ab]"), custom()).prop_map(|(title, custom)| ServerRoomOp::Change {
+        title,
+        topic: None,
+        sort_title: "s".into(),
+        custom,
+    });
+    let add = (user(), prop::option::of(role()), prop::option::weighted(0.2, user()))
+        .prop_map(|(user, role, bot_owner)| ServerRoomOp::AddMember { user, role, bot_owner });
+    prop_oneof![3 => create, 1 => change, 3 => add, 1 => user().prop_map(ServerRoomOp::RemoveMember)]
+}
+
+fn send() -> impl Strategy<Value = RoomOp> {
+    let thread = prop::option::weighted(0.2, SEQS.prop_map(|root| InThread { root, number: 0 }));
+    let live = prop::option::of(Just(LiveState::Writing));
+    let extra =
+        (mentions(), custom(), key(), live, thread).prop_map(|(mentions, custom, server, live, thread)| {
+            Extra { thread, mentions, custom, server, live, ..opening() }.boxed()
+        });
+    let stands_in = StandsIn::ByContent;
+    (cid(), text(), extra).prop_map(move |(cid, text, extra)| RoomOp::Send {
+        cid,
+        text,
+        after: None,
+        extra,
+        stands_in,
+    })
+}
+
+/// What follows a send: the end of its writing, or a press.
+fn follow_up() -> impl Strategy<Value = RoomOp> {
+    let target = || prop_oneof![2 => Just(FIRST_LIVE), 1 => SEQS];
+    let finish =
+        (target(), text(), mentions(), custom(), key()).prop_map(|(target, text, mentions, custom, key)| {
+            let end = Box::new(LiveEnd { state: LiveState::Finished, buttons: Vec::new(), custom });
+            RoomOp::Live(LiveOp::Finish { target, text, mentions, end, key })
+        });
+    let close = (target(), text(), mentions()).prop_map(|(target, text, mentions)| {
+        RoomOp::Live(LiveOp::Close { target, text, mentions, state: LiveState::Abandoned })
+    });
+    let press = (target(), cid(), "[ab]")
+        .prop_map(|(target, cid, button)| RoomOp::Message(MessageOp::Press { target, cid, button }));
+    prop_oneof![2 => finish, 1 => close, 2 => press]
+}
+
+fn account_op() -> impl Strategy<Value = Op> {
+    let on_keys = prop_oneof![
+        (session(), user()).prop_map(|(session, by)| {
+            let scopes = BotScope::OF_KEYS.into_iter().collect();
+            ServerAccountOp::AddKey { session, token_hash: [1; 32], name: "k".into(), scopes, by }
+        }),
+        (session(), user()).prop_map(|(session, by)| ServerAccountOp::RevokeKey { session, by }),
+    ];
+    let name = prop::option::of(("[nm]", prop::collection::vec("[xy]{1,2}", 0..2)));
+    let on_users = prop_oneof![
+        (0..3_u8).prop_map(|n| {
+            let (display_name, identity) = ("n".to_owned(), IdentityId([n; 32]));
+            ServerAccountOp::CreateUser { key: "k".into(), display_name, names: Vec::new(), identity }
+        }),
+        (name, custom()).prop_map(|(name, custom)| ServerAccountOp::DescribeUser {
+            key: "k".into(),
+            name,
+            custom
+        }),
+    ];
+    let command = BotCommand { name: "c".into(), description: String::new(), usage: None };
+    let commands = prop::collection::vec(Just(command), 0..2);
+    prop_oneof![
+        2 => on_keys.prop_map(|op| Op::User { user: UserId::of_server(), op: AccountOp::Server(op) }),
+        2 => (user(), on_users).prop_map(|(user, op)| Op::User { user, op: AccountOp::Server(op) }),
+        1 => (user(), commands).prop_map(|(user, list)| Op::User { user, op: AccountOp::Bot(BotOp::SetCommands(list)) }),
+    ]
+}
+
+fn webhook_op() -> impl Strategy<Value = OwnWebhookOp> {
+    let id = LinkId([1; 16]);
+    let version = move || (0..2_u8).prop_map(move |changes| WebhookVersion { id, changes: changes.into() });
+    let place =
+        move || (0..2_u64).prop_map(move |seq| OwnDeliveryRow { webhook: id, done_seq: seq, until_seq: seq });
+    prop_oneof![
+        3 => (session(), 0..3_u8, key()).prop_map(move |(session, n, key)| {
+            OwnWebhookOp::Set { id, session, address: "a".into(), secret: SigningSecret([n; 32]), key }
+        }),
+        1 => key().prop_map(|key| OwnWebhookOp::Delete { key }),
+        1 => version().prop_map(OwnWebhookOp::End),
+        1 => (version(), 0..500_u64)
+            .prop_map(|(version, off_after_ms)| OwnWebhookOp::Fail { version, why: "w".into(), off_after_ms }),
+        1 => version().prop_map(OwnWebhookOp::Recover),
+        2 => (room(), prop::option::of(place()), place()).prop_map(|(room, from, to)| OwnWebhookOp::Advance { room, from, to }),
+    ]
+}

@@ -1,0 +1,231 @@
+//! Drill `live`: many answers are written at once, first as live messages and then by edits. How late do listeners see a
+//! part, and what does an answer cost?
+
+mod answer;
+mod room;
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use anyhow::Context;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+use tokio::task::JoinSet;
+
+pub use self::answer::AnswerPace;
+use self::answer::{AnswerWay, PartsHeard};
+use self::room::AnsweredRoom;
+use super::faults::Wrong;
+use crate::accounts::{Applicant, enter_all};
+use crate::client::{HttpClient, NodeUrls};
+use crate::goal::Goal;
+use crate::latency::LatencySummary;
+use crate::local::{KeepFiles, LocalCluster};
+use crate::meters::counted;
+use crate::process::{cpu_time, own_cpu_time};
+use crate::report::{count, milliseconds, table};
+
+const AT_ONCE: usize = 16;
+const PATIENCE: Duration = Duration::from_secs(60);
+/// Before each way, so that what came before is not counted.
+const CALM: Duration = Duration::from_secs(3);
+/// The goal for the p99 of the delay of a part.
+const DELAY_MS: f64 = 100.0;
+/// The goal for the raft entries of a live answer, as a share of those by edits.
+const ENTRIES_SHARE: f64 = 0.1;
+
+/// What the command line says.
+#[derive(Debug, Clone)]
+pub struct LiveDrillOptions {
+    /// The server's binary.
+    pub madang: PathBuf,
+    /// Whether the nodes' logs and data stay.
+    pub files: KeepFiles,
+    /// Nodes.
+    pub nodes: usize,
+    /// Answers at once, each in a room of its own.
+    pub answers: usize,
+    /// Listeners in each room.
+    pub listeners: usize,
+    /// How each room gets its answers.
+    pub pace: AnswerPace,
+    /// Begins the names.
+    pub run_id: String,
+}
+
+/// What one way of writing came to. Costs are those of one answer, on all nodes together.
+#[derive(Debug, Clone, Serialize)]
+pub struct AnswerCost {
+    /// From when a part was due until a listener had it.
+    pub delay: LatencySummary,
+    /// Parts that were pushed to a listener behind a gap. They count as late as the finish.
+    pub behind_gaps: u64,
+    /// Calls of the writer.
+    pub calls: f64,
+    /// Commands that were logged.
+    pub commands: f64,
+    /// Raft entries; one can hold commands of many answers.
+    pub entries: f64,
+    /// CPU time of the nodes.
+    pub cpu_ms: f64,
+    /// Cores that the nodes used meanwhile.
+    pub cores: f64,
+    /// Cores that the load test used meanwhile.
+    pub own_cores: f64,
+}
+
+/// The drill's result.
+#[derive(Debug, Clone, Serialize)]
+pub struct LiveDrillReport {
+    /// `live`.
+    pub drill: &'static str,
+    /// Nodes.
+    pub nodes: usize,
+    /// Answers at once.
+    pub answers: usize,
+    /// Listeners of each.
+    pub listeners: usize,
+    /// How they were written.
+    pub pace: AnswerPace,
+    /// By `append` and `finish`.
+    pub live: AnswerCost,
+    /// By `edit`.
+    pub edits: AnswerCost,
+    /// What must not happen.
+    pub wrong: Wrong,
+    /// What was wanted.
+    pub goals: Vec<Goal>,
+}
+
+/// Runs the drill.
+pub(super) async fn run(options: &LiveDrillOptions) -> anyhow::Result<LiveDrillReport> {
+    let cluster = LocalCluster::form(&options.madang, options.nodes, options.files).await?;
+    let nodes = cluster.nodes(options.nodes)?;
+    let (mut rooms, mut wrong) = (gather(&nodes, options).await?, Wrong::default());
+    let live = measure(&cluster, options, AnswerWay::Live, &mut rooms, &mut wrong).await?;
+    let edits = measure(&cluster, options, AnswerWay::Edits, &mut rooms, &mut wrong).await?;
+    let goals = vec![
+        Goal::below("delay of a part, p99", DELAY_MS, live.delay.p99_us as f64 / 1e3, "ms"),
+        Goal::below(
+            "raft entries of an answer",
+            ENTRIES_SHARE,
+            live.entries / edits.entries,
+            "of those by edits",
+        ),
+    ];
+    let LiveDrillOptions { nodes, answers, listeners, pace, .. } = *options;
+    Ok(LiveDrillReport { drill: "live", nodes, answers, listeners, pace, live, edits, wrong, goals })
+}
+
+/// The rooms, with everybody connected.
+async fn gather(nodes: &NodeUrls, options: &LiveDrillOptions) -> anyhow::Result<Vec<AnsweredRoom>> {
+    let (http, size) = (HttpClient::among(nodes, PATIENCE)?, 1 + options.listeners);
+    let people = Applicant::crowd(&options.run_id, options.answers * size);
+    let sessions = enter_all(&http, &people, AT_ONCE, PATIENCE).await.context("cannot sign everybody up")?;
+    let rooms = sessions.chunks(size).enumerate();
+    let opened = rooms.map(|(number, members)| AnsweredRoom::open(&http, nodes, number, members));
+    stream::iter(opened).buffered(AT_ONCE).try_collect().await.context("cannot make the rooms")
+}
+
+/// Has all rooms get their answers in one way.
+async fn measure(
+    cluster: &LocalCluster,
+    options: &LiveDrillOptions,
+    way: AnswerWay,
+    rooms: &mut Vec<AnsweredRoom>,
+    wrong: &mut Wrong,
+) -> anyhow::Result<AnswerCost> {
+    tokio::time::sleep(CALM).await;
+    let (pace, before) = (options.pace, SpentSoFar::of(cluster).await?);
+    let mut running = JoinSet::new();
+    for (number, mut room) in rooms.drain(..).enumerate() {
+        // Answers do not begin and end all in the same moment.
+        let after = pace.due(pace.parts).mul_f64(number as f64 / options.answers as f64);
+        running.spawn(async move {
+            tokio::time::sleep(after).await;
+            room.answer(way, pace).await.map(|done| (room, done))
+        });
+    }
+    let (mut heard, mut calls) = (PartsHeard::default(), 0);
+    while let Some(ended) = running.join_next().await {
+        let (room, (its_calls, hearings)) = ended??;
+        rooms.push(room);
+        calls += its_calls;
+        wrong.hearings += hearings.len() as u64;
+        hearings.iter().for_each(|hearing| heard.add(hearing));
+    }
+    let after = SpentSoFar::of(cluster).await?;
+    wrong.gaps += heard.never_whole;
+    wrong.changed += heard.changed;
+    let (answers, took) = ((options.answers * pace.rounds) as f64, (after.at - before.at).as_secs_f64());
+    let cpu_s = after.cpu.saturating_sub(before.cpu).as_secs_f64();
+    Ok(AnswerCost {
+        delay: heard.delays.summary(),
+        behind_gaps: heard.behind_gaps,
+        calls: calls as f64 / answers,
+        commands: after.commands.saturating_sub(before.commands) as f64 / answers,
+        entries: after.entries.saturating_sub(before.entries) as f64 / answers,
+        cpu_ms: 1e3 * cpu_s / answers,
+        cores: cpu_s / took,
+        own_cores: after.own_cpu.saturating_sub(before.own_cpu).as_secs_f64() / took,
+    })
+}
+
+/// Counters of all nodes together, and of this process.
+struct SpentSoFar {
+    at: Instant,
+    commands: u64,
+    entries: u64,
+    cpu: Duration,
+    own_cpu: Duration,
+}
+
+impl SpentSoFar {
+    async fn of(cluster: &LocalCluster) -> anyhow::Result<Self> {
+        let nodes = cluster.nodes(cluster.len())?;
+        let (no_metrics, no_cpu) = ("a node shows no metrics", "no CPU times of processes on this machine");
+        Ok(Self {
+            commands: counted(nodes.iter(), "madang_commands_total").await.context(no_metrics)?,
+            entries: counted(nodes.iter(), "madang_raft_proposed_entries_total").await.context(no_metrics)?,
+            cpu: cluster.pids().into_iter().map(cpu_time).sum::<Option<Duration>>().context(no_cpu)?,
+            own_cpu: own_cpu_time().context(no_cpu)?,
+            at: Instant::now(),
+        })
+    }
+}
+
+impl LiveDrillReport {
+    /// For people.
+    pub(super) fn text(&self) -> String {
+        let header = [
+            "way",
+            "part p50",
+            "part p99",
+            "behind gaps",
+            "calls",
+            "commands",
+            "entries",
+            "CPU ms",
+            "cores",
+            "own cores",
+        ];
+        let mut rows = vec![header.map(str::to_owned).to_vec()];
+        for (way, cost) in [("live", &self.live), ("edits", &self.edits)] {
+            let mut row =
+                vec![way.to_owned(), milliseconds(cost.delay.p50_us), milliseconds(cost.delay.p99_us)];
+            row.push(cost.behind_gaps.to_string());
+            let figures = [cost.calls, cost.commands, cost.entries, cost.cpu_ms, cost.cores, cost.own_cores];
+            row.extend(figures.map(|figure| format!("{figure:.2}")));
+            rows.push(row);
+        }
+        format!(
+            "{} at once on {}, each of {} parts at {} a second to {}; calls, commands, entries and CPU are of one answer\n\n{}\n",
+            count(self.answers, "answer"),
+            count(self.nodes, "node"),
+            self.pace.parts,
+            self.pace.parts_per_s,
+            count(self.listeners, "listener"),
+            table(&rows)
+        )
+    }
+}

@@ -1,0 +1,94 @@
+//! Messages that are written live: opened by `send`, continued in parts, and finished. Offsets and lengths are bytes of
+//! the whole text in UTF-8.
+
+use madang_model::id::RoomId;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::buttons::{Button, check_buttons};
+use crate::custom::Custom;
+use crate::fields::Check;
+
+/// How far a live message is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LiveState {
+    /// More text may come.
+    Writing,
+    /// Its sender has finished it.
+    Finished,
+    /// It ended after a reader had asked for that.
+    Stopped,
+    /// Its sender fell silent, and the server closed it.
+    Abandoned,
+}
+
+/// Adds text to a live message.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AppendPart {
+    /// The room.
+    #[schema(value_type = String)]
+    pub room: RoomId,
+    /// The seq of the message.
+    pub seq: u64,
+    /// The UTF-8 bytes of the whole text before this part.
+    pub offset: u64,
+    /// The part. An empty one says that the sender is still there.
+    pub text: String,
+}
+
+/// The part is taken. It is durable only with the finish.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+#[schema(as = Appended)]
+pub struct PartAppended {
+    /// The UTF-8 bytes of the whole text so far.
+    pub length: u64,
+    /// There if a reader has asked to stop: finish now.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stop_asked: bool,
+}
+
+/// Adds a last part to a live message, and ends it.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct FinishMessage {
+    /// The room.
+    #[schema(value_type = String)]
+    pub room: RoomId,
+    /// The seq of the message.
+    pub seq: u64,
+    /// The UTF-8 bytes of the whole text before the last part.
+    pub offset: u64,
+    /// The last part.
+    pub text: Option<String>,
+    /// Up to 10 buttons below the message, from bots and server keys.
+    pub buttons: Option<Vec<Button>>,
+    /// The sender's data on the message.
+    pub custom: Option<Custom>,
+}
+
+/// The text of a live message so far.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+#[schema(as = LiveText)]
+pub struct TextSoFar {
+    /// The whole text.
+    pub text: String,
+    /// Its UTF-8 bytes: the offset of the next part.
+    pub length: u64,
+    /// How far the message is.
+    pub live: LiveState,
+}
+
+impl Check for AppendPart {}
+
+impl Check for FinishMessage {
+    fn check(&self) -> Result<(), String> {
+        self.buttons.as_deref().map_or(Ok(()), check_buttons)
+    }
+
+    fn custom(&mut self) -> Option<&mut Custom> {
+        self.custom.as_mut()
+    }
+}

@@ -1,0 +1,128 @@
+//! `madang key`: makes, lists and ends the keys of products' servers.
+
+use clap::{Subcommand, ValueEnum};
+use madang_model::id::SessionId;
+use madang_model::row::{BotScope, BotScopes};
+use madang_protocol::server::{ServerKeyInfo, ServerKeys};
+use madang_service::service::operators::client;
+use madang_text::unicode;
+use serde::Serialize;
+
+use super::contact::ContactFlags;
+use super::user::{Output, date, said, shown};
+use super::{tables, wait};
+use crate::cli::output::{CommandEnd, note};
+use crate::operations::key_answer;
+
+/// The longest name of a key, in characters.
+const NAME_CHARS_MAX: usize = 64;
+
+#[derive(Debug, Subcommand)]
+pub(in crate::cli) enum KeyAction {
+    /// Make a key for a product's server. Prints it once.
+    Create {
+        /// What the audit log calls it, such as `shop`
+        #[arg(value_name = "NAME", value_parser = name)]
+        name: String,
+
+        /// What it may do, separated by commas
+        #[arg(long, value_name = "SCOPES", value_enum, value_delimiter = ',', required = true)]
+        scopes: Vec<GivenScope>,
+
+        #[command(flatten)]
+        output: Output,
+    },
+    /// List the keys, without their secrets.
+    List {
+        #[command(flatten)]
+        output: Output,
+    },
+    /// End a key on all nodes, with its connections and the webhook that it has set.
+    Revoke {
+        /// Its id, as `madang key list` shows it
+        #[arg(value_name = "ID", value_parser = SessionId::parse)]
+        id: SessionId,
+
+        #[command(flatten)]
+        contact: ContactFlags,
+    },
+}
+
+/// Something that a key may do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum GivenScope {
+    /// Create and update users
+    Users,
+    /// Make and change rooms, add and remove members
+    Rooms,
+    /// Send as any member, or as the system
+    Send,
+    /// Set the webhook that hears all rooms, direct ones too
+    Webhook,
+}
+
+impl From<GivenScope> for BotScope {
+    fn from(scope: GivenScope) -> Self {
+        match scope {
+            GivenScope::Users => Self::Users,
+            GivenScope::Rooms => Self::Rooms,
+            GivenScope::Send => Self::Send,
+            GivenScope::Webhook => Self::Webhook,
+        }
+    }
+}
+
+/// A new key, as `--json` prints it.
+#[derive(Serialize)]
+struct NewKeyReport {
+    #[serde(flatten)]
+    about: ServerKeyInfo,
+    key: String,
+}
+
+fn name(text: &str) -> Result<String, String> {
+    let is_line = unicode::is_visible(text) && !text.chars().any(unicode::disturbs_layout);
+    if is_line && text.chars().count() <= NAME_CHARS_MAX {
+        return Ok(text.to_owned());
+    }
+    Err(format!("a name is one line of 1 to {NAME_CHARS_MAX} characters"))
+}
+
+pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
+    match action {
+        KeyAction::Create { name, scopes, output: Output { json, contact } } => {
+            let mut contact = contact.open()?;
+            let scopes: BotScopes = scopes.into_iter().map(BotScope::from).collect();
+            let create = async |node| client::create_key(&node, name.clone(), scopes).await;
+            let issued = wait(async { Ok(contact.account(create).await?) })?;
+            let report = NewKeyReport { about: key_answer(issued.key), key: issued.token };
+            let ended = shown(json, &report, |report| format!("{}\n", report.key))?;
+            let id = report.about.id;
+            note(&format!(
+                "This key is shown only now. Keep it on your server. `madang key revoke {id}` ends it.\n"
+            ));
+            Ok(ended)
+        }
+        KeyAction::List { output: Output { json, contact } } => {
+            let mut contact = contact.open()?;
+            let keys = wait(async { Ok(contact.account(async |node| client::keys(&node).await).await?) })?;
+            shown(json, &ServerKeys { keys: keys.into_iter().map(key_answer).collect() }, table)
+        }
+        KeyAction::Revoke { id, contact } => {
+            let mut contact = contact.open()?;
+            wait(async { Ok(contact.account(async |node| client::revoke_key(&node, id).await).await?) })?;
+            said(&format!("key {id} has ended\n"))
+        }
+    }
+}
+
+fn table(list: &ServerKeys) -> String {
+    if list.keys.is_empty() {
+        return "There are no keys. `madang key create` makes one.\n".to_owned();
+    }
+    let rows = list.keys.iter().map(|key| {
+        let scopes: Vec<_> = key.scopes.iter().map(|scope| format!("{scope:?}").to_lowercase()).collect();
+        vec![key.id.to_string(), key.name.clone(), scopes.join(","), date(key.created_ms), date(key.seen_ms)]
+    });
+    tables::of(&["id", "name", "scopes", "created", "used"], &[], rows)
+}

@@ -1,0 +1,309 @@
+//! The own webhook of a bot and of the product: what it hears, what it replies, and with which rights it ends.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU16, AtomicU32, Ordering};
+
+use madang_model::row::BotScope;
+use madang_node::config::Config;
+use madang_test_support::ask_until;
+use madang_test_support::push_service::{Answer, PushService, Received};
+use serde_json::{Value, json};
+use standardwebhooks::Webhook;
+
+use crate::client::Client;
+use crate::node::{LIMIT, TestNode};
+use crate::server_keys::{connected, issue, refuses};
+use crate::splits::grow;
+
+fn settings(config: &mut Config) {
+    config.safety.private_hosts = vec!["127.0.0.1".to_owned()];
+    config.safety.admins = vec!["root".to_owned()];
+    config.safety.words = vec!["casino".to_owned()];
+    config.limits.requests_per_minute = 0;
+    config.limits.sends_per_second = 10_000;
+    config.raft.shards = 2;
+}
+
+/// A connection of a bot, with a new token.
+async fn with_token(node: &TestNode, owner: &mut Client, bot: &str, scopes: &[&str]) -> Client {
+    let made = owner.ask("create_bot_token", json!({ "bot": bot, "scopes": scopes })).await;
+    connected(node, made["token"].as_str().unwrap()).await
+}
+
+async fn new_bot(node: &TestNode, owner: &mut Client, bot: &str) -> Client {
+    owner.ask("create_bot", json!({ "bot": bot })).await;
+    with_token(node, owner, bot, &["read", "send"]).await
+}
+
+async fn direct(person: &mut Client, with: &str) -> String {
+    let room = person.ask("create_room", json!({ "kind": "direct", "with": with })).await;
+    room["room"].as_str().unwrap().to_owned()
+}
+
+/// A group in which these bots are members.
+async fn group(owner: &mut Client, bots: &[&str]) -> String {
+    let room = owner.create_room("group", &[]).await;
+    for bot in bots {
+        owner.ask("invite", json!({ "room": room, "user": bot })).await;
+    }
+    room
+}
+
+/// The texts of the messages among events.
+fn texts(events: &Value) -> Vec<String> {
+    let messages = events.as_array().unwrap().iter().filter(|event| event["kind"] == "message");
+    messages.map(|event| event["text"].as_str().unwrap().to_owned()).collect()
+}
+
+async fn said_in(reader: &mut Client, room: &str) -> Vec<String> {
+    texts(&reader.ask("history", json!({ "room": room })).await["events"])
+}
+
+async fn state_is(owner: &mut Client, wanted: &str) -> Value {
+    let mut found = Value::Null;
+    ask_until(wanted, LIMIT, async || {
+        found = owner.ask("my_webhook", json!({})).await;
+        found["state"] == wanted
+    })
+    .await;
+    found
+}
+
+/// Replies to each request, and names its last message.
+fn echo(request: &Received) -> Answer {
+    let last = texts(&request.json()["data"]["events"]).pop();
+    let reply = last.map(|text| json!({ "text": format!("re {text}"), "custom": { "n": 1 } }));
+    (200, Vec::new(), reply.map_or_else(String::new, |reply| reply.to_string()))
+}
+
+/// A receiver that checks signatures and drops repeats.
+struct HearingProgram {
+    service: PushService,
+    secret: String,
+    /// The messages of each request, by id.
+    requests: BTreeMap<String, Vec<String>>,
+    /// By room.
+    heard: BTreeMap<String, Vec<String>>,
+}
+
+impl HearingProgram {
+    async fn of(owner: &mut Client, service: PushService) -> Self {
+        let set = owner.ask("set_my_webhook", json!({ "url": service.url("/events") })).await;
+        assert_eq!((&set["url"], &set["state"]), (&json!(service.url("/events")), &json!("working")));
+        let secret = set["secret"].as_str().unwrap().to_owned();
+        Self { service, secret, requests: BTreeMap::new(), heard: BTreeMap::new() }
+    }
+
+    /// Waits until it has heard exactly these messages in the room.
+    async fn hears(&mut self, room: &str, wanted: &[impl AsRef<str>]) {
+        while self.heard.get(room).map_or(0, Vec::len) < wanted.len() {
+            let request = self.service.next().await;
+            Webhook::new(&self.secret).unwrap().verify(&request.body, &request.headers).expect("a signature");
+            let data = request.json()["data"].take();
+            let (room, said) = (data["room"].as_str().unwrap().to_owned(), texts(&data["events"]));
+            match self.requests.insert(request.header("webhook-id").to_owned(), said.clone()) {
+                Some(first) => assert_eq!(first, said, "a repeat is the same request"),
+                None => self.heard.entry(room).or_default().extend(said),
+            }
+        }
+        assert_eq!(self.heard[room], wanted.iter().map(|text| text.as_ref()).collect::<Vec<&str>>());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_bot_hears_its_rooms_and_direct_messages_while_it_is_a_member_and_never_itself() {
+    let node = TestNode::start_with(settings).await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let (room, later) = (group(&mut minji, &["helper"]).await, group(&mut minji, &[]).await);
+    minji.send(&room, "m0", "before the webhook").await;
+    let mut program = HearingProgram::of(&mut bot, PushService::that_says(204).await).await;
+
+    let private = direct(&mut jun, "helper").await;
+    jun.send(&private, "j1", "psst").await;
+    bot.send(&room, "b1", "its own").await;
+    minji.send(&room, "m1", "inside").await;
+    minji.send(&later, "m1", "before it joined").await;
+    program.hears(&private, &["psst"]).await;
+    program.hears(&room, &["inside"]).await;
+
+    minji.ask("kick", json!({ "room": room, "user": "helper" })).await;
+    minji.send(&room, "m2", "outside").await;
+    for room in [&room, &later] {
+        minji.ask("invite", json!({ "room": room, "user": "helper" })).await;
+        minji.send(room, "m3", "welcome").await;
+    }
+    program.hears(&room, &["inside", "welcome"]).await;
+    program.hears(&later, &["welcome"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_answer_is_the_reply_within_the_filter_and_two_bots_do_not_talk_for_ever() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let (mut one, mut two) =
+        (new_bot(&node, &mut minji, "one").await, new_bot(&node, &mut minji, "two").await);
+    let room = group(&mut minji, &["one", "two"]).await;
+    let mut first = HearingProgram::of(&mut one, PushService::start(echo).await).await;
+    let rude = |_: &Received| (200, Vec::new(), json!({ "text": "casino" }).to_string());
+    let mut second = HearingProgram::of(&mut two, PushService::start(rude).await).await;
+    minji.send(&room, "m1", "hello").await;
+    second.hears(&room, &["hello", "re hello"]).await;
+
+    // The next request of a room follows the reply to the one before.
+    two.send(&room, "t1", "of a bot").await;
+    first.hears(&room, &["hello", "of a bot"]).await;
+    minji.send(&room, "m2", "bye").await;
+    second.hears(&room, &["hello", "re hello", "bye", "re bye"]).await;
+    assert_eq!(said_in(&mut minji, &room).await, ["hello", "re hello", "of a bot", "bye", "re bye"]);
+    let last = minji.ask("history", json!({ "room": room, "limit": 1 })).await["events"][0].take();
+    assert_eq!(
+        (&last["user"], &last["bot"], &last["custom"]),
+        (&json!("one"), &json!(true), &json!({ "n": 1 }))
+    );
+    state_is(&mut two, "working").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_product_hears_every_room_replies_as_the_system_and_its_webhook_ends_with_its_key() {
+    let node = TestNode::start_with(settings).await;
+    let (mut root, _jun) = (node.newcomer("root").await, node.newcomer("jun").await);
+    let key = issue(&node, "shop", &[BotScope::Webhook, BotScope::Send]).await;
+    let mut shop = connected(&node, &key.token).await;
+    let mut program = HearingProgram::of(&mut shop, PushService::start(echo).await).await;
+    for room in [direct(&mut root, "jun").await, group(&mut root, &[]).await] {
+        root.send(&room, "r1", "order").await;
+        program.hears(&room, &["order", "re order"]).await;
+        root.send(&room, "r2", "thanks").await;
+        program.hears(&room, &["order", "re order", "thanks", "re thanks"]).await;
+        let last = root.ask("history", json!({ "room": room, "limit": 1 })).await["events"][0].take();
+        assert_eq!((&last["user"], &last["server"]), (&json!("_server"), &json!(true)));
+    }
+    assert!(root.ask("audit", json!({})).await.to_string().contains("webhook_set"));
+
+    let mut other = connected(&node, &issue(&node, "next", &[BotScope::Webhook]).await.token).await;
+    assert_eq!(other.ask("my_webhook", json!({})).await.get("secret"), None);
+    root.ask("revoke_server_key", json!({ "id": key.key.id })).await;
+    let room = group(&mut root, &[]).await;
+    root.send(&room, "r1", "unheard").await;
+    refuses(&mut other, ("my_webhook", json!({})), "not_found", "has ended").await;
+    let mut next = HearingProgram::of(&mut other, PushService::that_says(204).await).await;
+    root.send(&room, "r2", "anew").await;
+    next.hears(&room, &["anew"]).await;
+    assert_eq!(said_in(&mut root, &room).await, ["unheard", "anew"], "the old receiver would have replied");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn it_waits_during_a_suspension_and_ends_with_the_token() {
+    let node = TestNode::start_with(settings).await;
+    let (mut root, mut minji) = (node.newcomer("root").await, node.newcomer("minji").await);
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let mut witness = new_bot(&node, &mut root, "witness").await;
+    let room = group(&mut root, &["helper", "witness"]).await;
+    let mut program = HearingProgram::of(&mut bot, PushService::that_says(204).await).await;
+    let mut other = HearingProgram::of(&mut witness, PushService::that_says(204).await).await;
+    let mut said = Vec::new();
+    // Several rounds of the other bot are time enough for one request.
+    let mut talk = async |root: &mut Client| {
+        for _ in 0..3 {
+            let text = said.len().to_string();
+            root.send(&room, &text, &text).await;
+            said.push(text);
+            other.hears(&room, &said).await;
+        }
+    };
+    root.ask("suspend", json!({ "user": "minji", "reason": "spam" })).await;
+    talk(&mut root).await;
+    assert!(program.service.is_quiet());
+    root.ask("restore", json!({ "user": "minji" })).await;
+    program.hears(&room, &["0", "1", "2"]).await;
+
+    let mut minji = node.again("minji").await;
+    minji.ask("revoke_bot_token", json!({ "bot": "helper", "session": bot.session })).await;
+    talk(&mut root).await;
+    assert!(program.service.is_quiet());
+    let mut bot = with_token(&node, &mut minji, "helper", &["read"]).await;
+    assert_eq!(bot.refused("my_webhook", json!({})).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failing_receiver_loses_nothing_with_a_new_address_and_one_that_is_gone_is_off() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let room = group(&mut minji, &["helper"]).await;
+    let _broken = HearingProgram::of(&mut bot, PushService::that_says(503).await).await;
+    let said: Vec<String> = (0..120).map(|number| number.to_string()).collect();
+    for text in &said {
+        minji.send(&room, text, text).await;
+    }
+    let failing = state_is(&mut bot, "failing").await;
+    assert!(failing["why"].as_str().unwrap().contains("503"), "{failing}");
+
+    let says = Arc::new(AtomicU16::new(204));
+    let answers = Arc::clone(&says);
+    let service = PushService::start(move |_| (answers.load(Ordering::SeqCst), Vec::new(), String::new()));
+    let mut program = HearingProgram::of(&mut bot, service.await).await;
+    program.hears(&room, &said).await;
+    assert!(program.requests.len() <= 3, "what waited went together: {}", program.requests.len());
+
+    says.store(410, Ordering::SeqCst);
+    minji.send(&room, "last", "last").await;
+    let off = state_is(&mut bot, "off").await;
+    assert!(off["why"].as_str().unwrap().contains("410"), "{off}");
+    for _ in 0..2 {
+        bot.ask("delete_my_webhook", json!({})).await;
+    }
+    assert_eq!(bot.refused("my_webhook", json!({})).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn people_missing_scopes_and_addresses_that_are_not_allowed_are_refused() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let mut key = connected(&node, &issue(&node, "shop", &[BotScope::Send]).await.token).await;
+    let mut inside = PushService::that_says(200).await;
+    let set = || ("set_my_webhook", json!({ "url": inside.url("/events") }));
+    refuses(&mut minji, set(), "forbidden", "bot").await;
+    refuses(&mut key, set(), "forbidden", "webhook").await;
+    refuses(&mut bot, set(), "bad_request", "url").await;
+    assert_eq!(bot.refused("my_webhook", json!({})).await, "not_found");
+    assert!(inside.is_quiet());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_room_is_heard_in_order_through_splits_also_what_waited_before_them() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut shop = connected(&node, &issue(&node, "shop", &[BotScope::Webhook]).await.token).await;
+    let (says, asked) = (Arc::new(AtomicU16::new(503)), Arc::new(AtomicU32::new(0)));
+    let (answers, count) = (Arc::clone(&says), Arc::clone(&asked));
+    let service = PushService::start(move |_| {
+        count.fetch_add(1, Ordering::SeqCst);
+        (answers.load(Ordering::SeqCst), Vec::new(), String::new())
+    });
+    let mut program = HearingProgram::of(&mut shop, service.await).await;
+    let mut rooms = Vec::new();
+    for _ in 0..12 {
+        rooms.push(group(&mut minji, &[]).await);
+    }
+    let mut talk = async |text: &str| {
+        for room in &rooms {
+            minji.send(room, text, text).await;
+        }
+    };
+    talk("before").await;
+    ask_until("requests fail", LIMIT, async || asked.load(Ordering::SeqCst) >= 12).await;
+    tokio::join!(grow(&node, 6), talk("during"));
+    // No event wakes these rooms in their new shards.
+    says.store(204, Ordering::SeqCst);
+    for room in &rooms {
+        program.hears(room, &["before", "during"]).await;
+    }
+    talk("after").await;
+    for room in &rooms {
+        program.hears(room, &["before", "during", "after"]).await;
+    }
+}

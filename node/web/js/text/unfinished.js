@@ -1,0 +1,26 @@
+// A text that breaks off, because it is still being written or was never finished. What it has opened counts as closed:
+// code grows as code, and the first half of a spoiler stays hidden.
+
+import { parseMarkdown } from './markdown.js';
+import { HIDDEN, plainText } from './plain-text.js';
+
+const BROKEN_OFF = new Set(['writing', 'stopped', 'abandoned']);
+
+/** The text of a message as the page formats it. */
+export const shownText = ({ text, live, edited }) => (BROKEN_OFF.has(live) && !edited ? closed(text) : text);
+
+const closed = (text) => withClosedCode(text) ?? withClosedSpoiler(text) ?? text;
+
+function withClosedCode(text) {
+  if (!text.includes('```')) return null;
+  // The closing fence may be there in part.
+  const whole = `${text.replace(/\n`{0,2}$/, '')}\n\`\`\``;
+  return parseMarkdown(whole).at(-1).type === 'code' ? whole : null;
+}
+
+function withClosedSpoiler(text) {
+  if (!text.includes('||') || (text.endsWith('||') && plainText(text).endsWith(HIDDEN))) return null;
+  // Bars close nothing after a space.
+  const whole = `${text.replace(/\|{1,2}$/, '')}…||`;
+  return plainText(whole).endsWith(HIDDEN) ? whole : null;
+}

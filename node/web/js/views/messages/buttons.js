@@ -1,0 +1,31 @@
+// The buttons that a program has put below its message.
+
+import { h } from '../../dom.js';
+import { t } from '../../i18n/index.js';
+import { newId } from '../../sdk.js';
+import { actionButton } from '../shared/form.js';
+import { toast } from '../shared/toast.js';
+
+const STYLES = new Set(['primary', 'danger']);
+
+export function messageButtons(app, message) {
+  if (!message.buttons?.length || message.deleted) return null;
+  return h(
+    'div',
+    { class: 'message-buttons', role: 'group', 'aria-label': t('buttons.title') },
+    message.buttons.map((button, index) => oneButton(app, message, button, index)),
+  );
+}
+
+function oneButton(app, { room, seq }, { id, label, style }, index) {
+  // A press that got no answer may have arrived. The next one is its repeat.
+  let cid = null;
+  const press = async () => {
+    cid ??= newId();
+    await app.call('press', { room, seq, cid, button: id });
+    cid = null;
+    toast(t('buttons.pressed', { label }));
+  };
+  const props = { class: STYLES.has(style) && style, dir: 'auto', data: { do: `press-${index}` } };
+  return actionButton(label, press, props, toast);
+}

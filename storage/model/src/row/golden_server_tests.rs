@@ -1,0 +1,90 @@
+//! Golden bytes of the rows of servers, buttons and live messages, checked as in `golden_tests.rs`.
+
+use super::golden_tests::check;
+use super::*;
+use crate::id::{Cid, RoomId, UserId};
+
+fn event(body: EventBody) -> EventRow {
+    EventRow { at_ms: 1, user: UserId::of_server(), pos: 2, messages: 3, body, messages_in_threads: 0 }
+}
+
+fn custom() -> Option<CustomData> {
+    Some(CustomData("{}".into()))
+}
+
+#[test]
+fn messages_and_their_events_keep_their_bytes() {
+    let cid = Cid::parse("c").unwrap();
+    let message =
+        |extra: Extra| event(EventBody::Message { cid: cid.clone(), text: "x".into(), extra: extra.boxed() });
+    let buttons = vec![Button { id: "a".into(), label: "A".into(), style: Some(ButtonStyle::Danger) }];
+    let end = LiveEnd { state: LiveState::Stopped, buttons: buttons.clone(), custom: custom() };
+    let now = Some(Box::new(EditedTo {
+        text: "y".into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: Some(end),
+    }));
+    check(
+        message(Extra { custom: custom(), ..Extra::default() }),
+        "9501a75f736572766572020381a13193a163a17897a131c0c09290a131c0c0a27b7d",
+    );
+    check(
+        message(Extra { buttons, ..Extra::default() }),
+        "9501a75f736572766572020381a13193a163a17898a131c0c09290a131c0c0c09193a161a141a132",
+    );
+    check(
+        message(Extra { server: Some("k".into()), ..Extra::default() }),
+        "9501a75f736572766572020381a13193a163a17899a131c0c09290a131c0c0c090a16b",
+    );
+    check(
+        message(Extra { live: Some(LiveState::Writing), ..Extra::default() }),
+        "9501a75f736572766572020381a13193a163a1789ba131c0c09290a131c0c0c090c0a13100",
+    );
+    check(
+        message(Extra { live: Some(LiveState::Abandoned), live_end_seq: 5, ..Extra::default() }),
+        "9501a75f736572766572020381a13193a163a1789ba131c0c09290a131c0c0c090c0a13405",
+    );
+    check(
+        event(EventBody::Edited { target: 4, cid: None, now }),
+        "9501a75f736572766572020381a232319304c094a179c09290a13193a1339193a161a141a132a27b7d",
+    );
+    check(
+        event(EventBody::Pressed { target: 4, cid, button: "a".into() }),
+        "9501a75f736572766572020381a33136309304a163a161",
+    );
+    check(OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1 }] }, "9191920401");
+}
+
+#[test]
+fn what_servers_and_bots_store_keeps_its_bytes() {
+    let (display_name, password_hash, state) = ("M".to_owned(), String::new(), AccountState::Open);
+    let user = UserRow {
+        display_name,
+        password_hash,
+        created_ms: 1,
+        sessions: vec![],
+        state,
+        picture: None,
+        custom: custom(),
+    };
+    let commands = vec![BotCommand { name: "n".into(), description: "d".into(), usage: Some("u".into()) }];
+    let (key, room) = ("k".to_owned(), Some(RoomId([1; 16])));
+    let act = AuditAction::Server { key, act: ServerAct::MessageSent, room, user: None, seq: Some(4) };
+    check(user, "97a14da00190a131c0a27b7d");
+    check(ServerRoomRow { key: Some("k".into()), custom: custom(), is_ownerless: true }, "93a16ba27b7dc3");
+    check(BotCommandsRow { commands }, "919193a16ea164a175");
+    check(
+        AuditRow { by: UserId::of_server(), act },
+        "92a75f73657276657281a331363095a16ba23130c41001010101010101010101010101010101c004",
+    );
+    let bits = BotScope::OF_KEYS.map(|scope| rmp_serde::to_vec(&BotScopes::from_iter([scope])).unwrap());
+    assert_eq!(bits, [[8], [4], [2], [16]]);
+}
+
+#[test]
+fn a_room_with_a_server_row_writes_the_empty_fields_before_its_flag() {
+    let plain = RoomRow::new(RoomKind::Group, "t".into(), String::new(), 1);
+    let fields: String = plain.encode().unwrap().iter().skip(3).map(|byte| format!("{byte:02x}")).collect();
+    check(RoomRow { has_server_row: true, ..plain }, &format!("dc0017{fields}00929200009400000000c3"));
+}

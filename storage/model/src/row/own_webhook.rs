@@ -1,0 +1,100 @@
+//! Own webhooks: the one address of a bot, or of the product, to which the events of all its rooms are posted. From
+//! format 11 on.
+
+use serde::{Deserialize, Serialize};
+
+use super::{ReceiverState, Row, SigningSecret, Switch};
+use crate::id::{LinkId, SessionId, UserId};
+
+/// Who has an own webhook. In the staff shard; the leaders of all shards read it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnWebhooksRow {
+    /// The webhooks, each of another owner.
+    pub webhooks: Vec<ListedWebhook>,
+}
+
+impl Row for OwnWebhooksRow {
+    const NAME: &'static str = "own webhooks row";
+}
+
+/// An own webhook in the list.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListedWebhook {
+    /// A bot, or [`UserId::of_server`].
+    pub owner: UserId,
+    /// Changes whenever it is set.
+    pub version: WebhookVersion,
+    /// As in its [`OwnWebhookRow`].
+    pub created_ms: u64,
+    /// Whether events are posted to it.
+    pub posting: Switch,
+}
+
+/// An own webhook as it was set once.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WebhookVersion {
+    /// Its id. It stays with a new address, and so does how far it is in each room.
+    pub id: LinkId,
+    /// How often it was set again.
+    pub changes: u64,
+}
+
+/// The own webhook of a bot or of the product. In the staff shard.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnWebhookRow {
+    /// Which it is.
+    pub version: WebhookVersion,
+    /// The token or key that set it last, and with which it ends.
+    pub session: SessionId,
+    /// The address.
+    pub address: String,
+    /// With what the requests are signed.
+    pub secret: SigningSecret,
+    /// Events after this time are posted, milliseconds since the epoch.
+    pub created_ms: u64,
+    /// Whether it works.
+    pub state: ReceiverState,
+}
+
+impl Row for OwnWebhookRow {
+    const NAME: &'static str = "own webhook row";
+}
+
+/// How far an own webhook is in one room's log. In the room's shard, from the first request about the room on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnDeliveryRow {
+    /// The webhook. The row of an earlier webhook of the same owner means nothing.
+    pub webhook: LinkId,
+    /// All events up to this seq were delivered.
+    pub done_seq: u64,
+    /// The events after `done_seq` up to this seq are under way, in one request.
+    pub until_seq: u64,
+}
+
+impl Row for OwnDeliveryRow {
+    const NAME: &'static str = "own delivery row";
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::golden_tests::{check, user};
+    use super::*;
+
+    #[test]
+    fn own_webhooks_keep_their_bytes() {
+        let (id, bytes) = (LinkId([1; 16]), format!("c410{}", "01".repeat(16)));
+        let version = WebhookVersion { id, changes: 2 };
+        let webhooks = vec![ListedWebhook { owner: user(), version, created_ms: 3, posting: Switch::On }];
+        check(OwnWebhooksRow { webhooks }, &format!("919194a56d696e6a6992{bytes}0203a131"));
+        let row = OwnWebhookRow {
+            version,
+            session: SessionId([1; 16]),
+            address: "a".into(),
+            secret: SigningSecret([9; 32]),
+            created_ms: 3,
+            state: ReceiverState::Working,
+        };
+        check(row, &format!("9692{bytes}02{bytes}a161c420{}03a131", "09".repeat(32)));
+        check(OwnDeliveryRow { webhook: id, done_seq: 4, until_seq: 5 }, &format!("93{bytes}0405"));
+    }
+}

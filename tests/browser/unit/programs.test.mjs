@@ -1,0 +1,64 @@
+// Presses, commands, and the system as a user.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { useLanguage } from '../../../node/web/js/i18n/index.js';
+import { commandChoices, typedCommand } from '../../../node/web/js/state/commands.js';
+import { knownPeople } from '../../../node/web/js/state/people.js';
+import { EMPTY, reduce } from '../../../node/web/js/store.js';
+import { createNameLoader } from '../../../node/web/js/sync/name-loader.js';
+import { eventText } from '../../../node/web/js/views/messages/event-text.js';
+
+globalThis.document = { documentElement: {} };
+
+test('a press is no line, and leaves no gap', () => {
+  const room = 'R';
+  const asked = { room, seq: 1, user: 'bot', kind: 'message', text: 'Ship it?' };
+  const state = [
+    { type: 'room_opened', room },
+    { type: 'page_loaded', room, where: 'first', events: [asked], more: false, newest: true },
+    { type: 'event_heard', event: { room, seq: 2, user: 'haru', kind: 'pressed', target: 1, button: 'yes' } },
+  ].reduce(reduce, EMPTY);
+  const { events, through } = state.timelines.get(room);
+  assert.deepEqual([events, through], [[asked], 2]);
+});
+
+test('only a slash at the start begins a command, and a space ends its name', () => {
+  const typed = ['/', '/he', '/날ㅆ', 'a /he', '/help ', '/usr/bin'];
+  assert.deepEqual(typed.map(typedCommand), ['', 'he', '날ㅆ', null, null, null]);
+});
+
+test('commands are found while they are typed, and Enter sends one that is whole', () => {
+  const commands = [{ name: 'helpers' }, { name: 'help' }, { name: '날씨', usage: '도시' }];
+  const found = (typed) => {
+    const { choices, first } = commandChoices(commands, typed);
+    return [choices.map(({ name }) => name).join(), first];
+  };
+  assert.deepEqual(['he', 'help', '날ㅆ', '날씨', 'x'].map(found), [
+    ['helpers,help', 0],
+    ['help,helpers', -1],
+    ['날씨', 0],
+    ['날씨', 0],
+    ['', 0],
+  ]);
+});
+
+test('the system has a name in each language without a profile, and is not among the people', (t) => {
+  t.after(() => useLanguage('en'));
+  const store = {
+    state: EMPTY,
+    dispatch(input) {
+      store.state = reduce(store.state, input);
+    },
+  };
+  const call = t.mock.fn();
+  const request = createNameLoader(store, call);
+  const shown = (language) => {
+    useLanguage(language);
+    request('_server');
+    return [store.state.names.get('_server'), eventText({ kind: 'kicked', user: '_server', target: 'haru' }, EMPTY)];
+  };
+  assert.deepEqual(shown('en'), ['System', 'System removed haru']);
+  assert.deepEqual(shown('ko'), ['시스템', '시스템이 haru님을 내보냈어요']);
+  assert.deepEqual([knownPeople(store.state), call.mock.callCount()], [[], 0]);
+});

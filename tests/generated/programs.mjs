@@ -1,0 +1,33 @@
+// Runs the generators, and the programs that use what they have made.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { needs } from '../browser/skip.mjs';
+
+const PYTHON = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'madang/openapi-python-client/bin');
+export const MODULES = join(import.meta.dirname, 'node_modules');
+
+/** Returns a function that resolves with what a program prints in this folder. It must succeed, and warn of nothing. */
+export function runner(cwd, variables = {}) {
+  const PATH = [PYTHON, join(MODULES, '.bin'), process.env.PATH].join(delimiter);
+  const env = { ...process.env, PATH, PYTHONDONTWRITEBYTECODE: '1', ...variables };
+  return async (program, ...args) => {
+    const { stdout, stderr } = await promisify(execFile)(program, args, { cwd, env }).catch((error) =>
+      assert.fail(`${error.message}\n${error.stdout}`),
+    );
+    assert.equal(stderr, '', program);
+    assert.doesNotMatch(stdout, /warning|⚠/i, program);
+    return stdout;
+  };
+}
+
+/** Writes the package `madang_client` for the node at `url`. */
+export async function generatePython(run, url) {
+  needs(existsSync(join(PYTHON, 'openapi-python-client')), 'openapi-python-client (deploy/setup.sh test)');
+  const document = `${url}/v1/openapi.json`;
+  await run('openapi-python-client', 'generate', '--url', document, '--meta', 'none', '--fail-on-warning');
+}
