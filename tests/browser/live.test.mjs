@@ -42,8 +42,7 @@ async function answer(t, cid, more = {}) {
   return {
     append,
     leave,
-    finish: (text = '', mentions = undefined) =>
-      bot.post(`${messages}/${seq}/finish`, { offset, text, mentions }).finally(leave),
+    finish: (text = '') => bot.post(`${messages}/${seq}/finish`, { offset, text }).finally(leave),
     row: ({ page }, within = '.room-column') => page.locator(`${within} .message[data-seq="${seq}"]`),
   };
 }
@@ -131,12 +130,12 @@ test('a reply grows in its thread, and is marked when its sender goes away', asy
 
 test('a mention notifies once, with the whole text', async (t) => {
   const { page } = scene.haru;
-  const live = await answer(t, 'mention');
+  const live = await answer(t, 'mention', { mentions: { users: [id('haru')] } });
   await live.append(`@${id('haru')} your parcel`);
   await live.row(minji).getByText('your parcel').waitFor();
   const entries = async () => (await scene.guest.get('me/inbox')).entries.filter(({ reason }) => reason === 'mention');
   assert.deepEqual(await entries(), []);
-  await live.finish(' has arrived', { users: [id('haru')] });
+  await live.finish(' has arrived');
   await page.locator('.note').filter({ hasText: 'your parcel has arrived' }).waitFor();
   assert.equal((await entries()).length, 1);
 });
