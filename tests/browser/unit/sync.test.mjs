@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { MadangError } from '../../../node/web/js/sdk.js';
+import { toSave } from '../../../node/web/js/state/restored.js';
 import { WINDOW } from '../../../node/web/js/state/timeline.js';
 import { createStore } from '../../../node/web/js/store.js';
 import { createSync } from '../../../node/web/js/sync/sync.js';
@@ -24,6 +25,7 @@ let sync;
 let log;
 let refusals;
 let asked;
+let askedHistory;
 
 /** A server with one room. `refusals` holds errors for the next calls of an operation. */
 const answers = {
@@ -53,6 +55,7 @@ const answers = {
 
 async function call(op, fields) {
   asked.push(op);
+  if (op === 'history') askedHistory = fields;
   const refusal = refusals[op]?.shift();
   if (refusal) throw new MadangError({ name: refusal, temporary: true });
   return structuredClone(answers[op](fields));
@@ -248,4 +251,21 @@ test('a shed room is loaded once after a delay, and at once when the shedding en
   assert.deepEqual([asked, whole()], [[], false]);
   sync.receivePush('shed', { room: 'R', level: 'none', shed: [], spread_ms: 1_000 });
   await until('all is read', whole);
+});
+
+test('scrolling in the messages of an earlier visit does not keep the room from opening at its first page', async () => {
+  grow(80);
+  await open();
+  const saved = { ...structuredClone(toSave(store.state)), at_ms: 1 };
+  grow(90);
+  store = createStore();
+  sync = createSync(store, call);
+  store.dispatch({ type: 'state_restored', saved });
+  store.dispatch({ type: 'room_opened', room: 'R' });
+  store.dispatch({ type: 'connection_changed', connection: { state: 'online', user: 'minji' } });
+  await sync.loadPage('R', 'older');
+  await sync.connected();
+  await until('the first page is there', whole);
+  assert.equal(store.state.timelines.get('R').restored, false);
+  assert.deepEqual(askedHistory, { room: 'R', limit: 100 });
 });

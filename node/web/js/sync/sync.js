@@ -172,10 +172,10 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     }
   }
 
-  /** Loads the next page at one end of the window. */
+  /** Loads the next page at one end of the window. One of an earlier visit waits for the first page, which replaces it. */
   async function loadPage(room, where) {
     const timeline = store.state.timelines.get(room);
-    if (!timeline || timeline.loading !== null) return;
+    if (!timeline || timeline.loading !== null || lacksFirstPage(timeline)) return;
     store.dispatch({ type: 'page_requested', room, where });
     try {
       const { events, more } = await history(
