@@ -100,9 +100,10 @@ impl SessionEnds {
     ) -> Result<(), ClusterError> {
         let found = rows.ended_sessions(&user, sessions, self.cluster.now_ms()).await?;
         // Rows do not say why. A user who is logged in on as many devices as possible has lost one to a newer one.
+        // Server keys never push each other out.
         let close = match found.is_suspended {
             true => Close::SUSPENDED,
-            false if found.devices >= self.sessions_per_user_max => Close::DEVICE_LIMIT,
+            false if found.devices >= self.sessions_per_user_max && !user.is_server() => Close::DEVICE_LIMIT,
             false => Close::REVOKED,
         };
         found.sessions.into_iter().for_each(|session| self.hubs.close_session(session, close));
@@ -119,10 +120,38 @@ impl PeerService for SessionEndsForPeers {
         async move {
             let ends = ends.ok_or("the node is stopping")?;
             let user = std::str::from_utf8(&payload).map_err(|error| error.to_string())?;
-            let user = UserId::parse(user).map_err(|error| error.to_string())?;
+            let user = UserId::stored(user).map_err(|error| error.to_string())?;
             ends.close_of_user(&user).await.map_err(|error| error.to_string())?;
             Ok(Bytes::new())
         }
         .boxed()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::Ordering;
+
+    use madang_test_support::wait_until;
+
+    use super::*;
+    use crate::fake_cluster::LIMIT;
+    use crate::test_node::{TestNode, options, run};
+
+    #[test]
+    fn a_node_that_is_told_of_an_ended_server_key_closes_it_as_revoked_however_many_are_left() {
+        run(async {
+            let (node, cluster) = TestNode::fake(options()).await;
+            let (server, key) = (UserId::of_server(), SessionId([8; 16]));
+            let shop = node.listener(&server, key);
+            node.actors.presence().opened(&server, key);
+            cluster.session_count.store(options().sessions_per_user_max, Ordering::Relaxed);
+            cluster.ended.lock().push(key);
+            let for_peers = SessionEndsForPeers(Arc::downgrade(node.actors.session_ends()));
+            for_peers.request(2, Bytes::copy_from_slice(server.as_str().as_bytes())).await.unwrap();
+            wait_until("the connection is closed", LIMIT, || shop.outbound.closing().is_some()).await;
+            assert_eq!(shop.outbound.closing(), Some(Close::REVOKED));
+            node.actors.stop().await;
+        });
     }
 }
