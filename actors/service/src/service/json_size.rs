@@ -2,7 +2,7 @@
 //! bytes were counted, one user's texts could make other users' pages longer than their connections accept.
 
 use madang_actors::views::RoomView;
-use madang_model::row::{BotCommand, EventBody, ReportQuote, ReportRow};
+use madang_model::row::{BotCommand, Button, EventBody, ReportQuote, ReportRow};
 use madang_rules::event::RoomEvent;
 
 /// The approximate size of a room in a page, in bytes.
@@ -30,15 +30,20 @@ pub(super) fn text(text: &str) -> usize {
     text.bytes().map(written).sum()
 }
 
-/// An event. Only a message's text may be long and contain any character; all other fields are validated or
-/// short.
+/// An event. Only a message's text and buttons may be long and contain any character; all other fields are validated
+/// or short.
 pub(super) fn event(event: &RoomEvent) -> usize {
-    let said = match &event.row.body {
-        EventBody::Message { text, .. } => text.as_str(),
-        EventBody::Edited { now: Some(now), .. } => &now.text,
-        _ => "",
+    let (said, buttons): (&str, Option<&Vec<Button>>) = match &event.row.body {
+        EventBody::Message { text, extra, .. } => (text.as_str(), extra.as_ref().map(|extra| &extra.buttons)),
+        EventBody::Edited { now: Some(now), .. } => {
+            (now.text.as_str(), now.live.as_ref().map(|end| &end.buttons))
+        }
+        _ => ("", None),
     };
-    BASE + event.approx_bytes() + text(said) - said.len()
+    let of_buttons =
+        buttons.into_iter().flatten().flat_map(|button| [button.id.as_str(), button.label.as_str()]);
+    let escapes: usize = of_buttons.chain([said]).map(|part| text(part) - part.len()).sum();
+    BASE + event.approx_bytes() + escapes
 }
 
 /// A command of a bot.
@@ -65,7 +70,23 @@ pub(super) fn fitting(weights: impl Iterator<Item = usize>, bytes_max: usize) ->
 
 #[cfg(test)]
 mod tests {
+    use madang_model::id::{Cid, RoomId, UserId};
+    use madang_model::row::{EventRow, Extra};
+
     use super::*;
+
+    #[test]
+    fn buttons_weigh_what_json_makes_of_them() {
+        let weight = |id: &str, label: &str| {
+            let buttons = vec![Button { id: id.to_owned(), label: label.to_owned(), style: None }];
+            let extra = Some(Box::new(Extra { buttons, ..Extra::default() }));
+            let body = EventBody::Message { cid: Cid::parse("c").unwrap(), text: "Ship?".to_owned(), extra };
+            let user = UserId::parse("minji").unwrap();
+            let row = EventRow { at_ms: 0, user, pos: 1, messages: 1, body, messages_in_threads: 0 };
+            event(&RoomEvent::new(RoomId([1; 16]), 1, row))
+        };
+        assert_eq!(weight("\u{1}\u{2}", "\"") - weight("ab", "c"), 11);
+    }
 
     #[test]
     fn a_text_weighs_what_json_makes_of_it() {
