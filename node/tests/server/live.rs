@@ -3,6 +3,7 @@
 use madang_model::id::RoomId;
 use madang_node::config::Config;
 use madang_test_support::ask_until;
+use madang_test_support::push_service::PushService;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
@@ -184,6 +185,94 @@ async fn nobody_sees_a_forbidden_word_that_is_cut_into_parts() {
     jun.ask("append", message.part(10, "ish")).await;
     assert_eq!(minji.push("part").await, message.part(6, "si"));
     assert_eq!(minji.push("part").await, message.part(8, "noish"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn with_a_hook_no_part_is_shown_and_the_whole_text_is_asked_about() {
+    let mut hook = PushService::start(|request| {
+        let is_allowed = request.json()["text"] != "so bad";
+        (200, Vec::new(), json!({ "allow": is_allowed }).to_string())
+    })
+    .await;
+    let (_node, room, [mut minji, mut jun, _]) = start(|config| {
+        config.safety.hook_url = hook.url("/ask");
+        config.safety.hook_timeout_ms = 10_000;
+    })
+    .await;
+    let message = OpenMessage::open(&mut jun, &room, "c1", "").await;
+    assert_eq!(jun.ask("append", message.part(0, "so ba")).await["length"], 5);
+    assert_eq!(message.so_far(&mut minji).await["text"], "");
+    assert_eq!(shown(&mut minji, &room, message.seq).await["text"], "");
+    assert_eq!(jun.refused("finish", message.part(5, "d")).await, "content_refused");
+    jun.ask("finish", message.part(5, "sic")).await;
+    assert_eq!(message.end(&mut minji).await, json!(["finished", "so basic"]));
+    assert!(minji.pushes().iter().all(|push| push.get("part").is_none()));
+
+    let mut asked = Vec::new();
+    while asked.len() < 2 {
+        let question = hook.next().await.json();
+        if question["what"] == "message" {
+            asked.push(json!([question["user"], question["room"], question["text"]]));
+        }
+    }
+    assert_eq!(asked, [json!(["jun", room, "so bad"]), json!(["jun", room, "so basic"])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn texts_so_far_do_not_make_a_page_too_long_for_a_connection() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("open", &[]).await;
+    // JSON writes each of these bytes as six.
+    let half = "\u{1}".repeat(8_000);
+    for cid in ["c1", "c2", "c3"] {
+        let message = OpenMessage::open(&mut minji, &room, cid, "").await;
+        minji.ask("append", message.part(0, &half)).await;
+        minji.ask("append", message.part(8_000, &half)).await;
+    }
+    let page = minji.ask("history", json!({ "room": room })).await;
+    let events = page["events"].as_array().unwrap();
+    let lengths: Vec<usize> =
+        events.iter().filter_map(|event| event["text"].as_str()).map(str::len).collect();
+    assert_eq!(lengths, [16_000, 16_000, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_report_copies_the_text_so_far() {
+    let (node, room, [mut minji, mut jun, _]) =
+        start(|config| config.safety.admins = vec!["root".to_owned()]).await;
+    let mut root = node.newcomer("root").await;
+    let message = OpenMessage::open(&mut jun, &room, "c1", "").await;
+    jun.ask("append", message.part(0, "buy this")).await;
+    minji.ask("report", json!({ "room": room, "seq": message.seq, "reason": "spam" })).await;
+    jun.ask("delete", message.at()).await;
+    assert_eq!(root.ask("reports", json!({})).await["reports"][0]["context"][0]["text"], "buy this");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn it_is_forwarded_only_once_it_has_ended_with_a_text() {
+    let (_node, room, [mut minji, mut jun, _]) = start(|_| {}).await;
+    let forward = |seq: u64| json!({ "room": room, "cid": "f1", "from_room": room, "from_seq": seq });
+    let empty = OpenMessage::open(&mut jun, &room, "c1", "").await;
+    jun.ask("finish", empty.part(0, "")).await;
+    assert_eq!(minji.refused("forward", forward(empty.seq)).await, "bad_request");
+
+    let message = OpenMessage::open(&mut jun, &room, "c2", "I agree").await;
+    jun.ask("append", message.part(7, " to nothing")).await;
+    assert_eq!(minji.refused("forward", forward(message.seq)).await, "conflict");
+    jun.ask("finish", message.part(18, "")).await;
+    let seq = minji.ask("forward", forward(message.seq)).await["seq"].as_u64().unwrap();
+    assert_eq!(shown(&mut minji, &room, seq).await["text"], "I agree to nothing");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn its_notification_hides_a_spoiler_that_was_broken_off() {
+    let (_node, room, [mut minji, mut jun, mut sora]) = start(crate::notifications::settings).await;
+    minji.ask("subscribe", json!({ "type": "page" })).await;
+    let message = OpenMessage::open(&mut jun, &room, "c1", "it was ").await;
+    sora.ask("ask_to_stop", message.at()).await;
+    jun.ask("finish", message.part(7, "||the but")).await;
+    assert_eq!(minji.push("notification").await["text"], "it was ▒▒▒");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -7,7 +7,6 @@ use std::time::Duration;
 use madang_actors::live_parts::LivePart;
 use madang_model::id::RoomId;
 use madang_model::row::LiveState;
-use madang_rules::command::Refusal;
 
 use super::screened_text::ScreenedText;
 use super::wire::{LiveAnswer, LiveAsk, LiveFailure, LiveRequest};
@@ -104,7 +103,8 @@ impl LiveMachine {
         let offset = message.text.shown().len();
         let text = match ask {
             LiveAsk::Shown => message.text.shown().to_owned(),
-            _ if message.closing_as.is_some() => return Err(Refusal::LiveEnded.into()),
+            // Only the rows say that it has ended: the end may never be logged, and a new leader goes on.
+            _ if message.closing_as.is_some() => return Err(LiveFailure::closing()),
             LiveAsk::Stop => {
                 message.stop_asked_at.get_or_insert(now);
                 String::new()

@@ -169,7 +169,8 @@ fn a_message_is_closed_when_idle_or_old_or_not_finished_after_a_stop() {
     assert_eq!(script.due_at(58), LiveDue::Nothing);
     script.ask(LiveAsk::Shown).unwrap();
     assert_eq!(script.due_at(59), LiveDue::Close(LiveState::Abandoned, "ab".into()));
-    assert_eq!(script.append(2, "c"), Err(Refusal::LiveEnded.into()));
+    assert_eq!(script.append(2, "c"), Err(LiveFailure::closing()), "its end is not logged yet");
+    assert_eq!(script.ask(LiveAsk::Whole(part(2, ""))), Err(LiveFailure::closing()));
 
     (script.seq, script.age) = (3, Duration::from_secs(3_590));
     script.append(1, "").unwrap();

@@ -81,6 +81,10 @@ impl LiveFailure {
     pub(super) fn no_leader() -> Self {
         Self::Unavailable("the room's shard is changing its leader".to_owned())
     }
+
+    pub(super) fn closing() -> Self {
+        Self::Unavailable("the message is being closed".to_owned())
+    }
 }
 
 impl From<Refusal> for LiveFailure {

@@ -17,7 +17,7 @@ use super::causes::{Causes, InboxCause};
 use super::concerned;
 use super::decision::decide;
 use super::review::{ShownChange, change_of, least_reason};
-use super::text::{NotificationAbout, mentions_by_name};
+use super::text::{NotificationAbout, mentions_by_name, without_open_spoiler};
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::summary::default_title;
 
@@ -123,7 +123,8 @@ impl NotificationsShared {
             && let EventBody::Message { text, extra, .. } = &event.row.body
         {
             let extra = extra.as_deref().cloned().unwrap_or_default();
-            about.message = Some((self.with_names(text, &extra.mentions.users).await?, extra.content));
+            let text = without_open_spoiler(text, extra.live);
+            about.message = Some((self.with_names(&text, &extra.mentions.users).await?, extra.content));
             if concerned::only_thread(event).is_none() {
                 about.unread = self.unread_in_room((id, user), (&room, &member)).await?;
             }

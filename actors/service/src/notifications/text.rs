@@ -3,7 +3,9 @@
 use std::cmp::Reverse;
 
 use madang_model::id::UserId;
-use madang_model::row::{Content, NotificationReason as Reason, PushLanguage, ShownInNotification};
+use madang_model::row::{
+    Content, LiveState, NotificationReason as Reason, PushLanguage, ShownInNotification,
+};
 
 use super::PushText;
 
@@ -99,18 +101,35 @@ pub(super) fn mentions_by_name(text: &str, mut names: Vec<(UserId, String)>) -> 
     shown
 }
 
+/// A live message that was stopped or abandoned may end inside a spoiler. Hides all from the first mark that may open one.
+pub(super) fn without_open_spoiler(text: &str, live: Option<LiveState>) -> String {
+    let is_broken_off = matches!(live, Some(LiveState::Stopped | LiveState::Abandoned));
+    match first_opening(text) {
+        Some(first) if is_broken_off => [text.get(..first).unwrap_or_default(), HIDDEN].concat(),
+        _ => text.to_owned(),
+    }
+}
+
 /// Hides all from the first mark that may open a spoiler to the last that may close one. Which marks are pairs depends
 /// on the rest of the formatting (`node/web/js/text/inline.js`), so this may hide more than the page, and never less.
 fn without_spoilers(text: &str) -> String {
-    let is_shown = |c: char| !c.is_ascii_whitespace();
     let behind = |at: usize| text.get(at + SPOILER.len()..).unwrap_or_default();
     let before = |at: usize| text.get(..at).unwrap_or_default();
-    let first = text.match_indices(SPOILER).map(|(at, _)| at).find(|at| behind(*at).starts_with(is_shown));
     let last = text.rmatch_indices(SPOILER).map(|(at, _)| at).find(|at| before(*at).ends_with(is_shown));
-    match first.zip(last) {
+    match first_opening(text).zip(last) {
         Some((first, last)) if last > first + SPOILER.len() => [before(first), HIDDEN, behind(last)].concat(),
         _ => text.to_owned(),
     }
+}
+
+/// Where the first mark is that may open a spoiler.
+fn first_opening(text: &str) -> Option<usize> {
+    let opens = |at: &usize| text.get(*at + SPOILER.len()..).is_some_and(|rest| rest.starts_with(is_shown));
+    text.match_indices(SPOILER).map(|(at, _)| at).find(opens)
+}
+
+fn is_shown(c: char) -> bool {
+    !c.is_ascii_whitespace()
 }
 
 fn cut(text: &str) -> String {
@@ -163,6 +182,20 @@ mod tests {
             let mut about = about(ShownInNotification::All);
             about.message = Some((text.to_owned(), Content::Text));
             assert_eq!(about.text(Reason::Message, PushLanguage::Korean).body, shown);
+        }
+    }
+
+    #[test]
+    fn a_spoiler_that_was_broken_off_is_hidden_to_the_end() {
+        for live in [LiveState::Stopped, LiveState::Abandoned] {
+            for (text, shown) in
+                [("범인은 ||집사", "범인은 ▒▒▒"), ("||a|| and ||b|", "▒▒▒"), ("a || b ||", "a || b ||")]
+            {
+                assert_eq!(without_open_spoiler(text, Some(live)), shown);
+            }
+        }
+        for live in [None, Some(LiveState::Finished)] {
+            assert_eq!(without_open_spoiler("a ||b", live), "a ||b");
         }
     }
 

@@ -40,7 +40,7 @@ impl Service {
         let bytes_max = self.0.options.history_bytes_max;
         let mut page =
             readers.of_room(&at.room).await?.thread(&at.room, at.seq, page, limit, bytes_max).await?;
-        self.add_live_texts(&mut page.events).await;
+        self.add_live_texts(&mut page.events, bytes_max).await;
         let mine = readers.my_reactions(&caller.user, &at.room, &page.events).await?;
         Ok(HistoryPage { page, mine, freshness: readers.freshness() })
     }

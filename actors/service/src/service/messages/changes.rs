@@ -100,7 +100,13 @@ impl Service {
             EventBody::Tombstone { .. } => return Err(Refusal::MessageGone.into()),
             _ => return Err(Refusal::NoMessage.into()),
         };
-        if matches!(said.content, Content::System | Content::Opaque { .. } | Content::Poll(_)) {
+        if said.is_being_written() {
+            let why = "this message is still being written: forward it once it has ended";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::StillWriting, why });
+        }
+        let says_nothing = said.live.is_some() && text.is_empty();
+        if says_nothing || matches!(said.content, Content::System | Content::Opaque { .. } | Content::Poll(_))
+        {
             let what = "field `from_seq`: only text and media can be forwarded".to_owned();
             return Err(ServiceError::BadRequest { what });
         }

@@ -12,7 +12,7 @@ use super::changes::MessageAt;
 use super::send::{SentMessage, unexpected};
 use crate::live::{LIVE_SINCE_FORMAT, LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, live_content};
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError};
+use crate::service::{Service, ServiceError, json_size};
 
 /// So long a page of history waits for the texts so far.
 const TEXTS_WITHIN: Duration = Duration::from_millis(500);
@@ -136,26 +136,38 @@ impl Service {
         self.0.live.metrics()
     }
 
-    /// Gives the messages that are being written their text so far, where their leader answers in time.
-    pub(crate) async fn add_live_texts(&self, events: &mut [Arc<RoomEvent>]) {
+    /// Gives the messages that are being written their text so far, where their leader answers in time, and as long as all
+    /// events together stay within `bytes_max` of JSON.
+    pub(crate) async fn add_live_texts(&self, events: &mut [Arc<RoomEvent>], bytes_max: usize) {
         let mut asked = Vec::new();
-        for event in events {
-            if live_content(event).is_ok_and(|(_, extra)| extra.is_being_written()) {
-                asked.push(self.add_live_text(event));
+        for event in &*events {
+            if is_being_written(event) {
+                asked.push(self.shown_text(MessageAt { room: event.room, seq: event.seq }));
             }
         }
-        join_all(asked).await;
+        if asked.is_empty() {
+            return;
+        }
+        let texts = join_all(asked).await;
+        let mut bytes: usize = events.iter().map(|event| json_size::event(event)).sum();
+        for (event, shown) in events.iter_mut().filter(|event| is_being_written(event)).zip(texts) {
+            let Some(shown) = shown else { continue };
+            bytes += json_size::text(&shown);
+            if bytes > bytes_max {
+                return;
+            }
+            // A copy has no rendered form yet.
+            let mut copy = RoomEvent::clone(event);
+            if let EventBody::Message { text, .. } = &mut copy.row.body {
+                *text = shown;
+            }
+            *event = Arc::new(copy);
+        }
     }
 
-    async fn add_live_text(&self, event: &mut Arc<RoomEvent>) {
-        let shown = self.ask_leader(MessageAt { room: event.room, seq: event.seq }, LiveAsk::Shown);
-        let Ok(Ok(shown)) = tokio::time::timeout(TEXTS_WITHIN, shown).await else { return };
-        // A copy has no rendered form yet.
-        let mut copy = RoomEvent::clone(event);
-        if let EventBody::Message { text, .. } = &mut copy.row.body {
-            *text = shown.text;
-        }
-        *event = Arc::new(copy);
+    async fn shown_text(&self, at: MessageAt) -> Option<String> {
+        let shown = tokio::time::timeout(TEXTS_WITHIN, self.ask_leader(at, LiveAsk::Shown)).await;
+        Some(shown.ok()?.ok()?.text)
     }
 
     fn sent_part(&self, caller: &Caller, offset: u64, text: String) -> Result<SentPart, ServiceError> {
@@ -184,4 +196,8 @@ impl Service {
         }
         Ok(event)
     }
+}
+
+fn is_being_written(event: &RoomEvent) -> bool {
+    live_content(event).is_ok_and(|(_, extra)| extra.is_being_written())
 }

@@ -193,9 +193,9 @@ impl Service {
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let from = Arc::new(readers.of_room(&room).await?.clone());
-        let mut page =
-            self.0.rooms.history(from, room, page, limit, self.0.options.history_bytes_max).await?;
-        self.add_live_texts(&mut page.events).await;
+        let bytes_max = self.0.options.history_bytes_max;
+        let mut page = self.0.rooms.history(from, room, page, limit, bytes_max).await?;
+        self.add_live_texts(&mut page.events, bytes_max).await;
         let mine = readers.my_reactions(&caller.user, &room, &page.events).await?;
         Ok(HistoryPage { page, mine, freshness: readers.freshness() })
     }

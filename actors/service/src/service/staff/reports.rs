@@ -331,7 +331,9 @@ impl Service {
             return Err(Refusal::NotMember.into());
         }
         let reader = readers.of_room(&room).await?;
-        let page = reader.events(&room, LogPage::Around(seq), CONTEXT_EVENTS, CONTEXT_BYTES_MAX).await?;
+        let mut page = reader.events(&room, LogPage::Around(seq), CONTEXT_EVENTS, CONTEXT_BYTES_MAX).await?;
+        // Parts are in no log, and go with a deletion. Each quote is cut below.
+        self.add_live_texts(&mut page.events, usize::MAX).await;
         let is_message = |body: &EventBody| matches!(body, EventBody::Message { .. });
         let reported = page.events.iter().find(|event| event.seq == seq && is_message(&event.row.body));
         let user = reported.map(|event| event.row.user.clone());
