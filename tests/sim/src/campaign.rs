@@ -119,6 +119,7 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     let mut command = Command::new(env::current_exe().expect("this program"));
     command.current_dir(&folder).args(["child", &run.seed.to_string()]);
     command.args(run.ack_before_commit.then_some("--ack-before-commit"));
+    command.args(run.without_dedup.then_some("--without-dedup"));
     command.args(run.nodes.map(|nodes| format!("--nodes={nodes}")));
     command.args(run.processor.map(|processor| format!("--processor={processor}")));
     // Each node would read the certificate authorities of the system several times, and calls nobody.

@@ -41,6 +41,7 @@ fn all() -> Vec<Trial> {
         kept.map(|seed| Trial::test(format!("kept_seed_{seed}"), move || passes(seed))).collect();
     trials.push(Trial::test("a_seed_gives_the_same_timeline_in_another_process", replays));
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
+    trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
     trials
 }
 
@@ -73,5 +74,18 @@ fn finds_early_ack() -> Result<(), Failed> {
         Ok(())
     } else {
         Err("no seed has missed what was acknowledged".into())
+    }
+}
+
+fn finds_double_press() -> Result<(), Failed> {
+    let is_found = |seed| {
+        let (outcome, _) = run_seed(SeedRun { seed, without_dedup: true, ..SeedRun::default() });
+        // The two nodes that get one press answer with different seqs.
+        outcome.problems.iter().any(|problem| problem.contains("/presses with"))
+    };
+    if CONTROL_SEEDS.into_iter().any(is_found) {
+        Ok(())
+    } else {
+        Err("no seed has found a press twice".into())
     }
 }

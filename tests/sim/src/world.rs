@@ -33,6 +33,9 @@ pub(crate) struct SeedRun {
     /// Nodes acknowledge before the commit, to show that this is found
     #[arg(long)]
     pub(crate) ack_before_commit: bool,
+    /// Nodes log a repeated send or press again, to show that this is found
+    #[arg(long)]
+    pub(crate) without_dedup: bool,
     /// Which processor to use
     #[arg(long)]
     pub(crate) processor: Option<usize>,
@@ -124,6 +127,9 @@ pub(crate) fn run(run: SeedRun) -> ! {
     }
     if run.ack_before_commit {
         plan.fault_switch = FaultSwitch::AckBeforeCommit;
+    }
+    if run.without_dedup {
+        plan.fault_switch = FaultSwitch::WithoutDedup;
     }
     timeline::begin(&plan);
     let world: &'static World = Box::leak(Box::new(World {
