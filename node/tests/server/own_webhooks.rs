@@ -10,6 +10,8 @@ use madang_test_support::ask_until;
 use madang_test_support::push_service::{Answer, PushService, Received};
 use serde_json::{Value, json};
 use standardwebhooks::Webhook;
+use tokio::net::TcpListener;
+use tokio::time::timeout;
 
 use crate::client::Client;
 use crate::node::{LIMIT, TestNode};
@@ -31,7 +33,7 @@ async fn with_token(node: &TestNode, owner: &mut Client, bot: &str, scopes: &[&s
     connected(node, made["token"].as_str().unwrap()).await
 }
 
-async fn new_bot(node: &TestNode, owner: &mut Client, bot: &str) -> Client {
+pub(crate) async fn new_bot(node: &TestNode, owner: &mut Client, bot: &str) -> Client {
     owner.ask("create_bot", json!({ "bot": bot })).await;
     with_token(node, owner, bot, &["read", "send"]).await
 }
@@ -75,6 +77,16 @@ fn echo(request: &Received) -> Answer {
     let last = texts(&request.json()["data"]["events"]).pop();
     let reply = last.map(|text| json!({ "text": format!("re {text}"), "custom": { "n": 1 } }));
     (200, Vec::new(), reply.map_or_else(String::new, |reply| reply.to_string()))
+}
+
+/// The next event of a kind that is posted.
+async fn posted(service: &mut PushService, kind: &str) -> Value {
+    loop {
+        let body = service.next().await.json();
+        if let Some(event) = body["data"]["events"].as_array().unwrap().iter().find(|it| it["kind"] == kind) {
+            return event.clone();
+        }
+    }
 }
 
 /// A receiver that checks signatures and drops repeats.
@@ -306,4 +318,80 @@ async fn each_room_is_heard_in_order_through_splits_also_what_waited_before_them
     for room in &rooms {
         program.hears(room, &["before", "during", "after"]).await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_press_is_posted_and_replied_to_and_a_live_message_comes_at_its_beginning_and_its_end() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let room = group(&mut minji, &["helper"]).await;
+    let ship = |request: &Received| {
+        let body = request.json();
+        let is_press = body["data"]["events"].as_array().unwrap().iter().any(|it| it["kind"] == "pressed");
+        (200, Vec::new(), if is_press { json!({ "text": "shipped" }).to_string() } else { String::new() })
+    };
+    let mut service = HearingProgram::of(&mut bot, PushService::start(ship).await).await.service;
+
+    let buttons = json!([{ "id": "yes", "label": "Ship it" }]);
+    let question = json!({ "room": room, "cid": "b1", "text": "Ship?", "buttons": buttons });
+    let seq = bot.ask("send", question).await["seq"].take();
+    minji.ask("press", json!({ "room": room, "seq": seq, "cid": "p1", "button": "yes" })).await;
+    let press = posted(&mut service, "pressed").await;
+    assert_eq!(json!([press["user"], press["target"], press["button"]]), json!(["minji", seq, "yes"]));
+    ask_until("the reply", LIMIT, async || said_in(&mut minji, &room).await == ["Ship?", "shipped"]).await;
+
+    let opening = json!({ "room": room, "cid": "m1", "text": "so", "live": true });
+    let seq = minji.ask("send", opening).await["seq"].take();
+    let opened = posted(&mut service, "message").await;
+    assert_eq!(json!([opened["seq"], opened["live"], opened["text"]]), json!([seq, "writing", "so"]));
+    minji.ask("append", json!({ "room": room, "seq": seq, "offset": 2, "text": " far" })).await;
+    minji.ask("finish", json!({ "room": room, "seq": seq, "offset": 6, "text": "." })).await;
+    let end = service.next().await.json()["data"]["events"][0].take();
+    assert_eq!(
+        json!([end["kind"], end["target"], end["live"], end["text"]]),
+        json!(["edited", seq, "finished", "so far."])
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn bots_that_do_not_answer_do_not_hold_up_the_product() {
+    let node = TestNode::start_with(|config| {
+        settings(config);
+        (config.webhooks.requests_max, config.webhooks.timeout_ms) = (4, 600_000);
+    })
+    .await;
+    let (mut minji, bots) = (node.newcomer("minji").await, ["bot1", "bot2", "bot3", "bot4"]);
+    let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}/events", silent.local_addr().unwrap());
+    for bot in bots {
+        new_bot(&node, &mut minji, bot).await.ask("set_my_webhook", json!({ "url": url })).await;
+    }
+    let room = group(&mut minji, &bots).await;
+    minji.send(&room, "m1", "for the bots").await;
+    let mut unanswered = Vec::new();
+    for _ in 0..3 {
+        unanswered.push(timeout(LIMIT, silent.accept()).await.unwrap().unwrap());
+    }
+
+    let mut shop = connected(&node, &issue(&node, "shop", &[BotScope::Webhook]).await.token).await;
+    let mut program = HearingProgram::of(&mut shop, PushService::that_says(204).await).await;
+    minji.send(&room, "m2", "order").await;
+    program.hears(&room, &["order"]).await;
+    drop(unanswered);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_deleted_bot_gives_the_place_of_its_webhook_back_at_once() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let service = PushService::that_says(204).await;
+    let set = json!({ "url": service.url("/events") });
+    for bot in ["gone", "stays"] {
+        new_bot(&node, &mut minji, bot).await.ask("set_my_webhook", set.clone()).await;
+    }
+    minji.ask("delete_bot", json!({ "bot": "gone" })).await;
+    let staff = node.cluster().reader(node.cluster().slots().staff_shard()).await.unwrap();
+    let listed = staff.own_webhooks().await.unwrap().webhooks;
+    assert_eq!(listed.iter().map(|webhook| webhook.owner.as_str()).collect::<Vec<_>>(), ["stays"]);
 }

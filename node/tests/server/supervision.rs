@@ -13,6 +13,7 @@ use crate::client::Client;
 use crate::files::{json_of, send, upload};
 use crate::http::metric;
 use crate::node::{LIMIT, TestNode};
+use crate::own_webhooks::new_bot;
 
 /// What becomes due while a task is down, and must come once it is back.
 #[derive(Debug, Clone, Copy)]
@@ -20,6 +21,7 @@ enum Due {
     Nothing,
     Notification,
     WebhookPost,
+    OwnWebhookPost,
     SearchHit,
     FileCopy,
     OutboxEffect,
@@ -31,12 +33,14 @@ enum Due {
 }
 
 /// The tasks that are started again, alone or with their actor, and must show more than that they run.
-const CATCH_UP: [(&str, Due); 16] = [
+const CATCH_UP: [(&str, Due); 18] = [
     ("notification follower", Due::Notification),
     ("notification queue", Due::Notification),
     ("notification delivery", Due::Notification),
     ("webhook follower", Due::WebhookPost),
     ("webhook receiver", Due::WebhookPost),
+    ("own webhook follower", Due::OwnWebhookPost),
+    ("own webhooks", Due::OwnWebhookPost),
     ("search follower", Due::SearchHit),
     ("search writer", Due::SearchHit),
     ("file keeper", Due::FileCopy),
@@ -125,6 +129,12 @@ impl Chat<'_> {
             let webhook = json!({ "room": self.room, "name": "CI", "address": self.receiver.url("/events") });
             self.minji.ask("create_webhook", webhook).await;
         }
+        if matches!(due, Due::OwnWebhookPost) {
+            let name = format!("bot{number}");
+            let mut bot = new_bot(&self.nodes[0], &mut self.minji, &name).await;
+            self.minji.ask("invite", json!({ "room": self.room, "user": name })).await;
+            bot.ask("set_my_webhook", json!({ "url": self.receiver.url("/own") })).await;
+        }
     }
 
     async fn make_due(&mut self, due: Due) {
@@ -136,7 +146,9 @@ impl Chat<'_> {
                     json!({ "room": room, "cid": word, "text": word, "mentions": { "users": ["jun"] } });
                 self.minji.ask("send", mention).await;
             }
-            Due::WebhookPost | Due::SearchHit | Due::Push => _ = self.minji.send(room, word, word).await,
+            Due::WebhookPost | Due::OwnWebhookPost | Due::SearchHit | Due::Push => {
+                self.minji.send(room, word, word).await;
+            }
             Due::OutboxEffect => _ = self.jun.ask("join", json!({ "room": room })).await,
             Due::Typing => _ = self.minji.ask("typing", json!({ "room": room, "on": true })).await,
             Due::FileCopy => {
@@ -165,7 +177,9 @@ impl Chat<'_> {
                     break assert_eq!(told["text"], word);
                 }
             },
-            Due::WebhookPost => while !self.receiver.next().await.json().to_string().contains(word) {},
+            Due::WebhookPost | Due::OwnWebhookPost => {
+                while !self.receiver.next().await.json().to_string().contains(word) {}
+            }
             Due::SearchHit => {
                 let is_found = async || is_there(&jun.ask("search", json!({ "text": word })).await["found"]);
                 ask_until("it is found", LIMIT, is_found).await;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_model::id::LinkId;
+use madang_model::id::{LinkId, UserId};
 use madang_model::row::{BotScope, OwnWebhookRow, ReceiverState, SigningSecret};
 use madang_rules::command::{Op, OwnWebhookOp, Refusal};
 use madang_rules::meta::MetaRow;
@@ -65,6 +65,15 @@ impl Service {
     pub async fn delete_my_webhook(&self, caller: &Caller) -> Result<(), ServiceError> {
         let key = self.check_webhook_owner(caller).await?;
         self.change_own_webhook(caller, OwnWebhookOp::Delete { key }).await
+    }
+
+    /// Gives back the place of a deleted bot's webhook at once, so that a user has no more places than bots.
+    pub(in crate::service) async fn end_webhook_of_deleted(&self, bot: &UserId) {
+        if self.0.cluster.format_version() >= MetaRow::SERVERS_SINCE_FORMAT
+            && let Err(error) = current_webhook(&self.0.cluster, bot).await
+        {
+            tracing::debug!(%error, %bot, "the webhook of a deleted bot gives its place back later");
+        }
     }
 
     /// Refuses who may have no webhook. Answers the name of the key, if the caller is one.

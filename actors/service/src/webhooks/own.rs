@@ -28,7 +28,8 @@ use crate::notifications::PushOutcome;
 use crate::service::caller::Caller;
 use crate::standing::{self, AccountStanding};
 
-/// One webhook has at most this part of a node's requests, so that a slow one does not hold up the others.
+/// One webhook has at most this part of a node's requests, so that a slow one does not hold up the others. All bots
+/// together leave as much to the product and to the webhooks of rooms.
 const SHARE_OF_PLACES: usize = 4;
 
 /// Sends requests to own webhooks. The node implements it.
@@ -63,6 +64,8 @@ struct OwnWebhooksShared {
     known: Mutex<Option<Arc<KnownWebhooks>>>,
     /// Held by the one task that reads the list.
     reading: Semaphore,
+    /// The requests to bots that may still begin on this node. Never closed.
+    places_of_bots: Semaphore,
 }
 
 /// The webhooks to which events are posted.
@@ -83,7 +86,9 @@ impl WebhookDelivery {
     /// Posts to own webhooks as long as the answer is kept.
     pub(crate) fn start_own(&self, gateway: Arc<dyn OwnWebhookGateway>) -> TaskGuard {
         let (webhooks, known, reading) = (Arc::clone(&self.0), Mutex::default(), Semaphore::new(1));
-        let shared = Arc::new(OwnWebhooksShared { webhooks, gateway, known, reading });
+        let requests_max = self.0.options.requests_max;
+        let places_of_bots = Semaphore::new(requests_max - requests_max / SHARE_OF_PLACES);
+        let shared = Arc::new(OwnWebhooksShared { webhooks, gateway, known, reading, places_of_bots });
         let supervisor = self.0.cluster.supervisor().clone();
         self.0.cluster.known_shards().for_each(self.0.cluster.supervisor(), move |shard| {
             let shared = Arc::clone(&shared);

@@ -87,6 +87,7 @@ impl Service {
     pub async fn delete_bot(&self, caller: &Caller, bot: &UserId) -> Result<(), ServiceError> {
         self.check_owns(caller, bot).await?;
         self.change_user(bot, AccountOp::Delete { checked: None, by: None }).await?;
+        self.end_webhook_of_deleted(bot).await;
         self.unlist(caller, bot).await
     }
 

@@ -26,7 +26,7 @@ pub(super) enum WebhookTurnEnd {
     Failed(Duration),
     /// The owner is suspended.
     Held,
-    /// The cluster could not be asked.
+    /// The cluster could not be asked, or its answer may be outdated.
     Broken,
 }
 

@@ -60,11 +60,12 @@ pub(super) async fn next_request(
     (room, owner): (&RoomId, &UserId),
     done_seq: u64,
 ) -> Result<DeliveredUpTo, ClusterError> {
-    let (mut search, mut read_seq) = (RequestSearch::behind(done_seq), done_seq);
-    while search.found.until_seq == search.found.done_seq {
-        let page = reader.events(room, LogPage::After(read_seq), EVENTS_MAX, BYTES_MAX).await?;
-        let Some(last) = page.events.last() else { break };
-        read_seq = last.seq;
+    let mut search = RequestSearch::behind(done_seq);
+    while search.goes_on() {
+        let page = reader.events(room, LogPage::After(search.read_seq), EVENTS_MAX, BYTES_MAX).await?;
+        if page.events.is_empty() {
+            break;
+        }
         search.look_at(&page.events, owner);
     }
     Ok(search.found)
@@ -77,20 +78,48 @@ fn is_joining(event: &RoomEvent, owner: &UserId) -> bool {
 /// Invariant: what is found never begins or ends where the bot was outside the room, so the next search begins inside.
 struct RequestSearch {
     found: DeliveredUpTo,
+    /// The events up to this seq were looked at.
+    read_seq: u64,
     is_outside: bool,
+    /// Retention has removed events, perhaps the one by which the bot went. Then its joining is still to come.
+    has_gap: bool,
 }
 
 impl RequestSearch {
     fn behind(seq: u64) -> Self {
-        Self { found: DeliveredUpTo { done_seq: seq, until_seq: seq }, is_outside: false }
+        let found = DeliveredUpTo { done_seq: seq, until_seq: seq };
+        Self { found, read_seq: seq, is_outside: false, has_gap: false }
     }
 
+    fn goes_on(&self) -> bool {
+        self.is_empty() || self.has_gap
+    }
+
+    fn is_empty(&self) -> bool {
+        self.found.until_seq == self.found.done_seq
+    }
+
+    /// Takes the next page of the log.
     fn look_at(&mut self, events: &[Arc<RoomEvent>], owner: &UserId) {
+        let (Some(first), Some(last)) = (events.first(), events.last()) else { return };
+        self.has_gap |= first.seq > self.read_seq + 1 && !owner.is_server();
+        self.read_seq = last.seq;
+        if self.has_gap && events.iter().any(|event| is_joining(event, owner)) {
+            self.found.until_seq = self.found.done_seq;
+            (self.is_outside, self.has_gap) = (true, false);
+        }
+        if self.is_empty() {
+            self.choose(events, owner);
+        }
+    }
+
+    fn choose(&mut self, events: &[Arc<RoomEvent>], owner: &UserId) {
         for event in events {
-            let is_empty = self.found.until_seq == self.found.done_seq;
+            let is_empty = self.is_empty();
+            let passed = DeliveredUpTo { done_seq: event.seq, until_seq: event.seq };
             if self.is_outside {
                 if is_joining(event, owner) {
-                    *self = Self::behind(event.seq);
+                    (self.found, self.is_outside) = (passed, false);
                 }
             } else if event.row.removed_user() == Some(owner) {
                 if !is_empty {
@@ -100,7 +129,7 @@ impl RequestSearch {
             } else if concerns(event, owner) {
                 self.found.until_seq = event.seq;
             } else if is_empty {
-                *self = Self::behind(event.seq);
+                self.found = passed;
             }
         }
     }
@@ -124,16 +153,22 @@ mod tests {
         EventBody::Message { cid: Cid::parse("c").unwrap(), text: "hi".into(), extra }
     }
 
-    /// `m`: a person writes; `b`: the bot writes; `k`: it is kicked; `j`: it joins.
-    fn found(log: &str) -> (u64, u64) {
-        let events = log.chars().zip(1..).map(|(letter, seq)| match letter {
+    /// `m`: a person writes; `b`: the bot writes; `k`: it is kicked; `j`: it joins; `-`: removed by retention.
+    fn found(log: &str, page_events: usize) -> (u64, u64) {
+        let left = log.chars().zip(1_u64..).filter(|(letter, _)| *letter != '-');
+        let events = left.map(|(letter, seq)| match letter {
             'm' => event(seq, user("minji"), message(None)),
             'b' => event(seq, user("helper"), message(Some(AutomaticAuthor::Bot))),
             'k' => event(seq, user("minji"), EventBody::Kicked { target: user("helper") }),
             _ => event(seq, user("helper"), EventBody::Joined),
         });
         let mut search = RequestSearch::behind(0);
-        search.look_at(&events.collect::<Vec<_>>(), &user("helper"));
+        let events: Vec<_> = events.collect();
+        for page in events.chunks(page_events) {
+            if search.goes_on() {
+                search.look_at(page, &user("helper"));
+            }
+        }
         (search.found.done_seq, search.found.until_seq)
     }
 
@@ -147,7 +182,20 @@ mod tests {
             ("kmmjm", (4, 5)),
             ("kmjkmj", (6, 6)),
         ] {
-            assert_eq!(found(log), expected, "{log}");
+            assert_eq!(found(log, EVENTS_MAX), expected, "{log}");
+        }
+    }
+
+    #[test]
+    fn nor_of_that_time_if_retention_has_removed_its_beginning() {
+        for (log, page_events, expected) in [
+            ("--mmjm", EVENTS_MAX, (5, 6)),
+            ("--mmjm", 1, (5, 6)),
+            ("--bmkmj", 2, (7, 7)),
+            ("--mm", EVENTS_MAX, (0, 4)),
+            ("--mmmm", 2, (0, 4)),
+        ] {
+            assert_eq!(found(log, page_events), expected, "{log} in pages of {page_events}");
         }
     }
 

@@ -83,7 +83,10 @@ impl WebhookTurn<'_> {
     ) -> Result<WebhookTurnEnd, ClusterError> {
         let (room, webhooks) = (self.room, &self.shared.webhooks);
         // Before the events are read: those who wait for a place hold none.
-        let places = (self.webhook.places.acquire().await, webhooks.places.acquire().await);
+        let own = self.webhook.places.acquire().await;
+        let of_bots =
+            if self.owner.is_server() { None } else { Some(self.shared.places_of_bots.acquire().await) };
+        let places = (own, of_bots, webhooks.places.acquire().await);
         let OwnDeliveryRow { webhook, done_seq, until_seq } = from;
         let mut events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
         events.retain(|event| hearing::concerns(event, self.owner));
@@ -94,7 +97,8 @@ impl WebhookTurn<'_> {
             }
             Some((row, OwnerStanding::Good(caller))) => (row, caller),
             Some((_, OwnerStanding::Suspended)) => return Ok(WebhookTurnEnd::Held),
-            None => return Ok(WebhookTurnEnd::Idle),
+            // It may have been set with another key just before this one ended. The next list tells.
+            None => return Ok(WebhookTurnEnd::Broken),
         };
         let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
         // Retention may have removed them all.
