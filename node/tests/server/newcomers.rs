@@ -27,7 +27,7 @@ async fn members(client: &mut Client, room: &str) -> Vec<String> {
     column(&page, "members", "user")
 }
 
-async fn until_members(client: &mut Client, room: &str, wanted: &[&str]) {
+pub(crate) async fn until_members(client: &mut Client, room: &str, wanted: &[&str]) {
     ask_until(&format!("the members are {wanted:?}"), LIMIT, async || members(client, room).await == wanted)
         .await;
 }

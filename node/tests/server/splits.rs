@@ -14,7 +14,8 @@ use crate::checked_http::{self, Http};
 use crate::client::Client;
 use crate::files::{json_of, send, upload};
 use crate::http::metric;
-use crate::node::{LIMIT, TestNode};
+use crate::newcomers::until_members;
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// So many that each shard has some.
 const ROOMS: usize = 12;
@@ -283,4 +284,29 @@ async fn a_split_indexes_nothing_again_and_searches_stay_whole() {
     let node = TestNode::start_in(node.stop().await, settings).await;
     finds(&mut node.again("minji").await, "word", &texts).await;
     assert_eq!(metric(&node, "madang_search_indexed_total").await, 0.0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn deleted_accounts_leave_their_rooms_and_default_rooms_fill_across_splits() {
+    let node = TestNode::start_with(settings).await;
+    let mut root = node.newcomer("root").await;
+    let (everybody, club) = (root.create_room("group", &[]).await, root.create_room("open", &[]).await);
+    let (mut staying, mut going) = (Vec::new(), Vec::new());
+    for number in 0..PEOPLE {
+        staying.push(format!("person{number}"));
+        node.newcomer(&staying[number]).await;
+        let mut leaver = node.newcomer(&format!("leaver{number}")).await;
+        leaver.ask("join", json!({ "room": club })).await;
+        going.push(leaver);
+    }
+    // Leaders look for both once a second, so the splits come before or during their work.
+    for leaver in &mut going {
+        leaver.ask("delete_account", json!({ "password": PASSWORD })).await;
+    }
+    root.ask("set_default_room", json!({ "room": everybody, "on": true })).await;
+    grow(&node, 7).await;
+
+    until_members(&mut root, &club, &["root"]).await;
+    let all: Vec<&str> = staying.iter().map(String::as_str).chain(["root"]).collect();
+    until_members(&mut root, &everybody, &all).await;
 }
