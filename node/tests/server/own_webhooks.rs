@@ -355,6 +355,31 @@ async fn a_press_is_posted_and_replied_to_and_a_live_message_comes_at_its_beginn
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_live_message_is_replied_to_at_its_end_and_only_that_of_a_person() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let mut other = new_bot(&node, &mut minji, "other").await;
+    let room = group(&mut minji, &["helper", "other"]).await;
+    let repeat = |request: &Received| {
+        let body = request.json();
+        let last = body["data"]["events"].as_array().unwrap().last().unwrap();
+        let reply = last["text"].as_str().map(|text| json!({ "text": format!("re {text}") }));
+        (200, Vec::new(), reply.map_or_else(String::new, |reply| reply.to_string()))
+    };
+    let mut service = HearingProgram::of(&mut bot, PushService::start(repeat).await).await.service;
+    for (sender, end) in [(&mut other, " long"), (&mut minji, " far")] {
+        let opening = json!({ "room": room, "cid": "c1", "text": "so", "live": true });
+        let seq = sender.ask("send", opening).await["seq"].take();
+        posted(&mut service, "message").await;
+        sender.ask("finish", json!({ "room": room, "seq": seq, "offset": 2, "text": end })).await;
+        posted(&mut service, "edited").await;
+    }
+    ask_until("a reply", LIMIT, async || said_in(&mut minji, &room).await.len() > 2).await;
+    assert_eq!(said_in(&mut minji, &room).await, ["so long", "so far", "re so far"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn bots_that_do_not_answer_do_not_hold_up_the_product() {
     let node = TestNode::start_with(|config| {
         settings(config);

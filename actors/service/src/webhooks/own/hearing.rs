@@ -17,18 +17,42 @@ pub(super) fn concerns(event: &RoomEvent, owner: &UserId) -> bool {
     !event.row.body.is_imported() && (owner.is_server() || !is_own)
 }
 
-/// Whether the answer to a request with this event can be a reply. No reply is such an event, so programs cannot talk to
-/// each other for ever.
-pub(super) fn invites_reply(event: &RoomEvent) -> bool {
+/// Whether the answer to a request with these events can be a reply. No reply is such an event, so programs cannot talk to
+/// each other for ever. A live message counts at its end, not at its opening.
+pub(super) async fn takes_reply(
+    reader: &ShardReader,
+    events: &[Arc<RoomEvent>],
+) -> Result<bool, ClusterError> {
+    if events.iter().any(|event| invites_reply(event)) {
+        return Ok(true);
+    }
+    for event in events {
+        // Only the message says whether a program has written it.
+        if let EventBody::Edited { target, .. } = event.row.body
+            && let Some(message) = reader.event(&event.room, target).await?
+            && let EventBody::Message { extra: Some(extra), .. } = &message.row.body
+            && extra.live_end_seq == event.seq
+            && is_of_person(&message.row.user, extra.automatic.as_ref())
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+fn invites_reply(event: &RoomEvent) -> bool {
     match &event.row.body {
-        EventBody::Message { extra, .. } => {
-            let author = extra.as_ref().and_then(|extra| extra.automatic.as_ref());
-            !event.row.user.is_server()
-                && !matches!(author, Some(AutomaticAuthor::Bot | AutomaticAuthor::Webhook { .. }))
+        EventBody::Message { extra: None, .. } => is_of_person(&event.row.user, None),
+        EventBody::Message { extra: Some(extra), .. } => {
+            extra.live.is_none() && is_of_person(&event.row.user, extra.automatic.as_ref())
         }
         EventBody::Pressed { .. } | EventBody::Joined | EventBody::Created { .. } => true,
         _ => false,
     }
+}
+
+fn is_of_person(sender: &UserId, author: Option<&AutomaticAuthor>) -> bool {
+    !sender.is_server() && !matches!(author, Some(AutomaticAuthor::Bot | AutomaticAuthor::Webhook { .. }))
 }
 
 /// The seq behind which a webhook begins in a room: it was made then, or its bot has joined.

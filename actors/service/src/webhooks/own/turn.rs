@@ -90,6 +90,7 @@ impl WebhookTurn<'_> {
         let OwnDeliveryRow { webhook, done_seq, until_seq } = from;
         let mut events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
         events.retain(|event| hearing::concerns(event, self.owner));
+        let takes_reply = hearing::takes_reply(reader, &events).await?;
         // After they are read: whoever may read the room now could read them.
         let (row, caller) = match current_webhook(self.shared.cluster(), self.owner).await? {
             Some((row, _)) if row.version.id != webhook || matches!(row.state, ReceiverState::Off { .. }) => {
@@ -104,8 +105,7 @@ impl WebhookTurn<'_> {
         // Retention may have removed them all.
         if !events.is_empty() {
             let first_seq = done_seq + 1;
-            let cid = Cid::parse(&format!("{webhook}-{first_seq}")).ok();
-            let cid = cid.filter(|_| events.iter().any(|event| hearing::invites_reply(event)));
+            let cid = Cid::parse(&format!("{webhook}-{first_seq}")).ok().filter(|_| takes_reply);
             let (address, id) = (row.address.clone(), format!("{webhook}-{room}-{first_seq}"));
             let request = WebhookRequest { address, secret: row.secret, id, webhook, room, events };
             let replier = cid.map(|cid| WebhookReplier { caller, cid });
