@@ -89,10 +89,11 @@ fn a_key_is_refused_without_the_scope_and_from_a_page() {
 #[test]
 fn wrong_scopes_names_and_ids_change_nothing() {
     let node = Keys::start();
-    let rows: [(&[&str], i32, &str); 4] = [
+    let rows: [(&[&str], i32, &str); 5] = [
         (&["create", "shop"], 2, "--scopes"),
         (&["create", "shop", "--scopes", "read"], 2, "webhook"),
         (&["create", " ", "--scopes", "send"], 2, "one line"),
+        (&["revoke", "shop"], 2, "`madang key list`"),
         (&["revoke", "01K9ZZZZZZZZZZZZZZZZZZZZZZ"], 1, "01K9ZZZZZZZZZZZZZZZZZZZZZZ"),
     ];
     for (arguments, code, named) in rows {

@@ -40,7 +40,7 @@ pub(in crate::cli) enum KeyAction {
     /// End a key on all nodes, with its connections and the webhook that it has set.
     Revoke {
         /// Its id, as `madang key list` shows it
-        #[arg(value_name = "ID", value_parser = SessionId::parse)]
+        #[arg(value_name = "ID", value_parser = key_id)]
         id: SessionId,
 
         #[command(flatten)]
@@ -86,6 +86,10 @@ fn name(text: &str) -> Result<String, String> {
         return Ok(text.to_owned());
     }
     Err(format!("a name is one line of 1 to {NAME_CHARS_MAX} characters"))
+}
+
+fn key_id(text: &str) -> Result<SessionId, String> {
+    SessionId::parse(text).ok().ok_or_else(|| "give the key's id, which `madang key list` shows".to_owned())
 }
 
 pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
