@@ -11,6 +11,7 @@ use crate::checked_http::Http;
 use crate::client::Client;
 use crate::node::{LIMIT, TestNode};
 use crate::polls::shown;
+use crate::server_keys::refuses;
 use crate::splits::grow;
 use crate::stomp::StompClient;
 
@@ -137,7 +138,7 @@ async fn a_part_that_does_not_fit_is_refused_and_changes_nothing() {
             );
         }
         assert_eq!(jun.refused(operation, message.part(6, &"a".repeat(15))).await, "too_large");
-        assert_eq!(minji.refused(operation, message.part(6, "mine")).await, "forbidden");
+        refuses(&mut minji, (operation, message.part(6, "mine")), "forbidden", "only the sender").await;
     }
     assert_eq!(misfit(&mut jun, "finish", message.part(3, "")).await, json!(["wrong_offset", 6]));
     assert_eq!(

@@ -59,7 +59,8 @@ impl Service {
     ) -> Result<AppendedPart, ServiceError> {
         let part = self.sent_part(caller, offset, text)?;
         self.0.live.admit_part(&caller.user)?;
-        let LiveAnswer { length, stop_asked, .. } = self.ask_leader(at, LiveAsk::Append(part)).await?;
+        let LiveAnswer { length, stop_asked, .. } =
+            self.ask_as_writer(caller, at, LiveAsk::Append(part)).await?;
         Ok(AppendedPart { length, stop_asked })
     }
 
@@ -76,7 +77,7 @@ impl Service {
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
         let part = self.sent_part(caller, offset, last.clone())?;
-        let whole = match self.ask_leader(at, LiveAsk::Whole(part)).await {
+        let whole = match self.ask_as_writer(caller, at, LiveAsk::Whole(part)).await {
             Ok(whole) => Some(whole),
             Err(ServiceError::Refused(Refusal::LiveEnded)) => None,
             Err(error) => return Err(error),
@@ -175,6 +176,31 @@ impl Service {
         caller.check_scope(BotScope::Send)?;
         self.check_text("field `text`", text.len())?;
         Ok(SentPart { writer: caller.user.clone(), offset, text, bytes_max: self.text_bytes_max() })
+    }
+
+    /// The leader has one refusal for a role that may not send and for a message of somebody else. This tells them apart.
+    async fn ask_as_writer(
+        &self,
+        caller: &Caller,
+        at: MessageAt,
+        ask: LiveAsk,
+    ) -> Result<LiveAnswer, ServiceError> {
+        let answer = self.ask_leader(at, ask).await;
+        if matches!(answer, Err(ServiceError::Refused(Refusal::Forbidden)))
+            && matches!(self.has_opened(caller, at).await, Ok(false))
+        {
+            let why = "only the sender of a live message may write it";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
+        answer
+    }
+
+    async fn has_opened(&self, caller: &Caller, at: MessageAt) -> Result<bool, ServiceError> {
+        let readers = self.readers();
+        let event =
+            readers.of_room(&at.room).await?.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
+        let is_of_server = live_content(&event)?.1.server.is_some();
+        Ok(if is_of_server { caller.is_server() } else { event.row.user == caller.user })
     }
 
     async fn ask_leader(&self, at: MessageAt, ask: LiveAsk) -> Result<LiveAnswer, ServiceError> {
