@@ -51,7 +51,7 @@ errors! {
     NotFound = 1003, "not_found", 404, false;
     /// The user name is taken.
     AlreadyExists = 1004, "already_exists", 409, false;
-    /// This cid was used for a message with another text.
+    /// This cid was used for another message.
     CidConflict = 1005, "cid_conflict", 409, false;
     /// The send named in `after` is not in the log.
     OutOfOrder = 1006, "out_of_order", 409, true;

@@ -37,7 +37,7 @@ async fn data_comes_back_as_given_and_stays_until_it_is_replaced() {
     let send = json!({ "room": room, "cid": "c1", "text": "hello", "custom": custom });
     let seq = jun.ask("send", send).await["seq"].take();
     let other = json!({ "room": room, "cid": "c1", "text": "hello", "custom": { "id": 2 } });
-    assert_eq!(jun.refused("send", other).await, "cid_conflict");
+    refuses(&mut jun, ("send", other), "cid_conflict", "another message").await;
     jun.ask("edit", json!({ "room": room, "seq": seq, "text": "hello again" })).await;
     assert_eq!(events(&mut jun, room, "message").await[0]["custom"], custom);
 }

@@ -34,7 +34,7 @@ pub enum Refusal {
     UserExists,
     /// The cid was used for another message.
     #[serde(rename = "7")]
-    #[error("this cid was used for another text")]
+    #[error("this cid was used for another message")]
     CidConflict,
     /// The send named in `after` is not in the log.
     #[serde(rename = "8")]
