@@ -99,7 +99,7 @@ enum ReadSource {
     Here(LocalReader),
     /// Other nodes; the rows on this one, of which some are damaged, if nobody else answers.
     There(Option<LocalReader>),
-    /// Not known yet: the shard is being split off.
+    /// Not known yet: the shard is being split off, or its replica here has to catch up.
     Later,
 }
 
@@ -131,7 +131,7 @@ impl ShardReader {
         Self { source: ReadSource::There(None), elsewhere, slots, freshness: Freshness::Current }
     }
 
-    /// Reads a shard that is being split off, once it can be read.
+    /// Reads a shard once its current rows can be read.
     pub(crate) fn later(elsewhere: Arc<dyn RemoteReader>) -> Self {
         Self { source: ReadSource::Later, ..Self::there(elsewhere) }
     }

@@ -72,6 +72,7 @@ impl CurrentReads {
         let (local, freshness) = self.local_reader(handle.id().0).await?;
         if freshness == Freshness::Current {
             handle.note_current(began);
+            handle.note_caught_up(began);
         }
         Ok(ShardReader::here(local, self.elsewhere(shard)?, freshness).chosen_by(slots))
     }
@@ -80,6 +81,7 @@ impl CurrentReads {
     pub(crate) fn reader_now(&self, shard: ShardId) -> Result<ShardReader, ClusterError> {
         let (handle, elsewhere) = (self.router.groups.shard(shard)?, self.elsewhere(shard)?);
         Ok(match handle.voter() {
+            Some(_) if handle.may_lag_reads() => ShardReader::later(elsewhere),
             Some(replica) => {
                 let local = LocalReader::new(Arc::clone(replica.group.state()));
                 ShardReader::here(local, elsewhere, Freshness::Current)

@@ -166,6 +166,7 @@ impl FeedPull {
         if handle.voter().is_some() {
             return Ok(());
         }
+        handle.note_read_elsewhere();
         if !pulled.events.is_empty() {
             // An error only means that there are no receivers.
             let _ = handle.feed_in().send(FeedBatch { shard, events: Arc::new(pulled.events) });

@@ -49,7 +49,12 @@ impl RemoteReader for RemoteRead {
                 // A read can be repeated.
                 match router.peers.ask(node, PeerRequest::Read { group, query: query.clone() }).await {
                     Ok(PeerAnswer::Found(found)) => {
-                        router.groups.get(group)?.note_current(Instant::now());
+                        let handle = router.groups.get(group)?;
+                        handle.note_current(Instant::now());
+                        // A damaged node goes on asking others.
+                        if router.groups.resources().state.damage().is_none() {
+                            handle.note_read_elsewhere();
+                        }
                         return Ok(*found);
                     }
                     Ok(other) => failure = other.misfit(),

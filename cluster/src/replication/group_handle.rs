@@ -64,6 +64,8 @@ pub(crate) struct GroupHandle {
     pub(crate) topic_added: Notify,
     /// The newest time as of which a read of this group was current. Also one that finds nothing new tells of that time.
     pub(crate) current_at: Mutex<Option<Instant>>,
+    /// When another node last gave this one rows or events of the group, unless the replica here has caught up since.
+    read_elsewhere_at: Mutex<Option<Instant>>,
     /// Since when this node knows the group.
     pub(crate) known_since: Instant,
 }
@@ -84,6 +86,7 @@ impl GroupHandle {
             feed_wanted: watch::Sender::new(false),
             topic_added: Notify::new(),
             current_at: Mutex::default(),
+            read_elsewhere_at: Mutex::default(),
             known_since: Instant::now(),
         }
     }
@@ -132,8 +135,25 @@ impl GroupHandle {
         *known = (*known).max(Some(as_of));
     }
 
-    /// All that was acknowledged before this time is in the feed.
+    /// Another node has given this one rows or events of the group.
+    pub(crate) fn note_read_elsewhere(&self) {
+        *self.read_elsewhere_at.lock() = Some(Instant::now());
+    }
+
+    /// The replica here has applied all that was acknowledged before this time.
+    pub(crate) fn note_caught_up(&self, as_of: Instant) {
+        self.read_elsewhere_at.lock().take_if(|at| *at <= as_of);
+    }
+
+    /// Whether the replica here may lack what this node has seen on others. One that is split off late votes at once, with
+    /// the rows of the time of the split.
+    pub(crate) fn may_lag_reads(&self) -> bool {
+        self.read_elsewhere_at.lock().is_some()
+    }
+
+    /// The replica here has applied all that was acknowledged before this time, so that is in the feed.
     pub(crate) fn note_feed_complete(&self, as_of: Instant) {
+        self.note_caught_up(as_of);
         self.feed_complete_at.send_modify(|known| *known = (*known).max(Some(as_of)));
     }
 
