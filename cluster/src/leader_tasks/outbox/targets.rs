@@ -3,7 +3,8 @@
 //! batch, and after a failed delivery, they may arrive in any order.
 //!
 //! Only the positions of the lanes are in memory, not the waiting effects: an outbox may be larger than
-//! memory. When a lane is free again, the outbox is read again from the first effect that was passed over.
+//! memory. When a lane is free again, the outbox is read again from the first effect that was passed over. After a split
+//! an effect may then be for another lane, in which newer ones are on their way.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -27,9 +28,9 @@ pub(super) struct Lanes {
 struct TargetLane {
     /// The oldest effect that has not been delivered.
     first: u64,
-    /// The newest effect that was handed out.
-    last: u64,
-    /// The oldest effect after that which was read but not handed out.
+    /// The effects that are on their way, in order.
+    under_way: Vec<u64>,
+    /// The oldest effect that was read but not handed out.
     passed: Option<u64>,
     /// Until when the target is left alone; `None` while a batch is on its way.
     rests_until: Option<Instant>,
@@ -64,13 +65,17 @@ impl Lanes {
             match self.taken.get_mut(&target) {
                 None => batches.entry(target).or_default().push((id, row)),
                 // An effect on its way is still in the outbox.
-                Some(lane) if id <= lane.last => {}
-                Some(lane) => lane.passed = Some(lane.passed.map_or(id, |passed| passed.min(id))),
+                Some(lane) if lane.under_way.binary_search(&id).is_ok() => {}
+                Some(lane) => {
+                    lane.first = lane.first.min(id);
+                    lane.passed = Some(lane.passed.map_or(id, |passed| passed.min(id)));
+                }
             }
         }
         for (target, batch) in &batches {
-            if let (Some((first, _)), Some((last, _))) = (batch.first(), batch.last()) {
-                let lane = TargetLane { first: *first, last: *last, passed: None, rests_until: None };
+            if let Some((first, _)) = batch.first() {
+                let under_way = batch.iter().map(|(id, _)| *id).collect();
+                let lane = TargetLane { first: *first, under_way, passed: None, rests_until: None };
                 self.taken.insert(*target, lane);
             }
         }
@@ -87,8 +92,9 @@ impl Lanes {
     pub(super) fn end(&mut self, target: ShardId, missed: Option<u64>, now: Instant) {
         let Some(lane) = self.taken.remove(&target) else { return };
         match (missed, lane.passed) {
-            (Some(first), _) => {
-                let lane = TargetLane { first, last: 0, passed: None, rests_until: Some(now + REST) };
+            (Some(missed), passed) => {
+                let (first, rests_until) = (passed.map_or(missed, |id| id.min(missed)), Some(now + REST));
+                let lane = TargetLane { first, under_way: Vec::new(), passed: None, rests_until };
                 self.taken.insert(target, lane);
             }
             (None, Some(passed)) => self.read_again_from(passed),
@@ -108,5 +114,27 @@ impl Lanes {
 
     fn read_again_from(&mut self, id: u64) {
         self.read_through = self.read_through.min(id.saturating_sub(1));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_effect_that_a_split_gives_to_a_busy_lane_is_not_taken_for_one_on_its_way() {
+        let (parent, child, now) = (ShardId(0), ShardId(1), Instant::now());
+        for missed in [None, Some(3)] {
+            let mut lanes = Lanes::default();
+            lanes.hand_out([(1, parent, ())]);
+            lanes.hand_out([(2, parent, ())]);
+            lanes.hand_out([(3, child, ())]);
+            lanes.end(parent, None, now);
+            assert!(lanes.hand_out([(2, child, ()), (3, child, ())]).is_empty());
+            assert_eq!(lanes.delivered_through(), 1);
+            lanes.end(child, missed, now);
+            lanes.wake(now + REST);
+            assert_eq!(lanes.read_through(), 1);
+        }
     }
 }
