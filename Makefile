@@ -129,7 +129,7 @@ bench-peers: build ## the same loads on madang, NATS (needs nats-server) and BEF
 	@$(if $(BEFORE),before=$$(deploy/release-before.sh '$(BEFORE)' $(PROFILE)) &&) \
 	  $(LOADTEST) measure peers $(if $(BEFORE),--before "$$before/madang") $(ARGS)
 
-drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow split scale"); writes docs/benchmarks.md
+drill: build ## kill, restart, grow and shrink a cluster under load (DRILLS="failover rolling grow split scale live"); writes docs/benchmarks.md
 	@$(LOADTEST) measure drills $(DRILLS) $(if $(ARGS),-- $(ARGS))
 
 bench-compare: build ## the scenarios at small sizes, compared with the run before (SCENARIOS="hot_room idle" NODES=3 TOLERANCE=20)
