@@ -167,13 +167,25 @@ async fn verify_removes_and_renames_nothing_and_the_next_backup_replaces_what_is
     assert!(part.is_dir() && files(folder.path()) == before, "the folder has changed");
     fs::remove_dir(&part).unwrap();
 
-    let bad: Vec<u8> = good.iter().map(|byte| !byte).collect();
-    fs::write(&part, &bad).unwrap();
-    assert!(run(&["verify", text(&folder)]).unwrap_err().contains("DAMAGED"));
-    assert_eq!(fs::read(&part).unwrap(), bad);
-    back_up(&node, &folder, 9).unwrap();
-    run(&["verify", text(&folder)]).unwrap();
-    assert!(files(folder.path()).keys().all(|path| !path.to_str().unwrap().contains("damaged")));
+    // A backup replaces only a part that it has too, and the node writes to each shard now and then.
+    let (mut part, mut good) = (part, good);
+    for _ in 0..3 {
+        let bad: Vec<u8> = good.iter().map(|byte| !byte).collect();
+        fs::write(&part, &bad).unwrap();
+        assert!(run(&["verify", text(&folder)]).unwrap_err().contains("DAMAGED"));
+        assert_eq!(fs::read(&part).unwrap(), bad);
+        let note = format!("damaged-{}", part.file_name().unwrap().display());
+        let is_noted = || files(folder.path()).keys().any(|path| path.ends_with(&note));
+        assert!(is_noted());
+        let next = first_part(&folder, &back_up(&node, &folder, 9).unwrap(), 1);
+        run(&["verify", text(&folder)]).unwrap();
+        assert_eq!(is_noted(), next != part);
+        if next == part {
+            return assert_eq!(fs::read(&part).unwrap(), good);
+        }
+        (good, part) = (fs::read(&next).unwrap(), next);
+    }
+    panic!("the shard has changed before each backup");
 }
 
 #[tokio::test(flavor = "multi_thread")]
