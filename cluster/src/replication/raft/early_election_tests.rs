@@ -66,3 +66,12 @@ async fn a_restarted_follower_does_not_campaign_during_a_lease_that_it_may_have_
     second.start_anew(&wires, &options).await;
     assert!(!second.group.may_campaign());
 }
+
+/// A new shard whose first replica took itself for the only one would lose its first election, and wait for the next.
+#[tokio::test]
+async fn a_replica_knows_the_other_voters_as_soon_as_it_is_open() {
+    let (wires, options) = (Arc::new(TestNetwork::default()), waiting(60_000));
+    let [_first, mut second, _third] = three(&wires, &options).await;
+    second.start_anew(&wires, &options).await;
+    assert_eq!(second.group.members().voters.len(), 3);
+}

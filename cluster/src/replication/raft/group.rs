@@ -107,6 +107,8 @@ impl RaftGroup {
         let config = Arc::new(raft_config(&options)?);
         let raft = Box::pin(Raft::new(replica.raw(), config, network, log, machine));
         let raft = supervised(supervisor.clone(), raft).await.map_err(unavailable)?;
+        // Until openraft has answered once, its metrics name no members. If it has failed, they say that.
+        let _ = raft.with_raft_state(|_| ()).await;
         let group = Self {
             me: replica.raw(),
             raft,
