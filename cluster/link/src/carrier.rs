@@ -3,6 +3,8 @@
 //!
 //! Properties of ractor_cluster, and how they are handled:
 //! - It announces every serialisable local actor to every peer: the gateways are the only ones.
+//! - For that it wakes every session at the start and the end of any actor, such as a room's owner: a session that is ready
+//!   has its gateway, and is told no more.
 //! - Registry and process groups are global to the process, and remote actors of two node servers can have
 //!   the same id: a peer's gateway is looked up among the children of its own session, by the number given in
 //!   the handshake, never by name or group.

@@ -21,7 +21,7 @@ pub struct LinkOptions {
     pub secret: Option<ClusterSecret>,
     /// Mutual TLS 1.3 for all connections.
     pub tls: Option<LinkTls>,
-    /// How often each side of a link sends a heartbeat, in milliseconds.
+    /// Each side of a link sends a heartbeat when it has sent nothing for so many milliseconds.
     pub heartbeat_ms: u64,
     /// After this many heartbeat intervals without any byte from the peer the link is cut.
     pub heartbeats_missed_max: u32,

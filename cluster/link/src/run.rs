@@ -1,10 +1,11 @@
 //! Runs one link from the completed handshake to its end: passes the stream to the carrier, sends batches and
 //! heartbeats, detects silence, and cleans up. Runs on the links' runtime.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::{MissedTickBehavior, interval, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::carrier::{Carrier, CarrierSide, RemoteGateway};
@@ -141,10 +142,13 @@ async fn carry_on(
     heard: &BytesHeard,
 ) -> &'static str {
     let mut liveness = Liveness::new(shared.options.heartbeats_missed_max);
-    let mut ticks = interval(Duration::from_millis(shared.options.heartbeat_ms));
+    let every = Duration::from_millis(shared.options.heartbeat_ms);
+    let (mut ticks, mut beat) = (interval(every), pin!(sleep(Duration::ZERO)));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         while let Some(batch) = session.next_batch() {
+            // Any batch is as good as a heartbeat.
+            beat.as_mut().reset(Instant::now() + every);
             let encoded = match batch.encode(session.token()) {
                 Ok(encoded) => encoded,
                 Err(error) => {
@@ -164,8 +168,8 @@ async fn carry_on(
                 if liveness.on_tick(heard.bytes()) == Pulse::Missing {
                     return SILENT;
                 }
-                session.beat();
             }
+            () = beat.as_mut() => session.beat(),
             () = session.woken() => {}
         }
         // Whoever else is ready comes first, and may add to the batch.

@@ -6,6 +6,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use ractor::registry::pid_registry;
 use ractor::{Actor, ActorRef};
 use ractor_cluster::node::{NodeConnectionMode, NodeServerSessionInformation};
 use ractor_cluster::{
@@ -169,6 +170,7 @@ impl NodeEventSubscription for SessionWaiters {
     fn node_session_authenticated(&self, _: NodeServerSessionInformation) {}
 
     fn node_session_ready(&self, session: NodeServerSessionInformation) {
+        pid_registry::demonitor(session.actor.get_id());
         let mut sessions = self.0.lock();
         let Some(signals) = sessions.get_mut(&session.peer_addr) else { return };
         let ready = signals.ready.take();
