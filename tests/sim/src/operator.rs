@@ -10,7 +10,6 @@ use madang_tests::schedule::Dice;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::machine::Machine;
-use crate::plan::MACHINES_MAX;
 use crate::timeline::{complain, count_fault, count_path, note};
 use crate::world::World;
 
@@ -134,7 +133,8 @@ impl SimOperator {
     /// Waits until the cluster is whole, has each machine that runs as a node and all shards, and drains no node. Answers
     /// whether it is.
     pub(crate) async fn wait_until_whole(&mut self) -> bool {
-        let deadline = Instant::now() + PATIENCE;
+        let patience = PATIENCE * self.world.plan.times_larger();
+        let deadline = Instant::now() + patience;
         loop {
             let ailments = match self.overview().await {
                 Ok(overview) => self.tidy_up(&overview).await,
@@ -144,7 +144,7 @@ impl SimOperator {
                 return true;
             }
             if Instant::now() > deadline {
-                complain(format!("the cluster is not whole after {PATIENCE:?}: {}", ailments.join("; ")));
+                complain(format!("the cluster is not whole after {patience:?}: {}", ailments.join("; ")));
                 return false;
             }
             sleep(AGAIN_AFTER).await;
@@ -258,10 +258,8 @@ impl SimOperator {
         Some(overview).filter(|overview| !overview.nodes.is_empty()).ok_or_else(joins)
     }
 
-    /// A cluster that is larger than seeds choose has more to move.
     fn moves_at_once(&mut self, choices: &[u64]) -> u64 {
-        let times = u64::from(self.world.plan.nodes.div_ceil(MACHINES_MAX));
-        (self.dice.pick(choices) * times).min(MOVES_AT_ONCE_MAX)
+        (self.dice.pick(choices) * u64::from(self.world.plan.times_larger())).min(MOVES_AT_ONCE_MAX)
     }
 
     /// Any machine that should run a node.

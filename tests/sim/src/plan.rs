@@ -108,6 +108,11 @@ impl Plan {
         Self { nodes, spares: self.spares.min(NODES_MAX - nodes), splits, ..self }
     }
 
+    /// How many times larger the cluster is than seeds choose. So much more it has to split and to move.
+    pub(crate) fn times_larger(&self) -> u32 {
+        self.nodes.div_ceil(MACHINES_MAX).into()
+    }
+
     /// The number of shards with which the cluster begins.
     pub(crate) fn first_shards(&self) -> u16 {
         self.settings.iter().find(|(key, _)| *key == SHARDS).expect("a number of shards").1 as u16
