@@ -30,6 +30,7 @@ pub(crate) use user_events::UserEventParts as AudienceParts;
 
 mod admission;
 mod lease_renewal;
+mod progress_timer;
 mod read_pushes;
 
 mod actor;

@@ -64,6 +64,8 @@ mod fake_encoder;
 #[cfg(test)]
 mod routing_tests;
 #[cfg(test)]
+mod session_lease_tests;
+#[cfg(test)]
 mod split_tests;
 #[cfg(test)]
 mod supervision_tests;

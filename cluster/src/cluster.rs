@@ -5,6 +5,7 @@
 //! that calls it, and all of consensus with it.
 
 mod live_key;
+pub(crate) mod shard_changes;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
@@ -28,6 +29,7 @@ use tokio::time::Instant;
 use tracing::Instrument;
 
 use crate::error::ClusterError;
+use crate::leader_tasks::time_correction;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
 use crate::operators::overview::{missing_seeds, overview};
@@ -48,7 +50,7 @@ use crate::replication::identity::Beginning;
 use crate::replication::known_leader::Leader;
 use crate::replication::known_shards::KnownShards;
 use crate::replication::metrics::ClusterMetrics;
-use crate::replication::raft::{ShardSeed, SharedRows};
+use crate::replication::raft::{RaftGroup, ShardSeed, SharedRows};
 use crate::start;
 
 /// The target of spans that belong to traces. Logs never show them, and without a collector they cost nothing.
@@ -308,7 +310,11 @@ impl Cluster {
 
     /// Whether this node has a voter of a shard. Then reads and the feed use that replica.
     pub fn votes(&self, shard: ShardId) -> bool {
-        self.parts.router.groups.shard(shard).is_ok_and(|handle| handle.voter().is_some())
+        self.parts
+            .router
+            .groups
+            .shard(shard)
+            .is_ok_and(|handle| handle.with_group(RaftGroup::has_vote) == Some(true))
     }
 
     /// The events that are applied in a shard from now on. A receiver that is too slow gets the number of
@@ -321,6 +327,11 @@ impl Cluster {
     /// second while this node has the feed and reaches the shard's leader.
     pub fn feed_complete_at(&self, shard: ShardId) -> Result<watch::Receiver<Option<Instant>>, ClusterError> {
         Ok(self.parts.router.groups.shard(shard)?.feed_complete_at.subscribe())
+    }
+
+    /// Whether the rows of a shard that this node holds may have times of a clock that was ahead, and is set back.
+    pub fn was_clock_ahead(&self, shard: ShardId) -> Result<bool, ClusterError> {
+        time_correction::was_ahead(&self.parts.router, shard)
     }
 
     /// Reads on this node have shown nothing of the time after this, in any shard.

@@ -45,6 +45,7 @@ mod test_meta;
 pub use backup::begin::too_old_for_backups;
 pub use backup::parts::{BackupRow, unpack_part};
 pub use backup::row_check::{BackupCheck, meta_row, stored_files};
+pub use cluster::shard_changes::ShardChanges;
 pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
 #[doc(hidden)]

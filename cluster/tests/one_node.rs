@@ -4,6 +4,7 @@
 #![allow(clippy::cast_possible_truncation, clippy::too_many_lines)]
 
 use std::path::Path;
+use std::time::Duration;
 
 use madang_cluster::{Cluster, ClusterOptions, CommandAnswer, EventPage, Leader, LogPage};
 use madang_model::StorageError;
@@ -14,6 +15,7 @@ use madang_rules::event::ShardEvent;
 use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::ask_until;
 use tokio::sync::oneshot;
+use tokio::time::timeout;
 
 const ROOM: RoomId = RoomId([5; 16]);
 
@@ -34,20 +36,20 @@ async fn led(cluster: &Cluster) {
     for shard in cluster.slots().all() {
         let mut leader = cluster.leader(shard).unwrap();
         let led = leader.wait_for(|leader| *leader == Leader::Here);
-        tokio::time::timeout(std::time::Duration::from_secs(10), led).await.expect("never led").unwrap();
+        timeout(Duration::from_secs(10), led).await.expect("never led").unwrap();
     }
 }
 
 /// Opens a store as soon as the tasks of the previous cluster have released it.
 async fn unlocked<T>(open: impl Fn() -> Result<T, StorageError>) -> T {
-    let limit = tokio::time::Instant::now() + std::time::Duration::from_secs(10);
+    let limit = tokio::time::Instant::now() + Duration::from_secs(10);
     loop {
         match open() {
             // Two openings at once also conflict over RocksDB's own log files, before either takes the lock.
             Err(StorageError::Locked { .. } | StorageError::Io { .. })
                 if tokio::time::Instant::now() < limit =>
             {
-                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+                tokio::time::sleep(Duration::from_millis(20)).await;
             }
             other => return other.unwrap(),
         }
@@ -188,10 +190,10 @@ async fn joining_reaches_the_users_own_shard() {
     room_op(&cluster, "minji", open_room()).await.unwrap();
     let Ok(Reply::Done { outbox }) = room_op(&cluster, "jun", RoomOp::Join).await else { panic!() };
     // `settle` gives up after two seconds.
-    ask_until("it settles without giving up", std::time::Duration::from_secs(30), async || {
+    ask_until("it settles without giving up", Duration::from_secs(30), async || {
         let begun = std::time::Instant::now();
         cluster.settle(cluster.slots().of_room(&ROOM), &outbox).await;
-        begun.elapsed() < std::time::Duration::from_secs(2)
+        begun.elapsed() < Duration::from_secs(2)
     })
     .await;
     let rooms = cluster.reader(home).await.unwrap().user_rooms(&jun).await.unwrap();
@@ -226,6 +228,23 @@ async fn the_feed_has_every_event_of_a_room_in_order() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_tasks_of_a_shard_sleep_until_it_is_written_to() {
+    let dir = tempfile::tempdir().unwrap();
+    let (cluster, _log, _state) = start(dir.path()).await;
+    let shard = cluster.slots().of_room(&ROOM);
+    let mut changes = cluster.changes(shard).unwrap();
+    let mut wakes = async |within| timeout(within, changes.after(Duration::ZERO)).await.is_ok();
+    let (moment, limit) = (Duration::from_millis(100), Duration::from_secs(10));
+    ask_until("nothing changes any more", limit, async || !wakes(moment).await).await;
+    // This one has no event.
+    cluster.propose(shard, Op::Noticed(1)).await.unwrap().unwrap();
+    assert!(wakes(limit).await);
+    ask_until("nothing changes any more", limit, async || !wakes(moment).await).await;
+    cluster.shutdown().await.unwrap();
+    assert!(wakes(limit).await && wakes(limit).await, "so that they end");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_checkpoint_lets_the_log_go_and_loses_nothing() {
     let dir = tempfile::tempdir().unwrap();
     let log = LogStore::open(&dir.path().join("log"), &LogOptions::default()).unwrap();
@@ -245,7 +264,7 @@ async fn a_checkpoint_lets_the_log_go_and_loses_nothing() {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(10), purged).await.expect("the log was not purged");
+    timeout(Duration::from_secs(10), purged).await.expect("the log was not purged");
     let before = log_of(&cluster).await;
     assert_eq!(before.events.len(), 201);
     cluster.shutdown().await.unwrap();
@@ -302,10 +321,10 @@ async fn the_people_of_a_deleted_room_are_told_some_at_a_time_and_a_new_leader_g
             if left == 0 {
                 return;
             }
-            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+            tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(30), gone).await.expect("all are told");
+    timeout(Duration::from_secs(30), gone).await.expect("all are told");
     let reader = cluster.reader_of_room(&ROOM).await.unwrap();
     assert_eq!(reader.members(&ROOM, "", None, 10).await.unwrap(), []);
     assert_eq!(reader.room(&ROOM).await.unwrap().unwrap().joined, 0);
@@ -333,9 +352,9 @@ async fn deleted_rooms_whose_log_stays_a_while_keep_nobody_else_waiting() {
     let gone = async {
         for room in &rooms {
             while reader.user_room(&minji, room).await.unwrap().is_none_or(|place| place.state.is_some()) {
-                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+                tokio::time::sleep(Duration::from_millis(20)).await;
             }
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(30), gone).await.expect("all are told");
+    timeout(Duration::from_secs(30), gone).await.expect("all are told");
 }

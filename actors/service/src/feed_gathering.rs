@@ -11,6 +11,18 @@ use tokio::time::{Instant, sleep_until};
 /// How often the listener looks. Meanwhile the feed keeps what comes, up to its limit.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
 
+/// The next batch as soon as it comes. `None`: there was none before `end`.
+pub(crate) async fn first_before(
+    end: impl Future<Output = ()>,
+    feed: &mut Receiver<FeedBatch>,
+) -> Option<Result<FeedBatch, RecvError>> {
+    tokio::select! {
+        biased;
+        first = feed.recv() => Some(first),
+        () = end => None,
+    }
+}
+
 /// The next batch, perhaps a little later than it came. `None`: there was none until then.
 pub(crate) async fn next_before(
     until: Instant,

@@ -22,6 +22,7 @@ use super::lease_renewal::LeaseRenewal;
 use super::machine::{Heal, RETRY_MS_MIN, longer};
 use super::mailbox::AudienceMessage;
 use super::member_counts::{ChangedCounts, changes_size};
+use super::progress_timer::ProgressTimer;
 use super::read_pushes::ReadPushes;
 use super::receipt_batch::{GATHER_FOR, Gathered, PendingReceipts, ReceiptMark};
 use super::user_events::{UserEventParts, UserEventTask};
@@ -41,8 +42,6 @@ const PAGE_EVENTS: usize = 200;
 const PAGE_BYTES: usize = 256 * 1024;
 /// Rooms whose newest seq is read at once.
 const TAILS_AT_ONCE: usize = 1_000;
-/// How often the hubs are told how far the feed was delivered.
-const TELL_REACH_EVERY: Duration = Duration::from_secs(1);
 /// From this retry delay on a failed read is logged as a warning: right after the start no shard can be read.
 const LASTS_MS: u64 = 2_000;
 /// Concurrent reads for one shard's audience.
@@ -75,6 +74,7 @@ pub(crate) struct AudienceState {
     receipts: PendingReceipts,
     sizes: ChangedCounts,
     early: EarlyFrames,
+    timer: ProgressTimer,
     _feed: TaskGuard,
 }
 
@@ -89,14 +89,9 @@ impl Actor for Audience {
         arguments: AudienceArguments,
     ) -> Result<AudienceState, ActorProcessingErr> {
         let AudienceArguments { audience: seats, parts, counters, options } = arguments;
-        let to = myself.clone();
         let feed = parts.cluster.feed(parts.shard)?;
         let complete_at = Some(parts.cluster.feed_complete_at(parts.shard)?);
-        let feed = forward_feed(feed, complete_at, options.feed_batches_ahead_max, move |fed| {
-            to.cast(AudienceMessage::Fed(fed)).is_ok()
-        });
         let tasks = LinkedTasks::new(&*parts.cluster, myself.get_cell());
-        let feed = tasks.start("audience's feed", feed);
         let people = UserEventTask::start(&tasks, parts.clone(), Arc::clone(&seats), options.user_news_max);
         let read_pushes = ReadPushes::start(&tasks, parts.clone(), options.user_news_max);
         let ends = SessionEnds {
@@ -107,6 +102,11 @@ impl Actor for Audience {
             leases: parts.audiences.session_leases().clone(),
         };
         let lease = LeaseRenewal::start(&tasks, parts.shard, ends, parts.audiences.clone());
+        let (to, shortcut) = (myself.clone(), lease.shortcut());
+        let feed = forward_feed(feed, complete_at, options.feed_batches_ahead_max, move |fed| {
+            shortcut.takes(&fed) || to.cast(AudienceMessage::Fed(fed)).is_ok()
+        });
+        let feed = tasks.start("audience's feed", feed);
         let (reads, reach) = (Arc::new(Semaphore::new(READS_AT_ONCE)), FeedProgress::default());
         let (receipts, sizes) = (PendingReceipts::default(), ChangedCounts::default());
         let mut state = AudienceState {
@@ -122,13 +122,14 @@ impl Actor for Audience {
             receipts,
             sizes,
             early: EarlyFrames::default(),
+            timer: ProgressTimer::start(&tasks, myself.clone()),
             _feed: feed,
         };
         // Finds what an earlier instance of this actor missed. The feed is already open, so no event falls in
         // between.
         state.audience.table.lock().forget_reads();
         state.skipped(&myself);
-        myself.send_interval(TELL_REACH_EVERY, || AudienceMessage::SendProgress);
+        state.timer.soon();
         Ok(state)
     }
 
@@ -138,6 +139,12 @@ impl Actor for Audience {
         message: AudienceMessage,
         state: &mut AudienceState,
     ) -> Result<(), ActorProcessingErr> {
+        if matches!(message, AudienceMessage::Fed(_)) {
+            state.lease.count_fed();
+        }
+        if !matches!(message, AudienceMessage::SendProgress) {
+            state.timer.soon();
+        }
         match message {
             AudienceMessage::Fed(FeedMessage::Batch(batch, _permit)) => state.fed(&batch.events, &myself),
             AudienceMessage::Fed(FeedMessage::Skipped(events)) => {
@@ -163,8 +170,10 @@ impl Actor for Audience {
             }
             AudienceMessage::SendProgress => {
                 state.look_who_listens();
-                state.tell_reach();
                 state.early.tick();
+                if !state.tell_reach() || !state.early.is_empty() {
+                    state.timer.soon();
+                }
             }
             AudienceMessage::SendReceipts => state.tell_receipts(),
             AudienceMessage::ReadMemberCounts => state.read_sizes(&myself),
@@ -304,12 +313,10 @@ impl AudienceState {
         }
     }
 
-    /// Tells the hubs how far the feed was delivered, behind all that was sent to them before.
-    fn tell_reach(&self) {
+    /// Tells the hubs how far the feed was delivered, behind all that was sent to them before. Returns whether they know it.
+    fn tell_reach(&self) -> bool {
         let healing = self.audience.table.lock().healing();
-        if let Some(through) = self.progress.through(healing) {
-            self.user_events.reached(through);
-        }
+        self.progress.through(healing).is_some_and(|through| self.user_events.reached(through))
     }
 
     /// Requests the feed as long as this node has a listener to a room of the shard, or a connected user

@@ -1,5 +1,5 @@
 //! Decides whether this node needs the feed of a shard: while it has a listener to one of its rooms, or a
-//! connected user whose rows are there, and 30 seconds longer. Pure.
+//! connected user whose rows are there, and at least 30 seconds longer. Pure.
 //!
 //! That matters where this node has no replica: the feed then comes from another node, and a feed without
 //! listeners should cost nothing. What is missed meanwhile concerns nobody on this node. When the feed is

@@ -44,7 +44,7 @@ pub(crate) enum AudienceMessage {
         /// The delay if that fails again.
         wait_ms: u64,
     },
-    /// From a timer, once a second: tell the hubs how far the feed was delivered.
+    /// From a timer, once a second unless the shard is quiet: tell the hubs how far the feed was delivered.
     SendProgress,
     /// From a timer, a moment after the first receipt of a batch: send the batch to the listeners. Repeats
     /// are harmless.

@@ -66,6 +66,7 @@ pub(super) struct UserEventTask {
 #[derive(Default)]
 struct CatchUp {
     due: AtomicBool,
+    is_running: AtomicBool,
     wake: Notify,
 }
 
@@ -94,13 +95,15 @@ impl UserEventTask {
     }
 
     /// All rooms' events up to this position were delivered to the hubs. Called again and again, until all
-    /// users' changes up to there were sent too.
-    pub(super) fn reached(&self, through: u64) {
+    /// users' changes up to there were sent too, which it returns.
+    pub(super) fn reached(&self, through: u64) -> bool {
         let behind = through > self.audience.reached.load(Ordering::Acquire);
-        if behind || self.catch_up.due.load(Ordering::Acquire) {
+        let is_open = behind || self.catch_up.due.load(Ordering::Acquire);
+        if is_open {
             // If the queue is full, the next call repeats it.
             let _ = self.news.try_send(UserEvent::Reached(through));
         }
+        !is_open && !self.catch_up.is_running.load(Ordering::Acquire)
     }
 
     /// A user changed their presence settings on one device: the user's other devices and the presence home
@@ -181,6 +184,7 @@ impl Task {
 
     /// Looks all users up if a change was lost. After a failure that stays due.
     async fn set_right(&self) {
+        self.catch_up.is_running.store(true, Ordering::Release);
         if self.catch_up.due.swap(false, Ordering::AcqRel) {
             let told = self.audience.reached.load(Ordering::Acquire);
             if let Err(error) = self.parts.catch_up(told).await {
@@ -188,6 +192,7 @@ impl Task {
                 self.catch_up.due.store(true, Ordering::Release);
             }
         }
+        self.catch_up.is_running.store(false, Ordering::Release);
     }
 }
 

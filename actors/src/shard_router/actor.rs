@@ -35,6 +35,8 @@ pub(crate) struct ShardState {
     /// When the timer for waiting commands fires, if it is set.
     wakes_at_ms: Option<u64>,
     rooms: HashMap<ActorId, RoomId>,
+    /// Whether the timer for idle owners is set. A shard without owners has none.
+    will_sweep: bool,
     /// The rooms whose owners were asked for a page. Only these get events: the others would cache them for nobody.
     /// An owner loads what came before its first reader.
     read: HashSet<RoomId>,
@@ -61,7 +63,6 @@ impl Actor for ShardRouter {
         });
         let tasks = LinkedTasks::new(&*around.cluster, myself.get_cell());
         let feed = tasks.start("router's feed", feed);
-        myself.send_interval(SWEEP_INTERVAL, || ShardMessage::Sweep);
         let mut leader = around.cluster.leader(around.shard)?;
         let course =
             CommandRoute::new(*leader.borrow_and_update(), options.leader_queue_max, options.leader_wait_ms);
@@ -82,6 +83,7 @@ impl Actor for ShardRouter {
             machine,
             wakes_at_ms: None,
             rooms: HashMap::new(),
+            will_sweep: false,
             read: HashSet::new(),
             _feed: feed,
             _leader: leader,
@@ -123,9 +125,9 @@ impl Actor for ShardRouter {
             ShardMessage::Fed(FeedMessage::Batch(batch, _permit)) => state.feed(&batch.events),
             ShardMessage::Fed(FeedMessage::Skipped(_) | FeedMessage::Complete(_)) => {}
             ShardMessage::Sweep => {
-                let now_ms = state.now_ms();
-                state.machine.limit_awake(awake_max(&state.around));
-                put_to_sleep(state.machine.sweep(now_ms));
+                put_to_sleep(state.machine.sweep(state.now_ms()));
+                state.will_sweep = false;
+                state.sweep_in_time(&myself);
             }
             #[cfg(test)]
             ShardMessage::Fail => panic!("told to fail"),
@@ -273,6 +275,13 @@ impl ShardState {
         myself.send_after(wait, || ShardMessage::Wake);
     }
 
+    fn sweep_in_time(&mut self, myself: &ActorRef<ShardMessage>) {
+        self.machine.limit_awake(awake_max(&self.around));
+        if !self.rooms.is_empty() && !std::mem::replace(&mut self.will_sweep, true) {
+            myself.send_after(SWEEP_INTERVAL, || ShardMessage::Sweep);
+        }
+    }
+
     async fn route(&mut self, room: RoomId, message: RoomMessage, myself: &ActorRef<ShardMessage>) {
         match self.machine.route(room, message, self.now_ms()) {
             Routed::To(owner, message) => self.send(room, &owner, message),
@@ -297,6 +306,7 @@ impl ShardState {
         match Owner::spawn_linked(None, Owner, arguments, myself.get_cell()).await {
             Ok((owner, _)) => {
                 self.rooms.insert(owner.get_id(), room);
+                self.sweep_in_time(myself);
                 put_to_sleep(self.machine.started(room, owner.clone(), self.now_ms()));
                 self.send(room, &owner, message);
             }

@@ -66,6 +66,11 @@ impl ShardClock {
         self.newest_ms
     }
 
+    /// Whether rows may hold times in the future.
+    pub fn was_ahead(&self, now_ms: u64) -> bool {
+        self.ahead.is_some() || self.newest_ms > now_ms.saturating_add(BACK_MAX_MS)
+    }
+
     /// Advances the clock to a command's time.
     pub(super) fn advance(&mut self, now_ms: u64) -> ClockStep {
         let newest_ms = self.newest_ms;

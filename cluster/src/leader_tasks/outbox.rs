@@ -37,8 +37,8 @@ impl LeaderTask for Delivering {
         &calls.outbox
     }
 
-    async fn round(router: &ClusterRouter, shard: ShardId) -> Result<(), ClusterError> {
-        round::run(&OutboxOf { router, shard }).await
+    async fn round(router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
+        round::run(&OutboxOf { router, shard }).await.map(|()| false)
     }
 }
 

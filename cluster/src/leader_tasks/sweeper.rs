@@ -39,8 +39,13 @@ impl LeaderTask for Sweeping {
         &calls.sweep
     }
 
-    async fn round(router: &ClusterRouter, shard: ShardId) -> Result<(), ClusterError> {
-        Sweeper { router, shard }.round().await
+    async fn round(router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
+        let sweeper = Sweeper { router, shard };
+        sweeper.round().await?;
+        let rows = sweeper.rows()?;
+        Ok(!rows.sweeps(None, 1)?.is_empty()
+            || !rows.waiting_files(1)?.is_empty()
+            || time_correction::was_ahead(router, shard)?)
     }
 }
 

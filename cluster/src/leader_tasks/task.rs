@@ -1,4 +1,4 @@
-//! Runs a task of a shard's leader when an event in the shard's feed asks for it, and regularly, in case an
+//! Runs a task of a shard's leader when an event in the shard's feed asks for it, and a while after any change, in case an
 //! event was missed. The shard stores what is to be done, so a new leader continues where the previous one
 //! stopped.
 
@@ -10,6 +10,7 @@ use madang_model::id::ShardId;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
+use crate::cluster::shard_changes::ShardChanges;
 use crate::error::ClusterError;
 use crate::replication::leader_calls::LeaderCalls;
 use crate::router::ClusterRouter;
@@ -27,9 +28,11 @@ pub(crate) trait LeaderTask {
     /// What is notified when an event asks for a round.
     fn call(calls: &LeaderCalls) -> &Notify;
 
-    /// Does all that is due, on the shard's leader.
-    fn round(router: &ClusterRouter, shard: ShardId)
-    -> impl Future<Output = Result<(), ClusterError>> + Send;
+    /// Does all that is due, on the shard's leader. Returns whether time alone will make more due.
+    fn round(
+        router: &ClusterRouter,
+        shard: ShardId,
+    ) -> impl Future<Output = Result<bool, ClusterError>> + Send;
 }
 
 /// Runs the task for a shard, whenever this node leads it, until the cluster stops.
@@ -37,23 +40,24 @@ pub(crate) async fn run<E: LeaderTask>(router: Weak<ClusterRouter>, shard: Shard
     let Some(router_now) = router.upgrade() else { return };
     let Ok(handle) = router_now.groups.shard(shard) else { return };
     let (calls, mut leader) = (handle.calls(), handle.leader());
+    let Ok(mut changes) = ShardChanges::of(&router_now, shard) else { return };
     drop(router_now);
-    let mut wait = Duration::ZERO;
+    let (mut wait, mut has_work) = (Duration::ZERO, true);
     loop {
         tokio::select! {
             () = stop.cancelled() => return,
             () = E::call(&calls).notified() => {}
             // A new leader continues what the previous one left.
             Ok(()) = leader.changed() => {}
-            () = tokio::time::sleep(wait) => {}
+            () = changes.next_look(wait, has_work) => {}
         }
         let Some(router_now) = router.upgrade() else { return };
         wait = LOOK_AGAIN_AFTER;
-        if router_now.groups.leads(shard)
-            && let Err(error) = E::round(&router_now, shard).await
-        {
-            tracing::debug!(%shard, %error, "the {} waits", E::NAME);
-            wait = E::RETRY_AFTER;
-        }
+        has_work = router_now.groups.leads(shard)
+            && E::round(&router_now, shard).await.unwrap_or_else(|error| {
+                tracing::debug!(%shard, %error, "the {} waits", E::NAME);
+                wait = E::RETRY_AFTER;
+                true
+            });
     }
 }

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use madang_model::id::ShardId;
 use madang_rules::command::{Op, SweepOp};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
-use madang_rules::time::TABLES;
+use madang_rules::time::{ShardClock, TABLES};
 
 use crate::error::ClusterError;
 use crate::reads::reader::LocalReader;
@@ -16,12 +16,8 @@ use crate::router::ClusterRouter;
 /// Corrects a shard, if its clock was set back and has run on for a minute since. If this node stops leading,
 /// the new leader starts from the beginning.
 pub(crate) async fn correct(router: &ClusterRouter, shard: ShardId) -> Result<(), ClusterError> {
-    let rows = || {
-        let group = router.groups.shard(shard)?.here()?.group;
-        Ok::<_, ClusterError>(LocalReader::new(Arc::clone(group.state())))
-    };
-    let time = rows()?.own::<ShardCounters>(COUNTERS_KEY)?.and_then(|counters| counters.time);
-    let Some(correction) = time.and_then(|time| time.correction(router.clock.now_ms())) else {
+    let Some(correction) = clock(router, shard)?.and_then(|time| time.correction(router.clock.now_ms()))
+    else {
         return Ok(());
     };
     let mut count = 0;
@@ -31,7 +27,8 @@ pub(crate) async fn correct(router: &ClusterRouter, shard: ShardId) -> Result<()
             if !router.groups.leads(shard) {
                 return Ok(());
             }
-            let (keys, last) = rows()?.wrong_times(table, after.as_deref(), SweepOp::ROWS_MAX, correction)?;
+            let (keys, last) =
+                rows(router, shard)?.wrong_times(table, after.as_deref(), SweepOp::ROWS_MAX, correction)?;
             if !keys.is_empty() {
                 count += keys.len();
                 propose(router, shard, SweepOp::CorrectTimes { table, keys }).await?;
@@ -48,6 +45,19 @@ pub(crate) async fn correct(router: &ClusterRouter, shard: ShardId) -> Result<()
         tracing::info!(%shard, rows = count, "times from a clock that was ahead are set right");
     }
     Ok(())
+}
+
+/// Whether the replica on this node may have times in the future.
+pub(crate) fn was_ahead(router: &ClusterRouter, shard: ShardId) -> Result<bool, ClusterError> {
+    Ok(clock(router, shard)?.is_some_and(|clock| clock.was_ahead(router.clock.now_ms())))
+}
+
+fn clock(router: &ClusterRouter, shard: ShardId) -> Result<Option<ShardClock>, ClusterError> {
+    Ok(rows(router, shard)?.own::<ShardCounters>(COUNTERS_KEY)?.and_then(|counters| counters.time))
+}
+
+fn rows(router: &ClusterRouter, shard: ShardId) -> Result<LocalReader, ClusterError> {
+    Ok(LocalReader::new(Arc::clone(router.groups.shard(shard)?.here()?.group.state())))
 }
 
 async fn propose(router: &ClusterRouter, shard: ShardId, op: SweepOp) -> Result<(), ClusterError> {

@@ -225,10 +225,13 @@ impl GroupHandle {
         let replica = Replica { group, batcher };
         *self.replica.write() = Some(replica.clone());
         self.leader.follow_replica(Some(id));
-        let (leader, group) = (Arc::clone(&self.leader), replica.group.clone());
+        let (leader, calls, group) = (Arc::clone(&self.leader), self.calls(), replica.group.clone());
         let follow = move || {
-            let leader = Arc::clone(&leader);
-            group.clone().follow_leader(move |now| leader.replica_says(id, now))
+            let (leader, calls) = (Arc::clone(&leader), Arc::clone(&calls));
+            group.clone().follow_leader(move |now| {
+                leader.replica_says(id, now);
+                calls.replica_changed.send_replace(());
+            })
         };
         resources.options.supervisor().start("known leader", follow).detach();
         Ok(replica)
@@ -238,6 +241,7 @@ impl GroupHandle {
     pub(crate) async fn remove(&self, resources: &GroupResources) -> Result<(), ClusterError> {
         let Some(replica) = self.replica.write().take() else { return Ok(()) };
         self.leader.follow_replica(None);
+        self.calls.replica_changed.send_replace(());
         let removed = self.clear(resources, &replica).await;
         if removed.is_err() {
             // It has stopped, but its data must still be deleted.

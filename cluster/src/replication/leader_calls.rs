@@ -2,7 +2,7 @@
 //! task that heard the feed would wake for each.
 
 use madang_rules::event::ShardEvent;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 
 /// The calls for the tasks of one shard. One that nobody waits for is kept.
 #[derive(Debug, Default)]
@@ -11,6 +11,8 @@ pub(crate) struct LeaderCalls {
     pub(crate) outbox: Notify,
     /// Something is to be swept.
     pub(crate) sweep: Notify,
+    /// The replica on this node has written rows, has another role, or has ended.
+    pub(crate) replica_changed: watch::Sender<()>,
 }
 
 impl LeaderCalls {

@@ -33,8 +33,12 @@ const AGAIN_AFTER: Duration = Duration::from_millis(100);
 const WARN_AFTER: Duration = Duration::from_secs(5);
 /// The time limit of one probe.
 const WITHIN: Duration = Duration::from_secs(3);
-/// So many working shards are written to in a round at most.
-const WRITTEN_MAX: usize = 8;
+/// Up to so many shards, each round writes to all of them …
+const ALL_WRITTEN_MAX: usize = 8;
+/// … and above that to so many working ones at most: each write keeps its shard awake for seconds.
+const WRITTEN_IN_TURNS_MAX: usize = 2;
+/// A shard whose feed was confirmed so recently needs no barrier of its own.
+const CONFIRMED_WITHIN: Duration = Duration::from_secs(1);
 /// The reserved room.
 const PROBE_ROOM: RoomId = RoomId([0; 16]);
 /// How many names are tried to find a user id for each shard: far more than there are shards.
@@ -70,7 +74,7 @@ enum ProbeKind {
 impl ProbeKind {
     /// `working`: the shards whose last probe succeeded. Only a write makes a shard one of them.
     fn of(shard: ShardId, shards: usize, round: usize, working: &BTreeSet<u16>) -> Self {
-        let turns = shards.div_ceil(WRITTEN_MAX);
+        let turns = if shards <= ALL_WRITTEN_MAX { 1 } else { shards.div_ceil(WRITTEN_IN_TURNS_MAX) };
         let has_turn = usize::from(shard.0) % turns == round % turns;
         if has_turn || !working.contains(&shard.0) { Self::Write } else { Self::Read }
     }
@@ -155,8 +159,12 @@ async fn probe(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), P
     tokio::time::timeout(WITHIN, there_and_back).await.unwrap_or(Err(ProbeError::Late))
 }
 
-/// Reads the row, with everything that was acknowledged.
+/// Reads the row, with everything that was acknowledged, unless the feed has just passed such a barrier.
 async fn read_current(cluster: &Cluster, shard: ShardId, user: &UserId) -> Result<(), ProbeError> {
+    let complete_at = *cluster.feed_complete_at(shard)?.borrow();
+    if complete_at.is_some_and(|at| at.elapsed() < CONFIRMED_WITHIN) {
+        return Ok(());
+    }
     let reader = cluster.reader(shard).await?;
     reader.user_room(user, &PROBE_ROOM).await?;
     if reader.freshness() == Freshness::Current { Ok(()) } else { Err(ProbeError::Stale) }
@@ -210,9 +218,9 @@ mod tests {
             (0..shards).filter(|shard| kind(*shard) == ProbeKind::Write).collect()
         };
         assert_eq!(written(8, 5, &[]), [0, 1, 2, 3, 4, 5, 6, 7]);
-        assert_eq!(written(17, 3, &[]), [0, 3, 6, 9, 12, 15]);
-        assert_eq!(written(17, 4, &[]), [1, 4, 7, 10, 13, 16]);
-        assert_eq!(written(17, 5, &[3]), [2, 3, 5, 8, 11, 14]);
+        assert_eq!(written(17, 3, &[]), [3, 12]);
+        assert_eq!(written(17, 4, &[]), [4, 13]);
+        assert_eq!(written(17, 5, &[3]), [3, 5, 14]);
     }
 
     #[test]

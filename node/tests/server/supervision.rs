@@ -33,7 +33,7 @@ enum Due {
 }
 
 /// The tasks that are started again, alone or with their actor, and must show more than that they run.
-const CATCH_UP: [(&str, Due); 18] = [
+const CATCH_UP: [(&str, Due); 19] = [
     ("notification follower", Due::Notification),
     ("notification queue", Due::Notification),
     ("notification delivery", Due::Notification),
@@ -46,6 +46,7 @@ const CATCH_UP: [(&str, Due); 18] = [
     ("file keeper", Due::FileCopy),
     ("outbox", Due::OutboxEffect),
     ("audience's feed", Due::Push),
+    ("audience's timer", Due::Push),
     ("user events", Due::Push),
     ("session lease", Due::Push),
     ("router's feed", Due::Ack),

@@ -10,7 +10,9 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use futures_util::future::join_all;
 use madang_cluster::Freshness;
+use madang_model::id::ShardId;
 use madang_model::row::{FileHash, StoredFile};
 
 use super::named_files::NamedFiles;
@@ -60,16 +62,21 @@ impl FilesShared {
         let meta = Arc::clone(&self.cluster.meta().borrow());
         let (mut needed, mut missing, mut is_current) = (HashSet::new(), Vec::new(), true);
         let slots = self.cluster.slots();
-        for shard in slots.all() {
-            let holders = splits::holders(&meta, shard);
-            // Its replica may not be open yet. The rows are read on another node then.
-            if !holders.contains(&self.cluster.node_id()) && !self.cluster.holds(shard) {
-                continue;
-            }
-            let reader = self.cluster.reader(shard).await?;
+        // A replica may not be open yet. The rows are read on another node then.
+        let is_held = |shard: &ShardId| {
+            self.cluster.holds(*shard) || splits::holders(&meta, *shard).contains(&self.cluster.node_id())
+        };
+        let held: Vec<ShardId> = slots.all().filter(is_held).collect();
+        // All at once, so that their barriers share messages.
+        let readers = join_all(held.iter().map(|shard| self.cluster.reader(*shard))).await;
+        for (shard, reader) in held.into_iter().zip(readers) {
+            let (reader, holders) = (reader?, splits::holders(&meta, shard));
             is_current &= reader.freshness() == Freshness::Current;
             let mut named = NamedFiles::new(reader, slots, self.cluster.format_version());
             while let Some(stored) = named.next().await? {
+                if stored.is_empty() {
+                    continue;
+                }
                 needed.extend(stored.iter().map(|stored| short(&stored.hash)));
                 let lacking = self.blocking(move |store| {
                     Ok(stored.into_iter().filter(|stored| !store.has(&stored.hash)).collect::<Vec<_>>())
@@ -83,7 +90,7 @@ impl FilesShared {
         self.count_missing();
         self.fetch_missing(missing).await;
         self.remove_old_uploads().await?;
-        if is_current { self.remove_unneeded(&needed, read_at).await } else { Ok(()) }
+        if is_current { self.remove_unneeded(needed, read_at).await } else { Ok(()) }
     }
 
     /// Removes uploads that nobody continues.
@@ -109,21 +116,22 @@ impl FilesShared {
     /// Removes files that no row of this node named at `read_at`, and no other node lacks.
     async fn remove_unneeded(
         self: &Arc<Self>,
-        needed: &HashSet<u64>,
+        needed: HashSet<u64>,
         read_at: Instant,
     ) -> Result<(), FilesError> {
         let meta = Arc::clone(&self.cluster.meta().borrow());
         let others: Vec<u64> = meta.peers_of(self.cluster.node_id()).map(|(node, _)| node).collect();
         let replies = self.ask_all(&others, &FileRequest::Compared).await;
         let Some(lacked) = lacked_elsewhere(replies, meta.version) else { return Ok(()) };
-        let mut unneeded = Vec::new();
-        for folder in 0..=u8::MAX {
-            let files = self.blocking(move |store| Ok(store.list(folder)?)).await?;
-            let hashes = files.into_iter().map(|file| file.stored.hash);
-            unneeded.extend(hashes.filter(|hash| !needed.contains(&short(hash)) && !lacked.contains(hash)));
-        }
-        let removed =
-            self.blocking(move |store| Ok(store.remove_unneeded(&unneeded, read_at, REMOVED_AFTER)?));
+        let removed = self.blocking(move |store| {
+            let mut unneeded = Vec::new();
+            for folder in 0..=u8::MAX {
+                let hashes = store.list(folder)?.into_iter().map(|file| file.stored.hash);
+                unneeded
+                    .extend(hashes.filter(|hash| !needed.contains(&short(hash)) && !lacked.contains(hash)));
+            }
+            Ok(store.remove_unneeded(&unneeded, read_at, REMOVED_AFTER)?)
+        });
         self.counters.removed.fetch_add(removed.await?, Ordering::Relaxed);
         Ok(())
     }

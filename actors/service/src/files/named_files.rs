@@ -10,6 +10,8 @@ use super::pictures::{PICTURES_SINCE_FORMAT, ROOM_PICTURES_SINCE_FORMAT};
 
 /// Rows that are read at once.
 const ROWS_AT_ONCE: usize = 1_000;
+/// The same at the beginning of a table: so few are read on the calling thread, and many shards have none.
+const FIRST_ROWS: usize = 32;
 
 /// Goes through the files that a shard names, a portion at a time.
 pub(super) struct NamedFiles {
@@ -38,9 +40,12 @@ impl NamedFiles {
 
     /// The next portion, which may be empty; `None`: that was all.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<StoredFile>>, FilesError> {
+        let is_first =
+            matches!(self.place, Place::Rooms(None) | Place::Users(None) | Place::RoomPictures(None));
+        let limit = if is_first { FIRST_ROWS } else { ROWS_AT_ONCE };
         match &self.place {
             Place::Rooms(after) => {
-                let rows = self.reader.files(*after, ROWS_AT_ONCE).await?;
+                let rows = self.reader.files(*after, limit).await?;
                 self.place = match rows.last() {
                     Some((room, file, _)) => Place::Rooms(Some((*room, *file))),
                     None if self.format_version >= PICTURES_SINCE_FORMAT => Place::Users(None),
@@ -49,7 +54,7 @@ impl NamedFiles {
                 Ok(Some(rows.iter().flat_map(|(_, _, row)| row.details.stored().copied()).collect()))
             }
             Place::Users(after) => {
-                let rows = self.reader.pictures(after.clone(), ROWS_AT_ONCE).await?;
+                let rows = self.reader.pictures(after.clone(), limit).await?;
                 self.place = match rows.last() {
                     Some((user, _)) => Place::Users(Some(user.clone())),
                     None if self.format_version >= ROOM_PICTURES_SINCE_FORMAT => Place::RoomPictures(None),
@@ -58,7 +63,7 @@ impl NamedFiles {
                 Ok(Some(rows.into_iter().map(|(_, row)| row.stored).collect()))
             }
             Place::RoomPictures(after) => {
-                let rows = self.reader.room_pictures(*after, ROWS_AT_ONCE).await?;
+                let rows = self.reader.room_pictures(*after, limit).await?;
                 self.place = rows.last().map_or(Place::End, |(room, _)| Place::RoomPictures(Some(*room)));
                 Ok(Some(rows.into_iter().map(|(_, row)| row.stored).collect()))
             }

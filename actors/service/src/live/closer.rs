@@ -31,25 +31,31 @@ struct DueMessage {
 
 /// Runs until the live messages stop.
 pub(super) async fn run(shared: Weak<LiveShared>, shard: ShardId) {
+    let Some(Ok(mut changes)) = shared.upgrade().map(|shared| shared.cluster.changes(shard)) else { return };
+    let mut has_work = true;
     loop {
-        tokio::time::sleep(LOOK_EVERY).await;
+        changes.next_look(LOOK_EVERY, has_work).await;
         let Some(shared) = shared.upgrade() else { return };
-        if shared.cluster.leads(shard)
+        has_work = shared.cluster.leads(shard)
             && shared.cluster.format_version() >= LIVE_SINCE_FORMAT
-            && let Err(error) = shared.look(shard).await
-        {
-            tracing::debug!(%shard, %error, "live messages are closed later");
-        }
-        shared.machine.lock().forget(shared.started.elapsed());
+            && shared.look(shard).await.unwrap_or_else(|error| {
+                tracing::debug!(%shard, %error, "live messages are closed later");
+                true
+            });
+        let mut machine = shared.machine.lock();
+        machine.forget(shared.started.elapsed());
+        has_work |= machine.holds_any();
     }
 }
 
 impl LiveShared {
-    async fn look(&self, shard: ShardId) -> Result<(), ClusterError> {
+    /// Returns whether the shard has open messages.
+    async fn look(&self, shard: ShardId) -> Result<bool, ClusterError> {
         let reader = &self.cluster.reader_now(shard)?;
-        let (mut found, mut after) = (Vec::new(), None);
+        let (mut found, mut after, mut has_open) = (Vec::new(), None, false);
         loop {
             let senders = reader.open_live(after, READ_AT_ONCE).await?;
+            has_open |= !senders.is_empty();
             for ((room, sender), open) in &senders {
                 for seq in open.iter().map(|open| open.seq) {
                     let due = self.machine.lock().due(*room, seq, self.started.elapsed());
@@ -69,7 +75,7 @@ impl LiveShared {
             }
         };
         stream::iter(found).for_each_concurrent(CLOSED_AT_ONCE, settle).await;
-        Ok(())
+        Ok(has_open)
     }
 
     async fn settle(

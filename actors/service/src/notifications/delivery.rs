@@ -209,8 +209,7 @@ impl NotificationsShared {
             }
             Some(after) => {
                 count(&self.counters.retried);
-                let pause = FIRST_PAUSE.saturating_mul(4_u32.saturating_pow(row.tries)).min(PAUSE_MAX);
-                u64::try_from(pause.max(after.min(PAUSE_MAX)).as_millis()).ok()
+                u64::try_from(pause_after(tries).max(after.min(PAUSE_MAX)).as_millis()).ok()
             }
             None => None,
         };
@@ -223,6 +222,11 @@ impl NotificationsShared {
         };
         self.change(&row.user, op).await
     }
+}
+
+/// The pause after so many tries, unless a push service asks for a longer one.
+pub(super) fn pause_after(tries: u32) -> Duration {
+    FIRST_PAUSE.saturating_mul(4_u32.saturating_pow(tries.saturating_sub(1))).min(PAUSE_MAX)
 }
 
 /// Waits for open pages until it is dropped, also with its task.

@@ -22,7 +22,7 @@ use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
 use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
 use crate::splits::is_being_split;
 
-/// How long until the next try after a failure, and how long to wait for events at most.
+/// How long until the next try after a failure, and how long to wait for events while something is left to do.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// How long the shard of somebody who has left may take to say whether the account is deleted.
 const ASKED_WITHIN: Duration = Duration::from_secs(5);
@@ -47,15 +47,15 @@ type RoomWalks = VecDeque<(RoomId, Option<UserId>)>;
 
 /// Runs until the notifications stop.
 pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
+    let Some(Ok(mut changes)) = shared.upgrade().map(|now| now.parts.cluster.changes(shard)) else { return };
     loop {
         let Some(now) = shared.upgrade() else { return };
-        if now.leads(shard)
-            && let Err(error) = now.follow_shard(shard).await
-        {
+        let leads = now.leads(shard);
+        if leads && let Err(error) = now.follow_shard(shard).await {
             tracing::debug!(%shard, %error, "people are notified later");
         }
         drop(now);
-        tokio::time::sleep(AGAIN_AFTER).await;
+        changes.next_look(AGAIN_AFTER, leads).await;
     }
 }
 
@@ -70,12 +70,13 @@ impl NotificationsShared {
     async fn follow_shard(self: &Arc<Self>, shard: ShardId) -> Result<(), ClusterError> {
         // Subscribed first, so that nothing is lost between the log and the feed.
         let mut feed = self.parts.cluster.feed(shard)?;
-        let mut walks = RoomWalks::new();
+        let (mut changes, mut walks) = (self.parts.cluster.changes(shard)?, RoomWalks::new());
         let mut done = self.catch_up(shard, &mut walks).await?;
         let mut saved = (done, Instant::now());
         while self.leads(shard) {
             let wait = if walks.is_empty() { AGAIN_AFTER } else { BETWEEN_PAGES };
-            let Some(gathered) = gather(&mut feed, wait).await else { return Ok(()) };
+            let next_look = changes.next_look(wait, !walks.is_empty() || done > saved.0);
+            let Some(gathered) = gather(&mut feed, next_look).await else { return Ok(()) };
             let pos = gathered.pos;
             self.tell(shard, gathered, &mut walks).await?;
             if let Some((room, after)) = walks.pop_front()

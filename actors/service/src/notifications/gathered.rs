@@ -11,10 +11,10 @@ use madang_rules::command::MarkerMove;
 use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 
 use super::concerned;
-use crate::feed_gathering::next_before;
+use crate::feed_gathering::{first_before, next_before};
 
 /// From so many events on, they are gathered for so long …
 const GATHERED_FOR: [(usize, Duration); 3] =
@@ -117,10 +117,13 @@ impl GatheredEvents {
     }
 }
 
-/// The next events, gathered for a moment; none, if the first does not come `within`. `None`: the feed has skipped some.
-pub(super) async fn gather(feed: &mut Receiver<FeedBatch>, within: Duration) -> Option<GatheredEvents> {
+/// The next events, gathered for a moment; none, if the first does not come before `end`. `None`: the feed has skipped some.
+pub(super) async fn gather(
+    feed: &mut Receiver<FeedBatch>,
+    end: impl Future<Output = ()>,
+) -> Option<GatheredEvents> {
     let mut gathered = GatheredEvents::default();
-    let Ok(mut next) = timeout(within, feed.recv()).await else { return Some(gathered) };
+    let Some(mut next) = first_before(end, feed).await else { return Some(gathered) };
     let begun = Instant::now();
     loop {
         match next {

@@ -1,7 +1,7 @@
 //! Works off the queue of notifications of a shard that this node leads. The shard stores the queue, so a new
 //! leader goes on with it. Memory holds only what is under way.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -11,12 +11,12 @@ use madang_model::id::{ShardId, UserId};
 use madang_model::row::{NotificationSubject, QueuedPushRow, Switch};
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep_until};
 
 use super::NotificationsShared;
-use super::delivery::PAUSE_MAX;
+use super::delivery::{PAUSE_MAX, pause_after};
 
-/// How long until the next look at the queue if nothing wakes it.
+/// How long until the next look at a queue that is not empty, if nothing wakes it.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(2);
 /// Notifications of one shard that are under way at the same time …
 const AT_ONCE: usize = 128;
@@ -31,31 +31,34 @@ type QueuedKey = (UserId, NotificationSubject);
 /// Runs until the notifications stop.
 pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
     let mut running = Running::default();
-    let mut look_at = Instant::now();
+    // `None`: at the next change of the shard.
+    let mut look_at = Some(Instant::now());
+    let Some(Ok(mut changes)) = shared.upgrade().map(|now| now.parts.cluster.changes(shard)) else { return };
     loop {
         let Some(now) = shared.upgrade() else { return };
         if !now.leads(shard) {
             // The new leader sends them again, with the same ids.
             running = Running::default();
-            look_at = Instant::now() + LOOK_AGAIN_AFTER;
-        } else if look_at <= Instant::now() {
+            look_at = None;
+        } else if look_at.is_some_and(|at| at <= Instant::now()) {
             let next = now.start_due(shard, &mut running).await.unwrap_or_else(|error| {
                 tracing::debug!(%shard, %error, "notifications are sent later");
-                LOOK_AGAIN_AFTER
+                Some(LOOK_AGAIN_AFTER)
             });
-            look_at = Instant::now() + next.min(LOOK_AGAIN_AFTER);
+            look_at = next.map(|next| Instant::now() + next);
         }
         let Some(queued) = now.queued.get_or(shard.0, Notify::new) else { return };
         tokio::select! {
-            () = queued.notified() => look_at = Instant::now(),
+            () = queued.notified() => look_at = Some(Instant::now()),
             Some(done) = running.tasks.join_next() => {
                 running.finish(done.ok());
                 // The queue is read once for many, not for each one that ends.
                 if running.left_some && running.keys.len() <= AT_ONCE / 2 {
-                    look_at = Instant::now();
+                    look_at = Some(Instant::now());
                 }
             }
-            () = tokio::time::sleep_until(look_at) => {}
+            () = sleep_until(look_at.unwrap_or_else(Instant::now)), if look_at.is_some() => {}
+            () = changes.after(LOOK_AGAIN_AFTER), if look_at.is_none() => look_at = Some(Instant::now()),
         }
     }
 }
@@ -68,6 +71,8 @@ struct Running {
     tasks: JoinSet<QueuedKey>,
     /// Whether something is due that has to wait for one of them.
     left_some: bool,
+    /// Those that were tried again since a clock was found to have been ahead. Their times are right now.
+    tried_since: HashSet<QueuedKey>,
 }
 
 impl Running {
@@ -83,38 +88,44 @@ impl Running {
 }
 
 impl NotificationsShared {
-    /// Starts what is due. Returns how long until the next one is.
+    /// Starts what is due. Returns how soon to look again; `None`: the queue is empty.
     async fn start_due(
         self: &Arc<Self>,
         shard: ShardId,
         running: &mut Running,
-    ) -> Result<Duration, ClusterError> {
+    ) -> Result<Option<Duration>, ClusterError> {
         while let Some(done) = running.tasks.try_join_next() {
             running.finish(done.ok());
         }
         running.left_some = running.keys.len() >= AT_ONCE;
         if running.left_some {
-            return Ok(LOOK_AGAIN_AFTER);
+            return Ok(Some(LOOK_AGAIN_AFTER));
         }
         let queue = self.parts.cluster.reader_now(shard)?.push_queue(READ_AT_ONCE).await?;
-        let now_ms = self.parts.cluster.now_ms();
-        let mut next = LOOK_AGAIN_AFTER;
+        let was_ahead = !queue.is_empty() && self.parts.cluster.was_clock_ahead(shard)?;
+        if !was_ahead {
+            running.tried_since = HashSet::new();
+        }
+        let (now_ms, mut next) =
+            (self.parts.cluster.now_ms(), (!queue.is_empty()).then_some(LOOK_AGAIN_AFTER));
         for (due_ms, row) in queue {
+            let key = (row.user.clone(), row.subject.clone());
+            let due_in = Duration::from_millis(due_ms.saturating_sub(now_ms));
             let wait =
-                wait_left(Duration::from_millis(due_ms.saturating_sub(now_ms)), &row, self.options.later);
+                wait_left(due_in, &row, self.options.later, was_ahead && !running.tried_since.contains(&key));
             if !wait.is_zero() {
-                next = next.min(wait);
+                next = next.min(Some(wait));
                 continue;
             }
             if running.keys.len() >= AT_ONCE {
                 running.left_some = true;
                 break;
             }
-            let key = (row.user.clone(), row.subject.clone());
             let about = (row.seq, row.at_ms, row.is_update);
             match running.keys.get(&key) {
                 None => {
                     running.keys.insert(key.clone(), about);
+                    running.tried_since.extend((was_ahead && row.tries > 0).then(|| key.clone()));
                     running.tasks.spawn(deliver(Arc::clone(self), key, row));
                 }
                 Some(known) => running.left_some |= *known != about,
@@ -125,11 +136,13 @@ impl NotificationsShared {
 }
 
 /// How long a notification still waits whose time is `due_in`. A longer wait than its kind ever has was stamped by a clock
-/// that was ahead, and is none.
-fn wait_left(due_in: Duration, row: &QueuedPushRow, later: Duration) -> Duration {
+/// that was ahead, and is none. `was_ahead`: there was such a clock, which then explains a long pause better than the wish of
+/// a push service.
+fn wait_left(due_in: Duration, row: &QueuedPushRow, later: Duration, was_ahead: bool) -> Duration {
     let longest = match (row.tries, row.unless_read) {
         (0, Switch::Off) => return Duration::ZERO,
         (0, Switch::On) => later,
+        (tries, _) if was_ahead => pause_after(tries),
         _ => PAUSE_MAX,
     };
     if due_in > longest + CLOCKS_DIFFER_BY { Duration::ZERO } else { due_in }
@@ -176,7 +189,7 @@ mod tests {
 
     #[test]
     fn a_clock_that_was_ahead_delays_no_notification() {
-        let waits_s = |due_in_s, tries, unless_read| {
+        let waits_s = |due_in_s, tries, unless_read, was_ahead| {
             let row = QueuedPushRow {
                 user: user("jun"),
                 subject: NotificationSubject::Room(RoomId([1; 16])),
@@ -189,10 +202,12 @@ mod tests {
                 reached: Vec::new(),
                 is_update: false,
             };
-            wait_left(Duration::from_secs(due_in_s), &row, Duration::from_secs(60)).as_secs()
+            wait_left(Duration::from_secs(due_in_s), &row, Duration::from_secs(60), was_ahead).as_secs()
         };
-        assert_eq!([3, 1_800].map(|due_in_s| waits_s(due_in_s, 0, Switch::Off)), [0, 0]);
-        assert_eq!([60, 1_800].map(|due_in_s| waits_s(due_in_s, 0, Switch::On)), [60, 0]);
-        assert_eq!([1_800, 7_200].map(|due_in_s| waits_s(due_in_s, 3, Switch::On)), [1_800, 0]);
+        assert_eq!([3, 1_800].map(|due_in_s| waits_s(due_in_s, 0, Switch::Off, false)), [0, 0]);
+        assert_eq!([60, 1_800].map(|due_in_s| waits_s(due_in_s, 0, Switch::On, false)), [60, 0]);
+        assert_eq!([1_800, 7_200].map(|due_in_s| waits_s(due_in_s, 3, Switch::On, false)), [1_800, 0]);
+        assert_eq!([5, 95].map(|due_in_s| waits_s(due_in_s, 1, Switch::Off, true)), [5, 0]);
+        assert_eq!([80, 170].map(|due_in_s| waits_s(due_in_s, 3, Switch::Off, true)), [80, 0]);
     }
 }

@@ -13,14 +13,13 @@ use madang_rules::slots::SlotMap;
 use madang_search::{IndexChange, SearchError};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
-use tokio::time::timeout;
 
 use super::SearchShared;
 use super::documents::{IndexStep, current, step};
 use super::in_step::FollowState;
 use super::inheritance::{inherit, position};
 use super::share::{SpareIndex, is_indexed_by};
-use crate::feed_gathering::next_before;
+use crate::feed_gathering::{first_before, next_before};
 use crate::splits;
 
 /// How long after a failure, or while the shard is not on this node, until the next try.
@@ -64,27 +63,31 @@ impl<F: FnMut()> Drop for UndoneOnDrop<F> {
 /// Runs until the node stops: then it follows no shard any more, and nobody else uses the search.
 pub(super) async fn run(search: Weak<SearchShared>, shard: ShardId) {
     let mut spare = SpareIndex::default();
+    let Some(Ok(mut changes)) = search.upgrade().map(|shared| shared.cluster.changes(shard)) else { return };
     loop {
         let Some(shared) = search.upgrade() else { return };
-        if let Err(error) = shared.follow_or_forget(shard, &mut spare).await {
+        let has_work = shared.follow_or_forget(shard, &mut spare).await.unwrap_or_else(|error| {
             tracing::debug!(%shard, %error, "the search index follows a shard later");
-        }
+            true
+        });
         let pause = if shared.is_in_step(shard) { NEW_AGAIN_AFTER } else { AGAIN_AFTER };
         drop(shared);
-        tokio::time::sleep(pause).await;
+        changes.next_look(pause, has_work).await;
     }
 }
 
 impl SearchShared {
-    async fn follow_or_forget(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<(), FollowError> {
+    /// Returns false if the shard is left to other nodes.
+    async fn follow_or_forget(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<bool, FollowError> {
         self.inherit(&mut *self.feeding.lock().await).await?;
         // A replica that is not open or does not vote yet may soon be needed.
         let holders = splits::holders(&self.cluster.meta().borrow(), shard);
         let is_placed = self.cluster.holds(shard) || holders.contains(&self.cluster.node_id());
         if is_placed && !self.cluster.votes(shard) {
-            return Ok(());
+            return Ok(true);
         }
-        if self.indexes(shard, spare) { self.follow(shard, spare).await } else { self.forget(shard).await }
+        let indexes = self.indexes(shard, spare);
+        if indexes { self.follow(shard, spare).await } else { self.forget(shard).await }.map(|()| indexes)
     }
 
     /// Gives new shards the positions of their parents, before these move on. Returns the map by which the index is fed.
@@ -129,12 +132,13 @@ impl SearchShared {
     /// Follows the shard as long as this node indexes it.
     async fn follow(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<(), FollowError> {
         // Subscribed first, so that nothing is lost between the log and the feed.
-        let mut feed = self.cluster.feed(shard)?;
+        let (mut feed, mut changes) = (self.cluster.feed(shard)?, self.cluster.changes(shard)?);
         self.read_missed(shard).await?;
         self.in_step.lock().set(shard, FollowState::InStep);
         let _in_step = UndoneOnDrop(|| self.in_step.lock().set(shard, FollowState::Behind));
         while self.indexes(shard, spare) {
-            let Some(events) = gather(&mut feed).await else { return Ok(()) };
+            let next_look = changes.next_look(AGAIN_AFTER, spare.will_end());
+            let Some(events) = gather(&mut feed, next_look).await else { return Ok(()) };
             if !events.is_empty() {
                 self.take(shard, &events).await?;
             }
@@ -296,12 +300,14 @@ async fn changes(
     Ok(changes)
 }
 
-/// The next events of rooms, gathered for a moment. Empty if there were none for a while. `None`: the feed has
+/// The next events of rooms, gathered for a moment. Empty if there were none before `end`. `None`: the feed has
 /// skipped some.
-async fn gather(feed: &mut Receiver<FeedBatch>) -> Option<Vec<Arc<RoomEvent>>> {
+async fn gather(
+    feed: &mut Receiver<FeedBatch>,
+    end: impl Future<Output = ()>,
+) -> Option<Vec<Arc<RoomEvent>>> {
     let mut events = Vec::new();
-    let Ok(first) = timeout(AGAIN_AFTER, feed.recv()).await else { return Some(events) };
-    let mut next = first;
+    let Some(mut next) = first_before(end, feed).await else { return Some(events) };
     let until = tokio::time::Instant::now() + GATHERED_FOR;
     loop {
         match next {

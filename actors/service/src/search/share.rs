@@ -20,6 +20,11 @@ pub(super) fn is_indexed_by(node: u64, holders: &[u64]) -> bool {
 pub(super) struct SpareIndex(Option<Instant>);
 
 impl SpareIndex {
+    /// Whether time alone may change what [`Self::goes_on`] has said.
+    pub(super) fn will_end(&self) -> bool {
+        self.0.is_some()
+    }
+
     /// Whether the node follows the shard. `known`: the events that its index knows; `None`: nothing of it.
     pub(super) fn goes_on(&mut self, is_needed: bool, known: Option<u64>, now: Instant) -> bool {
         if is_needed {

@@ -11,12 +11,12 @@ use madang_supervision::TaskGuard;
 use tokio::sync::Notify;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, timeout_at};
 
 use super::receiver::WebhookReceiver;
 use super::{WEBHOOKS_SINCE_FORMAT, WebhooksShared};
 
-/// How often the list of receivers is read.
+/// How often the list of receivers is read, unless it is empty and the shard quiet.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// Receivers that are read at once: so few are read on the calling thread, and most shards have none.
 const READ_AT_ONCE: usize = 32;
@@ -28,13 +28,16 @@ type ReceiverTasks = BTreeMap<WebhookPosition, (Arc<Notify>, TaskGuard)>;
 pub(super) async fn run(shared: Weak<WebhooksShared>, shard: ShardId) {
     let mut tasks = ReceiverTasks::new();
     let mut feed = None;
+    let Some(Ok(mut changes)) = shared.upgrade().map(|shared| shared.cluster.changes(shard)) else { return };
     loop {
         let Some(now) = shared.upgrade() else { return };
+        let mut has_failed = false;
         if now.leads(shard) {
             // Subscribed before the list is read, so that a new receiver misses nothing.
             feed = feed.or_else(|| now.cluster.feed(shard).ok());
             if let Err(error) = now.look(shard, &mut tasks).await {
                 tracing::debug!(%shard, %error, "new webhooks begin later");
+                has_failed = true;
             }
         } else {
             // The new leader goes on.
@@ -52,7 +55,7 @@ pub(super) async fn run(shared: Weak<WebhooksShared>, shard: ShardId) {
             _ => {
                 // Nobody listens, and a feed that nobody reads only holds memory.
                 feed = None;
-                sleep(LOOK_AGAIN_AFTER).await;
+                changes.next_look(LOOK_AGAIN_AFTER, has_failed || !tasks.is_empty()).await;
             }
         }
     }

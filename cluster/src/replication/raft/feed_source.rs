@@ -40,8 +40,9 @@ impl FeedSource {
         self.is_source = speaks;
     }
 
-    /// Publishes events.
+    /// Publishes the events of a write, which may have none.
     pub(super) fn publish(&self, shard: ShardId, events: Vec<ShardEvent>) {
+        self.calls.replica_changed.send_replace(());
         if self.is_source && !events.is_empty() {
             self.calls.pass_on(&events);
             // An error only means that there are no listeners.

@@ -25,10 +25,11 @@ use openraft_rt::{Instant, WatchReceiver};
 use openraft_rt_tokio::TokioInstant;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use super::entry::{decode, encode};
 use super::group::RaftGroup;
+use super::runtime::sleep_or_wake_on_tick;
 use super::types::TypeConfig;
 use crate::options::RaftOptions;
 
@@ -182,7 +183,7 @@ impl RaftGroup {
             let timeout =
                 Duration::from_millis(rand::random_range(self.quiescence.election_timeout_ms.clone()));
             while let Some(left) = self.resume_elections_after(timeout) {
-                sleep(left).await;
+                sleep_or_wake_on_tick(left).await;
             }
         }
     }

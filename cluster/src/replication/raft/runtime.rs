@@ -41,6 +41,15 @@ fn next_tick(deadline: TokioInstant) -> TokioInstant {
     first + TIMER_TICK * u32::try_from(beats).unwrap_or(u32::MAX)
 }
 
+/// Sleeps for `time` at most: until the last tick before its end, if there is one. For deadlines that are mostly put off.
+pub(super) async fn sleep_or_wake_on_tick(time: Duration) {
+    let now = TokioInstant::now();
+    match time.checked_sub(TIMER_TICK).filter(|early| !early.is_zero()) {
+        Some(early) => TokioRuntime::sleep_until(next_tick(now + early)).await,
+        None => TokioRuntime::sleep(time).await,
+    }
+}
+
 impl AsyncRuntime for AlignedRuntime {
     type JoinError = <TokioRuntime as AsyncRuntime>::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = <TokioRuntime as AsyncRuntime>::JoinHandle<T>;

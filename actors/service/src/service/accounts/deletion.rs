@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use madang_cluster::{Cluster, ClusterError, ShardReader};
+use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, Role, RoomLife, RoomRow};
 use madang_rules::command::{
@@ -82,12 +82,22 @@ impl AccountRemoval {
 async fn run(cluster: Cluster, notifications: Notifications) {
     // Where the next round goes on in each shard.
     let mut behind: BTreeMap<ShardId, UserId> = BTreeMap::new();
+    // The shards that had no deleted account, and their changes since.
+    let mut without: BTreeMap<ShardId, ShardChanges> = BTreeMap::new();
     loop {
         sleep(TURN).await;
         if cluster.format_version() < ACCOUNTS_SINCE_FORMAT {
             continue;
         }
-        for shard in cluster.slots().all().filter(|shard| cluster.leads(*shard)) {
+        without.retain(|_, changes| !changes.has_any());
+        for shard in cluster.slots().all() {
+            if without.contains_key(&shard) || !cluster.leads(shard) {
+                continue;
+            }
+            if let Ok(Some(changes)) = changes_if_none(&cluster, shard).await {
+                without.insert(shard, changes);
+                continue;
+            }
             match remove_some(&cluster, &notifications, shard, behind.remove(&shard)).await {
                 Ok(Some(last)) => _ = behind.insert(shard, last),
                 Ok(None) => {}
@@ -95,6 +105,12 @@ async fn run(cluster: Cluster, notifications: Notifications) {
             }
         }
     }
+}
+
+/// The changes of a shard from now on, if it has no deleted account.
+async fn changes_if_none(cluster: &Cluster, shard: ShardId) -> Result<Option<ShardChanges>, ClusterError> {
+    let changes = cluster.changes(shard)?;
+    Ok(cluster.reader_now(shard)?.deleted_accounts(None, 1).await?.is_empty().then_some(changes))
 }
 
 /// Removes the next accounts after `after`. Returns the last one if there may be more. Those that have to wait for a

@@ -18,13 +18,14 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::TryRecvError;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until};
 
 use super::backlog::WebhookBacklog;
 use super::{KnownWebhooks, OwnWebhooksShared, current_webhook, turn};
+use crate::feed_gathering::first_before;
 use crate::standing;
 
-/// How often it looks whether this node leads, and how old the list of webhooks may be.
+/// How often it looks at most whether this node leads, and how old the list of webhooks may be.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// How long the feed of a busy shard gathers between two looks.
 const GATHERED_FOR: Duration = Duration::from_millis(25);
@@ -35,6 +36,7 @@ const READ_AT_ONCE: usize = 32;
 
 /// Runs until it is dropped.
 pub(super) async fn run(shared: Arc<OwnWebhooksShared>, shard: ShardId) {
+    let Ok(mut changes) = shared.cluster().changes(shard) else { return };
     loop {
         let follower =
             OwnWebhookFollower { shared: &shared, shard, backlog: Mutex::default(), woken: Notify::new() };
@@ -46,7 +48,7 @@ pub(super) async fn run(shared: Arc<OwnWebhooksShared>, shard: ShardId) {
                 never = follower.check_ends() => match never {},
             }
         }
-        sleep(LOOK_AGAIN_AFTER).await;
+        changes.after(LOOK_AGAIN_AFTER).await;
     }
 }
 
@@ -77,12 +79,15 @@ impl OwnWebhookFollower<'_> {
     async fn follow(&self) -> Result<(), ClusterError> {
         // Subscribed first, so that nothing is lost between the logs and the feed.
         let mut feed = self.shared.cluster().feed(self.shard)?;
+        let mut changes = self.shared.cluster().changes(self.shard)?;
         let mut list = self.shared.list(Instant::now()).await?;
         self.wake_all(&list).await?;
         // Rooms with events since the list was read: it may lack a webhook that hears them.
         let mut recent = BTreeMap::new();
         while self.leads() {
-            let Some(rooms) = rooms_with_events(&mut feed).await else { break };
+            let has_work = !recent.is_empty() || !self.backlog.lock().is_empty();
+            let next_look = changes.next_look(LOOK_AGAIN_AFTER, has_work);
+            let Some(rooms) = rooms_with_events(&mut feed, next_look).await else { break };
             if rooms.is_empty() && recent.is_empty() && self.backlog.lock().is_empty() {
                 continue;
             }
@@ -193,10 +198,13 @@ fn set_since(newer: &KnownWebhooks, older: &KnownWebhooks) -> Vec<UserId> {
     newer.by_owner.keys().filter(|owner| version(newer, owner) != version(older, owner)).cloned().collect()
 }
 
-/// The rooms of all batches that wait, or of the next one if it comes soon. `None`: the feed has a gap, or has ended.
-async fn rooms_with_events(feed: &mut Receiver<FeedBatch>) -> Option<BTreeSet<RoomId>> {
+/// The rooms of all batches that wait, or of the next one if it comes before `end`. `None`: the feed has a gap, or has ended.
+async fn rooms_with_events(
+    feed: &mut Receiver<FeedBatch>,
+    end: impl Future<Output = ()>,
+) -> Option<BTreeSet<RoomId>> {
     let mut rooms = BTreeSet::new();
-    let Ok(first) = timeout(LOOK_AGAIN_AFTER, feed.recv()).await else { return Some(rooms) };
+    let Some(first) = first_before(end, feed).await else { return Some(rooms) };
     let mut batch = first.ok()?;
     loop {
         for event in batch.events.iter() {
