@@ -5,7 +5,6 @@
 //! that calls it, and all of consensus with it.
 
 mod live_key;
-pub(crate) mod shard_changes;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
@@ -29,6 +28,7 @@ use tokio::time::Instant;
 use tracing::Instrument;
 
 use crate::error::ClusterError;
+use crate::leader_tasks::shard_changes::ShardChanges;
 use crate::leader_tasks::time_correction;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
@@ -202,6 +202,11 @@ impl Cluster {
     /// The leader of a shard, and its changes.
     pub fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError> {
         Ok(self.parts.router.groups.shard(shard)?.leader())
+    }
+
+    /// The changes of a shard from now on.
+    pub fn changes(&self, shard: ShardId) -> Result<ShardChanges, ClusterError> {
+        ShardChanges::of(&self.parts.router, shard)
     }
 
     /// Whether this node leads the shard.

@@ -4,6 +4,7 @@
 pub(crate) mod expiry_count;
 pub(crate) mod outbox;
 pub(crate) mod retention;
+pub(crate) mod shard_changes;
 pub(crate) mod sweeper;
 pub(crate) mod task;
 pub(crate) mod time_correction;

@@ -45,11 +45,11 @@ mod test_meta;
 pub use backup::begin::too_old_for_backups;
 pub use backup::parts::{BackupRow, unpack_part};
 pub use backup::row_check::{BackupCheck, meta_row, stored_files};
-pub use cluster::shard_changes::ShardChanges;
 pub use cluster::{Cluster, TRACED};
 pub use error::ClusterError;
 #[doc(hidden)]
 pub use integrity::replica_check::name_program;
+pub use leader_tasks::shard_changes::ShardChanges;
 pub use madang_model::disk_space::{DiskSpace, DiskState};
 pub use operators::client::{OLDER_RELEASE, Operator};
 pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};

@@ -10,8 +10,8 @@ use madang_model::id::ShardId;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use crate::cluster::shard_changes::ShardChanges;
 use crate::error::ClusterError;
+use crate::leader_tasks::shard_changes::ShardChanges;
 use crate::replication::leader_calls::LeaderCalls;
 use crate::router::ClusterRouter;
 

@@ -10,7 +10,6 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use super::Cluster;
 use crate::error::ClusterError;
 use crate::replication::known_leader::Leader;
 use crate::router::ClusterRouter;
@@ -22,13 +21,6 @@ pub struct ShardChanges {
     leader: watch::Receiver<Leader>,
     meta: watch::Receiver<Arc<MetaRow>>,
     stop: CancellationToken,
-}
-
-impl Cluster {
-    /// The changes of a shard from now on.
-    pub fn changes(&self, shard: ShardId) -> Result<ShardChanges, ClusterError> {
-        ShardChanges::of(&self.parts.router, shard)
-    }
 }
 
 impl ShardChanges {
