@@ -8,6 +8,7 @@ use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_link::{Lane, RequestHandler};
 use madang_rules::command::{Command, MetaOp, Op};
+use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use crate::clock::wall_ms;
@@ -37,9 +38,10 @@ use crate::router::settle_here;
 /// How the answer to an operator begins while the node starts.
 pub const NOT_A_MEMBER: &str = "this node is not part of a cluster yet";
 
-/// Handles peers' requests. Until this node is part of a cluster, it only answers who it is.
+/// Handles peers' requests. Until this node is part of a cluster, it only answers whether it has no data.
 pub(crate) struct PeerRequests {
-    advertise: OnceLock<String>,
+    /// The address where other nodes reach this one, for as long as it is known to have no data.
+    fresh_at: Mutex<Option<String>>,
     seeds: Vec<String>,
     waits_for: watch::Receiver<String>,
     parts: OnceLock<Weak<NodeParts>>,
@@ -48,12 +50,13 @@ pub(crate) struct PeerRequests {
 impl PeerRequests {
     pub(crate) fn new(options: &PeerOptions) -> Self {
         let (seeds, waits_for) = (options.seeds.clone(), options.waits_for.subscribe());
-        Self { advertise: OnceLock::new(), seeds, waits_for, parts: OnceLock::new() }
+        Self { fresh_at: Mutex::default(), seeds, waits_for, parts: OnceLock::new() }
     }
 
-    /// Sets the address where other nodes reach this one.
-    pub(crate) fn stands_at(&self, address: String) {
-        let _ = self.advertise.set(address);
+    /// Says that the node at this address has no data; `None`: no more. A cluster is formed once all seeds say so, so a node
+    /// that starts with data must never do it.
+    pub(crate) fn set_fresh(&self, address: Option<String>) {
+        *self.fresh_at.lock() = address;
     }
 
     /// Starts to handle all requests: this node is part of a cluster now.
@@ -99,8 +102,8 @@ impl RequestHandler for PeerRequests {
     }
 
     fn ask(&self, question: Bytes) -> BoxFuture<'static, Bytes> {
-        let advertise = self.advertise.get().cloned().unwrap_or_default();
-        let fresh = OperatorAnswer::Fresh { advertise, seeds: self.seeds.clone() };
+        let fresh_at = self.fresh_at.lock().clone();
+        let fresh = fresh_at.map(|advertise| OperatorAnswer::Fresh { advertise, seeds: self.seeds.clone() });
         let parts = self.parts();
         let not_yet = match self.waits_for.borrow().as_str() {
             "" => format!("{NOT_A_MEMBER}: it is starting"),
@@ -109,7 +112,7 @@ impl RequestHandler for PeerRequests {
         async move {
             let answer = match (decode(&question), parts) {
                 (Err(error), _) => OperatorAnswer::Failed(error.to_string()),
-                (Ok(OperatorRequest::Who), None) => fresh,
+                (Ok(OperatorRequest::Who), None) => fresh.unwrap_or(OperatorAnswer::Failed(not_yet)),
                 (Ok(_), None) => OperatorAnswer::Failed(not_yet),
                 (Ok(request), Some(parts)) => requests::answer(&parts, request).await,
             };

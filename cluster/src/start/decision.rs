@@ -30,7 +30,7 @@ pub(crate) struct StartingNode {
 /// The result of asking a seed who it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Probe {
-    /// No answer.
+    /// No answer, or it is still starting.
     Unreachable {
         /// The reason.
         why: String,

@@ -65,14 +65,16 @@ pub(crate) async fn run(
     let peers = &options.peers;
     let requests = Arc::new(PeerRequests::new(peers));
     let links = PeerLinks::listen(peers.link.clone(), Arc::clone(&requests) as _).await?;
-    requests.stands_at(links.advertised());
     let place = match Identity::load(&log)? {
         Some(identity) => {
             FoundPlace { identity, beginning: Beginning::Resumed, row: recall(&log)?, known: None }
         }
         None => {
             restore::refuse_unfinished(&log)?;
-            find_place(&options, &links, &log).await?
+            requests.set_fresh(Some(links.advertised()));
+            let place = find_place(&options, &links, &log).await;
+            requests.set_fresh(None);
+            place?
         }
     };
     let Identity { node, cluster_id, incarnation, shards } = place.identity;
@@ -296,6 +298,7 @@ async fn probe_one(links: &PeerLinks, seed: &str) -> Probe {
         Ok(answer) => match decode(&answer) {
             Ok(OperatorAnswer::Fresh { advertise, seeds }) => Probe::Fresh { advertise, seeds },
             Ok(OperatorAnswer::Member(known)) => Probe::Member { cluster_id: known.cluster_id },
+            Ok(OperatorAnswer::Failed(why)) => Probe::Unreachable { why: format!("it answers \"{why}\"") },
             Ok(other) => Probe::Unreachable { why: format!("it answers {other:?}") },
             Err(error) => Probe::Unreachable { why: error.to_string() },
         },

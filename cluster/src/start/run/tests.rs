@@ -33,3 +33,49 @@ async fn a_node_that_is_removed_before_it_has_metas_state_says_so_and_ends() {
     let error = started.err().expect("it does not start").to_string();
     assert!(error.contains("removed from the cluster while it joined"), "{error}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_starts_with_data_never_says_that_it_has_none() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut options = ClusterOptions { shards: 1, ..ClusterOptions::default() };
+    let listen = async || {
+        let peers = ClusterOptions::default().peers;
+        PeerLinks::listen(peers.link.clone(), Arc::new(PeerRequests::new(&peers))).await.unwrap()
+    };
+    let (log, state) = stores(&folder);
+    let first = Cluster::start(options.clone(), log, state).await.unwrap();
+    let (address, asking) = (first.peer_address(), listen().await);
+
+    // The start is long, since a node of the cluster takes connections and answers nothing.
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut node = describe(&options, &asking, 1, &options.peers.http);
+    node.peer = silent.local_addr().unwrap().to_string();
+    let cluster_id = first.parts.router.identity.cluster_id;
+    ask_until("it joins", LIMIT, async || {
+        join(&asking, &address.to_string(), cluster_id, node.clone()).await.is_ok()
+    })
+    .await;
+    let log = first.parts.router.groups.log().clone();
+    ask_until("that is stored", LIMIT, async || {
+        recall(&log).unwrap().is_some_and(|row| row.nodes.len() == 2)
+    })
+    .await;
+    drop(log);
+    first.shutdown().await.unwrap();
+    drop(first);
+
+    options.peers.link.listen = address;
+    let (log, state) = stores(&folder);
+    let (starting, address) = (tokio::spawn(Cluster::start(options, log, state)), address.to_string());
+    let mut while_starting = 0;
+    ask_until("it is a member", LIMIT, async || {
+        let probe = probe_one(&asking, &address).await;
+        assert!(!matches!(probe, Probe::Fresh { .. }), "a wiped node would form a second cluster");
+        while_starting +=
+            usize::from(matches!(&probe, Probe::Unreachable { why } if why.contains("starting")));
+        matches!(probe, Probe::Member { .. })
+    })
+    .await;
+    assert!(while_starting > 0);
+    starting.await.unwrap().unwrap().shutdown().await.unwrap();
+}
