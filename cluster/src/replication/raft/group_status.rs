@@ -40,7 +40,8 @@ pub(crate) struct GroupMembers {
     pub(crate) voters: BTreeSet<ReplicaId>,
     /// The replicas without a vote.
     pub(crate) learners: BTreeSet<ReplicaId>,
-    /// Whether a change of voters is in progress (joint consensus).
+    /// Whether a change of voters is in progress (joint consensus). It is until its second entry is committed: without
+    /// this leader the others would still need a majority of the old voters.
     pub(crate) joint: bool,
 }
 
@@ -153,10 +154,11 @@ impl RaftGroup {
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
         let membership = metrics.membership_config.membership();
+        let committed = metrics.committed_membership_config.membership();
         GroupMembers {
             voters: membership.voter_ids().map(ReplicaId::from_raw).collect(),
             learners: membership.learner_ids().map(ReplicaId::from_raw).collect(),
-            joint: membership.get_joint_config().len() > 1,
+            joint: [membership, committed].iter().any(|members| members.get_joint_config().len() > 1),
         }
     }
 
