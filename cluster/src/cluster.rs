@@ -110,6 +110,11 @@ impl Cluster {
         self.parts.router.clock.sure().now_ms
     }
 
+    /// When a row with this time was written, at the latest: later than it says if the clocks were behind. Ages count from it.
+    pub fn written_ms(&self, at_ms: u64) -> u64 {
+        self.parts.router.clock.sure().written_ms(at_ms)
+    }
+
     /// Which clocks are wrong, and whether retention is paused.
     pub fn clocks(&self) -> ClockReport {
         self.parts.router.clock.report()

@@ -57,7 +57,7 @@ use wire::{NotificationRequest, UserNotice, UserReview};
 pub use causes::InboxCause;
 pub use metrics::NotificationMetrics;
 pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays};
-pub(crate) use review::ENTRY_MS_MAX;
+pub(crate) use review::is_too_old;
 
 /// The first format version with notifications.
 pub const NOTIFICATIONS_SINCE_FORMAT: u32 = 4;

@@ -165,3 +165,47 @@ async fn one_wrong_time_does_not_outlive_its_cause() {
     .await;
     keep_order(&owner, &jun, &room, "right").await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mention_by_a_clock_that_was_behind_stays_in_the_inbox() {
+    let dir = tempfile::tempdir().unwrap();
+    let Some(clock) = NodeClock::ahead(0) else { return };
+    let settings = clock.settings();
+    let settings: Vec<(&str, &str)> = settings.iter().map(|(name, value)| (*name, value.as_str())).collect();
+    let node = Node::start(dir.path(), &settings).await;
+    let (owner, jun) = (Person::sign_up(&node.url, "owner").await, Person::sign_up(&node.url, "jun").await);
+    let room = owner.open_room(&node.url, "yard").await;
+    let (owner, jun) =
+        (SignedIn { person: &owner, url: &node.url }, SignedIn { person: &jun, url: &node.url });
+    jun.done(Method::POST, &format!("/v1/rooms/{room}/join"), json!({})).await;
+    let mut number = 0;
+    let mut shows = async |what: &str, is_right: bool| {
+        wait_for(what, LIMIT, || {
+            number += 1;
+            let (cid, owner, room) = (format!("c{number}"), &owner, &room);
+            async move {
+                let sent = owner.send(room, &cid).await.unwrap();
+                ((sent.at_ms.abs_diff(now_ms()) < OFF_MAX_MS) == is_right).then_some(())
+            }
+        })
+        .await;
+    };
+    let unread = async || {
+        jun.person
+            .http(&node.url)
+            .request::<Value>(Method::GET, "/v1/me/inbox", &Value::Null, None::<&Value>)
+            .await
+            .unwrap()["unread"]
+            .clone()
+    };
+
+    clock.set_behind(400 * 24 * 60 * 60);
+    shows("the clock is behind", false).await;
+    let mention = json!({ "cid": "m", "text": "look", "mentions": { "users": [jun.person.user] } });
+    owner.done(Method::POST, &format!("/v1/rooms/{room}/messages"), mention).await;
+    wait_for("it is in the inbox", LIMIT, async || (unread().await == 1).then_some(())).await;
+
+    clock.set_ahead(0);
+    shows("the clock is right again", true).await;
+    assert_eq!(unread().await, 1);
+}

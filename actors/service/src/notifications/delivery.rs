@@ -18,7 +18,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::causes::Causes;
 use super::due::DueNotification;
 use super::metrics::count;
-use super::review::{ENTRY_MS_MAX, ReviewScope};
+use super::review::{ReviewScope, is_too_old};
 use super::{NotificationsShared, PushMessage, PushOutcome, PushText, addresses, text};
 use crate::standing::current;
 
@@ -114,7 +114,7 @@ impl NotificationsShared {
                 tracing::debug!(%error, "an inbox is corrected later");
             }
         }
-        entries.retain(|entry| entry.at_ms >= now_ms.saturating_sub(ENTRY_MS_MAX));
+        entries.retain(|entry| !is_too_old(&self.parts.cluster, entry, now_ms));
         InboxRow { entries, delivered: Vec::new() }.unread()
     }
 

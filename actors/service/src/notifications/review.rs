@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::ClusterError;
+use madang_cluster::{Cluster, ClusterError};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason as Reason,
@@ -19,9 +19,15 @@ use super::{CORRECTIONS_SINCE_FORMAT, NotificationsShared};
 use crate::standing::current;
 
 /// How long an entry stays in an inbox.
-pub(crate) const ENTRY_MS_MAX: u64 = 30 * 24 * 3600 * 1_000;
+const ENTRY_MS_MAX: u64 = 30 * 24 * 3600 * 1_000;
 /// Users who are reviewed at the same time, and entries of one user.
 const JUDGED_AT_ONCE: usize = 8;
+
+/// Whether an entry has been in its inbox for too long at `now_ms`.
+pub(crate) fn is_too_old(cluster: &Cluster, entry: &InboxEntry, now_ms: u64) -> bool {
+    let is_over = |since_ms: u64| since_ms.saturating_add(ENTRY_MS_MAX) < now_ms;
+    is_over(entry.at_ms) && is_over(cluster.written_ms(entry.at_ms))
+}
 
 /// What a review looks at.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -147,7 +153,7 @@ impl NotificationsShared {
         was: &InboxEntry,
         scope: ReviewScope<'_>,
     ) -> Result<Option<InboxCause>, ClusterError> {
-        if was.at_ms.saturating_add(ENTRY_MS_MAX) < self.parts.cluster.sure_ms() {
+        if is_too_old(&self.parts.cluster, was, self.parts.cluster.sure_ms()) {
             return Ok(None);
         }
         if matches!(scope, ReviewScope::Shown(_)) || !scope.has(was) {

@@ -90,7 +90,7 @@ async fn let_go(cluster: &Cluster, files: &[(RoomId, FileId)], kept: Duration) -
             let reports = reader.queue(state, after, REPORTS_AT_ONCE).await?;
             let Some((last, _)) = reports.last() else { break };
             after = Some(*last);
-            for file in reports.iter().filter_map(|(_, row)| needed_file(row, cluster.sure_ms(), kept)) {
+            for file in reports.iter().filter_map(|(_, row)| needed_file(cluster, row, kept)) {
                 unneeded.remove(&file);
             }
         }
@@ -102,11 +102,12 @@ async fn let_go(cluster: &Cluster, files: &[(RoomId, FileId)], kept: Duration) -
 }
 
 /// The file of the reported message, unless the report was closed long ago. It is the first line of the message's copy.
-fn needed_file(report: &ReportRow, now_ms: u64, kept: Duration) -> Option<FileId> {
+fn needed_file(cluster: &Cluster, report: &ReportRow, kept: Duration) -> Option<FileId> {
     let ReportTarget::Message { seq, .. } = report.target else { return None };
     let is_closed = matches!(report.state, ReportState::Resolved | ReportState::Dismissed);
     let moved_ms = report.steps.last().map_or(report.at_ms, |step| step.at_ms);
-    if is_closed && Duration::from_millis(now_ms.saturating_sub(moved_ms)) >= kept {
+    let age = Duration::from_millis(cluster.sure_ms().saturating_sub(cluster.written_ms(moved_ms)));
+    if is_closed && age >= kept {
         return None;
     }
     let quoted = report.context.iter().find(|quoted| quoted.seq == seq)?;

@@ -8,8 +8,8 @@ use madang_model::row::{
 use madang_rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNotifications};
 
 use crate::notifications::{
-    CORRECTIONS_SINCE_FORMAT, ENTRY_MS_MAX, InboxCause, NOTIFICATIONS_SINCE_FORMAT, NotificationMetrics,
-    Notifications, addresses,
+    CORRECTIONS_SINCE_FORMAT, InboxCause, NOTIFICATIONS_SINCE_FORMAT, NotificationMetrics, Notifications,
+    addresses, is_too_old,
 };
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, json_size, page_cursor};
@@ -117,8 +117,8 @@ impl Service {
     async fn entries_of(&self, user: &UserId) -> Result<Vec<InboxCause>, ServiceError> {
         let inbox = self.readers().of_user(user).await?.inbox(user).await?;
         let mut entries = self.0.notifications.reviewed(user, &inbox).await?;
-        let oldest_ms = self.now_ms().saturating_sub(ENTRY_MS_MAX);
-        entries.retain(|cause| cause.entry.at_ms >= oldest_ms);
+        let now_ms = self.now_ms();
+        entries.retain(|cause| !is_too_old(&self.0.cluster, &cause.entry, now_ms));
         Ok(entries)
     }
 
