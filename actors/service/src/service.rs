@@ -34,7 +34,7 @@ mod search_names;
 mod page_cursor;
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use madang_actors::connected_devices::Devices;
 use madang_actors::presence::PresenceHandle;
@@ -43,6 +43,7 @@ use madang_actors::session_ends::SessionEnds;
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
 use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
+use parking_lot::Mutex;
 
 use crate::auth::Passwords;
 use crate::files::{ClusterFiles, FileMetrics};
@@ -184,6 +185,8 @@ struct ServiceShared {
     presence: PresenceHandle,
     devices: Devices,
     session_ends: Arc<SessionEnds>,
+    /// When a session was last let in by rows of this node that had no lease.
+    unleased_check_at: Mutex<Option<Instant>>,
     passwords: Passwords,
     options: ServiceOptions,
     seen: LastSeenWriter,
@@ -229,6 +232,7 @@ impl Service {
             presence,
             devices,
             session_ends,
+            unleased_check_at: Mutex::default(),
             passwords,
             options,
             seen,

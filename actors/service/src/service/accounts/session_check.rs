@@ -58,10 +58,13 @@ impl Service {
         user: &UserId,
         session: &SessionId,
     ) -> Result<Option<SessionRow>, ServiceError> {
-        match self.may_show(user) {
-            true => self.known_session_row(user, session).await,
-            false => self.current_session_row(user, session).await,
+        if !self.session_leases().holds(user) {
+            if !self.may_show(user) {
+                return self.current_session_row(user, session).await;
+            }
+            *self.0.unleased_check_at.lock() = Some(Instant::now());
         }
+        self.known_session_row(user, session).await
     }
 
     /// Refuses a command if the caller's session, authenticated since `began`, may have ended.
@@ -84,10 +87,12 @@ impl Service {
         self.check_row(caller, self.session_row(&caller.user, &caller.session).await?).await
     }
 
-    /// Other nodes answer only with current rows.
+    /// Other nodes answer only with current rows. But this node may have asked its own old ones, and have heard only then that
+    /// the shard was split or moved.
     fn was_just_checked_elsewhere(&self, caller: &Caller, began: Instant) -> bool {
         began.elapsed() < REMOTE_CHECK_COUNTS
             && !self.0.cluster.votes(self.0.cluster.slots().of_user(&caller.user))
+            && *self.0.unleased_check_at.lock() < Some(began)
     }
 
     async fn check_row(&self, caller: &Caller, row: Option<SessionRow>) -> Result<(), ServiceError> {
