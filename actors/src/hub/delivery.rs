@@ -7,7 +7,7 @@ use std::rc::Rc;
 use bytes::Bytes;
 use madang_model::id::RoomId;
 
-use super::mailbox::RoomAdmission;
+use super::mailbox::{Logged, RoomAdmission};
 use super::sessions::HubSession;
 use crate::feed_position::{FeedPos, NextCursor, Positions, SessionStart};
 use crate::outbound::{Close, frame};
@@ -19,6 +19,8 @@ pub(super) struct OutgoingFrame {
     pub(super) at: Option<FeedPos>,
     /// Of several the first.
     first: Option<FeedPos>,
+    /// The seq of its event in the room, if it is known; of several the first.
+    seq: Option<u64>,
     pub(super) bytes: Bytes,
     /// The frames that were merged into this one, if any.
     parts: Option<Rc<[OutgoingFrame]>>,
@@ -27,7 +29,23 @@ pub(super) struct OutgoingFrame {
 impl OutgoingFrame {
     /// A single frame.
     pub(super) fn one(at: Option<FeedPos>, bytes: Bytes) -> Self {
-        Self { at, first: at, bytes, parts: None }
+        Self { at, first: at, seq: None, bytes, parts: None }
+    }
+
+    /// A single frame of a room.
+    pub(super) fn of_room(logged: Option<Logged>, bytes: Bytes) -> Self {
+        Self { seq: logged.map(|logged| logged.seq), ..Self::one(logged.map(|logged| logged.at), bytes) }
+    }
+
+    /// Whether it has an event before `seq`.
+    pub(super) fn begins_before(&self, seq: u64) -> bool {
+        self.seq.is_some_and(|first| first < seq)
+    }
+
+    /// The frame without the events before `seq`.
+    pub(super) fn since(&self, seq: u64) -> impl Iterator<Item = &Self> {
+        let parts = self.parts.as_deref().filter(|_| self.begins_before(seq));
+        parts.unwrap_or(std::slice::from_ref(self)).iter().filter(move |part| !part.begins_before(seq))
     }
 
     /// Merges the content of several frames into one frame, where that is possible.
@@ -51,7 +69,8 @@ impl OutgoingFrame {
     fn of(parts: Vec<Self>, bytes: Bytes) -> Self {
         let at = parts.iter().rev().find_map(|part| part.at);
         let first = parts.iter().find_map(|part| part.first);
-        Self { at, first, bytes, parts: Some(parts.into()) }
+        let seq = parts.iter().find_map(|part| part.seq);
+        Self { at, first, seq, bytes, parts: Some(parts.into()) }
     }
 }
 

@@ -177,7 +177,7 @@ impl HubMachine {
 
     pub(super) fn deliver(&mut self, room: RoomId, logged: Option<Logged>, frame: Bytes, pace: DeliveryPace) {
         let bytes = frame.len();
-        let frame = OutgoingFrame::one(logged.map(|logged| logged.at), frame);
+        let frame = OutgoingFrame::of_room(logged, frame);
         let paced = (pace, self.ticks);
         let (fed, superfluous) = self.rooms.feed(room, logged.map(|logged| logged.seq), frame, paced);
         self.backlog.remove(superfluous);
@@ -365,6 +365,7 @@ impl HubMachine {
         let bytes = feed.run_bytes();
         // Long writes count for more.
         let looks_each = LOOKS_PER_WRITE * u32::try_from(bytes / LONG_WRITE_BYTES + 1).unwrap_or(u32::MAX);
+        let is_early = feed.run.iter().any(|frame| frame.begins_before(room.entered_seq_max));
         for member in feed.stretch(&room.members) {
             if *looks == 0 {
                 self.work.push_back(HubWork::Room(index));
@@ -380,7 +381,12 @@ impl HubMachine {
                 continue;
             }
             let Some(session) = self.sessions.by_index(*member) else { continue };
-            feed.run.iter().for_each(|frame| session.put_of_room(room.id, frame));
+            if let Some(seq) = is_early.then(|| session.entered_seq(index)).flatten() {
+                let since = feed.run.iter().flat_map(|frame| frame.since(seq));
+                since.for_each(|frame| session.put_of_room(room.id, frame));
+            } else {
+                feed.run.iter().for_each(|frame| session.put_of_room(room.id, frame));
+            }
             self.unwritten.push(*member);
             *looks = looks.saturating_sub(looks_each);
         }

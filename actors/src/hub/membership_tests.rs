@@ -62,6 +62,24 @@ fn nothing_is_pushed_behind_the_event_by_which_a_user_left() {
 }
 
 #[test]
+fn a_feed_that_lags_behind_the_list_pushes_nothing_from_before_the_entering() {
+    let mut bench = Bench::new();
+    let ((back, of_back), (stays, of_stays)) = (bench.session("jun"), bench.session("minji"));
+    bench.machine.join(back, ROOM, 5);
+    bench.machine.join(stays, ROOM, 1);
+    say(&mut bench, &[(2, "b")]);
+    say(&mut bench, &[(3, "c"), (4, "d"), (5, "+"), (6, "f")]);
+    say(&mut bench, &[(7, "g")]);
+    assert_eq!([heard(&of_back), heard(&of_stays)], ["+fg", "bcd+fg"]);
+
+    let (late, of_late) = bench.session("jun");
+    bench.machine.join(late, ROOM, 9);
+    [(8, "h"), (9, "+"), (10, "-")].into_iter().for_each(|(seq, text)| bench.deliver(ROOM, seq, text));
+    bench.machine.leave_user(&jun(), ROOM, 10);
+    assert_eq!(heard(&of_late), "+-");
+}
+
+#[test]
 fn a_late_leaving_does_not_end_a_later_stay() {
     let mut bench = Bench::new();
     let (key, outbound) = bench.session("jun");

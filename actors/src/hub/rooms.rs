@@ -22,6 +22,8 @@ pub(super) struct HubRoom {
     pub(super) members: Vec<u32>,
     holes: usize,
     last_seq: u64,
+    /// No member's user has entered the room by a later seq. A feed that lags brings earlier events too.
+    pub(super) entered_seq_max: u64,
     /// Present only while frames are waiting or were sent a moment ago: most rooms are silent most of the
     /// time.
     pub(super) feed: Option<Box<RoomFeed>>,
@@ -62,7 +64,15 @@ impl HubRooms {
         if let Some(index) = self.index.get(&id) {
             return Some(*index);
         }
-        let room = HubRoom { id, members: Vec::new(), holes: 0, last_seq: 0, feed: None, held: false };
+        let room = HubRoom {
+            id,
+            members: Vec::new(),
+            holes: 0,
+            last_seq: 0,
+            entered_seq_max: 0,
+            feed: None,
+            held: false,
+        };
         let index = u32::try_from(self.slots.insert(room)).ok()?;
         self.index.insert(id, index);
         Some(index)

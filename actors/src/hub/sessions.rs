@@ -38,6 +38,13 @@ pub(super) struct HubSession {
     serial: u32,
 }
 
+impl HubSession {
+    /// The seq by which its user entered the room with this index, if it is in it.
+    pub(super) fn entered_seq(&self, room: u32) -> Option<u64> {
+        self.rooms.iter().find(|(other, _)| *other == room).map(|(_, seq)| *seq)
+    }
+}
+
 #[derive(Default)]
 pub(super) struct HubSessions {
     slots: Slab<HubSession>,

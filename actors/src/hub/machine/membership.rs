@@ -132,13 +132,16 @@ impl HubMachine {
     /// The seq by which a session's user entered a room, if the session is in it.
     fn entered_seq(&mut self, index: u32, room: RoomId) -> Option<u64> {
         let room = self.rooms.find(room)?;
-        self.sessions.by_index(index)?.rooms.iter().find(|(other, _)| *other == room).map(|(_, seq)| *seq)
+        self.sessions.by_index(index)?.entered_seq(room)
     }
 
     /// True if this is the thread's first session in the room.
     fn subscribe(&mut self, index: u32, room: RoomId, seq: u64) -> bool {
         let shed = self.levels.frame(&room);
         let Some(room) = self.rooms.open(room) else { return false };
+        if let Some(room) = self.rooms.get(room) {
+            room.entered_seq_max = room.entered_seq_max.max(seq);
+        }
         let Some(session) = self.sessions.by_index(index) else { return false };
         if let Some((_, known)) = session.rooms.iter_mut().find(|(other, _)| *other == room) {
             *known = seq.max(*known);
@@ -161,8 +164,10 @@ impl HubMachine {
         let Some(at) = session.rooms.iter().position(|(other, known)| *other == room && *known < seq) else {
             return;
         };
-        session.rooms.swap_remove(at);
-        self.rooms.due(room, index).iter().for_each(|frame| session.put_of_room(id, frame));
+        let ((_, entered_seq), due) = (session.rooms.swap_remove(at), self.rooms.due(room, index));
+        due.iter()
+            .flat_map(|frame| frame.since(entered_seq))
+            .for_each(|frame| session.put_of_room(id, frame));
         session.outbound.wake();
         session.entered.retain(|entered| entered.room != id);
         changes.changed.push(id);

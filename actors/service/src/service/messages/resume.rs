@@ -6,6 +6,7 @@
 //! entering was missed, whatever the cursor says of the room's shard.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,8 +14,8 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::feed_position::{Cursors, Positions};
 use madang_actors::views::RoomView;
 use madang_cluster::{Freshness, LogPage, ShardReader};
-use madang_model::id::{RoomId, ShardId};
-use madang_model::row::{MemberState, UserRoomRow};
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{EventBody, MemberState, UserRoomRow};
 use madang_rules::event::RoomEvent;
 use madang_rules::slots::SlotMap;
 
@@ -260,7 +261,8 @@ impl Search<'_> {
         Ok(events.into_iter().map(|(_, event)| event).collect())
     }
 
-    /// The missed events of one room, oldest first, up to one by which the user left it again.
+    /// The missed events of one room, oldest first. The user's list may not know yet that the user has left it, or has left
+    /// and come back. So the first such event among them is their last or their first.
     async fn events_of(&self, behind: MissedRange) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
         let MissedRange { owed, through_pos, last_seq } = behind;
         let is_owed = |event: &RoomEvent| event.seq > owed.entered_seq && event.row.pos > owed.since_pos;
@@ -270,36 +272,31 @@ impl Search<'_> {
         if member.is_none_or(|row| row.state != MemberState::Joined) {
             return Ok(Vec::new());
         }
-        let (mut before, mut limit) = (last_seq + 1, FIRST_PAGE_EVENTS);
-        let (mut events, mut bytes) = (Vec::new(), 0);
+        // From the newest event on: the user may have come back behind `last_seq`.
+        let (mut page, mut limit, mut reaches_seq) = (LogPage::Newest, FIRST_PAGE_EVENTS, last_seq);
+        let (mut events, mut bytes, mut stay) = (Vec::new(), 0, 0..=u64::MAX);
         loop {
-            let found =
-                reader.events(&owed.room, LogPage::Before(before), limit, self.limits.bytes_max).await?;
+            let found = reader.events(&owed.room, page, limit, self.limits.bytes_max).await?;
             // The log does not have what its end has promised.
-            if found.events.last().is_none_or(|newest| newest.seq + 1 != before) {
+            if found.events.last().is_none_or(|newest| newest.seq < reaches_seq) {
                 return Err(SearchEnd::Answer(Resumed::Limited));
             }
             let next =
                 found.events.first().filter(|oldest| found.more && is_owed(oldest)).map(|oldest| oldest.seq);
-            for event in
-                found.events.into_iter().rev().filter(|event| is_owed(event) && event.row.pos <= through_pos)
-            {
-                bytes += weight(&event);
-                events.push(event);
+            for event in found.events.into_iter().rev().filter(|event| is_owed(event)) {
+                stay = stay_at(&event, &self.caller.user).unwrap_or(stay);
+                if event.row.pos <= through_pos {
+                    bytes += weight(&event);
+                    events.push(event);
+                }
             }
             if events.len() > self.limits.events_max || bytes > self.limits.bytes_max {
                 return Err(SearchEnd::Answer(Resumed::Limited));
             }
             let Some(next) = next else { break };
-            (before, limit) = (next, PAGE_EVENTS);
+            (page, limit, reaches_seq) = (LogPage::Before(next), PAGE_EVENTS, next - 1);
         }
-        events.reverse();
-        if let Some(left) =
-            events.iter().position(|event| event.row.removed_user() == Some(&self.caller.user))
-        {
-            events.truncate(left + 1);
-        }
-        Ok(events)
+        Ok(events.into_iter().rev().filter(|event| stay.contains(&event.seq)).collect())
     }
 
     /// The rooms that the user has left, and the current state of those that the user has joined or is
@@ -324,6 +321,14 @@ impl Search<'_> {
     }
 }
 
+/// The seqs at which the user may have been in the room, if the user enters or leaves it by this event.
+fn stay_at(event: &RoomEvent, user: &UserId) -> Option<RangeInclusive<u64>> {
+    match event.row.body {
+        EventBody::Joined if event.row.user == *user => Some(event.seq..=u64::MAX),
+        _ => (event.row.removed_user() == Some(user)).then_some(0..=event.seq),
+    }
+}
+
 /// Gives each event of a room the time by which it is sorted among other rooms: its own, or an earlier
 /// event's if the clock was set back in between.
 fn in_turn(events: Vec<Arc<RoomEvent>>) -> impl Iterator<Item = (u64, Arc<RoomEvent>)> {
@@ -340,10 +345,24 @@ fn weight(event: &RoomEvent) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use madang_model::id::UserId;
-    use madang_model::row::{EventBody, EventRow};
+    use madang_model::row::EventRow;
 
     use super::*;
+
+    #[test]
+    fn a_stay_begins_and_ends_only_by_events_about_the_user() {
+        let [minji, jun] = ["minji", "jun"].map(|name| UserId::parse(name).unwrap());
+        let stay = |user: &UserId, body: EventBody| {
+            let row =
+                EventRow { at_ms: 0, user: user.clone(), pos: 0, messages: 0, body, messages_in_threads: 0 };
+            stay_at(&RoomEvent::new(RoomId([1; 16]), 7, row), &minji)
+        };
+        assert_eq!(stay(&minji, EventBody::Joined), Some(7..=u64::MAX));
+        assert_eq!(stay(&minji, EventBody::Left), Some(0..=7));
+        assert_eq!(stay(&jun, EventBody::Kicked { target: minji.clone() }), Some(0..=7));
+        assert_eq!(stay(&jun, EventBody::Joined), None);
+        assert_eq!(stay(&minji, EventBody::Kicked { target: jun.clone() }), None);
+    }
 
     #[test]
     fn a_room_keeps_its_order_among_others_when_its_clock_was_set_back() {
