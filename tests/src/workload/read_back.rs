@@ -36,7 +36,26 @@ impl Settled {
         let all = join_all(nodes.iter().map(|(node, url)| self.read_node(*node, url))).await;
         let (logs, entries): (Vec<_>, Vec<_>) = all.into_iter().unzip();
         self.record.clients.push(ClientRecord { user: self.host.user.clone(), entries: entries.concat() });
-        ReadBack(logs.concat())
+        let mut logs = logs.concat();
+        self.read_shorter_again(nodes, &mut logs).await;
+        ReadBack(logs)
+    }
+
+    /// A send whose client has given up may be logged between two reads. A read that begins behind them must show it: a log
+    /// that still ends earlier is left to the checker.
+    async fn read_shorter_again(&self, nodes: &[(NodeIndex, String)], logs: &mut [FinalLog]) {
+        let end = |log: &FinalLog| log.events.last().map_or(0, |event| event.seq);
+        for (room, id) in (0..).map(RoomIndex).zip(&self.record.rooms) {
+            let mut compared = 0;
+            while let Some(newest) = logs.iter().filter(|log| log.room == room).map(end).max()
+                && newest > std::mem::replace(&mut compared, newest)
+            {
+                for log in logs.iter_mut().filter(|log| log.room == room && end(log) < newest) {
+                    let (_, url) = nodes.iter().find(|(node, _)| *node == log.node).expect("it was read");
+                    log.events = read_room(url, self.members.get(&room).unwrap_or(&self.host), id).await;
+                }
+            }
+        }
     }
 
     async fn read_node(&self, node: NodeIndex, url: &str) -> (Vec<FinalLog>, Vec<RecordEntry>) {
