@@ -42,9 +42,11 @@ pub(super) async fn run(shared: Weak<LiveShared>, shard: ShardId) {
                 tracing::debug!(%shard, %error, "live messages are closed later");
                 true
             });
-        let mut machine = shared.machine.lock();
-        machine.forget(shared.started.elapsed());
-        has_work |= machine.holds_any();
+        // The first closer never sleeps: it drops the old texts of the whole node.
+        if shard == ShardId(0) {
+            shared.machine.lock().forget(shared.started.elapsed());
+            has_work = true;
+        }
     }
 }
 

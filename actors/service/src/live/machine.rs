@@ -147,11 +147,6 @@ impl LiveMachine {
             .map_or(LiveDue::Nothing, |state| LiveDue::Close(state, message.text.shown().to_owned()))
     }
 
-    /// Whether [`Self::forget`] has something to do later.
-    pub(super) fn holds_any(&self) -> bool {
-        !self.held.is_empty()
-    }
-
     /// Drops the texts that are no longer needed.
     pub(super) fn forget(&mut self, now: Duration) {
         if now >= self.forgot_at + FORGET_EVERY {
