@@ -240,7 +240,7 @@ section! {
         zone: String = String::new(), ValueShape::Text("name"), Restart;
         /// How much of the cluster this node should hold, compared with the others.
         weight: u16 = 100, number("percent", 1, 10_000), Restart;
-        /// How often linked nodes send a heartbeat. After three missed ones they reconnect.
+        /// A node that has sent a peer nothing for so long sends a heartbeat. After three missed ones they reconnect.
         heartbeat_ms: u64 = 250, number("milliseconds", 50, 60_000), Restart;
         /// How long after the last node was upgraded the cluster switches to the new data format. After that no node
         /// can be downgraded. 0: only by `madang upgrade --finish`.
