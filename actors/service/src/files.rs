@@ -38,6 +38,7 @@ mod wire;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::row::FileHash;
@@ -53,6 +54,7 @@ pub use bucket::FileBucket;
 pub use complete::CompleteUpload;
 pub use error::FilesError;
 pub use for_backups::read_stored;
+pub use keeper::REMOVED_AFTER;
 pub use reading::FileReader;
 pub use uploads::{UploadProgress, UploadWriter};
 pub use wire::UploadAbout;
@@ -76,6 +78,7 @@ struct FilesShared {
     cluster: Cluster,
     store: FileStore,
     bucket: Option<FilesInBucket>,
+    removed_after: Duration,
     parts: Semaphore,
     /// One file is prepared at a time: a picture takes up to 300 MB of memory and a core.
     preparing: Semaphore,
@@ -142,11 +145,18 @@ pub struct FileMetrics {
 
 impl ClusterFiles {
     /// Serves the files in `store`, also to other nodes, and those in the bucket. Must be called on a tokio runtime.
-    pub fn start(cluster: Cluster, store: FileStore, bucket: Option<FileBucket>) -> Self {
+    /// `removed_after` is [`REMOVED_AFTER`] outside of tests.
+    pub fn start(
+        cluster: Cluster,
+        store: FileStore,
+        bucket: Option<FileBucket>,
+        removed_after: Duration,
+    ) -> Self {
         let shared = Arc::new(FilesShared {
             cluster: cluster.clone(),
             store,
             bucket: bucket.map(FilesInBucket::new),
+            removed_after,
             parts: Semaphore::new(PARTS_AT_ONCE),
             preparing: Semaphore::new(1),
             preparing_large: Semaphore::new(1),

@@ -127,6 +127,7 @@ impl RunningNode {
             directory: directory.clone(),
             push: overrides.push_gateway(Arc::new(push.clone())),
             bucket,
+            files_removed_after: overrides.files_removed_after(),
             disk,
         };
         let operations = operations(&config, below).await?;
@@ -309,6 +310,7 @@ struct BelowService<'a> {
     directory: Directory,
     push: Arc<dyn PushGateway>,
     bucket: Option<BucketOptions>,
+    files_removed_after: Duration,
     disk: &'a DiskWatch,
 }
 
@@ -327,7 +329,8 @@ pub(super) async fn blocking<T: Send + 'static>(
 }
 
 async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operations, NodeError> {
-    let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, disk } = below;
+    let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, files_removed_after, disk } =
+        below;
     let options = options::passwords(config);
     let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
     let (folder, free_bytes_min) = (config.node.data_dir.join("files"), stores::kept_free_of_files(config));
@@ -335,7 +338,7 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
         blocking("opening the folder for files", move || FileStore::open(&folder, free_bytes_min)).await??;
     files.on_fence(disk.listener());
     let bucket = bucket::open(&config.files, bucket, cluster.cluster_id())?;
-    let files = ClusterFiles::start(cluster.clone(), files, bucket);
+    let files = ClusterFiles::start(cluster.clone(), files, bucket, files_removed_after);
     let folder = config.node.data_dir.join("search");
     let index = blocking("opening the search index", move || {
         SearchIndex::open(&folder, IndexOptions::default(), Instant::now())

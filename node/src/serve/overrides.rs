@@ -1,6 +1,7 @@
 //! Changes to a node that no setting makes.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use madang_actors::options::ActorOptions;
 use madang_cluster::ClusterOptions;
@@ -17,6 +18,11 @@ pub trait Overrides: Sync {
 
     /// The options of the actors.
     fn actors(&self, _options: &mut ActorOptions) {}
+
+    /// For how long a file that no row names stays on the disk.
+    fn files_removed_after(&self) -> Duration {
+        madang_service::files::REMOVED_AFTER
+    }
 
     /// What brings notifications to devices.
     fn push_gateway(&self, configured: Arc<dyn PushGateway>) -> Arc<dyn PushGateway> {

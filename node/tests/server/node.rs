@@ -8,7 +8,7 @@ use futures_util::future::join_all;
 use madang_cluster::Cluster;
 use madang_model::StorageError;
 use madang_node::config::{Config, LiveConfig};
-use madang_node::serve::{DiskWatch, NodeError, RunningNode};
+use madang_node::serve::{DiskWatch, NodeError, Overrides, RunningNode};
 use madang_node::telemetry::Ready;
 use madang_supervision::TaskSupervisor;
 use madang_test_support::ask_until;
@@ -32,6 +32,10 @@ pub(crate) struct TestNode {
     node: RunningNode,
     pub(crate) host: String,
 }
+
+struct AsConfigured;
+
+impl Overrides for AsConfigured {}
 
 impl TestNode {
     pub(crate) fn cluster_id(&self) -> String {
@@ -63,6 +67,15 @@ impl TestNode {
 
     /// So many nodes of one cluster. Their shards may not have moved yet.
     pub(crate) async fn start_at_once(count: usize, change: impl Fn(&mut Config)) -> Vec<Self> {
+        Self::start_overridden(count, change, &AsConfigured).await
+    }
+
+    /// The same with changes that no setting makes.
+    pub(crate) async fn start_overridden(
+        count: usize,
+        change: impl Fn(&mut Config),
+        overrides: &dyn Overrides,
+    ) -> Vec<Self> {
         let mut held: Vec<_> = (0..count).map(|_| hold_port()).collect();
         let peers: Vec<_> = held.iter().map(|socket| socket.local_addr().unwrap()).collect();
         if !cfg!(target_os = "linux") {
@@ -70,16 +83,25 @@ impl TestNode {
         }
         let (peers, change) = (&peers, &change);
         join_all(peers.iter().map(|peer| {
-            Self::start_with(move |config| {
+            let change = move |config: &mut Config| {
                 change(config);
                 config.peer.listen = *peer;
                 config.peer.seeds = peers.iter().map(ToString::to_string).collect();
-            })
+            };
+            Self::start_one(Arc::new(TempDir::new().unwrap()), change, overrides)
         }))
         .await
     }
 
     pub(crate) async fn start_in(folder: Arc<TempDir>, change: impl FnOnce(&mut Config)) -> Self {
+        Self::start_one(folder, change, &AsConfigured).await
+    }
+
+    async fn start_one(
+        folder: Arc<TempDir>,
+        change: impl FnOnce(&mut Config),
+        overrides: &dyn Overrides,
+    ) -> Self {
         let mut config = Config::default();
         config.node.data_dir = folder.path().join("data");
         config.node.shutdown_grace_ms = 2_000;
@@ -92,14 +114,14 @@ impl TestNode {
         // Tests search again and again until something is found.
         config.limits.searches_per_minute = 0;
         change(&mut config);
-        Self::run(folder, start(LiveConfig::fixed(config)).await).await
+        Self::run(folder, start(LiveConfig::fixed(config), overrides).await).await
     }
 
     /// Like [`start_with`](Self::start_with), with settings that the test can reload.
     pub(crate) async fn start_live(live: impl FnOnce(&Path) -> LiveConfig) -> Self {
         let folder = Arc::new(TempDir::new().unwrap());
         let live = live(&folder.path().join("data"));
-        Self::run(folder, start(live).await).await
+        Self::run(folder, start(live, &AsConfigured).await).await
     }
 
     async fn run(folder: Arc<TempDir>, node: RunningNode) -> Self {
@@ -166,10 +188,10 @@ fn hold_port() -> TcpSocket {
 
 /// Starts a node. Threads of a node that was stopped in this process may hold its folder a little longer, so it
 /// tries again.
-async fn start(live: LiveConfig) -> RunningNode {
+async fn start(live: LiveConfig, overrides: &dyn Overrides) -> RunningNode {
     let started = async {
         loop {
-            match RunningNode::start(live.clone(), &DiskWatch::default()).await {
+            match RunningNode::start_with(live.clone(), &DiskWatch::default(), overrides).await {
                 Err(NodeError::Storage(StorageError::Locked { .. })) => {
                     tokio::time::sleep(Duration::from_millis(10)).await;
                 }

@@ -1,10 +1,14 @@
 //! The number of shards grows while people talk. Nothing that was there or came meanwhile is lost or doubled.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::time::Duration;
 
 use madang_cluster::Operator;
 use madang_link::LinkClientOptions;
+use madang_model::id::RoomId;
 use madang_node::config::Config;
+use madang_node::serve::Overrides;
 use madang_test_support::ask_until;
 use madang_test_support::push_service::PushService;
 use reqwest::StatusCode;
@@ -248,6 +252,54 @@ async fn nothing_is_lost_or_doubled_while_two_shards_become_seven_and_move() {
         finds(person, "new", &chat.said.concat()).await;
     }
     chat.check_files(&nodes).await;
+}
+
+struct QuickRemoval;
+
+impl Overrides for QuickRemoval {
+    fn files_removed_after(&self) -> Duration {
+        Duration::from_secs(3)
+    }
+}
+
+/// The first byte of each file on a node's disk.
+fn files_on(node: &TestNode) -> BTreeSet<u8> {
+    let folders = fs::read_dir(node.folder().path().join("data/files/complete")).unwrap();
+    let files = folders.flat_map(|folder| fs::read_dir(folder.unwrap().path()).unwrap());
+    // It may have been removed since.
+    files.filter_map(|file| Some(fs::read(file.unwrap().path()).ok()?[0])).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_splits_and_moves_a_node_has_the_files_of_its_shards_and_removes_all_others() {
+    let nodes = TestNode::start_overridden(4, settings, &QuickRemoval).await;
+    ask_until("the shards are in place", LIMIT, async || is_at_rest(&nodes).await).await;
+    let (mut root, mut kept) = (nodes[0].newcomer("root").await, BTreeMap::<u8, RoomId>::new());
+    for number in 0..24 {
+        let room = root.create_room("open", &[]).await;
+        let file = json_of(upload(&nodes[0], &root, &room, "a.bin", "", &[number; 10]).await).await;
+        let seq = send(&mut root, &room, "file", "file", &file["file"]).await["seq"].take();
+        if number % 4 == 0 {
+            root.ask("delete", json!({ "room": room, "seq": seq })).await;
+        } else {
+            kept.insert(number, RoomId::parse(&room).unwrap());
+        }
+    }
+
+    want_shards(&nodes[0], 7).await;
+    ask_until("each node has just its files", 3 * LIMIT, async || {
+        let is_over = nodes.iter().all(|node| has_shards(node, 7)) && is_at_rest(&nodes).await;
+        let found: Vec<_> = nodes.iter().map(files_on).collect();
+        for number in kept.keys() {
+            assert!(found.iter().filter(|files| files.contains(number)).count() >= 2, "{number}: {found:?}");
+        }
+        let of_shards = nodes.iter().map(TestNode::cluster).map(|cluster| {
+            let held = kept.iter().filter(|(_, room)| cluster.holds(cluster.slots().of_room(room)));
+            held.map(|(number, _)| *number).collect::<BTreeSet<_>>()
+        });
+        is_over && of_shards.eq(found)
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

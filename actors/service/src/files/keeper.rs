@@ -26,7 +26,7 @@ const SOON: Duration = Duration::from_secs(1);
 /// How often they are compared later. The time doubles from one comparison to the next until then.
 const EVERY: Duration = Duration::from_secs(60);
 /// For how long a file or an upload must have been found unneeded until it is removed.
-const REMOVED_AFTER: Duration = Duration::from_secs(3600);
+pub const REMOVED_AFTER: Duration = Duration::from_secs(3600);
 /// Uploads to which nothing was added for so long are removed.
 const UPLOAD_IDLE_MAX: Duration = Duration::from_secs(24 * 3600);
 
@@ -123,6 +123,7 @@ impl FilesShared {
         let others: Vec<u64> = meta.peers_of(self.cluster.node_id()).map(|(node, _)| node).collect();
         let replies = self.ask_all(&others, &FileRequest::Compared).await;
         let Some(lacked) = lacked_elsewhere(replies, meta.version) else { return Ok(()) };
+        let after = self.removed_after;
         let removed = self.blocking(move |store| {
             let mut unneeded = Vec::new();
             for folder in 0..=u8::MAX {
@@ -130,7 +131,7 @@ impl FilesShared {
                 unneeded
                     .extend(hashes.filter(|hash| !needed.contains(&short(hash)) && !lacked.contains(hash)));
             }
-            Ok(store.remove_unneeded(&unneeded, read_at, REMOVED_AFTER)?)
+            Ok(store.remove_unneeded(&unneeded, read_at, after)?)
         });
         self.counters.removed.fetch_add(removed.await?, Ordering::Relaxed);
         Ok(())
