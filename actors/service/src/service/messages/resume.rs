@@ -262,7 +262,7 @@ impl Search<'_> {
     }
 
     /// The missed events of one room, oldest first. The user's list may not know yet that the user has left it, or has left
-    /// and come back. So the first such event among them is their last or their first.
+    /// and come back. Only one stay is told: the first.
     async fn events_of(&self, behind: MissedRange) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
         let MissedRange { owed, through_pos, last_seq } = behind;
         let is_owed = |event: &RoomEvent| event.seq > owed.entered_seq && event.row.pos > owed.since_pos;
@@ -284,7 +284,7 @@ impl Search<'_> {
             let next =
                 found.events.first().filter(|oldest| found.more && is_owed(oldest)).map(|oldest| oldest.seq);
             for event in found.events.into_iter().rev().filter(|event| is_owed(event)) {
-                stay = stay_at(&event, &self.caller.user).unwrap_or(stay);
+                stay = first_stay(&event, &self.caller.user, stay);
                 if event.row.pos <= through_pos {
                     bytes += weight(&event);
                     events.push(event);
@@ -321,11 +321,14 @@ impl Search<'_> {
     }
 }
 
-/// The seqs at which the user may have been in the room, if the user enters or leaves it by this event.
-fn stay_at(event: &RoomEvent, user: &UserId) -> Option<RangeInclusive<u64>> {
-    match event.row.body {
-        EventBody::Joined if event.row.user == *user => Some(event.seq..=u64::MAX),
-        _ => (event.row.removed_user() == Some(user)).then_some(0..=event.seq),
+/// The seqs of the user's first stay from this event on; `later`: the same behind it.
+fn first_stay(event: &RoomEvent, user: &UserId, later: RangeInclusive<u64>) -> RangeInclusive<u64> {
+    match &event.row.body {
+        EventBody::Joined if event.row.user == *user => event.seq..=*later.end(),
+        // The user was out, and what ends the invitation ends no stay.
+        EventBody::Invited { target } if target == user && *later.start() == 0 => u64::MAX..=u64::MAX,
+        _ if event.row.removed_user() == Some(user) => 0..=event.seq,
+        _ => later,
     }
 }
 
@@ -350,18 +353,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stay_begins_and_ends_only_by_events_about_the_user() {
+    fn of_a_user_who_left_and_came_back_only_the_first_stay_is_told() {
         let [minji, jun] = ["minji", "jun"].map(|name| UserId::parse(name).unwrap());
-        let stay = |user: &UserId, body: EventBody| {
-            let row =
-                EventRow { at_ms: 0, user: user.clone(), pos: 0, messages: 0, body, messages_in_threads: 0 };
-            stay_at(&RoomEvent::new(RoomId([1; 16]), 7, row), &minji)
+        // Minji joins, leaves, is kicked, is invited; somebody else joins.
+        let event = |(seq, letter): (usize, char)| {
+            let (user, body) = match letter {
+                '+' => (minji.clone(), EventBody::Joined),
+                '-' => (minji.clone(), EventBody::Left),
+                'k' => (jun.clone(), EventBody::Kicked { target: minji.clone() }),
+                'i' => (jun.clone(), EventBody::Invited { target: minji.clone() }),
+                _ => (jun.clone(), EventBody::Joined),
+            };
+            let row = EventRow { at_ms: 0, user, pos: 0, messages: 0, body, messages_in_threads: 0 };
+            RoomEvent::new(RoomId([1; 16]), seq as u64 + 1, row)
         };
-        assert_eq!(stay(&minji, EventBody::Joined), Some(7..=u64::MAX));
-        assert_eq!(stay(&minji, EventBody::Left), Some(0..=7));
-        assert_eq!(stay(&jun, EventBody::Kicked { target: minji.clone() }), Some(0..=7));
-        assert_eq!(stay(&jun, EventBody::Joined), None);
-        assert_eq!(stay(&minji, EventBody::Kicked { target: jun.clone() }), None);
+        let cases = [
+            ("abc", "abc"),
+            ("a-b+c", "a-"),
+            ("ab+c", "+c"),
+            ("a+bkc+d", "+bk"),
+            ("aib+c", "+c"),
+            ("ai-b+", ""),
+            ("akbi+", "ak"),
+        ];
+        for (log, told) in cases {
+            let newest_first = log.char_indices().rev().map(event);
+            let stay = newest_first.fold(0..=u64::MAX, |later, event| first_stay(&event, &minji, later));
+            let within = log.chars().zip(1..).filter(|(_, seq)| stay.contains(seq));
+            assert_eq!(within.map(|(letter, _)| letter).collect::<String>(), told, "{log}");
+        }
     }
 
     #[test]
