@@ -31,6 +31,8 @@ pub(super) struct Banner<'a> {
     pub(super) cluster: &'a str,
     /// The number of nodes in the cluster, as far as this one knows.
     pub(super) nodes: usize,
+    /// The length of the seed list.
+    pub(super) seeds: usize,
     /// Whether it formed or joined the cluster, or resumed.
     pub(super) beginning: Beginning,
     /// The source of the settings.
@@ -76,7 +78,13 @@ impl Banner<'_> {
             // Writing to a string cannot fail.
             let _ = writeln!(text, "  {name:NAME_WIDTH$}  {value}");
         }
-        if self.nodes == 1 {
+        if self.nodes == 1 && self.seeds > 1 {
+            let status = self.command_line.of("status");
+            let _ = writeln!(
+                text,
+                "\nThe other nodes of the seed list have not joined yet. This shows them:\n  {status}"
+            );
+        } else if self.nodes == 1 {
             text.push_str(&self.how_to_grow());
             text.push_str(&self.how_phones_come());
         }
@@ -182,12 +190,12 @@ mod tests {
     }
 
     fn banner_of(scheme: &str, listen: &str, peer: &str, nodes: usize, beginning: Beginning) -> String {
-        with_admin((scheme, listen, peer), nodes, beginning, None)
+        with_admin((scheme, listen, peer), (nodes, 0), beginning, None)
     }
 
     fn with_admin(
         (scheme, listen, peer): (&str, &str, &str),
-        nodes: usize,
+        (nodes, seeds): (usize, usize),
         beginning: Beginning,
         no_admin: Option<NoAdmin>,
     ) -> String {
@@ -199,6 +207,7 @@ mod tests {
             node: 1,
             cluster: "5eed",
             nodes,
+            seeds,
             beginning,
             settings: "defaults",
             command_line: &OperatorCommandLine { program: "madang".into(), flags: format!(" --node {peer}") },
@@ -213,7 +222,7 @@ mod tests {
     fn the_way_to_the_first_admin_begins_with_an_account() {
         let text = |sign_up| {
             let no_admin = Some(NoAdmin { sign_up, needs_secret: false });
-            with_admin(("http", "127.0.0.1:80", "127.0.0.1:81"), 1, Beginning::Resumed, no_admin)
+            with_admin(("http", "127.0.0.1:80", "127.0.0.1:81"), (1, 0), Beginning::Resumed, no_admin)
         };
         let (add, admin) = (
             "\n  madang user add NAME --node 127.0.0.1:81",
@@ -222,6 +231,12 @@ mod tests {
         let open = text(SignUpRule::Open);
         assert!(open.contains("sign up") && open.contains(admin) && !open.contains(add), "{open}");
         assert!(text(SignUpRule::Invited).contains(&format!("{add}{admin}")));
+    }
+
+    #[test]
+    fn the_first_node_of_a_seed_list_asks_for_no_further_nodes() {
+        let text = with_admin(("http", "127.0.0.1:80", "127.0.0.1:81"), (1, 3), Beginning::Formed, None);
+        assert!(text.contains("have not joined yet") && !text.contains("--seeds"), "{text}");
     }
 
     #[test]

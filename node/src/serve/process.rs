@@ -176,6 +176,7 @@ async fn announce(node: &RunningNode, serve: &Serve) -> anyhow::Result<()> {
         node: id,
         cluster: &cluster,
         nodes: node.nodes(),
+        seeds: config.peer.seeds.len(),
         beginning: node.beginning(),
         settings: &serve.settings,
         command_line: &OperatorCommandLine::new(
