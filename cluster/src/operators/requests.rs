@@ -13,6 +13,7 @@ use crate::backup::begin;
 use crate::error::ClusterError;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
+use crate::peer_requests::NOT_A_MEMBER;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
 use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
@@ -29,6 +30,11 @@ const REMOVED_WITHIN: Duration = Duration::from_secs(5);
 
 /// Answers such a request.
 pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> OperatorAnswer {
+    if parts.router.meta.now().version == 0 && !is_from_node(&request) {
+        return OperatorAnswer::Failed(format!(
+            "{NOT_A_MEMBER}: it joins, and waits for the cluster's state"
+        ));
+    }
     match request {
         OperatorRequest::Who => OperatorAnswer::Member(parts.membership.view()),
         OperatorRequest::Join { cluster_id, node } => join(parts, cluster_id, node).await,
@@ -93,6 +99,12 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         OperatorRequest::AgreeToClocks { ahead_ms, before } => clocks::agree(&parts.router, ahead_ms, before),
         OperatorRequest::FormatHere => OperatorAnswer::Format(format_version::view_here(&parts.membership)),
     }
+}
+
+/// Whether other nodes ask this. They get an answer also from a node that has not received META's state.
+fn is_from_node(request: &OperatorRequest) -> bool {
+    use OperatorRequest::{CheckFolder, CheckRemoved, FormatHere, Join, Who};
+    matches!(request, Who | Join { .. } | CheckFolder { .. } | CheckRemoved { .. } | FormatHere)
 }
 
 async fn without_growth(parts: &NodeParts) -> Overview {

@@ -272,7 +272,9 @@ async fn find_place(
                         let beginning = Beginning::Joined;
                         return Ok(FoundPlace { identity, beginning, row: None, known: Some(known) });
                     }
-                    Err(why) => wait(format!("{through} does not take this node in yet: {why}")),
+                    Err(why) => {
+                        wait(format!("{through} does not take this node in yet, and is asked again: {why}"))
+                    }
                 }
             }
             Decision::Wait { why } => wait(why),

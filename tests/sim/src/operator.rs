@@ -253,9 +253,7 @@ impl SimOperator {
 
     async fn overview(&mut self) -> Result<Overview, ClusterError> {
         let late = |_| ClusterError::Unavailable { why: "no overview in time".to_owned() };
-        let overview = timeout(OVERVIEW_WITHIN, self.contact().overview()).await.map_err(late)??;
-        let joins = || ClusterError::Unavailable { why: "the node that was asked is joining".to_owned() };
-        Some(overview).filter(|overview| !overview.nodes.is_empty()).ok_or_else(joins)
+        timeout(OVERVIEW_WITHIN, self.contact().overview()).await.map_err(late)?
     }
 
     fn moves_at_once(&mut self, choices: &[u64]) -> u64 {

@@ -79,3 +79,22 @@ async fn a_node_that_starts_with_data_never_says_that_it_has_none() {
     assert!(while_starting > 0);
     starting.await.unwrap().unwrap().shutdown().await.unwrap();
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_waits_for_metas_state_says_so_and_shows_no_empty_cluster() {
+    let folder = tempfile::tempdir().unwrap();
+    let (log, state) = stores(&folder);
+    // It has joined, and no other node runs.
+    Identity { node: 2, cluster_id: [1; 16], incarnation: 1, shards: 1 }.save(&log).await.unwrap();
+    let mut options = ClusterOptions::default();
+    let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    options.peers.link.listen = free;
+    let operator = Operator::new(free.to_string(), LinkClientOptions::default());
+    let says_so = ask_until("it says that it joins", LIMIT, async || {
+        operator.overview().await.expect_err("no overview").to_string().contains("it joins")
+    });
+    tokio::select! {
+        started = run(options, log, state) => panic!("it has not waited: {:?}", started.err()),
+        () = says_so => {}
+    }
+}
