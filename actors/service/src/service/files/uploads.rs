@@ -107,14 +107,12 @@ impl Service {
         if let Some(row) = self.readers().of_room(&room).await?.file(&room, &file).await? {
             return Ok(row.into());
         }
-        let CompleteUpload { details, may_have_location } = self.0.files.complete(file, about).await?;
-        let details = Box::new(details);
+        let complete = self.0.files.complete(file, about).await?;
+        let details = Box::new(complete.details.clone());
         self.change_room(room, &caller.user, RoomOp::File(FileOp::Add { file, details })).await?;
         self.0.files.remove_upload(&room, file).await;
-        let row = self.readers().of_room(&room).await?.file(&room, &file).await?;
-        let row =
-            row.ok_or_else(|| ServiceError::Internal(format!("file {file} was added and is not there")))?;
-        Ok(CompleteUpload { details: row.details, may_have_location })
+        // Not read back: a node that is cut off now would not find the row.
+        Ok(complete)
     }
 
     /// Gives up an upload that [`Self::upload`] found.
