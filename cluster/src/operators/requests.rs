@@ -31,9 +31,7 @@ const REMOVED_WITHIN: Duration = Duration::from_secs(5);
 /// Answers such a request.
 pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> OperatorAnswer {
     if parts.router.meta.now().version == 0 && !is_from_node(&request) {
-        return OperatorAnswer::Failed(format!(
-            "{NOT_A_MEMBER}: it joins, and waits for the cluster's state"
-        ));
+        return OperatorAnswer::Failed(format!("{NOT_A_MEMBER}: it joins, and waits for META's state"));
     }
     match request {
         OperatorRequest::Who => OperatorAnswer::Member(parts.membership.view()),

@@ -116,8 +116,7 @@ impl RunningNode {
         }
 
         let (actors, hubs, encoder) = start_actors(&config, &cluster, overrides).await?;
-        let directory = Directory::new(cluster.clone());
-        let meta = cluster.meta();
+        let (directory, meta) = (Directory::new(cluster.clone()), cluster.meta());
         let push = PushServices::new(&config, move || meta.borrow().key.clone())?;
         let below = BelowService {
             cluster: &cluster,
