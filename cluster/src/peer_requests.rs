@@ -17,7 +17,7 @@ use crate::integrity::replica_check;
 use crate::leader_tasks::expiry_count;
 use crate::membership::leader_news;
 use crate::node_parts::NodeParts;
-use crate::operators::requests;
+use crate::operators::requests::{self, NOT_A_MEMBER};
 use crate::options::PeerOptions;
 use crate::peers::feed_request::FeedWait;
 use crate::peers::message::{
@@ -34,9 +34,6 @@ use crate::remote_reads::feed_confirmation::leased;
 use crate::remote_reads::read_barrier::current_here;
 use crate::replication::known_leader::Leader;
 use crate::router::settle_here;
-
-/// How the answer to an operator begins while the node starts.
-pub const NOT_A_MEMBER: &str = "this node is not part of a cluster yet";
 
 /// Handles peers' requests. Until this node is part of a cluster, it only answers whether it has no data.
 pub(crate) struct PeerRequests {

@@ -13,13 +13,15 @@ use crate::backup::begin;
 use crate::error::ClusterError;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
-use crate::peer_requests::NOT_A_MEMBER;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
 use crate::peers::overview::Overview;
 use crate::peers::service::ServiceId;
 use crate::peers::shard_usage;
 use crate::placement::controller::give_up;
 use crate::router::ClusterRouter;
+
+/// How the answer to an operator begins while the node starts.
+pub const NOT_A_MEMBER: &str = "this node is not part of a cluster yet";
 
 /// The services above the cluster layer that operators may use.
 const FOR_OPERATORS: [ServiceId; 4] =
