@@ -47,6 +47,7 @@ use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, mpsc};
+use tokio::time::Instant;
 
 use causes::Causes;
 use focus::FocusTable;
@@ -108,6 +109,7 @@ struct NotificationsShared {
     counters: NotificationCounters,
     /// Commands on notifications take turns.
     turns: Semaphore,
+    started: Instant,
 }
 
 impl Notifications {
@@ -121,6 +123,7 @@ impl Notifications {
             shown: Mutex::default(),
             counters: NotificationCounters::default(),
             turns: Semaphore::new(1),
+            started: Instant::now(),
             parts,
         });
         cluster

@@ -26,6 +26,8 @@ use crate::standing::current;
 const FIRST_PAUSE: Duration = Duration::from_secs(5);
 /// The longest pause.
 pub(super) const PAUSE_MAX: Duration = Duration::from_secs(3600);
+/// For so long after its start a node may reach no other shard. That counts as no try, or each start would lengthen the pause.
+const LINKED_WITHIN: Duration = Duration::from_secs(5);
 /// If nothing rang for so long, the whole inbox is reviewed for the badge …
 const REVIEWED_AFTER_MS: u64 = 3_600_000;
 /// … unless that takes longer than this.
@@ -57,14 +59,19 @@ impl NotificationsShared {
         let reader = current(cluster, cluster.slots().of_user(user)).await?;
         let mut callee = reader.callee(user, row.subject.room(), &row.by).await?;
         let inbox = reader.inbox(user).await?;
-        // If the shard of an address or of the room does not answer, only this notification waits.
-        let devices = std::mem::take(&mut callee.settings.devices);
-        let Ok(devices) = addresses::still_own(cluster, user, devices).await else {
-            return self.finish_failed(&row).await;
+        let decided = async {
+            let devices = std::mem::take(&mut callee.settings.devices);
+            callee.settings.devices = addresses::still_own(cluster, user, devices).await?;
+            self.decide_due(&row, (&callee, &inbox)).await
         };
-        callee.settings.devices = devices;
-        let Ok(due) = self.decide_due(&row, (&callee, &inbox)).await else {
-            return self.finish_failed(&row).await;
+        // If the shard of an address or of the room does not answer, only this notification waits.
+        let due = match decided.await {
+            Ok(due) => due,
+            Err(error) if self.started.elapsed() < LINKED_WITHIN => return Err(error),
+            Err(error) => {
+                tracing::debug!(%error, tries = row.tries + 1, "a notification is tried again after a pause");
+                return self.finish_failed(&row).await;
+            }
         };
         if !row.is_update && due.as_ref().is_none_or(|due| due.change.is_some()) {
             count(&self.counters.read_before);
