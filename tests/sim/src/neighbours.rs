@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use madang_loadtest::client::{ClientError, HttpClient, NodeUrls, RetryPolicy};
+use madang_loadtest::client::{Backoff, ClientError, HttpClient, NodeUrls, RetryPolicy};
 use madang_tests::people::{PASSWORD, Person};
 use madang_tests::schedule::Dice;
 use reqwest::Method;
@@ -65,7 +65,7 @@ impl Neighbours {
             insist(&is_absent, Method::POST, "/v1/me/push", json!({ "type": "webhook", "address": "phone" })),
             insist(&speaks, Method::PATCH, &set, json!({ "retention": { "messages": KEPT } })),
         );
-        let policy = RetryPolicy { give_up_after: 10 * PATIENCE, ..RetryPolicy::patient(ANSWER_WITHIN) };
+        let policy = always_connected();
         let (stays, leaves) = (staying.client(urls, 0, policy), leaving.client(urls, urls.len() / 2, policy));
         let leaves_after = Duration::from_millis(rand::random_range(0..world.plan.lasts_ms));
         spawn_local(async move { panic!("nobody can stay connected: {}", stays.keep().await) });
@@ -187,6 +187,13 @@ impl Neighbours {
         let untrue = compared.into_iter().filter(|(_, shown, right): &(_, Value, Value)| shown != right);
         Ok(untrue.map(|(what, shown, right)| format!("{what} is {shown}, not {right}")).collect())
     }
+}
+
+/// For clients that must be back soon after the faults. The protocol's pauses of up to 30 s, each followed by a try at a spare
+/// machine, can outlast the calm.
+pub(crate) fn always_connected() -> RetryPolicy {
+    let backoff = Backoff { cap: Duration::from_secs(2), ..Backoff::default() };
+    RetryPolicy { give_up_after: 10 * PATIENCE, backoff, ..RetryPolicy::patient(ANSWER_WITHIN) }
 }
 
 pub(crate) async fn sign_up(http: &HttpClient, user: &str) -> Person {

@@ -3,9 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use madang_loadtest::client::{
-    ClientResume, HttpClient, Pushes, ReconnectingClient, RetryPolicy, ServerPush,
-};
+use madang_loadtest::client::{ClientResume, HttpClient, Pushes, ReconnectingClient, ServerPush};
 use madang_tests::people::Person;
 use reqwest::Method;
 use serde_json::Value;
@@ -13,8 +11,7 @@ use tokio::task::spawn_local;
 use tokio::time::sleep;
 
 use super::answer::DeskAnswer;
-use crate::neighbours::{AGAIN_AFTER, ANSWER_WITHIN, insist, number};
-use crate::operator::PATIENCE;
+use crate::neighbours::{AGAIN_AFTER, ANSWER_WITHIN, always_connected, insist, number};
 use crate::timeline::count_path;
 
 pub(super) struct DeskListener {
@@ -35,7 +32,7 @@ struct DeskHearing {
 impl DeskListener {
     /// Returns once it is connected, at the node of that number or behind it, and knows of its room.
     pub(super) async fn start(person: &Person, desk: &str, urls: &[String], node: usize) -> Self {
-        let policy = RetryPolicy { give_up_after: 10 * PATIENCE, ..RetryPolicy::patient(ANSWER_WITHIN) };
+        let policy = always_connected();
         let client = person.client(urls, node, policy);
         let http = HttpClient::among(client.rotation.nodes(), ANSWER_WITHIN).expect("an HTTP client");
         let http = http.with_token(&person.token);
