@@ -74,6 +74,6 @@ pub use replication::batcher::{CommandAnswer, OnAnswer};
 pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;
 pub use replication::known_shards::{GrowingTable, KnownShards};
-pub use replication::metrics::ClusterMetrics;
+pub use replication::metrics::{ClusterMetrics, PROBE_ROOM};
 pub use start::recovery::{RecoveredShard, Recovery};
 pub use start::restore::Restore;

@@ -57,6 +57,18 @@ pub async fn counted(urls: impl IntoIterator<Item = &str>, name: &str) -> Option
     Some(all)
 }
 
+/// The commands that these nodes have taken, but for the probes of their readiness, which come with time and not with load.
+/// An older release does not count those apart. `None` when a node does not say.
+pub async fn commands(urls: impl IntoIterator<Item = &str>) -> Option<u64> {
+    let mut all = 0;
+    for url in urls {
+        let text = told_by(url).await?;
+        let probes = value(&text, "madang_probe_commands_total").unwrap_or(0);
+        all += value(&text, "madang_commands_total")?.saturating_sub(probes);
+    }
+    Some(all)
+}
+
 /// What the stores of the node at `url` keep in memory, in bytes; `None` when it does not say.
 pub async fn store_bytes(url: &str) -> Option<u64> {
     let text = told_by(url).await?;

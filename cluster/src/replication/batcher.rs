@@ -93,8 +93,8 @@ impl Batcher {
     pub(crate) fn submit(&self, command: Command, then: OnAnswer) {
         let error = match self.queue.try_reserve() {
             Ok(place) => {
-                place.send(Pending { command, waiter: Waiter { ticket: self.turns.enter(), then } });
-                return self.counters.submitted();
+                self.counters.submitted(&command.op);
+                return place.send(Pending { command, waiter: Waiter { ticket: self.turns.enter(), then } });
             }
             Err(mpsc::error::TrySendError::Full(())) => ClusterError::Overloaded { limit: self.limit },
             Err(mpsc::error::TrySendError::Closed(())) => {

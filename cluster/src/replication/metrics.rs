@@ -3,9 +3,16 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use madang_model::id::RoomId;
+use madang_model::row::Effect;
+use madang_rules::command::Op;
+
 use crate::error::ClusterError;
 use crate::replication::batcher::CommandAnswer;
 use crate::replication::raft::GroupProgress;
+
+/// The reserved room of the writes with which nodes check that a shard works.
+pub const PROBE_ROOM: RoomId = RoomId([0; 16]);
 
 /// A snapshot over all groups of this node. Values count from the start of the node, unless their description
 /// says otherwise.
@@ -13,6 +20,8 @@ use crate::replication::raft::GroupProgress;
 pub struct ClusterMetrics {
     /// Commands accepted into a shard's queue.
     pub commands: u64,
+    /// Those of them that were probes. They grow with time, not with load.
+    pub probes: u64,
     /// Commands refused because the queue was full.
     pub overloads: u64,
     /// Commands that the state machine refused.
@@ -58,8 +67,10 @@ pub struct ClusterMetrics {
 impl ClusterMetrics {
     pub(crate) fn new(counters: &CommandCounters, groups: impl Iterator<Item = GroupProgress>) -> Self {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
+        let probes = read(&counters.probes);
         let mut metrics = Self {
-            commands: read(&counters.commands),
+            commands: probes + read(&counters.other_commands),
+            probes,
             overloads: read(&counters.overloads),
             refusals: read(&counters.refusals),
             failures: read(&counters.failures),
@@ -82,7 +93,8 @@ impl ClusterMetrics {
 /// The counters.
 #[derive(Debug, Default)]
 pub(crate) struct CommandCounters {
-    commands: AtomicU64,
+    probes: AtomicU64,
+    other_commands: AtomicU64,
     overloads: AtomicU64,
     refusals: AtomicU64,
     failures: AtomicU64,
@@ -92,8 +104,11 @@ pub(crate) struct CommandCounters {
 }
 
 impl CommandCounters {
-    pub(crate) fn submitted(&self) {
-        add(&self.commands);
+    pub(crate) fn submitted(&self, op: &Op) {
+        match op {
+            Op::Effect(Effect::UserRoom { room: PROBE_ROOM, .. }) => add(&self.probes),
+            _ => add(&self.other_commands),
+        }
     }
 
     pub(crate) fn refused(&self, why: &ClusterError) {

@@ -21,7 +21,7 @@ use crate::client::{HttpClient, NodeUrls};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::local::{KeepFiles, LocalCluster};
-use crate::meters::counted;
+use crate::meters::{commands, counted};
 use crate::process::{cpu_time, own_cpu_time};
 use crate::report::{count, milliseconds, table};
 
@@ -62,9 +62,9 @@ pub struct AnswerCost {
     pub behind_gaps: u64,
     /// Calls of the writer.
     pub calls: f64,
-    /// Commands that were logged.
+    /// Commands that were logged, without probes.
     pub commands: f64,
-    /// Raft entries; one can hold commands of many answers.
+    /// Raft entries, also those of probes; one can hold commands of many answers.
     pub entries: f64,
     /// CPU time of the nodes.
     pub cpu_ms: f64,
@@ -185,7 +185,7 @@ impl SpentSoFar {
         let nodes = cluster.nodes(cluster.len())?;
         let (no_metrics, no_cpu) = ("a node shows no metrics", "no CPU times of processes on this machine");
         Ok(Self {
-            commands: counted(nodes.iter(), "madang_commands_total").await.context(no_metrics)?,
+            commands: commands(nodes.iter()).await.context(no_metrics)?,
             entries: counted(nodes.iter(), "madang_raft_proposed_entries_total").await.context(no_metrics)?,
             cpu: cluster.pids().into_iter().map(cpu_time).sum::<Option<Duration>>().context(no_cpu)?,
             own_cpu: own_cpu_time().context(no_cpu)?,

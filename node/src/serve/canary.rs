@@ -12,8 +12,8 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_cluster::{Cluster, ClusterError, Freshness, Leader};
-use madang_model::id::{RoomId, ShardId, UserId};
+use madang_cluster::{Cluster, ClusterError, Freshness, Leader, PROBE_ROOM};
+use madang_model::id::{ShardId, UserId};
 use madang_model::row::Effect;
 use madang_rules::command::Op;
 use madang_rules::event::ShardEvent;
@@ -39,8 +39,6 @@ const ALL_WRITTEN_MAX: usize = 8;
 const WRITTEN_IN_TURNS_MAX: usize = 2;
 /// A shard whose feed was confirmed so recently needs no barrier of its own.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(1);
-/// The reserved room.
-const PROBE_ROOM: RoomId = RoomId([0; 16]);
 /// How many names are tried to find a user id for each shard: far more than there are shards.
 const NAMES_MAX: u32 = 1 << 20;
 

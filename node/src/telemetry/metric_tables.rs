@@ -137,6 +137,7 @@ const LOG: &[MetricRow<LogMetrics>] = &[
 
 const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     counter("commands", "Commands taken into a shard's queue", |cluster| cluster.commands),
+    counter("probe_commands", "Those of the commands that were probes for /readyz", |cluster| cluster.probes),
     counter("command_overloads", "Commands not taken since the shard's queue was full", |cluster| {
         cluster.overloads
     }),

@@ -1,10 +1,11 @@
 //! The same operations over HTTP.
 
+use madang_test_support::ask_until;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
 use crate::checked_http::{self, Http};
-use crate::node::{PASSWORD, TestNode};
+use crate::node::{LIMIT, PASSWORD, TestNode};
 
 async fn body(response: reqwest::Response) -> Value {
     serde_json::from_slice(&response.bytes().await.unwrap()).unwrap()
@@ -80,9 +81,30 @@ async fn head_is_answered_like_get_without_the_body() {
 
 /// The value of a metric without labels.
 pub(crate) async fn metric(node: &TestNode, name: &str) -> f64 {
-    let text = checked_http::get(node.url("/metrics")).await.unwrap().text().await.unwrap();
+    value(&checked_http::get(node.url("/metrics")).await.unwrap().text().await.unwrap(), name)
+}
+
+fn value(text: &str, name: &str) -> f64 {
     let value = text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
     value.unwrap_or_else(|| panic!("{name} is not in\n{text}")).parse().unwrap()
+}
+
+/// The commands that a node has taken, but for its probes.
+pub(crate) async fn commands(node: &TestNode) -> f64 {
+    let text = checked_http::get(node.url("/metrics")).await.unwrap().text().await.unwrap();
+    value(&text, "madang_commands_total") - value(&text, "madang_probe_commands_total")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_nobody_uses_takes_no_commands_but_probes() {
+    let node = TestNode::start().await;
+    let probes = async || metric(&node, "madang_probe_commands_total").await;
+    let after_a_round = async || {
+        let before = probes().await;
+        ask_until("the four shards are probed", LIMIT, async || probes().await >= before + 4.0).await;
+        commands(&node).await
+    };
+    assert_eq!(after_a_round().await, after_a_round().await);
 }
 
 #[tokio::test(flavor = "multi_thread")]

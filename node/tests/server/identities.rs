@@ -17,6 +17,7 @@ use tempfile::TempDir;
 
 use crate::checked_http::Http;
 use crate::client::Client;
+use crate::http::commands;
 use crate::node::{LIMIT, PASSWORD, TestNode};
 use crate::stomp::StompClient;
 
@@ -239,19 +240,13 @@ async fn suspended_and_deleted_accounts_stay_so() {
 
 /// An app that asks on and on with a refused token does not fill the log.
 async fn asks_in_vain(node: &TestNode, token: &str) {
-    let commands = async || {
-        let metrics = Http::new().get(node.url("/metrics")).send().await.unwrap().text().await.unwrap();
-        let count = metrics.lines().find_map(|line| line.strip_prefix("madang_commands_total "));
-        count.unwrap().parse::<f64>().unwrap()
-    };
-    // The commands grow with the time, and making a client takes much longer than a request.
     let http = Http::new();
-    let before = commands().await;
+    let before = commands(node).await;
     for _ in 0..200 {
         let answer = http.get(node.url("/v1/me")).bearer_auth(token).send().await.unwrap();
         assert!(answer.status().is_client_error());
     }
-    let new = commands().await - before;
+    let new = commands(node).await - before;
     assert!(new < 100.0, "{new} commands");
 }
 

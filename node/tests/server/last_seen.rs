@@ -7,7 +7,7 @@ use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
 use crate::client::Client;
-use crate::http::metric;
+use crate::http::{commands, metric};
 use crate::node::{LIMIT, TestNode};
 
 fn now_ms() -> u64 {
@@ -27,12 +27,11 @@ async fn a_device_that_comes_and_goes_costs_no_commands() {
     const TIMES: u32 = 60;
     let node = TestNode::start().await;
     let minji = node.newcomer("minji").await;
-    let commands = metric(&node, "madang_commands_total").await;
+    let before = commands(&node).await;
     for _ in 0..TIMES {
         Client::open(&node).await.connect(&minji.token).await;
     }
-    // The node also checks regularly whether its disk works, which costs commands too.
-    let spent = metric(&node, "madang_commands_total").await - commands;
+    let spent = commands(&node).await - before;
     assert!(spent < f64::from(TIMES) / 4.0, "{spent}");
     ask_until("it waits", LIMIT, async || metric(&node, "madang_devices_seen_waiting").await == 1.0).await;
     assert_eq!(metric(&node, "madang_devices_seen_total").await, 0.0);
