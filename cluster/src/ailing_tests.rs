@@ -9,7 +9,7 @@ use madang_model::row::table;
 use madang_rules::command::{MetaOp, Op};
 use madang_rules::meta::{MetaRow, RetentionLimits, Tunables};
 use madang_storage::{LogOptions, LogStore, StateBatch, StateOptions, StateStore};
-use madang_test_support::wait_until;
+use madang_test_support::{ask_until, wait_until};
 use tempfile::TempDir;
 
 use crate::cluster::Cluster;
@@ -99,4 +99,20 @@ async fn limits_that_older_nodes_cannot_read_wait_for_the_end_of_the_upgrade() {
     cluster.tune(None, Tunables::default()).await.unwrap().unwrap();
     meta.replace(newest);
     cluster.tune(None, tunables).await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_with_an_old_copy_of_meta_does_not_call_the_cluster_well() {
+    let (cluster, _dir) = alone().await;
+    let meta = &cluster.parts.router.meta;
+    let ailments = async || cluster.overview().await.ailments();
+    ask_until("all is well", LIMIT, async || ailments().await.is_empty()).await;
+    // A change of META that comes meanwhile brings a new copy.
+    ask_until("it says so", LIMIT, async || {
+        meta.replace(MetaRow { version: 1, ..MetaRow::clone(&meta.now()) });
+        ailments().await == ["node 1 is behind"]
+    })
+    .await;
+    cluster.tune(None, Tunables { moves_at_once: 7, ..Tunables::default() }).await.unwrap().unwrap();
+    ask_until("all is well again", LIMIT, async || ailments().await.is_empty()).await;
 }

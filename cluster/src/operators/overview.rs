@@ -1,9 +1,11 @@
 //! Gathers the state of the cluster from all nodes that can be reached.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_rules::meta::{MetaRow, NodeState};
+use madang_rules::meta::{META_KEY, MetaRow, NodeState};
 use madang_rules::replica_id::ReplicaId;
 use tokio::time::timeout;
 
@@ -13,14 +15,19 @@ use crate::peers::health::{ClusterHealth, RelayedLink};
 use crate::peers::message::{GroupStatus, PeerAnswer, PeerRequest};
 use crate::peers::overview::{GroupView, NodeView, Overview};
 use crate::placement::controller::{Standing, spent_renewals, targets};
+use crate::reads::reader::LocalReader;
 use crate::replication::group_handle::GroupHandle;
 use crate::router::ClusterRouter;
+
+/// How long this node may take to learn what others have applied of META.
+const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(1);
 
 /// The state of the cluster, as far as its nodes can be reached.
 pub(crate) async fn overview(parts: &NodeParts) -> Overview {
     let router = &parts.router;
     let statuses = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node);
     let (told, relayed_links) = tokio::join!(statuses, relayed_links(router));
+    let is_behind = timeout(CAUGHT_UP_WITHIN, catch_up(router, &told)).await.is_err();
     let row = router.meta.now();
     let reachable: BTreeSet<u64> = told.keys().copied().collect();
     let wanted = targets(&row);
@@ -34,10 +41,10 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
     let damaged = |id: u64| told.get(&id).is_some_and(|all| all.iter().any(|status| status.damaged));
     let nodes = row.alive().map(|(id, node)| NodeView {
         node: id,
-        state: if damaged(id) && node.state == NodeState::Up {
-            "damaged".to_owned()
-        } else {
-            node.state.to_string()
+        state: match node.state {
+            NodeState::Up if damaged(id) => "damaged".to_owned(),
+            NodeState::Up if is_behind && id == router.identity.node => "behind".to_owned(),
+            state => state.to_string(),
         },
         reachable: reachable.contains(&id),
         peer: node.peer.clone(),
@@ -57,6 +64,18 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         tunables: row.tunables.clone(),
         health: Some(health),
         growth: row.growth,
+    }
+}
+
+/// Waits until this node knows as much of META as any that has answered. With an older copy, as after a pause, it would
+/// call a cluster well from which a node is leaving.
+async fn catch_up(router: &ClusterRouter, told: &BTreeMap<u64, Vec<GroupStatus>>) {
+    let Ok(meta) = router.groups.get(0).and_then(GroupHandle::here) else { return };
+    let applied = told.values().flatten().filter(|status| status.group == 0).map(|status| status.applied);
+    meta.group.applied().reached(applied.max().unwrap_or(0)).await;
+    let stored = LocalReader::new(Arc::clone(meta.group.state())).own::<MetaRow>(META_KEY);
+    if let Ok(Some(stored)) = stored {
+        let _ = router.meta.watch().wait_for(|known| known.version >= stored.version).await;
     }
 }
 

@@ -42,7 +42,8 @@ pub struct Overview {
 pub struct NodeView {
     /// Its id.
     pub node: u64,
-    /// Its state in its life cycle; "damaged" instead of "up", if rows on its disk are damaged.
+    /// Its state in its life cycle; instead of "up", "damaged" if rows on its disk are, and "behind" if it gathered
+    /// this and others know more of META.
     pub state: String,
     /// Whether the node that gathered this can reach it.
     pub reachable: bool,

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use madang_cluster::{Beginning, ClusterOptions, Freshness, Leader};
 use madang_rules::command::{AccountOp, Op, Repeat, Reply, RoomOp};
 use madang_rules::event::ShardEvent;
+use madang_rules::meta::Tunables;
 use madang_test_support::ask_until;
 
 use crate::support::LIMIT;
@@ -33,6 +34,18 @@ async fn what_one_node_acknowledged_every_node_shows() {
         }));
     }
     assert_eq!(heard, (1..=61).collect::<Vec<_>>(), "a follower's feed has everything in order");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_one_node_has_tuned_the_overview_of_every_node_shows() {
+    let nodes = three().await;
+    for i in 0..30 {
+        let tunables = Tunables { promote_lag_entries_max: 1_000 + i as u64, ..Tunables::default() };
+        nodes[i % 3].cluster.tune(None, tunables.clone()).await.unwrap().unwrap();
+        let overview = nodes[(i + 1) % 3].cluster.overview().await;
+        let is_behind = overview.nodes.iter().any(|node| node.state == "behind");
+        assert!(overview.tunables == tunables || is_behind, "after change {i}: {overview:?}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -164,6 +164,12 @@ impl SimOperator {
             }
             found.extend(self.missing_shards(machine).await);
         }
+        if found.is_empty() {
+            note(format_args!(
+                "all is well, says id {} by version {} of META",
+                overview.node, overview.version
+            ));
+        }
         found
     }
 

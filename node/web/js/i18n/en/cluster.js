@@ -64,6 +64,7 @@ export default {
   'state.joining': 'Joining',
   'state.draining': 'Draining',
   'state.leaving': 'Leaving',
+  'state.behind': 'Catching up',
   'state.damaged': 'Damaged disk',
   'state.gone': 'Left',
 

@@ -64,6 +64,7 @@ export default {
   'state.joining': '들어오는 중',
   'state.draining': '비우는 중',
   'state.leaving': '나가는 중',
+  'state.behind': '따라잡는 중',
   'state.damaged': '디스크 손상',
   'state.gone': '나감',
 
