@@ -119,5 +119,7 @@ async fn a_bot_that_polls_hears_the_first_message_of_a_new_conversation() {
     assert_eq!((&second["resume"], pushes(&second, "room_added").count()), (&json!("ok"), 1));
     assert_eq!(texts(&second), ["hi"]);
     let third = poll(&jun, url, second["cursor"].as_str().unwrap()).await.unwrap();
-    assert_eq!(third["pushes"], json!([]));
+    // Notifications are made a moment after the message, and go to whichever poll is open then. No cursor covers them.
+    let notices = pushes(&third, "inbox").chain(pushes(&third, "notification")).count();
+    assert_eq!(third["pushes"].as_array().unwrap().len(), notices, "{third}");
 }
