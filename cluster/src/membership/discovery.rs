@@ -66,7 +66,9 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
             let answer = router.peers.ask_address(address, &OperatorRequest::Who).await;
             if let Some(OperatorAnswer::Member(view)) = answer {
                 membership.heard_of(&view, address);
-                if row.version == 0 && is_removed(router, &view, address).await {
+                // A copy of META from before this node joined has no row in which it could be marked as gone.
+                let is_unnamed = !row.nodes.contains_key(&router.identity.node);
+                if is_unnamed && is_removed(router, &view, address).await {
                     membership.refused_for(REMOVED_AT_JOIN.to_owned());
                 }
             }
