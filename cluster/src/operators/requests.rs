@@ -32,7 +32,8 @@ const REMOVED_WITHIN: Duration = Duration::from_secs(5);
 
 /// Answers such a request.
 pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> OperatorAnswer {
-    if parts.router.meta.now().version == 0 && !is_from_node(&request) {
+    let is_named = parts.router.meta.now().nodes.contains_key(&parts.router.identity.node);
+    if !is_named && !is_from_node(&request) {
         return OperatorAnswer::Failed(format!("{NOT_A_MEMBER}: it joins, and waits for META's state"));
     }
     match request {

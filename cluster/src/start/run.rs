@@ -56,7 +56,7 @@ struct FoundPlace {
     known: Option<ClusterView>,
 }
 
-/// Starts a node. Returns once it has META's state.
+/// Starts a node. Returns once it has a state of META that names it.
 pub(crate) async fn run(
     options: ClusterOptions,
     log: LogStore,
@@ -160,11 +160,11 @@ async fn take_part(parts: &Arc<NodeParts>, place: FoundPlace) -> Result<(), Clus
         meta.group.lead_if_alone().await?;
     }
     tasks::start_others(parts);
-    // A node that has just joined knows its cluster once META's state has arrived.
+    // A node that has just joined knows its cluster once META's state names it: it may replay older ones first.
     let (mut meta, mut refused) = (router.meta.watch(), membership.watch_refused());
     tokio::select! {
         biased;
-        _ = meta.wait_for(|row| row.version > 0) => {}
+        _ = meta.wait_for(|row| row.nodes.contains_key(&router.identity.node)) => {}
         Ok(why) = refused.wait_for(Option::is_some) => {
             router.stop.cancel();
             return Err(ClusterError::Misfit(why.clone().unwrap_or_default()));

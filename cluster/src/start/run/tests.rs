@@ -13,8 +13,25 @@ fn stores(folder: &TempDir) -> (LogStore, StateStore) {
     (log, StateStore::open(&folder.path().join("state"), &StateOptions::default()).unwrap())
 }
 
+/// What a node has of META when it starts.
+#[derive(PartialEq)]
+enum MetaCopy {
+    None,
+    /// It has replayed only the start of META's log.
+    FromBeforeItJoined,
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_is_removed_before_it_has_metas_state_says_so_and_ends() {
+    ends_when_removed(MetaCopy::None).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_is_removed_before_its_copy_of_meta_names_it_says_so_and_ends() {
+    ends_when_removed(MetaCopy::FromBeforeItJoined).await;
+}
+
+async fn ends_when_removed(copy: MetaCopy) {
     let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
     let [(first_log, first_state), (log, state)] = folders.each_ref().map(stores);
     let mut options = ClusterOptions { shards: 1, ..ClusterOptions::default() };
@@ -23,9 +40,13 @@ async fn a_node_that_is_removed_before_it_has_metas_state_says_so_and_ends() {
     options.peers.seeds = vec![address.clone()];
 
     // It joins, and dies before it links.
+    let before = first.parts.router.meta.now();
     let requests = Arc::new(PeerRequests::new(&options.peers));
     let links = PeerLinks::listen(options.peers.link.clone(), requests as _).await.unwrap();
     let node = find_place(&options, &links, &log).await.unwrap().identity.node;
+    if copy == MetaCopy::FromBeforeItJoined {
+        meta_follower::remember(&log, &before).await.unwrap();
+    }
     let operator = Operator::new(address, LinkClientOptions::default());
     ask_until("it is removed", LIMIT, async || operator.remove(node).await.is_ok()).await;
 
@@ -82,11 +103,28 @@ async fn a_node_that_starts_with_data_never_says_that_it_has_none() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_waits_for_metas_state_says_so_and_shows_no_empty_cluster() {
+    says_that_it_joins(MetaCopy::None).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_whose_copy_of_meta_does_not_name_it_shows_no_cluster_without_itself() {
+    says_that_it_joins(MetaCopy::FromBeforeItJoined).await;
+}
+
+async fn says_that_it_joins(copy: MetaCopy) {
     let folder = tempfile::tempdir().unwrap();
     let (log, state) = stores(&folder);
     // It has joined, and no other node runs.
     Identity { node: 2, cluster_id: [1; 16], incarnation: 1, shards: 1 }.save(&log).await.unwrap();
-    let mut options = ClusterOptions::default();
+    let mut options = ClusterOptions { shards: 1, ..ClusterOptions::default() };
+    if copy == MetaCopy::FromBeforeItJoined {
+        let other = tempfile::tempdir().unwrap();
+        let (first_log, first_state) = stores(&other);
+        let first = Cluster::start(options.clone(), first_log, first_state).await.unwrap();
+        let before = MetaRow { cluster_id: [1; 16], ..MetaRow::clone(&first.parts.router.meta.now()) };
+        meta_follower::remember(&log, &before).await.unwrap();
+        first.shutdown().await.unwrap();
+    }
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     options.peers.link.listen = free;
     let operator = Operator::new(free.to_string(), LinkClientOptions::default());
