@@ -110,8 +110,10 @@ export async function startNodes(count, { settings = [] } = {}) {
       const limit = Date.now() + WHOLE_LIMIT_MS;
       for (;;) {
         // A node that does not know the others yet is healthy by itself.
-        const { healthy, nodes } = await (await fetch(`${running[0].url}/v1/cluster`)).json();
-        if (healthy && nodes.length === count) return;
+        const { healthy, nodes, groups } = await (await fetch(`${running[0].url}/v1/cluster`)).json();
+        // Leaders move after the replicas, when the cluster is healthy already.
+        const areLed = groups.slice(1).every(({ leader, placed }) => leader === placed[0]);
+        if (healthy && nodes.length === count && areLed) return;
         if (Date.now() > limit) throw new Error('the cluster has not spread its shards over all nodes');
         await new Promise((resolve) => setTimeout(resolve, 50));
       }

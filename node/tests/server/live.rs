@@ -1,6 +1,8 @@
 //! Messages that are written live: what listeners get, what is refused, and how they end.
 
-use madang_model::id::RoomId;
+use std::cmp::Reverse;
+
+use madang_model::id::ShardId;
 use madang_node::config::Config;
 use madang_test_support::ask_until;
 use madang_test_support::push_service::PushService;
@@ -360,13 +362,13 @@ async fn a_message_goes_on_and_is_closed_after_a_split() {
 async fn a_new_leader_asks_for_the_text_again_and_closes_what_is_left_open() {
     let mut nodes =
         TestNode::start_three(|config| (config.raft.shards, config.limits.live_idle_ms) = (1, 10_000)).await;
-    let shard = nodes[0].cluster().slots().of_room(&RoomId([0; 16]));
     ask_until("live messages can be written", LIMIT, async || {
         nodes.iter().all(|node| node.cluster().format_version() >= 11)
-            && nodes.iter().any(|node| node.cluster().leads(shard))
     })
     .await;
-    nodes.sort_by_cached_key(|node| node.cluster().leads(shard));
+    // The last one leads, and the one before it is preferred next.
+    let placed = nodes[0].cluster().overview().await.groups.remove(1).placed;
+    nodes.sort_by_key(|node| Reverse(placed.iter().position(|id| *id == node.cluster().node_id())));
     let (mut minji, mut jun) = (nodes[0].newcomer("minji").await, nodes[1].newcomer("jun").await);
     let room = room_with(&mut minji, &mut [&mut jun]).await;
     let message = OpenMessage::open(&mut jun, &room, "c1", "a").await;
@@ -376,6 +378,8 @@ async fn a_new_leader_asks_for_the_text_again_and_closes_what_is_left_open() {
     assert_eq!(shown(&mut minji, &room, message.seq).await["text"], "ab");
 
     nodes.pop().unwrap().stop().await;
+    // The other one may lead for a moment, and would take parts that are lost again.
+    ask_until("the preferred node leads", LIMIT, async || nodes[1].cluster().leads(ShardId(0))).await;
     ask_until("a new leader names its length", LIMIT, async || {
         misfit(&mut jun, "append", message.part(2, "c")).await == json!(["wrong_offset", 1])
     })

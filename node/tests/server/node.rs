@@ -54,11 +54,14 @@ impl TestNode {
     pub(crate) async fn start_three(change: impl Fn(&mut Config)) -> Vec<Self> {
         let nodes = Self::start_at_once(3, change).await;
         for node in &nodes {
-            ask_until("the shards to be on all nodes", LIMIT, async || {
+            ask_until("the shards to be on all nodes, and led where they stay", LIMIT, async || {
                 let cluster = checked_http::get(node.url("/v1/cluster")).await.unwrap();
                 let cluster: Value = cluster.json().await.unwrap();
+                // Leaders move after the replicas, when the cluster is healthy already.
+                let mut shards = cluster["groups"].as_array().unwrap().iter().skip(1);
+                let are_led = shards.all(|shard| shard["leader"] == shard["placed"][0]);
                 // A node that does not know the others yet is healthy by itself.
-                cluster["healthy"] == true && cluster["nodes"].as_array().unwrap().len() == 3
+                cluster["healthy"] == true && cluster["nodes"].as_array().unwrap().len() == 3 && are_led
             })
             .await;
         }
