@@ -66,13 +66,14 @@ pub(crate) async fn run(groups: Weak<Groups>, stop: CancellationToken) {
     }
 }
 
-/// Purges so many entries of each group. Answers how many each has applied by now.
+/// Purges so many entries of each group, and the rows of abandoned transfers. Answers how many each has applied by now.
 async fn purge_old(groups: &Groups, old: &BTreeMap<GroupId, u64>) -> BTreeMap<GroupId, u64> {
     let (written, mut applied) = (groups.log().metrics().bytes, BTreeMap::new());
     for (group, replica) in groups.replicas() {
         if let Err(error) = replica.group.purge(old.get(&group).copied().unwrap_or(0), written).await {
             tracing::warn!(group = group.0, %error, "old entries of the group's log are kept");
         }
+        replica.group.drop_abandoned_copy(Instant::now()).await;
         applied.insert(group, replica.group.applied().now().entries);
     }
     applied

@@ -95,6 +95,7 @@ impl RaftGroup {
             supervisor,
         } = parts;
         let state = Arc::new(GroupState::open(state, id)?);
+        state.drop_staged();
         let applied = AppliedWatch::default();
         let voice = FeedSource::new(replica, feed, calls);
         let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;

@@ -17,7 +17,7 @@ use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::ownership::GROUP_TABLES;
 use madang_rules::rows::{Base, RowKey};
 use madang_rules::split::SplitOp;
-use madang_storage::{StateBatch, StateStore, prefix_end};
+use madang_storage::{Direction, KeyRange, ScanLimit, StateBatch, StateStore, prefix_end};
 use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
 
@@ -215,12 +215,39 @@ impl GroupState {
 
     /// Prepares a new generation for rows from another node. Answers its number.
     pub(crate) fn begin_stage(&self) -> Result<u32, StorageError> {
-        let fresh = self.layout().own.generation.wrapping_add(1) % POINTER_GENERATION;
+        let fresh = self.next_generation();
         let mut batch = StateBatch::default();
         // Deletes what an interrupted transfer may have left under this generation.
         delete_prefix(&mut batch, &self.prefix_in(fresh).bytes());
         self.store.write(batch)?;
         Ok(fresh)
+    }
+
+    /// Deletes staged rows that will not be installed: they take space, and keep the text of messages that are deleted
+    /// later. No transfer or switch may be under way.
+    pub(super) fn drop_staged(&self) {
+        let dropped = self.has_staged().and_then(|has_staged| {
+            // The next generation of a removed replica may belong to its successor.
+            if !has_staged || self.is_removed.load(Ordering::SeqCst) {
+                return Ok(());
+            }
+            let mut batch = StateBatch::default();
+            delete_prefix(&mut batch, &self.prefix_in(self.next_generation()).bytes());
+            self.store.try_write(batch)
+        });
+        if let Err(error) = dropped {
+            tracing::warn!(group = self.group.0, %error, "an unused copy of the rows stays until the next start");
+        }
+    }
+
+    /// Whether there are rows from another node that are not installed.
+    pub(super) fn has_staged(&self) -> Result<bool, StorageError> {
+        let (range, mut found) = (KeyRange::prefix(&self.prefix_in(self.next_generation()).bytes()), false);
+        self.store.scan(&range, Direction::Ascending, ScanLimit::NONE, &mut |_, _| {
+            found = true;
+            ControlFlow::Break(())
+        })?;
+        Ok(found)
     }
 
     /// Writes rows from another node. They are not visible before [`Self::switch`].
@@ -278,6 +305,10 @@ impl GroupState {
         self.activity.lock().end_write();
         self.switches.fetch_add(1, Ordering::SeqCst);
         written
+    }
+
+    fn next_generation(&self) -> u32 {
+        self.layout().own.generation.wrapping_add(1) % POINTER_GENERATION
     }
 
     fn prefix_in(&self, generation: u32) -> KeyPrefix {

@@ -1,15 +1,17 @@
 //! Transfers a group's rows to a node that is too far behind for the log. The rows are sent in parts of
 //! limited size and at a limited rate. The receiver writes them under a new generation, and switches to it
-//! when all have arrived.
+//! when all have arrived. Rows to which it does not switch are deleted.
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use madang_model::disk_space::DiskState;
 use openraft::storage::Snapshot;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Mutex, mpsc};
+use tokio::time::Instant;
 
 use super::entry::{decode, encode};
 use super::group::{RaftGroup, unavailable};
@@ -22,6 +24,8 @@ use crate::error::ClusterError;
 const PART_BYTES_MAX: usize = 256 * 1024;
 /// How many parts are read ahead of sending.
 const PARTS_AHEAD_MAX: usize = 2;
+/// After so long without a part, the sender has given up. At the slowest pace a part takes seconds.
+pub(super) const ABANDONED_AFTER: Duration = Duration::from_mins(5);
 
 /// A message of the sender.
 #[derive(Serialize, Deserialize)]
@@ -44,6 +48,7 @@ struct IncomingSnapshot {
     generation: u32,
     /// The number of the next part.
     next: u64,
+    last_part_at: Instant,
 }
 
 /// Reads all rows of a group as of one moment, in parts.
@@ -76,7 +81,8 @@ impl RaftGroup {
             SnapshotPart::Rows { id, number, rows } => {
                 if number == 0 {
                     let generation = self.begin().await?;
-                    *receiving = Some(IncomingSnapshot { id, generation, next: 0 });
+                    *receiving =
+                        Some(IncomingSnapshot { id, generation, next: 0, last_part_at: Instant::now() });
                 }
                 // META is small, and without it the node would not hear that it may give shards away.
                 if self.state().shard().is_some() && self.state().store().disk().state() == DiskState::Full {
@@ -88,17 +94,39 @@ impl RaftGroup {
                 let (state, generation) = (Arc::clone(self.state()), incoming.generation);
                 off_thread(move || state.stage(generation, rows)).await?;
                 incoming.next += 1;
+                incoming.last_part_at = Instant::now();
                 Ok(Bytes::new())
             }
             SnapshotPart::End { id, parts, vote, meta: _ } => {
-                let incoming = receiving.take().filter(|incoming| incoming.id == id);
-                let incoming = incoming.filter(|incoming| incoming.next == parts).ok_or_else(out_of_order)?;
-                let meta = self.label(incoming.generation, &vote)?;
-                let snapshot = Snapshot { meta, snapshot: SnapshotRows::Staged(incoming.generation) };
-                let installed = self.raft.install_full_snapshot(vote, snapshot).await;
-                encode(&installed.map_err(unavailable)?).map_err(unavailable)
+                let incoming = receiving.take_if(|incoming| incoming.id == id && incoming.next == parts);
+                let generation = incoming.ok_or_else(out_of_order)?.generation;
+                let answer = match self.label(generation, &vote) {
+                    Ok(meta) => {
+                        let snapshot = Snapshot { meta, snapshot: SnapshotRows::Staged(generation) };
+                        // After an error the switch may still be under way, so the rows stay.
+                        Ok(self.raft.install_full_snapshot(vote, snapshot).await.map_err(unavailable)?)
+                    }
+                    Err(error) => Err(error),
+                };
+                // Consensus ignores a copy that brings nothing new, and one of an earlier leader.
+                self.drop_staged().await;
+                encode(&answer?).map_err(unavailable)
             }
         }
+    }
+
+    /// Deletes the rows of a transfer whose sender has given up.
+    pub(crate) async fn drop_abandoned_copy(&self, now: Instant) {
+        let Ok(mut receiving) = self.receiving.0.try_lock() else { return };
+        if receiving.take_if(|incoming| now >= incoming.last_part_at + ABANDONED_AFTER).is_some() {
+            self.drop_staged().await;
+        }
+    }
+
+    async fn drop_staged(&self) {
+        let state = Arc::clone(self.state());
+        // It logs its errors.
+        let _ = madang_system::blocking(move || state.drop_staged()).await;
     }
 
     /// The exact log position of the received rows. Consensus must get this one: with an earlier position the

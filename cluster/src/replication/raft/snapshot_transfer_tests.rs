@@ -24,6 +24,7 @@ use openraft_rt::WatchReceiver;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestRunner};
 use tokio::sync::broadcast;
+use tokio::time::Instant;
 
 use super::applied::AppliedWatch;
 use super::entry::{decode, encode};
@@ -32,9 +33,9 @@ use super::group_state::{GroupState, StoredRow};
 use super::membership_change::MembershipChange;
 use super::network::RaftCall;
 use super::snapshot::SnapshotRows;
-use super::snapshot_transfer::{SnapshotPart, read_parts};
+use super::snapshot_transfer::{ABANDONED_AFTER, SnapshotPart, read_parts};
 use super::state_machine::GroupMachine;
-use super::test_network::{GROUP, LIMIT, TestNetwork, open, three, write};
+use super::test_network::{GROUP, LIMIT, Node, TestNetwork, open, three, write};
 use super::types::{GroupEntry, LogId, SnapshotMeta};
 use crate::options::RaftOptions;
 use crate::replication::known_shards::KnownShards;
@@ -210,4 +211,42 @@ async fn who_receives_a_copy_has_no_hole_between_its_rows_and_its_log() {
     let entries = leader.group.applied().now().entries;
     wait_until("its rows are there", LIMIT, || fourth.applied().now().entries == entries).await;
     wait_until("its log goes on behind them", LIMIT, || fourth.progress().log_entries == entries).await;
+}
+
+/// Sends the rows of one node to another, without the end of the transfer.
+async fn send_rows(from: &Node, to: &Node) {
+    let rows = read_parts(Arc::clone(from.group.state())).recv().await.unwrap().unwrap();
+    let part = encode(&SnapshotPart::Rows { id: 1, number: 0, rows }).unwrap();
+    to.group.answer(RaftCall::Snapshot, &part).await.unwrap();
+    assert!(to.group.state().has_staged().unwrap());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_that_is_not_needed_or_not_finished_does_not_stay_on_the_disk() {
+    let (wires, options) = (Arc::new(TestNetwork::default()), RaftOptions::default());
+    let [leader, mut second, _third] = three(&wires, &options).await;
+    write(&leader.group).await;
+    wait_until("it has all", LIMIT, || second.group.applied().now() == leader.group.applied().now()).await;
+    let has_staged = |node: &Node| node.group.state().has_staged().unwrap();
+    let layout = second.group.state().layout();
+
+    send_rows(&leader, &second).await;
+    let vote = leader.group.raft.metrics().borrow_watched().vote;
+    let end = encode(&SnapshotPart::End { id: 1, parts: 1, vote, meta: SnapshotMeta::default() }).unwrap();
+    second.group.answer(RaftCall::Snapshot, &end).await.unwrap();
+    assert_eq!(second.group.state().layout(), layout, "the copy brings nothing new");
+    assert!(!has_staged(&second), "after a copy that was ignored");
+
+    send_rows(&leader, &second).await;
+    second.group.drop_abandoned_copy(Instant::now()).await;
+    assert!(has_staged(&second), "its sender may go on");
+    second.group.drop_abandoned_copy(Instant::now() + ABANDONED_AFTER).await;
+    assert!(!has_staged(&second), "after its sender has given up");
+    second.group.answer(RaftCall::Snapshot, &end).await.expect_err("the rows are gone");
+
+    send_rows(&leader, &second).await;
+    second.start_anew(&wires, &options).await;
+    assert!(!has_staged(&second), "after a restart");
+    write(&leader.group).await;
+    wait_until("it goes on", LIMIT, || second.group.applied().now() == leader.group.applied().now()).await;
 }
