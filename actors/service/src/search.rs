@@ -35,7 +35,9 @@ pub use wire::{MessageHit, MessageSearch, SearchedContent, WordOptions};
 
 /// How often the index writes what waits, if it is due.
 const TICK: Duration = Duration::from_secs(1);
-/// How long it waits after a write that failed, while the disk is full.
+/// How long a node that stops waits for the index. After an import a commit may take longer than its service manager waits.
+const LAST_COMMIT_WITHIN: Duration = Duration::from_secs(10);
+/// How long the index waits after a write that failed, while the disk is full.
 const ON_FULL_DISK_AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 /// Searches for messages in the whole cluster. Clones share everything.
@@ -109,9 +111,13 @@ impl ClusterSearch {
 
     /// Writes what waits, as the last step before the node stops.
     pub async fn stop(&self) {
-        if let Err(error) = self.0.on_index(|index| index.commit(Instant::now())).await {
-            tracing::warn!(%error, "the search index reads its last messages again at the next start");
-        }
+        let commit = self.0.on_index(|index| index.commit(Instant::now()));
+        let error = match tokio::time::timeout(LAST_COMMIT_WITHIN, commit).await {
+            Ok(Ok(())) => return,
+            Ok(Err(error)) => error.to_string(),
+            Err(_) => format!("not written within {LAST_COMMIT_WITHIN:?}"),
+        };
+        tracing::warn!(error, "the search index reads its last messages again at the next start");
     }
 
     /// Takes a snapshot of the counters.
