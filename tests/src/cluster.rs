@@ -77,11 +77,13 @@ impl TestCluster {
         Self::form(nodes, Ground::default()).await
     }
 
-    /// So many nodes on that ground, formed: all started at once, and all ready.
+    /// So many nodes on that ground, formed: all started at once, all ready, and no shard is still to be handed over.
+    /// A send that meets a handover may be refused, to be tried again.
     pub async fn form(nodes: usize, ground: Ground) -> Self {
         let mut cluster = Self::prepare(nodes, ground);
         cluster.start_all();
         cluster.wait_whole(WHOLE_WITHIN).await;
+        cluster.wait_balanced().await;
         cluster
     }
 

@@ -16,8 +16,6 @@ const PER_SECOND: usize = 20;
 async fn three() -> TestCluster {
     let pace = ("MADANG_DRAIN__CONNECTIONS_PER_SECOND".to_owned(), PER_SECOND.to_string());
     let cluster = TestCluster::form(3, Ground { settings: vec![pace], ..Ground::default() }).await;
-    // Only then are homes on all nodes.
-    cluster.wait_balanced().await;
     cluster
 }
 

@@ -65,7 +65,6 @@ async fn exactly_those_ring_whom_it_concerns_also_when_a_home_is_killed_meanwhil
     ];
     let settings = settings.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec();
     let mut cluster = TestCluster::form(3, Ground { settings, ..Ground::default() }).await;
-    cluster.wait_balanced().await;
     let victim = cluster.leads_most().await;
     let urls = cluster.urls();
     let others: Vec<&String> =
