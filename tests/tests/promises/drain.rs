@@ -15,8 +15,7 @@ const PER_SECOND: usize = 20;
 /// Three nodes that send their clients away slowly enough to see it.
 async fn three() -> TestCluster {
     let pace = ("MADANG_DRAIN__CONNECTIONS_PER_SECOND".to_owned(), PER_SECOND.to_string());
-    let cluster = TestCluster::form(3, Ground { settings: vec![pace], ..Ground::default() }).await;
-    cluster
+    TestCluster::form(3, Ground { settings: vec![pace], ..Ground::default() }).await
 }
 
 async fn people(url: &str) -> Vec<Person> {
