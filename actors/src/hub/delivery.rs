@@ -129,6 +129,10 @@ impl HubSession {
     /// The same for a frame of a room, but the caller writes the queue to the socket afterwards.
     pub(super) fn put_of_room(&mut self, room: RoomId, frame: &OutgoingFrame) {
         match self.entered.iter_mut().find(|entered| entered.room == room).map(|entered| &mut entered.state) {
+            // Events may be missing between this one and the history that the client has read. It resumes instead.
+            None if frame.at.is_some() && self.not_begun.binary_search(&room).is_ok() => {
+                self.outbound.close_after_queue(Close::INTERNAL);
+            }
             None => self.put(FrameOrigin::Room(room), frame),
             Some(EnteredState::Waiting { frames, bytes }) => {
                 if *bytes >= self.outbound.limit_bytes() {

@@ -12,7 +12,7 @@ use super::options::HubOptions;
 use super::sessions::SessionKey;
 use super::write_pacing::{GATHER_TICKS, HEAD_TICKS, load_of};
 use crate::feed_position::{FeedPos, Positions, SessionStart};
-use crate::outbound::{Outbound, frame};
+use crate::outbound::{Close, Outbound, frame};
 use crate::shed::{Demand, ShedTable};
 
 pub(super) const ROOM: RoomId = RoomId([1; 16]);
@@ -360,4 +360,22 @@ fn who_leaves_and_who_comes_while_a_run_waits_for_a_tick() {
     bench.event(3, DeliveryPace::AtOnce);
     bench.tick(3);
     assert_eq!((frames(&sessions[2].1), frames(&late)), (vec![], vec!["3".to_owned()]));
+}
+
+#[test]
+fn the_first_event_of_a_room_that_had_not_begun_closes_the_session_instead_of_leaving_a_hole() {
+    let mut bench = Bench::new();
+    let ((unsure_key, unsure), (other_key, other)) = (bench.session(1), bench.session(2));
+    bench.machine.set_not_begun(unsure_key, vec![RoomId([9; 16]), ROOM]);
+    bench.machine.set_not_begun(other_key, vec![RoomId([9; 16])]);
+    bench.say("not logged", None, DeliveryPace::Gathered);
+    bench.tick(GATHER_TICKS);
+    assert_eq!((frames(&unsure), unsure.closing()), (vec!["not logged".to_owned()], None));
+
+    bench.event(73, DeliveryPace::Gathered);
+    bench.tick(GATHER_TICKS);
+    assert_eq!(unsure.closing(), Some(Close::INTERNAL));
+    let goodbye = frame::close(Close::INTERNAL.code, Close::INTERNAL.reason);
+    assert_eq!(unsure.waiting_bytes(), goodbye.len(), "nothing else is pushed");
+    assert_eq!((frames(&other), other.closing()), (vec!["not logged".to_owned(), "73".to_owned()], None));
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use actix::{Addr, AsyncContext, Context};
 use bytes::Bytes;
+use futures_util::FutureExt;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_supervision::TaskSupervisor;
 use madang_system::ThreadLoadMeter;
@@ -393,6 +394,14 @@ impl LocalHub {
     /// Holds back everything that is pushed to a session, up to the limit of its queue, until it is released.
     pub fn hold(&self, key: SessionKey) {
         self.machine.borrow_mut().hold(key);
+    }
+
+    /// For a session whose `connect` is answered although some of these rooms have not [begun](Hubs::begun): the first
+    /// event of such a room closes it.
+    pub fn note_not_begun(&self, key: SessionKey, rooms: impl Iterator<Item = RoomId>) {
+        let Some(interest) = &self.interest else { return };
+        let not_begun = rooms.filter(|room| interest.begun(vec![*room]).now_or_never().is_none()).collect();
+        self.machine.borrow_mut().set_not_begun(key, not_begun);
     }
 
     /// Gives a session the frames that were held back, and cursors from now on.

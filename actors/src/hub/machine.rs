@@ -148,6 +148,14 @@ impl HubMachine {
         }
     }
 
+    /// The first event of one of these rooms closes the session.
+    pub(super) fn set_not_begun(&mut self, key: SessionKey, mut rooms: Vec<RoomId>) {
+        if let Some(session) = self.sessions.by_key(key) {
+            rooms.sort_unstable();
+            session.not_begun = rooms.into();
+        }
+    }
+
     /// Releases a session whose `connect` is answered.
     pub(super) fn release(&mut self, key: SessionKey, start: SessionStart) {
         if let Some(session) = self.sessions.by_key(key) {

@@ -3,7 +3,7 @@
 use std::hash::{BuildHasher, RandomState};
 
 use hashbrown::HashTable;
-use madang_model::id::{SessionId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use slab::Slab;
 
 use super::delivery::{EnteredRoom, HeldFrames};
@@ -26,6 +26,8 @@ pub(super) struct HubSession {
     pub(super) rooms: Vec<(u32, u64)>,
     /// Those of them that the user has just entered.
     pub(super) entered: Vec<EnteredRoom>,
+    /// Those of which it was not known, when `connect` was answered, from where on they are pushed. Sorted.
+    pub(super) not_begun: Box<[RoomId]>,
     /// The session has read its user's room list up to this position of the feed. The hub takes care of later changes.
     pub(super) list_pos: u64,
     /// When it last got a ping.
@@ -75,6 +77,7 @@ impl HubSessions {
             pinged_at: begun,
             sent_at: begun,
             entered: Vec::new(),
+            not_begun: Box::default(),
             list_pos: 0,
             cursor: SessionCursor::default(),
             held: None,

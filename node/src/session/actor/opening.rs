@@ -118,6 +118,9 @@ impl SessionShared {
         let connected = self.connected(caller, resume, &positions);
         // The cursor in the response covers the pushes that have waited, so they are released first.
         let start = if is_complete { SessionStart::Anew(positions) } else { SessionStart::Incomplete };
+        if let Some(joined) = &incomplete {
+            self.with_registration(|hub, key| hub.note_not_begun(key, joined.iter().map(|(room, _)| *room)));
+        }
         self.with_registration(|hub, key| hub.release(key, start));
         self.reply(id, Ok(&connected));
         if let Some(joined) = incomplete {
