@@ -424,7 +424,7 @@ impl Cluster {
         self.parts.router.peers.links().meters()
     }
 
-    /// Flushes the state of all groups and purges the log before it. Returns when the disk is done.
+    /// Flushes the state of all groups. Returns when that is on the disk; the groups then purge their logs before it.
     pub fn checkpoint(&self) -> BoxFuture<'_, Result<(), ClusterError>> {
         checkpoint::once(&self.parts.router.groups).boxed()
     }

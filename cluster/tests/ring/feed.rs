@@ -207,7 +207,7 @@ async fn a_node_hears_a_shard_while_its_replica_is_still_being_copied() {
     }
     // After the log is purged the node needs a snapshot transfer, which at the lowest rate takes twice as
     // long as this test allows.
-    first.cluster.checkpoint().await.unwrap();
+    first.purge_through(shard, 1).await;
     let tunables = Tunables { move_bytes_per_second: 1 << 20, ..Tunables::default() };
     ask_until("META takes it", LIMIT, async || operator(&first).tune(tunables.clone()).await.is_ok()).await;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use madang_cluster::{ClusterOptions, Freshness, LogPage, RaftOptions};
+use madang_cluster::{ClusterOptions, Freshness, LogPage};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
 use madang_rules::command::{Op, Outcome, Reply, RoomOp};
@@ -172,8 +172,18 @@ async fn seq_cids_and_rows_hold_across_splits_while_people_talk() {
     assert_eq!(contents(&one), contents(&three));
 }
 
+#[derive(PartialEq)]
+enum CatchUp {
+    ByLog,
+    BySnapshots,
+}
+
 /// One of three nodes is down during all splits, and then catches up. Answers its rows, which are those of the others.
-async fn rows_after_absence(mut options: ClusterOptions) -> Vec<RoomRow> {
+async fn rows_after_absence(catch_up: CatchUp) -> Vec<RoomRow> {
+    let mut options = ClusterOptions::default();
+    if catch_up == CatchUp::BySnapshots {
+        (options.raft.log_entries_kept, options.raft.purge_entries_min) = (1, 1);
+    }
     let [one, two, three] = three_as(&options).await;
     let mut acked = open_rooms(&one).await;
     assert_eq!(logged(&three).await, acked);
@@ -181,6 +191,9 @@ async fn rows_after_absence(mut options: ClusterOptions) -> Vec<RoomRow> {
     let left_behind = three.stop().await;
 
     acked.extend(say_everywhere(&one, "before").await);
+    // Who has read a message has its entry.
+    assert_eq!(logged(&one).await, acked);
+    let missed: Vec<_> = SlotMap::new(SHARDS).all().map(|shard| (shard, one.log_of(shard).last)).collect();
     grow(&one, GROWN).await;
     for cid in ["after", "later"] {
         acked.extend(say_everywhere(&one, cid).await);
@@ -188,6 +201,11 @@ async fn rows_after_absence(mut options: ClusterOptions) -> Vec<RoomRow> {
     for node in [&one, &two] {
         assert_eq!(logged(node).await, acked);
         node.cluster.checkpoint().await.unwrap();
+        if catch_up == CatchUp::BySnapshots {
+            for &(shard, index) in &missed {
+                node.purge_through(shard, index).await;
+            }
+        }
     }
 
     let three = TestNode::start_at(left_behind, &[&one, &two], options).await;
@@ -203,7 +221,7 @@ async fn rows_after_absence(mut options: ClusterOptions) -> Vec<RoomRow> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_was_down_during_the_splits_catches_up_by_the_log() {
-    let rows = rows_after_absence(ClusterOptions::default()).await;
+    let rows = rows_after_absence(CatchUp::ByLog).await;
     // A shard that is split off a new one may come as a snapshot: the node had no replica of its parent to wait for.
     let slots = grown_slots();
     let is_near =
@@ -213,8 +231,7 @@ async fn a_node_that_was_down_during_the_splits_catches_up_by_the_log() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_was_down_during_the_splits_catches_up_by_snapshots() {
-    let raft = RaftOptions { log_entries_kept: 1, purge_entries_min: 1, ..RaftOptions::default() };
-    let rows = rows_after_absence(ClusterOptions { raft, ..ClusterOptions::default() }).await;
+    let rows = rows_after_absence(CatchUp::BySnapshots).await;
     assert!(rows.iter().all(|row| row.under == grown_slots().of_room(&row.room)), "each shard was copied");
 }
 

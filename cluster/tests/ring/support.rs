@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use madang_cluster::{Cluster, ClusterOptions, Freshness, Leader, LogPage, Operator};
 use madang_link::LinkClientOptions;
-use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, RoomKind};
+use madang_model::{GroupId, StorageError};
 use madang_rules::command::{Op, Outcome, RoomOp, StandsIn};
-use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
+use madang_storage::{LogBounds, LogOptions, LogStore, StateOptions, StateStore};
 use madang_test_support::{ask_until, wait_for};
 use tempfile::TempDir;
 
@@ -19,6 +19,7 @@ pub(crate) const LIMIT: Duration = Duration::from_secs(60);
 
 pub(crate) struct TestNode {
     pub(crate) cluster: Cluster,
+    log: LogStore,
     dir: TempDir,
 }
 
@@ -37,8 +38,8 @@ impl TestNode {
         let state = unlocked(|| StateStore::open(&dir.path().join("state"), &StateOptions::default())).await;
         let mut options = ClusterOptions { shards: SHARDS, quiet_from_shards: 0, ..options };
         options.peers.seeds = seeds.iter().map(|node| node.cluster.peer_address().to_string()).collect();
-        let cluster = Cluster::start(options, log, state).await.unwrap();
-        Self { cluster, dir }
+        let cluster = Cluster::start(options, log.clone(), state).await.unwrap();
+        Self { cluster, log, dir }
     }
 
     /// Its folder.
@@ -46,9 +47,26 @@ impl TestNode {
         self.dir.path()
     }
 
+    /// Which entries its log of a shard holds.
+    pub(crate) fn log_of(&self, shard: ShardId) -> LogBounds {
+        self.log.bounds(GroupId(shard.0 + 1)).unwrap()
+    }
+
+    /// Waits until its log of a shard begins after `index`. A checkpoint only asks for the purge, and a leader puts it off
+    /// while it tries to send those entries to a replica, also to one that is down.
+    pub(crate) async fn purge_through(&self, shard: ShardId, index: u64) {
+        ask_until("the log is purged", LIMIT, async || {
+            self.log_of(shard).first > index || {
+                self.cluster.checkpoint().await.unwrap();
+                false
+            }
+        })
+        .await;
+    }
+
     /// Stops the node. Answers its folder.
     pub(crate) async fn stop(self) -> TempDir {
-        let Self { cluster, dir } = self;
+        let Self { cluster, dir, .. } = self;
         cluster.shutdown().await.unwrap();
         dir
     }
