@@ -24,6 +24,7 @@ pub mod actors;
 pub mod admission;
 pub mod audience;
 pub mod cluster_port;
+mod commands_in_flight;
 pub mod connected_devices;
 mod counters;
 pub mod error;

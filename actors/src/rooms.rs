@@ -14,6 +14,7 @@ use tokio::time::Instant;
 use tracing::Instrument;
 
 use crate::cluster_port::ShardLog;
+use crate::commands_in_flight::{CommandInFlight, CommandsInFlight};
 use crate::error::ActorError;
 use crate::options::ActorOptions;
 use crate::reply::{ReplyTo, within};
@@ -66,6 +67,7 @@ struct RoomsShared {
     /// The shards that have a lane. A new shard's rooms use that of its parent until its router runs.
     shards: KnownShards,
     lanes: GrowingTable<ShardLane>,
+    in_flight: CommandsInFlight,
     commands_max: usize,
     forwarded_max: usize,
     reads_max: usize,
@@ -85,11 +87,32 @@ struct ShardLane {
     typing: Arc<Semaphore>,
 }
 
+/// A command whose place among the others of its user in its room is fixed. The answer comes later.
+pub struct OrderedCommand {
+    rooms: RoomActors,
+    in_flight: CommandInFlight,
+    op: RoomOp,
+    answer: oneshot::Receiver<Result<Outcome, ActorError>>,
+}
+
+impl OrderedCommand {
+    /// Waits for the answer, like [`RoomActors::decide`]. But a command that comes back undone is submitted again only if
+    /// no other of its user to its room was in flight beside it.
+    pub async fn answered(self) -> Result<Outcome, ActorError> {
+        let Self { rooms, in_flight, op, answer } = self;
+        let again = |waited_ms| {
+            in_flight.if_alone(|room, user| rooms.submit_after(waited_ms, room, user.clone(), op.clone()))
+        };
+        rooms.answered_after_tries(answer, again).await
+    }
+}
+
 impl RoomActors {
     pub(crate) fn new(slots: SlotMap, options: &ActorOptions) -> Self {
         Self(Arc::new(RoomsShared {
             shards: KnownShards::new(slots),
             lanes: GrowingTable::default(),
+            in_flight: CommandsInFlight::default(),
             commands_max: options.shard_commands_max.max(1),
             forwarded_max: options.shard_forwarded_max.max(1),
             reads_max: options.shard_reads_max.max(1),
@@ -126,9 +149,15 @@ impl RoomActors {
     }
 
     /// Submits a command to a room, on whichever node leads it. Order: accepted commands of one caller to one
-    /// room are decided in the order of calls. The receiver always gets an answer;
-    /// [`answered`](Self::answered) waits for it with a timeout.
-    pub fn submit(
+    /// room are decided in the order of calls.
+    pub fn submit_in_order(&self, room: RoomId, user: &UserId, op: RoomOp) -> OrderedCommand {
+        let in_flight = self.0.in_flight.add(room, user.clone());
+        let answer = self.submit(room, user.clone(), op.clone());
+        OrderedCommand { rooms: self.clone(), in_flight, op, answer }
+    }
+
+    /// Submits a command once. The receiver always gets an answer.
+    pub(crate) fn submit(
         &self,
         room: RoomId,
         user: UserId,
@@ -159,7 +188,7 @@ impl RoomActors {
 
     /// Waits for the answer to a submitted command, up to the timeout for commands. The command may still be
     /// executed after that.
-    pub async fn answered(
+    async fn answered(
         &self,
         answer: oneshot::Receiver<Result<Outcome, ActorError>>,
     ) -> Result<Outcome, ActorError> {
@@ -176,29 +205,33 @@ impl RoomActors {
         }
     }
 
-    /// Submits a command and waits for the answer. Unlike [`submit`](Self::submit), it submits the command
-    /// again if that comes back undone because the leadership moves to another node. Later commands of the caller may then
-    /// be decided first. All tries together wait for a leader as long as one command does, and none is begun for a
-    /// client that is gone ([`for_client`]).
+    /// Submits a command and waits for the answer. It submits the command again if that comes back undone, because the
+    /// leadership moves to another node or the shard is split. Later commands of the caller may then be decided first.
     pub async fn decide(&self, room: RoomId, user: &UserId, op: RoomOp) -> Result<Outcome, ActorError> {
-        let began = Instant::now();
-        let waited_ms = || u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-        let tries = async {
-            loop {
-                let answer =
-                    self.answered(self.submit_after(waited_ms(), room, user.clone(), op.clone())).await;
-                let is_undone = matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. })));
-                if is_undone {
-                    tokio::time::sleep(Duration::from_millis(HANDED_OVER_MS)).await;
-                }
-                if !is_undone || waited_ms() >= self.0.leader_wait_ms || is_client_gone() {
-                    return answer;
-                }
+        let again = |waited_ms| Some(self.submit_after(waited_ms, room, user.clone(), op.clone()));
+        self.answered_after_tries(self.submit(room, user.clone(), op.clone()), again).await
+    }
+
+    /// Calls `again`, with the milliseconds so far, whenever a command has come back undone. All tries together wait for a
+    /// leader as long as one command does, and none is begun for a client that is gone ([`for_client`]).
+    async fn answered_after_tries(
+        &self,
+        first: oneshot::Receiver<Result<Outcome, ActorError>>,
+        again: impl Fn(u64) -> Option<oneshot::Receiver<Result<Outcome, ActorError>>>,
+    ) -> Result<Outcome, ActorError> {
+        let (began, after_ms) = (Instant::now(), self.0.answer_timeout_ms);
+        let mut answer = self.answered(first).await;
+        while matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. }))) {
+            tokio::time::sleep(Duration::from_millis(HANDED_OVER_MS)).await;
+            let waited_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
+            if waited_ms >= self.0.leader_wait_ms.min(after_ms) || is_client_gone() {
+                break;
             }
-        };
-        let after_ms = self.0.answer_timeout_ms;
-        let answer = tokio::time::timeout(Duration::from_millis(after_ms), tries).await;
-        answer.unwrap_or_else(|_| Err(ClusterError::Timeout { after_ms }.into()))
+            let Some(next) = again(waited_ms) else { break };
+            let next = tokio::time::timeout_at(began + Duration::from_millis(after_ms), self.answered(next));
+            answer = next.await.unwrap_or_else(|_| Err(ClusterError::Timeout { after_ms }.into()));
+        }
+        answer
     }
 
     /// Submits a command of a caller on another node, if this node leads the shard. Order: as of calls.

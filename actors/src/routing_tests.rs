@@ -155,6 +155,37 @@ fn a_change_of_a_room_that_meets_a_change_of_leader_is_handed_over_again() {
 }
 
 #[test]
+fn a_send_that_meets_a_change_of_leader_is_submitted_again_unless_that_could_change_the_order_of_its_sender()
+{
+    run(async {
+        let cluster = FakeCluster::new(1);
+        let node = TestNode::start(cluster.clone(), options()).await;
+        let submit = |room, name, text| node.actors.rooms().submit_in_order(room, &user(name), send(text));
+        let is_undone = |answer| matches!(answer, Err(ActorError::Cluster(ClusterError::NotLeader { .. })));
+
+        cluster.deposed.store(1, Ordering::Relaxed);
+        let (overtaken, next) = (submit(ROOM, "minji", "overtaken"), submit(ROOM, "minji", "m0"));
+        next.answered().await.unwrap().unwrap();
+        assert!(is_undone(overtaken.answered().await));
+
+        cluster.deposed.store(2, Ordering::Relaxed);
+        let (first, too_early) = (submit(ROOM, "minji", "first"), submit(ROOM, "minji", "too early"));
+        assert!(is_undone(first.answered().await));
+        assert!(is_undone(too_early.answered().await));
+
+        // Neither other people nor other rooms count.
+        cluster.deposed.store(5, Ordering::Relaxed);
+        let alone = submit(ROOM, "minji", "m1");
+        let others = [submit(ROOM, "jun", "m2"), submit(RoomId([2; 16]), "minji", "elsewhere")];
+        for command in std::iter::once(alone).chain(others) {
+            command.answered().await.unwrap().unwrap();
+        }
+        assert_eq!(cluster.texts(ROOM), texts(0..3));
+        node.actors.stop().await;
+    });
+}
+
+#[test]
 fn a_command_whose_client_is_gone_or_whose_time_is_over_is_not_decided_when_a_leader_comes() {
     run(async {
         let limits = ActorOptions { leader_wait_ms: 60_000, answer_timeout_ms: 1_000, ..options() };

@@ -3,13 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use madang_actors::error::ActorError;
-use madang_actors::rooms::RoomActors;
+use madang_actors::rooms::OrderedCommand;
 use madang_cluster::{EventPage, Freshness, LogPage};
 use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra};
-use madang_rules::command::{Outcome, Refusal, Repeat, Reply, RoomOp, StandsIn};
-use tokio::sync::oneshot;
+use madang_rules::command::{Refusal, Repeat, Reply, RoomOp, StandsIn};
 
 use super::polls::POLLS_SINCE_FORMAT;
 use super::unread::MARKERS_SINCE_FORMAT;
@@ -68,15 +66,12 @@ pub struct HistoryPage {
 
 /// A submitted command. Its order among the caller's other commands is fixed; the answer comes later.
 #[must_use = "only the answer tells whether the message was stored"]
-pub struct PendingCommand {
-    rooms: RoomActors,
-    answer: oneshot::Receiver<Result<Outcome, ActorError>>,
-}
+pub struct PendingCommand(OrderedCommand);
 
 impl PendingCommand {
     /// Waits for the answer: the message is on stable storage, or an error.
     pub async fn sent(self) -> Result<SentMessage, ServiceError> {
-        match self.rooms.answered(self.answer).await?? {
+        match self.0.answered().await?? {
             Reply::Sent { seq, at_ms, dup } => Ok(SentMessage { seq, at_ms, dup }),
             other => Err(unexpected("send", &other)),
         }
@@ -152,18 +147,12 @@ impl Service {
             _ => StandsIn::Room,
         };
         let op = RoomOp::Send { cid, text, after, extra: extra.boxed(), stands_in };
-        self.submit_op(user, room, op)
+        PendingCommand(self.0.rooms.submit_in_order(room, user, op))
     }
 
     /// Submits a command that is answered with its position in the room's log.
     pub(crate) fn submit_command(&self, caller: &Caller, room: RoomId, op: RoomOp) -> PendingCommand {
-        self.submit_op(&caller.user, room, op)
-    }
-
-    fn submit_op(&self, user: &UserId, room: RoomId, op: RoomOp) -> PendingCommand {
-        let rooms = self.0.rooms.clone();
-        let answer = rooms.submit(room, user.clone(), op);
-        PendingCommand { rooms, answer }
+        PendingCommand(self.0.rooms.submit_in_order(room, &caller.user, op))
     }
 
     /// The current limit for a message's text. It is never above what every other node accepts.
