@@ -1,15 +1,19 @@
 //! Promise: the process behaves. It says what it is, ends well when asked, ends loudly when it must, and
 //! refuses what cannot work, each with an exit code that a supervisor understands.
 
+use std::fs::{self, File};
 use std::net::TcpStream;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use madang_loadtest::client::{ClientConnection, PushFeed, SendMessage, ServerPush};
+use madang_test_support::{ask_until, wait_until};
 use madang_tests::node::Node;
 use madang_tests::people::{LIMIT, Person, messages, read_forwards};
 use madang_tests::syscall::Failing;
+use reqwest::Method;
+use serde_json::{Value, json};
 
 const CLIENTS: usize = 20;
 const GRACE: Duration = Duration::from_secs(10);
@@ -77,6 +81,43 @@ fn assert_the_banner_is_plain_and_true(data: &Path, node: &Node, [first, second]
     ] {
         assert!(second.contains(&door), "{door} is not in {second}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_search_index_that_hangs_does_not_keep_the_node_from_ending_and_catches_up_afterwards() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = Node::start(dir.path(), &[]).await;
+    let host = Person::sign_up(&node.url, "host").await;
+    let room = host.open_room(&node.url, "yard").await;
+    let mut search = fs::read_dir(dir.path().join("search")).unwrap().map(|entry| entry.unwrap().path());
+    let index = search.find(|path| path.is_dir()).unwrap();
+    // Tantivy takes this lock whenever the index reads which files it has.
+    let lock = File::open(index.join(".tantivy-meta.lock")).unwrap();
+    lock.lock().unwrap();
+    let pid = format!(" {} ", node.pid());
+    wait_until("the index waits for the lock", LIMIT, || {
+        let locks = fs::read_to_string("/proc/locks").unwrap();
+        locks.lines().any(|line| line.contains("->") && line.contains(&pid))
+    })
+    .await;
+    let send = SendMessage { room: &room, cid: "c1", text: "persimmon", after: None };
+    host.http(&node.url).send(send).await.unwrap();
+
+    let (status, said) = node.stop_and_tell().await;
+    assert_eq!(status.code(), Some(0), "{said}");
+    assert!(
+        said.contains("the search index reads its last messages again") && said.contains("within 10s"),
+        "{said}"
+    );
+    drop(lock);
+
+    let node = Node::start(dir.path(), &[]).await;
+    let (http, query) = (host.http(&node.url), json!({ "text": "persimmon" }));
+    ask_until("the search finds the message", LIMIT, async || {
+        let page: Value = http.request(Method::GET, "/v1/search", &query, None::<&Value>).await.unwrap();
+        page["found"].as_array().unwrap().len() == 1
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
