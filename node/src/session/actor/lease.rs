@@ -45,7 +45,7 @@ impl SessionShared {
             && self.parts.operations.service().session_leases().holds(&caller.user)
         {
             return match request {
-                // A send is not tried twice here.
+                // A send goes on if its client hangs up, for as long as it may wait for a leader.
                 Request::Send(_) => Either::Right(self.parts.operations.run(caller, request)),
                 request => Either::Left(self.start(caller, request).boxed_local()),
             };
