@@ -54,10 +54,14 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations: { summary: "the disk of {{ $labels.instance }} is running out of space" }
+      - alert: MadangDiskRefusesUploads
+        expr: madang_disk_refuses_uploads > 0 unless madang_disk_full > 0
+        labels: { severity: critical }
+        annotations: { summary: "the disk of {{ $labels.instance }} has no space for uploads" }
       - alert: MadangDiskFull
         expr: madang_disk_full > 0
         labels: { severity: critical }
-        annotations: { summary: "the disk of {{ $labels.instance }} is full: messages are refused" }
+        annotations: { summary: "the disk of {{ $labels.instance }} is full and takes no messages" }
       - alert: MadangDiskSlow
         expr: >-
           histogram_quantile(0.99, sum by (instance, le) (rate(madang_log_sync_duration_seconds_bucket[10m]))) > 0.2

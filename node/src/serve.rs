@@ -40,4 +40,4 @@ pub use overrides::Overrides;
 pub use process::{NodeRemoved, Serve, serve};
 pub(crate) use secret::SecretForms;
 pub(crate) use stopped_node::open_stopped_node;
-pub(crate) use stores::open_stores;
+pub(crate) use stores::{data_disk, open_stores};

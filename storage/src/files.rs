@@ -21,6 +21,7 @@ use madang_model::row::FileHash;
 use parking_lot::Mutex;
 
 use crate::fence::Fence;
+use crate::space::DataDisk;
 use complete::HashComparison;
 use disk::failed;
 use unneeded::UnneededSince;
@@ -36,8 +37,8 @@ struct FileFolders {
     complete: PathBuf,
     uploads: PathBuf,
     scratch: PathBuf,
-    /// How much of the disk stays free for everything else, in bytes.
-    free_bytes_min: u64,
+    /// Knows how much space stays free for everything else.
+    data_disk: DataDisk,
     /// When files were last compared with their names.
     compared: Mutex<HashMap<FileHash, HashComparison>>,
     unneeded: Mutex<UnneededSince<FileHash>>,
@@ -47,8 +48,8 @@ struct FileFolders {
 
 impl FileStore {
     /// Opens the files in `folder` and creates it if missing. Uploads are refused once they would leave less
-    /// than `free_bytes_min` on the disk, since a full disk also stops the log.
-    pub fn open(folder: &Path, free_bytes_min: u64) -> Result<Self, StorageError> {
+    /// space than `data_disk` keeps free, since a full disk also stops the log.
+    pub fn open(folder: &Path, data_disk: DataDisk) -> Result<Self, StorageError> {
         let [complete, uploads, scratch] = ["complete", "uploads", "scratch"].map(|name| folder.join(name));
         // What an earlier process did not finish.
         if scratch.exists() {
@@ -61,7 +62,7 @@ impl FileStore {
             complete,
             uploads,
             scratch,
-            free_bytes_min,
+            data_disk,
             compared: Mutex::default(),
             unneeded: Mutex::default(),
             idle_uploads: Mutex::default(),
@@ -91,7 +92,7 @@ impl FileStore {
     /// Refuses if `bytes` more would leave too little space on the disk.
     pub fn check_space(&self, bytes: u64) -> Result<(), StorageError> {
         let free = disk::free_bytes(&self.0.complete)?;
-        let min = self.0.free_bytes_min;
+        let min = self.0.data_disk.kept_free_of_uploads();
         if free.saturating_sub(bytes) < min {
             let what = format!("{free} bytes are free, and {min} of them are not for files");
             return Err(StorageError::Full { what });

@@ -48,7 +48,7 @@ pub use log::{
 };
 pub use memory::{MemoryLimits, SharedMemory};
 pub use rocks::passes_with_space;
-pub use space::DataDisk;
+pub use space::{DataDisk, SpaceSettings};
 pub use state::{
     CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader, RoomPage,
     RoomPageLimit, RowVisitor, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore, StateView,

@@ -18,7 +18,8 @@ use rocksdb::DB;
 use rocksdb::properties::{self, PropName};
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
-use limits::{Shortage, SpaceLimits};
+pub use limits::SpaceSettings;
+use limits::{Shortage, SpaceLevel, SpaceLimits};
 
 /// The file in the data folder that holds the reserve. It has blocks but no length, so copies of the folder lack them.
 const RESERVE: &str = "reserve";
@@ -35,25 +36,24 @@ pub struct DataDisk(Option<Arc<WatchedDisk>>);
 #[derive(Debug)]
 struct WatchedDisk {
     folder: PathBuf,
-    free_bytes_min: u64,
-    last: Mutex<Option<DiskSpace>>,
+    settings: SpaceSettings,
+    last: Mutex<Option<(DiskSpace, SpaceLevel)>>,
     shortage: Mutex<Shortage>,
 }
 
 impl DataDisk {
-    /// The disk of `folder`, which need not exist yet. It is full with less than `free_bytes_min`; 0: with less than a
-    /// tenth, and less than 512 MiB.
-    pub fn new(folder: &Path, free_bytes_min: u64) -> Self {
+    /// The disk of `folder`, which need not exist yet.
+    pub fn new(folder: &Path, settings: SpaceSettings) -> Self {
         let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
         Self(Some(Arc::new(WatchedDisk {
             folder,
-            free_bytes_min,
+            settings,
             last: Mutex::default(),
             shortage: Mutex::default(),
         })))
     }
 
-    /// Measures, takes the reserve if there is room, and logs a change of state. Blocks. `None`: the disk tells no size.
+    /// Measures, takes the reserve if there is room, and logs a change of level. Blocks. `None`: the disk tells no size.
     pub fn look(&self) -> Option<DiskSpace> {
         let disk = self.0.as_ref()?;
         let (free_bytes, _, limits) = disk.measure()?;
@@ -61,28 +61,39 @@ impl DataDisk {
             disk.take_reserve(limits.reserve_bytes);
         }
         let (free_bytes, total_bytes, limits) = disk.measure()?;
-        let before = self.space().unwrap_or_default().state;
-        let space = DiskSpace { free_bytes, total_bytes, state: limits.state(before, free_bytes) };
-        *disk.last.lock() = Some(space);
-        if space.state != before {
-            announce(space, &limits);
+        let before = self.level();
+        let level = limits.level(before, free_bytes);
+        let space = DiskSpace { free_bytes, total_bytes, state: level.into() };
+        *disk.last.lock() = Some((space, level));
+        if level != before {
+            announce(level, space, &limits);
         }
         Some(space)
     }
 
     /// What the last look found.
     pub fn space(&self) -> Option<DiskSpace> {
-        *self.0.as_ref()?.last.lock()
+        self.0.as_ref()?.last.lock().map(|(space, _)| space)
     }
 
     /// The state that the last look found.
     pub fn state(&self) -> DiskState {
-        self.space().unwrap_or_default().state
+        self.level().into()
     }
 
     /// With less free space the disk is full.
     pub fn full_bytes(&self) -> u64 {
         self.limits().map_or(0, |limits| limits.full_bytes)
+    }
+
+    /// Whether the last look found too little space for uploads.
+    pub fn refuses_uploads(&self) -> bool {
+        self.level() >= SpaceLevel::NoUploads
+    }
+
+    /// How many bytes uploaded files must leave free.
+    pub(crate) fn kept_free_of_uploads(&self) -> u64 {
+        self.limits().map_or(0, |limits| limits.uploads_bytes)
     }
 
     /// The size of a memtable on this disk: `wanted`, or less.
@@ -131,6 +142,11 @@ impl DataDisk {
         })
     }
 
+    fn level(&self) -> SpaceLevel {
+        let last = self.0.as_ref().and_then(|disk| *disk.last.lock());
+        last.map_or(SpaceLevel::Enough, |(_, level)| level)
+    }
+
     fn limits(&self) -> Option<SpaceLimits> {
         self.0.as_ref()?.measure().map(|(.., limits)| limits)
     }
@@ -141,7 +157,7 @@ impl WatchedDisk {
     fn measure(&self) -> Option<(u64, u64, SpaceLimits)> {
         let disk = self.folder.ancestors().find_map(|folder| statvfs(folder).ok())?;
         let [free, total] = [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
-        (total > 0).then(|| (free, total, SpaceLimits::new(total, self.free_bytes_min)))
+        (total > 0).then(|| (free, total, SpaceLimits::new(total, self.settings)))
     }
 
     fn reserved_bytes(&self) -> u64 {
@@ -169,22 +185,31 @@ impl WatchedDisk {
     }
 }
 
-fn announce(space: DiskSpace, limits: &SpaceLimits) {
-    let DiskSpace { free_bytes, total_bytes, state } = space;
-    match state {
-        DiskState::Enough => tracing::info!(free_bytes, total_bytes, "the disk has enough space again"),
-        DiskState::Low => tracing::warn!(
+fn announce(level: SpaceLevel, space: DiskSpace, limits: &SpaceLimits) {
+    let DiskSpace { free_bytes, total_bytes, .. } = space;
+    match level {
+        SpaceLevel::Enough => tracing::info!(free_bytes, total_bytes, "the disk has enough space again"),
+        SpaceLevel::Low => tracing::warn!(
             free_bytes,
             total_bytes,
-            "the disk is low on space: messages are taken while {} bytes are free (storage.disk_free_bytes_min). \
-             Make room, or enlarge it",
+            "the disk is low on space: it takes uploads while {} bytes are free, and messages while {} are \
+             (storage.disk_free_bytes_min). Make room, or enlarge it",
+            limits.uploads_bytes,
             limits.full_bytes
         ),
-        DiskState::Full => tracing::error!(
+        SpaceLevel::NoUploads => tracing::warn!(
             free_bytes,
             total_bytes,
-            "the disk is full: messages, uploads and sign-ups are refused until {} bytes are free. Make room, or \
-             enlarge it; no restart is needed",
+            "the disk is low on space and takes no uploads: they must leave {} bytes free. It takes messages while {} \
+             are (storage.disk_free_bytes_min). Make room, or enlarge it",
+            limits.uploads_bytes,
+            limits.full_bytes
+        ),
+        SpaceLevel::Full => tracing::error!(
+            free_bytes,
+            total_bytes,
+            "the disk is full until {} bytes are free: its shards go on without this node, or refuse messages and \
+             sign-ups if no majority has room. Make room, or enlarge it; no restart is needed",
             limits.ends_at(limits.full_bytes)
         ),
     }

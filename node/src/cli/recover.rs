@@ -11,13 +11,13 @@ use futures_util::TryStreamExt;
 use madang_bucket::{Bucket, BucketOptions};
 use madang_cluster::{RecoveredShard, Recovery};
 use madang_model::row::FileHash;
-use madang_storage::FileStore;
+use madang_storage::{DataDisk, FileStore};
 
 use super::operator::wait;
 use super::output::{note, print};
 use super::settings::{SettingFlags, path};
 use crate::config::{Config, unused_shards};
-use crate::serve::{bucket_options, open_stopped_node, open_stores};
+use crate::serve::{bucket_options, data_disk, open_stopped_node, open_stores};
 
 /// How much of a file is copied at once.
 const PIECE_BYTES: usize = 1 << 20;
@@ -91,8 +91,8 @@ async fn copy_files(
     bucket: Option<Bucket>,
     wanted: &BTreeMap<FileHash, u64>,
 ) -> anyhow::Result<usize> {
-    let files = FileStore::open(&config.node.data_dir.join("files"), config.files.disk_free_bytes_min)?;
-    let sources = folders.iter().map(|folder| FileStore::open(&folder.join("files"), 0));
+    let files = FileStore::open(&config.node.data_dir.join("files"), data_disk(config))?;
+    let sources = folders.iter().map(|folder| FileStore::open(&folder.join("files"), DataDisk::default()));
     let sources = sources.collect::<Result<Vec<_>, _>>()?;
     let (path, mut missing) = (files.scratch().join("recovered"), 0);
     for (hash, &bytes) in wanted {

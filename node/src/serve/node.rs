@@ -332,9 +332,9 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
         below;
     let options = options::passwords(config);
     let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
-    let (folder, free_bytes_min) = (config.node.data_dir.join("files"), stores::kept_free_of_files(config));
+    let (folder, data_disk) = (config.node.data_dir.join("files"), stores::data_disk(config));
     let files =
-        blocking("opening the folder for files", move || FileStore::open(&folder, free_bytes_min)).await??;
+        blocking("opening the folder for files", move || FileStore::open(&folder, data_disk)).await??;
     files.on_fence(disk.listener());
     let bucket = bucket::open(&config.files, bucket, cluster.cluster_id())?;
     let files = ClusterFiles::start(cluster.clone(), files, bucket, files_removed_after);

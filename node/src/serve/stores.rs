@@ -1,7 +1,7 @@
 //! Opens the log and the state in the data folder.
 
 use madang_storage::{
-    DataDisk, LogOptions, LogStore, SharedMemory, StateOptions, StateStore, open_data_folder,
+    DataDisk, LogOptions, LogStore, SharedMemory, SpaceSettings, StateOptions, StateStore, open_data_folder,
 };
 
 use super::error::NodeError;
@@ -21,16 +21,16 @@ pub(super) async fn open_watched(
     memory: &SharedMemory,
     overrides: &dyn Overrides,
 ) -> Result<(LogStore, StateStore), NodeError> {
-    open(config, memory, disk(config), overrides).await
+    open(config, memory, data_disk(config), overrides).await
 }
 
-/// How many bytes uploaded files leave free: they never make the disk full.
-pub(super) fn kept_free_of_files(config: &Config) -> u64 {
-    config.files.disk_free_bytes_min.max(disk(config).full_bytes())
-}
-
-fn disk(config: &Config) -> DataDisk {
-    DataDisk::new(&config.node.data_dir, config.storage.disk_free_bytes_min)
+/// The disk of the data folder, with the limits of the settings.
+pub(crate) fn data_disk(config: &Config) -> DataDisk {
+    let settings = SpaceSettings {
+        full_bytes: config.storage.disk_free_bytes_min,
+        uploads_bytes: config.files.disk_free_bytes_min,
+    };
+    DataDisk::new(&config.node.data_dir, settings)
 }
 
 /// Recovery reads from disk for as long as it takes.

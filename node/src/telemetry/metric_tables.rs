@@ -6,14 +6,14 @@ use std::sync::{Arc, OnceLock, Weak};
 use madang_actors::{ActorMeter, ActorMetrics};
 use madang_cluster::{Cluster, ClusterMetrics, Shortfalls};
 use madang_link::LinkMeters;
-use madang_model::disk_space::{DiskSpace, DiskState};
+use madang_model::disk_space::DiskState;
 use madang_service::files::FileMetrics;
 use madang_service::live::LiveMetrics;
 use madang_service::notifications::NotificationMetrics;
 use madang_service::search::SearchMetrics;
 use madang_service::service::{RoomOrderMetrics, SeenMetrics, Service};
 use madang_service::webhooks::WebhookMetrics;
-use madang_storage::{LogMetrics, LogStore, SharedMemory, SyncTimes};
+use madang_storage::{DataDisk, LogMetrics, LogStore, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 
 use super::collector::{MetricRow, MetricSource, MetricTable, Spread};
@@ -45,7 +45,7 @@ impl MeasuredParts {
         let Self { memory, log, cluster, actors, edge, tls, service } = self;
         registry.register_collector(MetricTable::new(MEMORY, move || memory.clone()));
         let disk = log.disk().clone();
-        registry.register_collector(MetricTable::new(DISK, move || disk.space().unwrap_or_default()));
+        registry.register_collector(MetricTable::new(DISK, move || disk.clone()));
         registry.register_collector(MetricTable::new(LOG, move || log.metrics()));
         let clocks = cluster.clone();
         registry.register_collector(MetricTable::new(CLOCKS, move || clocks.clone()));
@@ -97,18 +97,25 @@ const MEMORY: &[MetricRow<SharedMemory>] = &[
     ),
 ];
 
-const DISK: &[MetricRow<DiskSpace>] = &[
+const DISK: &[MetricRow<DataDisk>] = &[
     bytes(
         "disk_free",
         "Free space on the disk of the data folder",
-        MetricSource::Gauge(|disk| disk.free_bytes),
+        MetricSource::Gauge(|disk| disk.space().unwrap_or_default().free_bytes),
     ),
-    bytes("disk_size", "Size of that disk", MetricSource::Gauge(|disk| disk.total_bytes)),
+    bytes(
+        "disk_size",
+        "Size of that disk",
+        MetricSource::Gauge(|disk| disk.space().unwrap_or_default().total_bytes),
+    ),
     gauge("disk_low", "1 if the disk is low on space, or full", |disk| {
-        u64::from(disk.state >= DiskState::Low)
+        u64::from(disk.state() >= DiskState::Low)
     }),
-    gauge("disk_full", "1 if messages are refused since the disk is full", |disk| {
-        u64::from(disk.state == DiskState::Full)
+    gauge("disk_refuses_uploads", "1 if the disk has too little space for uploads, or is full", |disk| {
+        u64::from(disk.refuses_uploads())
+    }),
+    gauge("disk_full", "1 if the disk is full and takes no messages", |disk| {
+        u64::from(disk.state() == DiskState::Full)
     }),
 ];
 

@@ -6,13 +6,14 @@ use std::time::{Duration, Instant, SystemTime};
 use madang_model::id::FileId;
 
 use super::*;
+use crate::space::SpaceSettings;
 
 const FILE: FileId = FileId([7; 16]);
 const HOUR: Duration = Duration::from_secs(3600);
 
 fn store() -> (tempfile::TempDir, FileStore) {
     let folder = tempfile::tempdir().unwrap();
-    let store = FileStore::open(folder.path(), 0).unwrap();
+    let store = FileStore::open(folder.path(), DataDisk::default()).unwrap();
     (folder, store)
 }
 
@@ -23,7 +24,7 @@ fn an_upload_grows_in_order_and_goes_on_after_a_restart() {
     store.begin_upload(&FILE, b"cat").unwrap();
     assert_eq!(store.append(&FILE, 0, b"hello").unwrap(), Some(5));
     assert_eq!(store.append(&FILE, 9, b"gap").unwrap(), Some(5), "a gap is not filled");
-    let store = FileStore::open(folder.path(), 0).unwrap();
+    let store = FileStore::open(folder.path(), DataDisk::default()).unwrap();
     store.begin_upload(&FILE, b"other").unwrap();
     assert_eq!(store.upload(&FILE).unwrap(), Some(PartialUpload { about: b"cat".to_vec(), bytes: 5 }));
     assert_eq!(store.append(&FILE, 4, b"p me").unwrap(), Some(8), "what comes again replaces the first");
@@ -44,7 +45,7 @@ fn a_damaged_file_is_never_read_and_stays_until_there_is_a_better_one() {
     let listed: Vec<_> = (0..=255).flat_map(|number| store.list(number).unwrap()).collect();
     assert_eq!(listed.iter().map(|file| file.stored.hash).collect::<Vec<_>>(), [hash]);
     fs::write(store.path_for_tests(&hash), b"hellO").unwrap();
-    let store = FileStore::open(folder.path(), 0).unwrap();
+    let store = FileStore::open(folder.path(), DataDisk::default()).unwrap();
     assert_eq!(store.read(&hash, 0, 100).unwrap(), None);
     assert!(!store.has(&hash) && !store.renew(&hash), "it counts as missing, so that it is fetched again");
     assert_eq!(fs::read(store.path_for_tests(&hash)).unwrap(), b"hellO");
@@ -59,7 +60,7 @@ fn a_file_that_comes_again_replaces_its_damaged_copy() {
     fs::write(&again, b"hello").unwrap();
     let hash = store.keep(&store.upload_path(&FILE)).unwrap().hash;
     fs::write(store.path_for_tests(&hash), b"hellO").unwrap();
-    let store = FileStore::open(folder.path(), 0).unwrap();
+    let store = FileStore::open(folder.path(), DataDisk::default()).unwrap();
     assert_eq!(store.keep(&again).unwrap().hash, hash);
     assert_eq!(store.read(&hash, 0, 100).unwrap().unwrap(), b"hello");
 }
@@ -67,7 +68,8 @@ fn a_file_that_comes_again_replaces_its_damaged_copy() {
 #[test]
 fn files_leave_space_for_the_log() {
     let folder = tempfile::tempdir().unwrap();
-    let store = FileStore::open(folder.path(), u64::MAX).unwrap();
+    let settings = SpaceSettings { uploads_bytes: u64::MAX, ..SpaceSettings::default() };
+    let store = FileStore::open(folder.path(), DataDisk::new(folder.path(), settings)).unwrap();
     store.begin_upload(&FILE, b"").unwrap();
     assert!(matches!(store.append(&FILE, 0, b"x"), Err(StorageError::Full { .. })));
 }

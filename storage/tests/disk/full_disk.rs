@@ -11,7 +11,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use madang_model::{GroupId, StorageError};
 use madang_storage::{
-    DataDisk, LogEntry, LogOptions, LogStore, StateBatch, StateOptions, StateStore, passes_with_space,
+    DataDisk, LogEntry, LogOptions, LogStore, SpaceSettings, StateBatch, StateOptions, StateStore,
+    passes_with_space,
 };
 use madang_test_support::{block_for, skip};
 
@@ -37,7 +38,8 @@ fn a_log_whose_last_byte_is_taken_uses_the_reserve_then_waits_and_goes_on() {
         Err(reason) => return skip(format!("root and tmpfs ({reason})")),
     };
     disk.grow();
-    let options = LogOptions { disk: DataDisk::new(&disk.mount, 0), ..LogOptions::default() };
+    let options =
+        LogOptions { disk: DataDisk::new(&disk.mount, SpaceSettings::default()), ..LogOptions::default() };
     let log = LogStore::open(&disk.mount.join("log"), &options).expect("open the log");
     options.disk.look();
     let append = |index| {

@@ -64,8 +64,6 @@ fn ground(name: &str, schedule: &Schedule) -> Ground {
         ("MADANG_RAFT__CHECKPOINT_MS", "2000"),
         // Whatever happens to them, replicas write the same.
         ("MADANG_STORAGE__COMPARE_EVERY_MS", "1000"),
-        // The disks are smaller than what is usually kept free.
-        ("MADANG_FILES__DISK_FREE_BYTES_MIN", "1048576"),
         ("MADANG_LIMITS__PASSWORD_CHANGES_PER_MINUTE", "0"),
         ("MADANG_SAFETY__ADMINS", &admin),
     ];

@@ -13,7 +13,7 @@ use super::target::{BackupTarget, ChosenBackup};
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, note, print};
 use crate::config::{Config, unused_shards};
-use crate::serve::open_stores;
+use crate::serve::{data_disk, open_stores};
 
 pub(in crate::cli) fn restore(chosen: ChosenBackup) -> anyhow::Result<CommandEnd> {
     let loaded = chosen.settings.layers()?.load()?;
@@ -55,7 +55,7 @@ async fn restore_files(
     manifest: &BackupManifest,
     count: &mut impl FnMut(&BackupObject),
 ) -> anyhow::Result<()> {
-    let files = FileStore::open(&config.node.data_dir.join("files"), config.files.disk_free_bytes_min)?;
+    let files = FileStore::open(&config.node.data_dir.join("files"), data_disk(config))?;
     let path = files.scratch().join("restored");
     for file in &manifest.files {
         files.check_space(file.bytes)?;

@@ -16,8 +16,8 @@ section! {
         user_bytes_max: u64 = 20 * GIB, number("bytes", 0, 1024 * 1024 * GIB), Restart;
         /// The quota for all files of the cluster, each counted once, however many nodes hold it. 0: no limit.
         cluster_bytes_max: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart;
-        /// Disk space that uploads must leave free, so that messages can still be stored.
-        disk_free_bytes_min: u64 = 2 * GIB, number("bytes", 0, 1024 * GIB), Restart;
+        /// Overrides how much disk space uploads must leave free. 0: it follows from `storage.disk_free_bytes_min`.
+        disk_free_bytes_min: u64 = 0, number("bytes", 0, 1024 * GIB), Restart;
         /// Address of an S3-compatible store that keeps the files, without the bucket, such as
         /// "https://s3.eu-central-1.amazonaws.com". Give every node the same store. Empty: the nodes keep them.
         s3_endpoint: String = String::new(), ValueShape::Text("address"), Restart;

@@ -12,8 +12,8 @@ section! {
         write_buffer_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
         /// Memory for the newest raft entries of all shards, which are read again during replication.
         log_tail_bytes: usize = 8 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
-        /// With less free space the disk counts as full: messages, uploads and sign-ups are refused, while people can
-        /// still read and delete. 0: a tenth of the disk, but at most 512 MiB.
+        /// With less free space the disk counts as full, and takes no more messages. Uploads stop earlier: see
+        /// docs/operating/disks.md. 0: a tenth of the disk, but at most 512 MiB.
         disk_free_bytes_min: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart;
         /// How often all rows are read from the disk to find corruption (a scrub). 0: never.
         check_every_ms: u64 = 24 * HOUR_MS, number("milliseconds", 0, 31_536_000_000), Restart;
