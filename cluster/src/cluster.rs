@@ -190,8 +190,8 @@ impl Cluster {
         self.parts.router.peers.disks().all()
     }
 
-    /// Whether the shard's data may grow; commands are checked by themselves. Errors: `Unavailable`, naming a node
-    /// that holds it and whose disk is full.
+    /// Whether the shard's data may grow; commands are checked by themselves. Errors: `Unavailable`, if no majority
+    /// of its nodes has room; it names a full one.
     pub fn check_space(&self, shard: ShardId) -> Result<(), ClusterError> {
         self.parts.router.check_space(shard)
     }
@@ -318,7 +318,7 @@ impl Cluster {
         Ok(!ShardSeed::all(state)?.is_empty() || !SharedRows::leftovers(state)?.is_empty())
     }
 
-    /// Whether this node has a voter of a shard. Then reads and the feed use that replica.
+    /// Whether this node has a voter of a shard that is not paused for a full disk. Then reads and the feed use that replica.
     pub fn votes(&self, shard: ShardId) -> bool {
         self.parts
             .router

@@ -2,6 +2,7 @@
 
 pub(crate) mod controller;
 pub(crate) mod drain;
+pub(crate) mod full_disks;
 pub(crate) mod leftovers;
 pub mod ring;
 pub(crate) mod split;

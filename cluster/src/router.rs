@@ -2,6 +2,7 @@
 //!
 //! A command is sent again only if certainly nothing was done, or if a repeat is harmless.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -30,6 +31,8 @@ use crate::replication::known_meta::KnownMeta;
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(25);
 /// The longest time that [`ClusterRouter::settle`] and [`ClusterRouter::tune`] wait. What they wait for is durable anyway.
 const SETTLE_WITHIN: Duration = Duration::from_secs(2);
+/// The first format in which shards go on without the nodes whose disk is full.
+const WITHOUT_FULL_NODES_SINCE_FORMAT: u32 = 12;
 
 /// What is needed to reach any group: the groups on this node, the other nodes, META's state and the clock.
 pub(crate) struct ClusterRouter {
@@ -59,17 +62,41 @@ impl ClusterRouter {
         }
     }
 
-    /// Whether the shard's data may grow. Every voter that keeps up takes each entry, so one full disk among them is too
-    /// many. A node that waits for a copy holds nobody up. Errors: `Unavailable`, with the node.
+    /// Whether a shard can go on without the `full` nodes: a majority of its voters is linked and has room. Only a replica
+    /// that keeps up knows the voters; other nodes go by [`Self::holders_have_room`].
+    pub(crate) fn majority_has_room(&self, handle: &GroupHandle, full: &BTreeSet<u64>) -> bool {
+        let Some(here) = handle.voter() else { return self.holders_have_room(handle, full) };
+        let row = self.meta.now();
+        here.group.is_majority(|voter| {
+            row.replica(handle.id(), voter.node()) == Some(voter) && self.has_room(voter.node(), full)
+        })
+    }
+
+    /// The same by META's placement, which every node knows. While a replica moves, it may say yes too early.
+    pub(crate) fn holders_have_room(&self, handle: &GroupHandle, full: &BTreeSet<u64>) -> bool {
+        let row = self.meta.now();
+        let holders = row.holders(handle.id());
+        let with_room = holders.iter().filter(|node| self.has_room(**node, full)).count();
+        with_room * 2 > holders.len().min(row.replication.into())
+    }
+
+    /// Until an upgrade is finished no node counts, so one full disk stops its shards: older releases expect every voter to
+    /// keep up, and would hand leadership back to a full node.
+    fn has_room(&self, node: u64, full: &BTreeSet<u64>) -> bool {
+        self.meta.format_version() >= WITHOUT_FULL_NODES_SINCE_FORMAT
+            && !full.contains(&node)
+            && (node == self.identity.node || self.peers.is_linked(node))
+    }
+
+    /// Whether the shard's data may grow: not if it needs a full disk for its majority. Errors: `Unavailable`, with the node.
     pub(crate) fn check_space(&self, shard: ShardId) -> Result<(), ClusterError> {
-        let takes_entries = |node: &u64| {
-            let (row, group) = (self.meta.now(), MetaRow::shard_group(shard));
-            let Some(id) = row.replica(group, *node) else { return false };
-            let Some(here) = self.groups.shard(shard).ok().and_then(GroupHandle::voter) else { return true };
-            let lacks = here.group.behind().get(&id).copied().unwrap_or(0);
-            here.group.members().voters.contains(&id) && lacks <= row.tunables.promote_lag_entries_max
+        let (full, group) = (self.peers.disks().full(), MetaRow::shard_group(shard));
+        let Some(node) = full.iter().find(|node| self.meta.now().replica(group, **node).is_some()) else {
+            return Ok(());
         };
-        let Some(node) = self.peers.disks().full().into_iter().find(takes_entries) else { return Ok(()) };
+        if self.majority_has_room(self.groups.shard(shard)?, &full) {
+            return Ok(());
+        }
         let why =
             format!("the disk of node {node} is full: until it has space, people can only read and delete");
         Err(ClusterError::Unavailable { why })

@@ -1,7 +1,7 @@
 //! The space on each node's disk. Every node watches its own and tells the others, at once when its state changes.
 //! Nodes that cannot be reached are forgotten: they take no writes, so their disks hold nobody up.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Weak;
 use std::time::Duration;
 
@@ -31,7 +31,7 @@ impl NodeDisks {
     }
 
     /// The nodes whose disk is full.
-    pub(crate) fn full(&self) -> Vec<u64> {
+    pub(crate) fn full(&self) -> BTreeSet<u64> {
         self.0
             .read()
             .iter()

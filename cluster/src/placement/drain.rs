@@ -41,7 +41,7 @@ pub(crate) async fn drain(router: &ClusterRouter, limit: Duration) {
 }
 
 /// Repeats the transfer until another node leads the group. Does nothing if no other voter can be reached.
-async fn hand_over_lead(router: &ClusterRouter, handle: &GroupHandle) {
+pub(super) async fn hand_over_lead(router: &ClusterRouter, handle: &GroupHandle) {
     while handle.leader_now() == Leader::Here
         && let Some(replica) = handle.replica()
         && let Some(to) = heir(router, &replica)
@@ -54,10 +54,11 @@ async fn hand_over_lead(router: &ClusterRouter, handle: &GroupHandle) {
     }
 }
 
-/// The reachable voter that is behind the least.
+/// The reachable voter that is behind the least; one with a full disk only if there is no other.
 fn heir(router: &ClusterRouter, replica: &Replica) -> Option<ReplicaId> {
     let (linked, behind) = (router.peers.linked(), replica.group.behind());
     let voters = replica.group.members().voters;
     let others = voters.into_iter().filter(|voter| linked.contains(&voter.node()));
-    others.min_by_key(|voter| behind.get(voter).copied().unwrap_or(u64::MAX))
+    let full = router.peers.disks().full();
+    others.min_by_key(|voter| (full.contains(&voter.node()), behind.get(voter).copied().unwrap_or(u64::MAX)))
 }

@@ -162,7 +162,7 @@ async fn run(router: Weak<ClusterRouter>, group: u16, barrier: Arc<Barrier>) {
 }
 
 /// Waits until this node's replica shows everything that any node acknowledged before the call.
-pub(super) async fn round(router: &ClusterRouter, group: u16) -> Freshness {
+pub(crate) async fn round(router: &ClusterRouter, group: u16) -> Freshness {
     let begun = Instant::now();
     let patience = Duration::from_millis(router.groups.options().read_wait_ms);
     let mut search = pin!(caught_up(router, group));

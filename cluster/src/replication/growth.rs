@@ -1,4 +1,4 @@
-//! Which commands are refused on a full disk. All others go on: they remove data, replace a row by one of its size, or
+//! Which commands are refused when no majority of a shard has room on its disks. All others go on: they remove data, replace a row by one of its size, or
 //! are needed to log in, to read and to run the cluster.
 
 use madang_model::row::{RoomKind, Switch};

@@ -8,7 +8,7 @@
 //! events), `snapshot.rs`, `snapshot_transfer.rs` and `running_transfers.rs` (sending all rows to another
 //! node), `network.rs` (requests to other nodes), `group.rs` (the group as a whole), `group_status.rs` (leader,
 //! members, progress), `lease.rs` (reads without asking the followers), `early_election.rs` (after a closed link),
-//! `quiescence.rs` (while nothing happens), `membership_change.rs`, `restored.rs` (begins with rows from a backup),
+//! `quiescence.rs` (while nothing happens), `membership_change.rs`, `full_disk.rs`, `restored.rs` (begins with rows from a backup),
 //! `stopped.rs` (reads a replica of a node that does not run).
 
 mod activity_cache;
@@ -23,6 +23,7 @@ mod entry_cache;
 mod feed_source;
 #[cfg(test)]
 mod frozen_tests;
+mod full_disk;
 mod group;
 mod group_state;
 mod group_status;

@@ -15,7 +15,7 @@ use crate::membership::{
 };
 use crate::node_parts::NodeParts;
 use crate::peers::{disks, quiet_heartbeats};
-use crate::placement::{controller, leftovers, split};
+use crate::placement::{controller, full_disks, leftovers, split};
 use crate::remote_reads::{feed_confirmation, remote_feed};
 use crate::replication::checkpoint;
 use crate::router::ClusterRouter;
@@ -44,6 +44,7 @@ pub(super) fn start_others(parts: &NodeParts) {
     start(router, "retention", router, retention::run);
     let (me, disk) = (router.identity.node, router.groups.log().disk().clone());
     start(router, "disk space", &router.peers, move |peers, stop| disks::run(peers, me, disk.clone(), stop));
+    start(router, "full disks", router, full_disks::run);
     let state = Arc::clone(&parts.controller);
     start(router, "controller", router, move |router, stop| {
         controller::run(router, Arc::clone(&state), stop)

@@ -188,6 +188,8 @@ async fn wait_for_event(
     loop {
         match feed.recv().await {
             Ok(batch) if batch.events.iter().any(mine) => return Ok(()),
+            // The feed has another source now, as when this node's disk has become full.
+            Ok(batch) if batch.events.contains(&ShardEvent::Skipped) => return Ok(()),
             Ok(_) => {}
             // The receiver fell behind because the feed is busy, so it is alive.
             Err(RecvError::Lagged(_)) => return Ok(()),

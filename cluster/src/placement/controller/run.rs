@@ -84,8 +84,10 @@ async fn look(router: &ClusterRouter, state: &ControllerState, absences: &mut Ab
         needed_zones: standing.needed_zones().map_or(0, |zones| zones.len()),
     };
     let Standing { meta: row, reachable, damaged, reports } = &standing;
-    let mut steps = absences.on_look(row, reachable, Instant::now());
-    steps.extend(plan(&leading_nothing(row, damaged), reachable, reports));
+    // A full node leads nothing and gets no replicas. If it stays full, it is replaced like one that stays away.
+    let full = router.peers.disks().full();
+    let mut steps = absences.on_look(row, &(reachable - &full), Instant::now());
+    steps.extend(plan(&leading_nothing(row, &(damaged | &full)), reachable, reports));
     steps.extend(renewal(&standing, &spent_renewals(router, &standing).await));
     let mut leaving: Vec<u64> = Vec::new();
     for step in &steps {

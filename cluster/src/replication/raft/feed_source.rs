@@ -1,13 +1,13 @@
 //! Publishes a shard's events to this node's listeners, if the replica here is their source. It is the source
 //! as long as it has a vote. Before that it may lack most events, and the listeners receive the feed from
-//! another node (`reads/remote_feed.rs`).
+//! another node (`remote_reads/remote_feed.rs`). So they do while it is paused because its disk is full.
 
 use std::sync::Arc;
 
 use madang_model::id::ShardId;
 use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_rules::replica_id::ReplicaId;
-use tokio::sync::broadcast;
+use tokio::sync::{broadcast, watch};
 
 use super::types::StoredMembership;
 use crate::replication::leader_calls::LeaderCalls;
@@ -19,12 +19,25 @@ pub(crate) struct FeedSource {
     feed: broadcast::Sender<FeedBatch>,
     calls: Arc<LeaderCalls>,
     is_source: bool,
+    /// Clones share it. It stays borrowed while events are published, so none overtakes a change.
+    pub(super) paused: watch::Sender<bool>,
 }
 
 impl FeedSource {
     /// The source for the replica `me`.
     pub(super) fn new(me: ReplicaId, feed: broadcast::Sender<FeedBatch>, calls: Arc<LeaderCalls>) -> Self {
-        Self { me, feed, calls, is_source: true }
+        Self { me, feed, calls, is_source: true, paused: watch::Sender::new(false) }
+    }
+
+    /// Stops or resumes publishing. Either puts [`ShardEvent::Skipped`] into the feed, whose source changes.
+    pub(super) fn set_paused(&self, shard: ShardId, to: bool) {
+        self.paused.send_if_modified(|paused| {
+            let changes = std::mem::replace(paused, to) != to;
+            if changes {
+                self.send(shard, vec![ShardEvent::Skipped]);
+            }
+            changes
+        });
     }
 
     /// Applies a membership change. `events` are those not yet published. If the replica becomes the source,
@@ -45,9 +58,16 @@ impl FeedSource {
         self.calls.replica_changed.send_replace(());
         if self.is_source && !events.is_empty() {
             self.calls.pass_on(&events);
-            // An error only means that there are no listeners.
-            let _ = self.feed.send(FeedBatch { shard, events: Arc::new(events) });
+            let paused = self.paused.borrow();
+            if !*paused {
+                self.send(shard, events);
+            }
         }
+    }
+
+    fn send(&self, shard: ShardId, events: Vec<ShardEvent>) {
+        // An error only means that there are no listeners.
+        let _ = self.feed.send(FeedBatch { shard, events: Arc::new(events) });
     }
 }
 
@@ -87,5 +107,18 @@ mod tests {
             let batch = heard.try_recv().ok();
             assert_eq!(batch.map(|batch| said(batch.events.to_vec())), told, "{members:?}");
         }
+    }
+
+    #[test]
+    fn a_paused_replica_publishes_nothing_and_each_change_is_a_skip() {
+        let (feed, mut received) = broadcast::channel(16);
+        let source = FeedSource::new(ReplicaId::new(4, 0), feed, Arc::default());
+        for paused in [true, true, false] {
+            source.clone().set_paused(SHARD, paused);
+            source.publish(SHARD, vec![ShardEvent::Outbox]);
+        }
+        let batches = std::iter::from_fn(|| received.try_recv().ok());
+        let events: Vec<ShardEvent> = batches.flat_map(|batch| batch.events.to_vec()).collect();
+        assert_eq!(events, [ShardEvent::Skipped, ShardEvent::Skipped, ShardEvent::Outbox]);
     }
 }

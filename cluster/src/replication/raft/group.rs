@@ -24,6 +24,7 @@ use super::applied::AppliedWatch;
 use super::early_election::EarlyElection;
 use super::entry::{decode, encode};
 use super::feed_source::FeedSource;
+use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
 use super::lease::{AwakeSince, ClockLook};
 use super::log::GroupLog;
@@ -76,6 +77,9 @@ pub(crate) struct RaftGroup {
     pub(super) awake: Arc<Mutex<AwakeSince>>,
     pub(super) early: Arc<EarlyElection>,
     pub(super) quiescence: Arc<Quiescence>,
+    pub(super) withheld: WithheldNodes,
+    /// A clone of the state machine's, to pause it.
+    pub(super) feed_source: FeedSource,
 }
 
 impl RaftGroup {
@@ -97,10 +101,12 @@ impl RaftGroup {
         let state = Arc::new(GroupState::open(state, id)?);
         state.drop_staged();
         let applied = AppliedWatch::default();
-        let voice = FeedSource::new(replica, feed, calls);
+        let feed_source = FeedSource::new(replica, feed, calls);
+        let (voice, withheld) = (feed_source.clone(), WithheldNodes::default());
         let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;
         let mut log = GroupLog::new(log, id);
-        let network = GroupNetwork { transport: Arc::clone(&transport), group: id };
+        let network =
+            GroupNetwork { transport: Arc::clone(&transport), group: id, withheld: withheld.clone() };
         let patience = options.patience();
         let vote = log.read_vote().await.map_err(unavailable)?;
         let followed = vote.is_some_and(|vote| vote.committed && vote.leader_id.node_id != replica.raw());
@@ -123,6 +129,8 @@ impl RaftGroup {
             awake: Arc::new(Mutex::new(AwakeSince::new(ClockLook::take()))),
             early: Arc::new(EarlyElection::new(id, &options)),
             quiescence: Arc::new(Quiescence::new(&options)),
+            withheld,
+            feed_source,
         };
         let electing = group.clone();
         supervisor.start("early election", move || electing.clone().run_election_timers()).detach();

@@ -163,8 +163,11 @@ impl RaftGroup {
     }
 
     /// Whether this replica has a vote, as far as it knows. False if its consensus has stopped because of an
-    /// error.
+    /// error, and while it is paused: in both cases it does not keep up.
     pub(crate) fn has_vote(&self) -> bool {
+        if self.is_paused() {
+            return false;
+        }
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let mut voters = metrics.membership_config.membership().voter_ids();

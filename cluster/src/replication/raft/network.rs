@@ -24,6 +24,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::entry::{decode, encode};
+use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
 use super::snapshot::SnapshotRows;
 use super::snapshot_transfer::{SnapshotPart, read_parts};
@@ -107,6 +108,7 @@ pub(crate) trait PeerTransport: Send + Sync + 'static {
 pub(super) struct GroupNetwork {
     pub(super) transport: Arc<dyn PeerTransport>,
     pub(super) group: GroupId,
+    pub(super) withheld: WithheldNodes,
 }
 
 impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
@@ -117,6 +119,7 @@ impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
             transport: Arc::clone(&self.transport),
             group: self.group,
             to: ReplicaId::from_raw(target),
+            withheld: self.withheld.clone(),
         }
     }
 }
@@ -128,6 +131,7 @@ pub(super) struct RaftPeer {
     transport: Arc<dyn PeerTransport>,
     group: GroupId,
     to: ReplicaId,
+    withheld: WithheldNodes,
 }
 
 impl RaftPeer {
@@ -152,6 +156,7 @@ impl RaftPeer {
         vote: Vote,
         meta: SnapshotMeta,
     ) -> Result<SnapshotResponse<TypeConfig>, Unreachable<TypeConfig>> {
+        self.withheld.check(self.to)?;
         let copying = state.transfers.begin();
         let mut parts = read_parts(state);
         let (id, mut number) = (rand::random(), 0);
@@ -179,6 +184,9 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
+        if !rpc.entries.is_empty() {
+            self.withheld.check(self.to)?;
+        }
         Ok(self.call(RaftCall::Append, &rpc, option.hard_ttl()).await?)
     }
 
