@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 
 use crate::outcome::{OUTCOME_FILE, Outcome, TIMELINE_FILE};
 use crate::plan::{MACHINES_MAX, NODES_MAX};
+use crate::scripts;
 use crate::world::SeedRun;
 
 /// A seed takes seconds. After this a task is taken to run without ever waiting, so that simulated time stands still.
@@ -39,6 +40,9 @@ pub(crate) struct Campaign {
     /// So many nodes, and splits until each can lead a shard [default: the seed decides]
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=i64::from(NODES_MAX)))]
     nodes: Option<u8>,
+    /// Run the script that has this text in its name; seeds then decide only the timing
+    #[arg(long, value_parser = scripts::find, conflicts_with = "nodes")]
+    script: Option<usize>,
     /// Seeds that run at once [default: one for each processor]
     #[arg(long)]
     jobs: Option<usize>,
@@ -65,7 +69,8 @@ impl Campaign {
                 && number < count
             {
                 let (seed, seed_began) = (first.wrapping_add(number), Instant::now());
-                let run = SeedRun { seed, nodes: self.nodes, processor, ..SeedRun::default() };
+                let run =
+                    SeedRun { seed, script: self.script, nodes: self.nodes, processor, ..SeedRun::default() };
                 let (outcome, timeline) = run_seed(run);
                 let mut totals = totals.lock();
                 if !outcome.problems.is_empty() || self.seed.is_some() {
@@ -120,7 +125,7 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     command.current_dir(&folder).args(["child", &run.seed.to_string()]);
     command.args(run.ack_before_commit.then_some("--ack-before-commit"));
     command.args(run.without_dedup.then_some("--without-dedup"));
-    command.args(run.nodes.map(|nodes| format!("--nodes={nodes}")));
+    command.args(run.choice());
     command.args(run.processor.map(|processor| format!("--processor={processor}")));
     // Each node would read the certificate authorities of the system several times, and calls nobody.
     command.env("SSL_CERT_FILE", "/dev/null").env_remove("SSL_CERT_DIR");
@@ -140,11 +145,11 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
 
 /// Keeps the timeline of a seed. Answers what is wrong, how to run it again, and where to read.
 pub(crate) fn hand_over(run: SeedRun, outcome: &Outcome, timeline: &str) -> String {
-    let (seed, more) =
-        (run.seed, run.nodes.map(|nodes| format!(" ARGS=--nodes={nodes}")).unwrap_or_default());
+    let (seed, more) = (run.seed, run.choice().map(|choice| format!(" ARGS={choice}")).unwrap_or_default());
+    let script = run.script.and_then(|position| scripts::at(position).0.rsplit("::").next());
     let folder = env::var_os("MADANG_FAILURES")
         .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).into(), PathBuf::from);
-    let path = folder.join(format!("sim-{seed}.txt"));
+    let path = folder.join(format!("{}-{seed}.txt", script.unwrap_or("sim")));
     fs::create_dir_all(&folder).and_then(|()| fs::write(&path, timeline)).expect("the timeline can be kept");
     let verdict = if outcome.problems.is_empty() { "passed" } else { "FAILED" };
     let problems: String = outcome.problems.iter().map(|problem| format!("  {problem}\n")).collect();

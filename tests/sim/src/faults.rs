@@ -61,7 +61,7 @@ impl FaultKind {
 
 /// What a link does to segments.
 #[derive(Clone, Copy, Debug)]
-enum LinkFault {
+pub(crate) enum LinkFault {
     /// They come when it is mended, as TCP repeats them.
     Holds,
     Drops,
@@ -158,7 +158,7 @@ fn links(
     }
 }
 
-fn break_links(world: &World, links: Vec<MachineLink>, how: LinkFault) {
+pub(crate) fn break_links(world: &World, links: Vec<MachineLink>, how: LinkFault) {
     world.change_network(move |network| {
         for (from, to) in links.iter().map(|(from, to)| (from.ip(), to.ip())) {
             match how {
@@ -171,7 +171,7 @@ fn break_links(world: &World, links: Vec<MachineLink>, how: LinkFault) {
     });
 }
 
-fn mend_links(world: &World, links: Vec<MachineLink>) {
+pub(crate) fn mend_links(world: &World, links: Vec<MachineLink>) {
     let latency = Duration::from_millis(world.plan.latency_ms_max);
     world.change_network(move |network| {
         for (from, to) in links.iter().map(|(from, to)| (from.ip(), to.ip())) {

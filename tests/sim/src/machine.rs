@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicI64, AtomicU64};
 use std::{fmt, fs, io};
 
+use madang_cluster::Cluster;
 use parking_lot::Mutex;
 
 use crate::network::Kernel;
@@ -77,6 +78,11 @@ impl Machine {
         self.state.lock().running.as_ref().map(|(_, node)| node.clone())
     }
 
+    /// `None`: no node runs here, or it is still starting.
+    pub(crate) fn cluster(&self) -> Option<Cluster> {
+        self.node()?.cluster().cloned()
+    }
+
     /// Starts a node with an empty disk.
     pub(crate) fn install(&'static self, world: &'static World, seeds: Vec<String>) {
         self.retire(world);
@@ -115,6 +121,12 @@ impl Machine {
         node.count_paths();
         note(format_args!("the process of {self} is gone"));
         world.change_network(move |network| network.bounce(self.ip()));
+    }
+}
+
+impl PartialEq for Machine {
+    fn eq(&self, other: &Self) -> bool {
+        self.number == other.number
     }
 }
 

@@ -2,6 +2,7 @@
 //! faults; the same seed gives the same run. The nodes and the clients are those of the real program and its tests.
 //!
 //! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `operator`, `neighbours`, `shop` and `calm`.
+//! Instead of a seed, a `script` can name the steps; `scripts` has these tests.
 //! Below them: `world` (the steps), `process`, `libc_hooks`, `network`, `machine`, `node`, `timeline`. Above: `campaign`
 //! (many seeds, each in a process of its own), `tests`.
 
@@ -18,6 +19,8 @@ mod outcome;
 mod plan;
 mod process;
 mod scenario;
+mod script;
+mod scripts;
 mod shop;
 mod tests;
 mod timeline;

@@ -163,9 +163,11 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
         ("limits.sign_ups_per_minute", 0),
         ("storage.compare_every_ms", 1_000),
     ];
-    let numbers = always.iter().chain(&plan.settings).map(|(key, value)| (*key, value.to_string()));
+    let always = always.map(|(key, value)| (key, value.to_string()));
+    let settings: BTreeMap<&str, String> =
+        own.into_iter().chain(always).chain(plan.settings.clone()).collect();
     let variable = |key: &str| format!("MADANG_{}", key.replace('.', "__").to_uppercase());
-    let environment = own.into_iter().chain(numbers).map(|(key, value)| (variable(key), value)).collect();
+    let environment = settings.into_iter().map(|(key, value)| (variable(key), value)).collect();
     Layers { environment, ..Layers::default() }
 }
 
@@ -176,13 +178,15 @@ impl Overrides for PlanOverrides {
         // The free space of the real disk differs from run to run.
         (log.disk, state.disk) = (DataDisk::default(), DataDisk::default());
         log.run_writer = Some(|writer| drop(spawn_local(write_log(writer))));
-        log.queue_items_max = self.0.plan.limits.log_queue_items_max;
-        log.tail_bytes_max = self.0.plan.limits.log_tail_bytes_max;
+        if let Some(limits) = &self.0.plan.limits {
+            log.queue_items_max = limits.log_queue_items_max;
+            log.tail_bytes_max = limits.log_tail_bytes_max;
+        }
     }
 
     fn cluster(&self, options: &mut ClusterOptions) {
-        let limits = &self.0.plan.limits;
         options.fault_switch = self.0.plan.fault_switch;
+        let Some(limits) = &self.0.plan.limits else { return };
         options.queue_commands_max = limits.queue_commands_max;
         // Its few shards stand for many in two of three seeds.
         if !self.0.plan.seed.is_multiple_of(3) {
@@ -194,8 +198,9 @@ impl Overrides for PlanOverrides {
     }
 
     fn actors(&self, options: &mut ActorOptions) {
-        options.feed_batches_ahead_max =
-            options.feed_batches_ahead_max.min(self.0.plan.limits.feed_batches_max);
+        if let Some(limits) = &self.0.plan.limits {
+            options.feed_batches_ahead_max = options.feed_batches_ahead_max.min(limits.feed_batches_max);
+        }
     }
 
     fn push_gateway(&self, _: Arc<dyn PushGateway>) -> Arc<dyn PushGateway> {

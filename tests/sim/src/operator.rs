@@ -18,7 +18,7 @@ pub(crate) const SECRET: &str = "the secret of the simulated cluster";
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
 /// After this it asks another node.
-const OVERVIEW_WITHIN: Duration = Duration::from_secs(3);
+pub(crate) const OVERVIEW_WITHIN: Duration = Duration::from_secs(3);
 /// From so many voters on, a group survives the loss of one.
 const SPARING_VOTERS: usize = 3;
 const MOVES_AT_ONCE_MAX: u64 = 64;
@@ -158,7 +158,7 @@ impl SimOperator {
             let _ = self.contact().set_state(node.node, NodeState::Up).await;
         }
         for machine in self.world.in_service() {
-            let id = machine.node().and_then(|node| node.cluster().map(madang_cluster::Cluster::node_id));
+            let id = machine.cluster().map(|cluster| cluster.node_id());
             if !overview.nodes.iter().any(|node| Some(node.node) == id) {
                 found.push(format!("{machine} runs, and is no node of the cluster"));
             }
@@ -268,8 +268,7 @@ impl SimOperator {
 
     /// Any machine that should run a node.
     fn contact(&mut self) -> Operator {
-        let options = LinkClientOptions { secret: Some(ClusterSecret::new(SECRET)), tls: None };
-        Operator::new(self.dice.pick(&self.world.in_service()).peer_address(), options)
+        operator_at(self.dice.pick(&self.world.in_service()))
     }
 
     fn any_node<'a>(&mut self, overview: &'a Overview) -> &'a NodeView {
@@ -281,12 +280,18 @@ impl SimOperator {
     }
 }
 
+/// What `madang` sends its commands with.
+pub(crate) fn operator_at(machine: &Machine) -> Operator {
+    let options = LinkClientOptions { secret: Some(ClusterSecret::new(SECRET)), tls: None };
+    Operator::new(machine.peer_address(), options)
+}
+
 fn answered(answer: Result<(), ClusterError>) {
     note(format_args!("the operator is answered: {answer:?}"));
 }
 
 /// What `madang status` complains of, but that there are few nodes.
-fn ailments(overview: &Overview) -> Vec<String> {
+pub(crate) fn ailments(overview: &Overview) -> Vec<String> {
     overview.ailments().into_iter().filter(|ailment| !ailment.contains("add nodes")).collect()
 }
 

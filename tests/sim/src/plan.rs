@@ -27,8 +27,9 @@ pub(crate) struct Plan {
     pub(crate) step_ms: u64,
     pub(crate) latency_ms_max: u64,
     pub(crate) disk_ms_max: u64,
-    pub(crate) settings: Vec<(&'static str, u64)>,
-    pub(crate) limits: SmallLimits,
+    pub(crate) settings: Vec<(&'static str, String)>,
+    /// `None`: those of the real program.
+    pub(crate) limits: Option<SmallLimits>,
     pub(crate) chat: Chat,
     /// Whether retention has messages to remove.
     pub(crate) has_old_messages: bool,
@@ -76,13 +77,13 @@ impl Plan {
             latency_ms_max: dice.pick(&[1, 10, 40]),
             disk_ms_max: dice.pick(&[1, 8, 8, 40]),
             settings: settings(dice),
-            limits: SmallLimits {
+            limits: Some(SmallLimits {
                 feed_batches_max: dice.pick(&[2, 8, 1_024]),
                 log_entries_kept: dice.pick(&[0, 8, 500]),
                 queue_commands_max: dice.pick(&[2, 16_384, 16_384]),
                 log_queue_items_max: dice.pick(&[2, 16_384, 16_384]),
                 log_tail_bytes_max: dice.pick(&[1_000, 8 << 20]),
-            },
+            }),
             chat: Chat {
                 writers: dice.pick(&[1, 2, 3]),
                 readers: 1,
@@ -101,6 +102,24 @@ impl Plan {
         Self { splits: splits(dice, &plan), ..plan }
     }
 
+    /// A cluster on a quick network, to which nothing happens unless a script says so.
+    pub(crate) fn without_faults(nodes: u8) -> Self {
+        Self {
+            nodes,
+            spares: 0,
+            step_ms: 5,
+            latency_ms_max: 5,
+            disk_ms_max: 8,
+            settings: Vec::new(),
+            limits: None,
+            has_old_messages: false,
+            episodes: Vec::new(),
+            steps: Vec::new(),
+            splits: Vec::new(),
+            ..Self::of(0)
+        }
+    }
+
     /// The same with so many nodes, and with splits until each can lead a shard.
     pub(crate) fn with_nodes(self, nodes: u8) -> Self {
         let at_ms = self.splits.first().map_or(0, |(at_ms, _)| *at_ms);
@@ -115,7 +134,8 @@ impl Plan {
 
     /// The number of shards with which the cluster begins.
     pub(crate) fn first_shards(&self) -> u16 {
-        self.settings.iter().find(|(key, _)| *key == SHARDS).expect("a number of shards").1 as u16
+        let setting = self.settings.iter().find(|(key, _)| *key == SHARDS);
+        setting.and_then(|(_, shards)| shards.parse().ok()).expect("a number of shards")
     }
 
     /// Begins the names of its users.
@@ -124,7 +144,7 @@ impl Plan {
     }
 }
 
-fn settings(dice: &mut Dice) -> Vec<(&'static str, u64)> {
+fn settings(dice: &mut Dice) -> Vec<(&'static str, String)> {
     let choices: [(&str, &[u64]); 8] = [
         (SHARDS, &[1, 2, 2, 3, 3, 4, 8]),
         ("raft.replication", &[1, 2, 3, 3, 3, 3, 3, 3, 5]),
@@ -135,7 +155,7 @@ fn settings(dice: &mut Dice) -> Vec<(&'static str, u64)> {
         ("rooms.idle_hibernate_ms", &[1_000, 300_000]),
         ("presence.grace_ms", &[500, 2_000]),
     ];
-    choices.into_iter().map(|(key, values)| (key, dice.pick(values))).collect()
+    choices.into_iter().map(|(key, values)| (key, dice.pick(values).to_string())).collect()
 }
 
 fn episodes(dice: &mut Dice, within_ms: u64) -> Vec<FaultEpisode> {
@@ -184,6 +204,7 @@ impl fmt::Display for Plan {
         )?;
         let settings: Vec<String> =
             self.settings.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        write!(f, "{}\n{limits:?}\n{chat:?}", settings.join(" "))
+        write!(f, "{}", settings.join(" "))?;
+        limits.as_ref().map_or(Ok(()), |limits| write!(f, "\n{limits:?}\n{chat:?}"))
     }
 }

@@ -24,9 +24,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 pub(crate) async fn run(world: &'static World) {
     let (plan, clock, mut operator) = (&world.plan, RecordClock::start(), SimOperator::new(world));
-    let first = &world.machines[..plan.nodes.into()];
-    let seeds: Vec<String> = first.iter().map(Machine::peer_address).collect();
-    first.iter().for_each(|machine| machine.install(world, seeds.clone()));
+    world.install_first_nodes();
     tokio::task::spawn_local(note_states(world));
     operator.prepare().await;
     if !operator.wait_until_whole().await {

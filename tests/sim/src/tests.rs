@@ -1,4 +1,4 @@
-//! What `make test` runs: the kept seeds, and the tests of the simulator itself.
+//! What `make test` runs: the scripts, the kept seeds, and the tests of the simulator itself.
 
 use std::process::ExitCode;
 
@@ -6,9 +6,12 @@ use clap::Parser;
 use libtest_mimic::{Arguments, Failed, Trial};
 
 use crate::campaign::{hand_over, run_seed};
+use crate::scripts;
 use crate::world::SeedRun;
 
 const KEPT_SEEDS: &str = include_str!("../seeds.txt");
+/// Decides the timing of the scripts. They must pass with any other seed too.
+const SCRIPT_SEED: u64 = 1;
 /// Three nodes, with a suspension, a partition and a restart.
 const REPLAYED_SEED: u64 = 1;
 /// The seeds to try with a broken promise, until one finds it. Which do changes with the code: a fault must fall between an
@@ -37,18 +40,21 @@ fn all() -> Vec<Trial> {
     let kept = KEPT_SEEDS.lines().filter(|line| !line.starts_with('#')).map(|line| {
         line.split(' ').next().and_then(|seed| seed.parse().ok()).expect("a seed, then why it is kept")
     });
+    let kept = kept.map(|seed| (format!("kept_seed_{seed}"), SeedRun { seed, ..SeedRun::default() }));
+    let scripts = scripts::all().enumerate().map(|(position, (name, _))| {
+        (name.to_owned(), SeedRun { seed: SCRIPT_SEED, script: Some(position), ..SeedRun::default() })
+    });
     let mut trials: Vec<Trial> =
-        kept.map(|seed| Trial::test(format!("kept_seed_{seed}"), move || passes(seed))).collect();
+        scripts.chain(kept).map(|(name, run)| Trial::test(name, move || passes(run))).collect();
     trials.push(Trial::test("a_seed_gives_the_same_timeline_in_another_process", replays));
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
     trials
 }
 
-fn passes(seed: u64) -> Result<(), Failed> {
-    let run = SeedRun { seed, ..SeedRun::default() };
+fn passes(run: SeedRun) -> Result<(), Failed> {
     let (outcome, timeline) = run_seed(run);
-    if outcome.problems.is_empty() && outcome.acks > 0 {
+    if outcome.problems.is_empty() && (outcome.acks > 0 || run.script.is_some()) {
         Ok(())
     } else {
         Err(hand_over(run, &outcome, &timeline).into())

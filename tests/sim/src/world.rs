@@ -14,7 +14,7 @@ use turmoil::Sim;
 use crate::machine::{CLIENTS, Machine};
 use crate::plan::Plan;
 use crate::process::Process;
-use crate::{libc_hooks, scenario, timeline};
+use crate::{libc_hooks, scenario, scripts, timeline};
 
 /// Every wait has a shorter limit, so only a client that never ends gets here.
 const LASTS_MS_MAX: u64 = 600_000;
@@ -27,6 +27,9 @@ type NetworkChange = Box<dyn FnOnce(&mut Sim<'static>) + Send>;
 #[derive(Clone, Copy, Default, clap::Args)]
 pub(crate) struct SeedRun {
     pub(crate) seed: u64,
+    /// The script that names the steps
+    #[arg(long, value_parser = scripts::find)]
+    pub(crate) script: Option<usize>,
     /// So many nodes, whatever the seed says
     #[arg(long)]
     pub(crate) nodes: Option<u8>,
@@ -39,6 +42,14 @@ pub(crate) struct SeedRun {
     /// Which processor to use
     #[arg(long)]
     pub(crate) processor: Option<usize>,
+}
+
+impl SeedRun {
+    /// The argument that chooses its script or its number of nodes.
+    pub(crate) fn choice(&self) -> Option<String> {
+        let script = self.script.map(|position| format!("--script={}", scripts::at(position).0));
+        script.or(self.nodes.map(|nodes| format!("--nodes={nodes}")))
+    }
 }
 
 pub(crate) struct World {
@@ -65,6 +76,13 @@ impl World {
         let process = Process::start(machine, (self.seeds.lock().throw(), self.next_ms.load(SeqCst)), main);
         self.processes.lock().push(process);
         process
+    }
+
+    /// Starts the nodes with which the cluster begins.
+    pub(crate) fn install_first_nodes(&'static self) {
+        let first = &self.machines[..self.plan.nodes.into()];
+        let seeds: Vec<String> = first.iter().map(Machine::peer_address).collect();
+        first.iter().for_each(|machine| machine.install(self, seeds.clone()));
     }
 
     /// Changes the network before the next step.
@@ -121,7 +139,10 @@ impl World {
 pub(crate) fn run(run: SeedRun) -> ! {
     libc_hooks::stay_on_one_processor(run.processor);
     madang_cluster::name_program("the simulator");
-    let mut plan = Plan::of(run.seed);
+    let (mut plan, steps) = match run.script.map(|position| scripts::at(position).1()) {
+        Some(script) => (Plan { seed: run.seed, ..script.plan }, Some(script.steps)),
+        None => (Plan::of(run.seed), None),
+    };
     if let Some(nodes) = run.nodes {
         plan = plan.with_nodes(nodes);
     }
@@ -145,7 +166,10 @@ pub(crate) fn run(run: SeedRun) -> ! {
         plan,
     }));
     let mut network = world.network();
-    let outside = world.spawn(&world.outside, move || scenario::run(world));
+    let outside = match steps {
+        Some(steps) => world.spawn(&world.outside, move || steps.run(world)),
+        None => world.spawn(&world.outside, move || scenario::run(world)),
+    };
     while !outside.has_ended.load(SeqCst) {
         if world.next_ms.load(SeqCst) > LASTS_MS_MAX {
             timeline::complain(format!("the run has not ended after {LASTS_MS_MAX} ms"));

@@ -1,0 +1,39 @@
+//! The tests that are [scripts](crate::script), one file for each promise.
+
+use crate::script::Script;
+
+/// A script, and its name as a test.
+pub(crate) type NamedScript = (&'static str, fn() -> Script);
+
+/// Lists the scripts of a file. One that is forgotten here is dead code, which the compiler reports.
+macro_rules! scripts {
+    ($($name:ident),+ $(,)?) => {
+        pub(super) const SCRIPTS: &[super::NamedScript] =
+            &[$((concat!(module_path!(), "::", stringify!($name)), $name)),+];
+    };
+}
+
+mod failover;
+
+const FILES: &[&[NamedScript]] = &[failover::SCRIPTS];
+
+/// All scripts, named like `scripts::failover::a_room_goes_on_when_its_leader_is_killed`.
+pub(crate) fn all() -> impl Iterator<Item = NamedScript> {
+    FILES.iter().copied().flatten().map(|(name, script)| (name.trim_start_matches("sim::"), *script))
+}
+
+/// The position in [`all`] of the only script whose name contains this text.
+pub(crate) fn find(part: &str) -> Result<usize, String> {
+    let found: Vec<_> =
+        all().map(|(name, _)| name).enumerate().filter(|(_, name)| name.contains(part)).collect();
+    match found[..] {
+        [(position, _)] => Ok(position),
+        [] => Err(format!("no script has \"{part}\" in its name; they are in tests/sim/src/scripts")),
+        _ => Err(format!("several scripts have \"{part}\" in their names: {found:?}")),
+    }
+}
+
+/// The script at a position that [`find`] has returned.
+pub(crate) fn at(position: usize) -> NamedScript {
+    all().nth(position).expect("the position of a script")
+}
