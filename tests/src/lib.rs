@@ -3,7 +3,8 @@
 //! [`node`] starts and kills real nodes, [`cluster`] several of them, on hosts of a [`network`] whose links can be
 //! cut. [`disk`] loses its power or runs full, [`syscall`] makes system calls fail, [`damage`] damages files,
 //! [`clock`] gives a node a wrong time, [`authority`] signs certificates, [`release`] has the programs of older
-//! releases, [`frozen`] their data folders. [`people`] are clients. A [`workload`] lets many of them chat while a
+//! releases, [`frozen`] their data folders. [`people`] are clients, and a [`community`] is several of them in all shards.
+//! A [`workload`] lets many of them chat while a
 //! [`schedule`] of faults runs; the [`checker`] compares the [`record`] of what they were told with the logs. The
 //! promises themselves are in `tests/promises/`, one file each.
 
@@ -12,6 +13,7 @@ pub mod authority;
 pub mod clock;
 pub mod cluster;
 pub mod command;
+pub mod community;
 pub mod damage;
 pub mod device;
 pub mod disk;

@@ -43,6 +43,9 @@ pub(crate) struct Campaign {
     /// Run the script that has this text in its name; seeds then decide only the timing
     #[arg(long, value_parser = scripts::find, conflicts_with = "nodes")]
     script: Option<usize>,
+    /// Disks take up to so many milliseconds for a job [default: the seed decides; in a script 8]
+    #[arg(long)]
+    disk_ms: Option<u64>,
     /// Seeds that run at once [default: one for each processor]
     #[arg(long)]
     jobs: Option<usize>,
@@ -69,8 +72,8 @@ impl Campaign {
                 && number < count
             {
                 let (seed, seed_began) = (first.wrapping_add(number), Instant::now());
-                let run =
-                    SeedRun { seed, script: self.script, nodes: self.nodes, processor, ..SeedRun::default() };
+                let Self { script, nodes, disk_ms, .. } = self;
+                let run = SeedRun { seed, script, nodes, disk_ms, processor, ..SeedRun::default() };
                 let (outcome, timeline) = run_seed(run);
                 let mut totals = totals.lock();
                 if !outcome.problems.is_empty() || self.seed.is_some() {
@@ -125,7 +128,7 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     command.current_dir(&folder).args(["child", &run.seed.to_string()]);
     command.args(run.ack_before_commit.then_some("--ack-before-commit"));
     command.args(run.without_dedup.then_some("--without-dedup"));
-    command.args(run.choice());
+    command.args(run.choices());
     command.args(run.processor.map(|processor| format!("--processor={processor}")));
     // Each node would read the certificate authorities of the system several times, and calls nobody.
     command.env("SSL_CERT_FILE", "/dev/null").env_remove("SSL_CERT_DIR");
@@ -145,7 +148,8 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
 
 /// Keeps the timeline of a seed. Answers what is wrong, how to run it again, and where to read.
 pub(crate) fn hand_over(run: SeedRun, outcome: &Outcome, timeline: &str) -> String {
-    let (seed, more) = (run.seed, run.choice().map(|choice| format!(" ARGS={choice}")).unwrap_or_default());
+    let (seed, choices) = (run.seed, run.choices().join(" "));
+    let more = if choices.is_empty() { choices } else { format!(" ARGS='{choices}'") };
     let script = run.script.and_then(|position| scripts::at(position).0.rsplit("::").next());
     let folder = env::var_os("MADANG_FAILURES")
         .map_or_else(|| Path::new(env!("CARGO_TARGET_TMPDIR")).into(), PathBuf::from);

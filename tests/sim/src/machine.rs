@@ -38,6 +38,8 @@ struct MachineState {
     seeds: Option<Vec<String>>,
     /// The data folder of the last process.
     folder: Option<PathBuf>,
+    /// The settings in which its node differs from the others.
+    settings: Vec<(&'static str, String)>,
     starts: u64,
     running: Option<(&'static Process, Arc<NodeHandle>)>,
 }
@@ -81,6 +83,20 @@ impl Machine {
     /// `None`: no node runs here, or it is still starting.
     pub(crate) fn cluster(&self) -> Option<Cluster> {
         self.node()?.cluster().cloned()
+    }
+
+    /// Gives its node a setting of its own, from its next start on.
+    pub(crate) fn set(&self, key: &'static str, value: impl ToString) {
+        self.state.lock().settings.push((key, value.to_string()));
+    }
+
+    pub(crate) fn settings(&self) -> Vec<(&'static str, String)> {
+        self.state.lock().settings.clone()
+    }
+
+    /// Exchanges the data folder with which its node starts next. `None` is an empty disk.
+    pub(crate) fn swap_folder(&self, folder: Option<PathBuf>) -> Option<PathBuf> {
+        std::mem::replace(&mut self.state.lock().folder, folder)
     }
 
     /// Starts a node with an empty disk.

@@ -112,7 +112,7 @@ pub(crate) async fn run(
         complain(format!("the rows of {machine} differ from those of the others"));
     }
     note(format_args!("stops{}", if is_removed { ": it is no longer part of the cluster" } else { "" }));
-    if let Err(error) = node.stop(Duration::from_secs(1)).await {
+    if let Err(error) = node.stop(Duration::from_millis(world.plan.stop_ms_max)).await {
         complain(format!("{machine} does not stop cleanly: {error}"));
     }
     if is_removed {
@@ -165,7 +165,7 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
     ];
     let always = always.map(|(key, value)| (key, value.to_string()));
     let settings: BTreeMap<&str, String> =
-        own.into_iter().chain(always).chain(plan.settings.clone()).collect();
+        own.into_iter().chain(always).chain(plan.settings.clone()).chain(machine.settings()).collect();
     let variable = |key: &str| format!("MADANG_{}", key.replace('.', "__").to_uppercase());
     let environment = settings.into_iter().map(|(key, value)| (variable(key), value)).collect();
     Layers { environment, ..Layers::default() }

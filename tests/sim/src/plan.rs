@@ -27,6 +27,8 @@ pub(crate) struct Plan {
     pub(crate) step_ms: u64,
     pub(crate) latency_ms_max: u64,
     pub(crate) disk_ms_max: u64,
+    /// How long a node that stops may take to send its clients away.
+    pub(crate) stop_ms_max: u64,
     pub(crate) settings: Vec<(&'static str, String)>,
     /// `None`: those of the real program.
     pub(crate) limits: Option<SmallLimits>,
@@ -76,6 +78,7 @@ impl Plan {
             step_ms: dice.pick(&[3, 5, 10, 10]),
             latency_ms_max: dice.pick(&[1, 10, 40]),
             disk_ms_max: dice.pick(&[1, 8, 8, 40]),
+            stop_ms_max: 1_000,
             settings: settings(dice),
             limits: Some(SmallLimits {
                 feed_batches_max: dice.pick(&[2, 8, 1_024]),
@@ -110,6 +113,7 @@ impl Plan {
             step_ms: 5,
             latency_ms_max: 5,
             disk_ms_max: 8,
+            stop_ms_max: 2_000,
             settings: Vec::new(),
             limits: None,
             has_old_messages: false,

@@ -10,10 +10,11 @@
 //! ```
 //!
 //! The steps begin when the cluster has formed and each shard has its preferred leader. A panic fails the test. The seed
-//! decides only timing and random ids. `steps` has what an operator and a fault can do, `chat` what people do. The tests
-//! themselves are in `scripts`.
+//! decides only timing and random ids. `steps` has what an operator and a fault can do, `chat` what people do, and
+//! `monitoring` what nodes report over HTTP. The tests themselves are in `scripts`.
 
 mod chat;
+mod monitoring;
 mod steps;
 
 use std::time::Duration;
@@ -21,7 +22,8 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 
-pub(crate) use chat::{get, post, say};
+pub(crate) use chat::{LIGHT_CHAT, get, post, request, say};
+pub(crate) use monitoring::{is_ready, metric};
 pub(crate) use steps::SimCluster;
 
 use crate::machine::Machine;
@@ -37,14 +39,20 @@ pub(crate) struct Script {
 }
 
 /// The cluster of a script.
-pub(crate) struct ScriptSetup(Plan);
+pub(crate) struct ScriptSetup {
+    plan: Plan,
+    prepare: fn(SimCluster),
+}
 
-pub(crate) struct ScriptSteps(Steps);
+pub(crate) struct ScriptSteps {
+    prepare: fn(SimCluster),
+    steps: Steps,
+}
 
 impl Script {
     /// So many nodes, with the default settings but for four shards and no rate limits.
     pub(crate) fn nodes(nodes: u8) -> ScriptSetup {
-        ScriptSetup(Plan::without_faults(nodes))
+        ScriptSetup { plan: Plan::without_faults(nodes), prepare: |_| {} }
             .shards(4)
             .set("limits.sends_per_second", 1_000_000)
             .set("limits.sends_burst", 1_000_000)
@@ -58,29 +66,35 @@ impl ScriptSetup {
 
     /// Machines on which [`SimCluster::add_node`] can start further nodes.
     pub(crate) fn spares(self, spares: u8) -> Self {
-        Self(Plan { spares, ..self.0 })
+        Self { plan: Plan { spares, ..self.plan }, ..self }
+    }
+
+    /// What happens before the nodes start, such as settings for one node, or a clock that is wrong from the beginning.
+    pub(crate) fn before_start(self, prepare: fn(SimCluster)) -> Self {
+        Self { prepare, ..self }
     }
 
     /// A setting of all nodes, by its name in `madang.toml`.
     pub(crate) fn set(mut self, key: &'static str, value: impl ToString) -> Self {
-        self.0.settings.retain(|(other, _)| *other != key);
-        self.0.settings.push((key, value.to_string()));
+        self.plan.settings.retain(|(other, _)| *other != key);
+        self.plan.settings.push((key, value.to_string()));
         self
     }
 
     pub(crate) fn run(self, steps: impl AsyncFnOnce(SimCluster) + Send + 'static) -> Script {
         let steps: Steps = Box::new(|cluster| async move { steps(cluster).await }.boxed_local());
-        Script { plan: self.0, steps: ScriptSteps(steps) }
+        Script { plan: self.plan, steps: ScriptSteps { prepare: self.prepare, steps } }
     }
 }
 
 impl ScriptSteps {
     /// Forms the cluster and takes the steps, as the process of the clients.
     pub(crate) async fn run(self, world: &'static World) {
-        world.install_first_nodes();
         let cluster = SimCluster::new(world);
+        (self.prepare)(cluster);
+        world.install_first_nodes();
         cluster.wait_until_balanced().await;
-        (self.0)(cluster).await;
+        (self.steps)(cluster).await;
         world.machines.iter().filter_map(Machine::node).for_each(|node| node.count_paths());
     }
 }

@@ -13,9 +13,35 @@ macro_rules! scripts {
     };
 }
 
+mod careful_retention;
+mod clock;
+mod cursors;
+mod drain;
+mod ended;
 mod failover;
+mod majority;
+mod placement;
+mod presence;
+mod reach;
+mod resume;
+mod ring;
+mod splits;
 
-const FILES: &[&[NamedScript]] = &[failover::SCRIPTS];
+const FILES: &[&[NamedScript]] = &[
+    careful_retention::SCRIPTS,
+    clock::SCRIPTS,
+    cursors::SCRIPTS,
+    drain::SCRIPTS,
+    ended::SCRIPTS,
+    failover::SCRIPTS,
+    majority::SCRIPTS,
+    placement::SCRIPTS,
+    presence::SCRIPTS,
+    reach::SCRIPTS,
+    resume::SCRIPTS,
+    ring::SCRIPTS,
+    splits::SCRIPTS,
+];
 
 /// All scripts, named like `scripts::failover::a_room_goes_on_when_its_leader_is_killed`.
 pub(crate) fn all() -> impl Iterator<Item = NamedScript> {

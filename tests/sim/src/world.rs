@@ -33,6 +33,9 @@ pub(crate) struct SeedRun {
     /// So many nodes, whatever the seed says
     #[arg(long)]
     pub(crate) nodes: Option<u8>,
+    /// Disks take up to so many milliseconds for a job, whatever the seed says
+    #[arg(long)]
+    pub(crate) disk_ms: Option<u64>,
     /// Nodes acknowledge before the commit, to show that this is found
     #[arg(long)]
     pub(crate) ack_before_commit: bool,
@@ -45,10 +48,12 @@ pub(crate) struct SeedRun {
 }
 
 impl SeedRun {
-    /// The argument that chooses its script or its number of nodes.
-    pub(crate) fn choice(&self) -> Option<String> {
+    /// The arguments that choose its script, its number of nodes and its disks.
+    pub(crate) fn choices(&self) -> Vec<String> {
         let script = self.script.map(|position| format!("--script={}", scripts::at(position).0));
-        script.or(self.nodes.map(|nodes| format!("--nodes={nodes}")))
+        let nodes = self.nodes.map(|nodes| format!("--nodes={nodes}"));
+        let disks = self.disk_ms.map(|disk_ms| format!("--disk-ms={disk_ms}"));
+        [script, nodes, disks].into_iter().flatten().collect()
     }
 }
 
@@ -146,6 +151,7 @@ pub(crate) fn run(run: SeedRun) -> ! {
     if let Some(nodes) = run.nodes {
         plan = plan.with_nodes(nodes);
     }
+    plan.disk_ms_max = run.disk_ms.unwrap_or(plan.disk_ms_max);
     if run.ack_before_commit {
         plan.fault_switch = FaultSwitch::AckBeforeCommit;
     }

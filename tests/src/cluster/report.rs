@@ -27,10 +27,6 @@ pub struct NodeReport {
     pub node: u64,
     /// Where clients reach it.
     pub http: String,
-    /// Its failure zone.
-    pub zone: String,
-    /// Where it stands: "up", "away" and so on.
-    pub state: String,
     /// Groups that it leads.
     pub leads: u64,
     /// Groups of which it has a vote.

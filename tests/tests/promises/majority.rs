@@ -43,6 +43,9 @@ async fn a_node_that_a_majority_needs_is_not_removed() {
     })
     .await;
     chat.goes_on(20).await;
+    let waited =
+        cluster.node(0).try_operate(&["status", "--exit-when-healthy", "--timeout", "3s"]).unwrap_err();
+    assert!(waited.contains("waiting: ") && waited.contains("--timeout (3s) is over"), "{waited}");
     let living = cluster.urls();
     let count = async |name| {
         wait_for("the nodes show metrics", LIMIT, || counted(living[..2].iter().map(String::as_str), name))
@@ -68,47 +71,6 @@ async fn a_node_that_a_majority_needs_is_not_removed() {
     assert_eq!(gone.wait_end(WHOLE_WITHIN).await.and_then(|status| status.code()), Some(69));
     gone.wipe();
     chat.goes_on(20).await;
-    cluster.start_all();
-    cluster.wait_whole(WHOLE_WITHIN).await;
-    assert_nothing_lost(&cluster, chat).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_second_disk_that_is_swapped_too_early_waits_and_the_old_one_still_works() {
-    let mut cluster = TestCluster::on_loopback(3).await;
-    let chat = Workload::begin(&cluster.urls(), "swap", Chat::default()).await;
-    cluster.node(2).operate(&["tune", "moves_at_once=0"]);
-    let first = cluster.node_mut(0);
-    first.kill();
-    first.wipe();
-    first.start_and_wait(WHOLE_WITHIN).await;
-    chat.goes_on(20).await;
-    assert_eq!(status_of(cluster.node(0), "/readyz?replicas").await, Some(503), "it holds no shard");
-    assert_eq!(status_of(cluster.node(2), "/readyz").await, Some(200));
-    let waited =
-        cluster.node(2).try_operate(&["status", "--exit-when-healthy", "--timeout", "3s"]).unwrap_err();
-    assert!(waited.contains("waiting: ") && waited.contains("--timeout (3s) is over"), "{waited}");
-
-    let second = cluster.node_mut(1);
-    let old_disk = second.data_dir().with_extension("old");
-    second.kill();
-    std::fs::rename(second.data_dir(), &old_disk).unwrap();
-    second.start();
-    wait_said(second, "would have no living majority. Start it with its old folder").await;
-    second.kill();
-    second.wipe();
-    std::fs::rename(&old_disk, second.data_dir()).unwrap();
-    second.start_and_wait(WHOLE_WITHIN).await;
-    chat.goes_on(20).await;
-
-    cluster.node(2).operate(&["tune", "moves_at_once=4"]);
-    ask_until("the first is in place", WHOLE_WITHIN, async || {
-        status_of(cluster.node(0), "/readyz?replicas").await == Some(200)
-    })
-    .await;
-    // Now the next one may go.
-    cluster.node_mut(1).kill();
-    chat.goes_on(50).await;
     cluster.start_all();
     cluster.wait_whole(WHOLE_WITHIN).await;
     assert_nothing_lost(&cluster, chat).await;

@@ -1,23 +1,37 @@
 //! The steps of a script that people take. `madang_tests::people` has more.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::{ClientError, HttpClient, NodeUrls, SendMessage};
 use madang_model::id::ShardId;
+use madang_tests::checker;
 use madang_tests::people::{LIMIT, Person};
+use madang_tests::workload::{Chat, Workload, read_back};
 use reqwest::Method;
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use super::{SimCluster, millis};
+use super::{SimCluster, millis, secs};
+
+/// A workload of 20 messages a second. Each message costs real time, also while a script only waits.
+pub(crate) const LIGHT_CHAT: Chat =
+    Chat { writers: 4, readers: 3, followers: 0, rooms: 4, sends_per_second: 5, window: 8 };
 
 impl SimCluster {
     /// Signs these people up.
     pub(crate) async fn people<const N: usize>(self, names: [&str; N]) -> [Person; N] {
         let url = self.any().url();
         join_all(names.map(|name| Person::sign_up(&url, name))).await.try_into().expect("one for each name")
+    }
+
+    /// Signs so many people up, as `person0`, `person1` and so on.
+    pub(crate) async fn crowd(self, count: usize) -> Vec<Person> {
+        let urls = self.urls();
+        let names = (0..count).map(|number| format!("person{number}")).zip(urls.iter().cycle());
+        join_all(names.map(async |(name, url)| Person::sign_up(url, &name).await)).await
     }
 
     /// Signs somebody up whose account is in a shard that is `wanted`. The name begins with `prefix`.
@@ -47,6 +61,19 @@ impl SimCluster {
         }
     }
 
+    /// One such room in each shard, in the order of the shards. The owner also keeps the rooms that were not needed.
+    pub(crate) async fn room_in_each_shard(self, people: &[&Person]) -> Vec<String> {
+        let (url, shards, mut rooms) = (self.any().url(), self.slots().shards(), BTreeMap::new());
+        while rooms.len() < usize::from(shards) {
+            let opened = join_all((0..shards).map(|_| people[0].open_room(&url, "yard"))).await;
+            rooms.extend(opened.into_iter().map(|room| (self.shard_of_room(&room), room)));
+        }
+        for person in &people[1..] {
+            join_all(rooms.values().map(|room| person.join(&url, room))).await;
+        }
+        rooms.into_values().collect()
+    }
+
     /// Sends one message, again and again at the nodes that run, and fails unless it is acknowledged in time.
     pub(crate) async fn assert_next_send_acked_within(self, sender: &Person, room: &str, limit: Duration) {
         let nodes: NodeUrls = self.urls().join(",").parse().expect("addresses");
@@ -60,6 +87,16 @@ impl SimCluster {
         };
         timeout(limit, acked).await.unwrap_or_else(|_| panic!("no ack within {limit:?}"));
     }
+
+    /// Ends a chat, and compares all that its clients received with the logs on the nodes that run.
+    pub(crate) async fn assert_nothing_lost(self, chat: Workload) {
+        let (host, rooms) = (chat.host.clone(), chat.rooms.clone());
+        let settled = chat.settle(secs(30)).await;
+        settled.assert_complete();
+        let verdict = checker::check(&settled.record, &read_back(&self.urls(), &host, &rooms).await);
+        assert!(verdict.is_clean(), "{verdict}");
+        assert!(verdict.acked > 0, "not much of a test: {verdict}");
+    }
 }
 
 /// Sends a message whose `cid` is its text, repeats it after temporary errors, and returns its `seq`.
@@ -72,6 +109,18 @@ pub(crate) async fn say(person: &Person, url: &str, room: &str, text: &str) -> u
 /// One GET request; `path` includes the query.
 pub(crate) async fn get(person: &Person, url: &str, path: &str) -> Result<Value, ClientError> {
     person.http(url).request(Method::GET, path, &Value::Null, None::<&Value>).await
+}
+
+/// A request with a body, which is repeated after temporary errors.
+pub(crate) async fn request(
+    person: &Person,
+    url: &str,
+    method: Method,
+    path: &str,
+    body: Value,
+) -> Result<Value, ClientError> {
+    let http = person.http(url);
+    patiently(LIMIT, || http.request(method.clone(), path, &Value::Null, Some(&body))).await
 }
 
 /// One POST request.

@@ -1,14 +1,17 @@
 //! The steps of a script that concern nodes: faults, the operator's commands, and questions about where things are.
 
 use std::future::ready;
+use std::path::PathBuf;
 use std::sync::atomic::Ordering::SeqCst;
 
 use madang_cluster::{GroupView, Operator, Overview};
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_rules::meta::Tunable;
 use madang_rules::slots::SlotMap;
-use madang_test_support::wait_for;
+use madang_test_support::{ask_until, wait_for};
 use tokio::time::timeout;
 
+use super::is_ready;
 use crate::faults::{LinkFault, break_links, mend_links};
 use crate::machine::Machine;
 use crate::operator::{OVERVIEW_WITHIN, PATIENCE, ailments, operator_at};
@@ -24,6 +27,21 @@ pub(crate) struct SimCluster {
 impl SimCluster {
     pub(super) fn new(world: &'static World) -> Self {
         Self { world }
+    }
+
+    /// The first so many nodes, running or not: `let [first, second, third] = cluster.nodes();`.
+    pub(crate) fn nodes<const N: usize>(self) -> [&'static Machine; N] {
+        std::array::from_fn(|index| &self.world.machines[index])
+    }
+
+    /// The id that the cluster has given to a running node.
+    pub(crate) fn id_of(self, node: &Machine) -> u64 {
+        node.cluster().expect("a node that has started").node_id()
+    }
+
+    /// The running node with this id.
+    pub(crate) fn node_with_id(self, id: u64) -> &'static Machine {
+        self.running().into_iter().find(|node| self.id_of(node) == id).expect("a running node")
     }
 
     /// The nodes that run and are not paused, in the order of their numbers.
@@ -48,6 +66,44 @@ impl SimCluster {
         node.kill(self.world);
     }
 
+    /// SIGTERM. Waits until the process has ended.
+    pub(crate) async fn stop(self, node: &'static Machine) {
+        count_fault("Stop", format_args!("{node}"));
+        node.node().expect("a running node").terminate.notify_one();
+        ask_until("the node has stopped", PATIENCE, async || node.process().is_none()).await;
+    }
+
+    /// SIGSTOP.
+    pub(crate) fn pause(self, node: &Machine) {
+        count_fault("Pause", format_args!("{node}"));
+        node.process().expect("a running node").pauses.store(1, SeqCst);
+    }
+
+    /// SIGCONT.
+    pub(crate) fn resume(self, node: &Machine) {
+        count_fault("Resume", format_args!("{node}"));
+        node.process().expect("a paused node").pauses.store(0, SeqCst);
+    }
+
+    /// Kills a node and gives it another disk, or an empty one. Returns the disk that it had.
+    pub(crate) fn swap_disk(self, node: &'static Machine, disk: Option<PathBuf>) -> Option<PathBuf> {
+        count_fault("SwapDisk", format_args!("{node}, for {disk:?}"));
+        node.kill(self.world);
+        node.swap_folder(disk)
+    }
+
+    /// Sets the wall clock of a machine so many milliseconds ahead of the right time; negative: behind.
+    pub(crate) fn set_clock(self, node: &Machine, ahead_ms: i64) {
+        count_fault("SetClock", format_args!("{node}, {ahead_ms} ms ahead"));
+        node.clock_error_ms.store(ahead_ms, SeqCst);
+    }
+
+    /// Starts a node again, and waits until `/readyz` says that it is ready.
+    pub(crate) async fn start_and_wait(self, node: &'static Machine) {
+        self.start(node);
+        ask_until("the node is ready", PATIENCE, async || is_ready(node, "/readyz").await).await;
+    }
+
     /// Starts a node again with its data, and does not wait for it.
     pub(crate) fn start(self, node: &'static Machine) {
         count_fault("Start", format_args!("{node}"));
@@ -64,11 +120,26 @@ impl SimCluster {
 
     /// Cuts all links between these nodes and the others. Clients still reach every node.
     pub(crate) fn isolate(self, inside: &[&'static Machine]) {
+        self.isolate_by(inside, LinkFault::Drops);
+    }
+
+    /// The same, but no connection is refused, and what was sent meanwhile arrives after [`Self::heal`].
+    pub(crate) fn isolate_silently(self, inside: &[&'static Machine]) {
+        self.isolate_by(inside, LinkFault::Holds);
+    }
+
+    /// Cuts one link, in the way of [`Self::isolate_silently`].
+    pub(crate) fn cut_link(self, one: &'static Machine, other: &'static Machine) {
+        count_fault("CutLink", format_args!("{one} and {other}"));
+        break_links(self.world, vec![(one, other)], LinkFault::Holds);
+    }
+
+    fn isolate_by(self, inside: &[&'static Machine], how: LinkFault) {
         let outside = self.world.machines.iter().filter(|other| !inside.contains(other));
         let links = outside.flat_map(|to| inside.iter().map(move |from| (*from, to))).collect();
         let numbers: Vec<u8> = inside.iter().map(|node| node.number).collect();
-        count_fault("Isolate", format_args!("nodes {numbers:?}"));
-        break_links(self.world, links, LinkFault::Drops);
+        count_fault("Isolate", format_args!("nodes {numbers:?}: {how:?}"));
+        break_links(self.world, links, how);
     }
 
     /// Restores all links.
@@ -82,6 +153,19 @@ impl SimCluster {
     /// What `madang` sends its commands with, to the first node that runs.
     pub(crate) fn operator(self) -> Operator {
         operator_at(self.any())
+    }
+
+    /// `madang tune`.
+    pub(crate) async fn tune(self, changes: &[(&str, u64)]) {
+        count_fault("Tune", format_args!("{changes:?}"));
+        let mut tunables = self.wait_for_overview("a node reports the settings", |_| true).await.tunables;
+        for (name, value) in changes {
+            Tunable::named(name).and_then(|it| it.change(&mut tunables, *value)).expect("a tunable");
+        }
+        ask_until("the cluster is tuned", PATIENCE, async || {
+            self.operator().tune(tunables.clone()).await.is_ok()
+        })
+        .await;
     }
 
     /// Waits until `madang status` finds nothing wrong, and every machine in service is a node.

@@ -1,8 +1,13 @@
 //! Promise: when a leader dies, another leads about a second later.
 
-use crate::script::{Script, secs};
+use tokio::time::timeout;
 
-scripts![a_room_goes_on_when_its_leader_is_killed];
+use crate::script::{Script, say, secs};
+
+scripts![
+    a_room_goes_on_when_its_leader_is_killed,
+    a_session_goes_on_when_the_leader_of_its_account_is_killed
+];
 
 fn a_room_goes_on_when_its_leader_is_killed() -> Script {
     Script::nodes(3).run(async |cluster| {
@@ -10,5 +15,19 @@ fn a_room_goes_on_when_its_leader_is_killed() -> Script {
         let room = cluster.room_of(&[&minji, &jun]).await;
         cluster.kill(cluster.leader_of_room(&room).await);
         cluster.assert_next_send_acked_within(&minji, &room, secs(3)).await;
+    })
+}
+
+fn a_session_goes_on_when_the_leader_of_its_account_is_killed() -> Script {
+    Script::nodes(5).run(async |cluster| {
+        let [jun] = cluster.people(["jun"]).await;
+        let room = cluster.room_of(&[&jun]).await;
+        let minji = cluster.person_in("minji", |shard| shard != cluster.shard_of_room(&room)).await;
+        let shard = cluster.shard_of_user(&minji.user);
+        let voters = cluster.voters_of(shard);
+        let outside = cluster.running().into_iter().find(|node| !voters.contains(node)).expect("five nodes");
+        minji.join(&outside.url(), &room).await;
+        cluster.kill(cluster.leader_of(shard).await);
+        timeout(secs(5), say(&minji, &outside.url(), &room, "hello")).await.expect("an ack in time");
     })
 }

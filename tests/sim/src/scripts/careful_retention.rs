@@ -1,0 +1,237 @@
+//! Promise: retention removes nothing because a clock is wrong.
+
+use std::time::Duration;
+
+use madang_cluster::{ClockReport, ClocksBefore, RetentionPause};
+use madang_loadtest::accounts::patiently;
+use madang_loadtest::client::SendMessage;
+use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::{BotScope, RoomKind, RoomLife};
+use madang_rules::command::{ImportOp, ImportedMessage, StandsIn};
+use madang_service::service::import::client::{ImportOutcome, change_room};
+use madang_service::service::operators::client::create_key;
+use madang_test_support::{ask_until, wait_for};
+use madang_tests::clock::now_ms;
+use madang_tests::people::{LIMIT, Person};
+use reqwest::Method;
+use serde_json::{Value, json};
+use tokio::time::sleep;
+
+use crate::machine::Machine;
+use crate::neighbours::text;
+use crate::operator::operator_at;
+use crate::script::{Script, SimCluster, get, metric, request, secs};
+
+const WRONG_S: u64 = 400 * 86_400;
+const WRONG_MS: i64 = WRONG_S as i64 * 1_000;
+/// How long a clock stays wrong: every room is looked at in this time.
+const WRONG_FOR: Duration = secs(4);
+/// A day in March 2020.
+const LONG_AGO_MS: u64 = 1_583_154_300_000;
+
+scripts![
+    a_clock_that_is_ahead_for_seconds_removes_nothing,
+    what_is_said_while_the_clock_is_behind_stays_also_after_a_kill,
+    a_clock_that_was_behind_from_the_first_day_removes_nothing_when_it_is_set,
+    a_wrong_clock_and_a_right_one_do_not_meet_half_way,
+    data_buttons_presses_and_live_texts_expire_with_their_messages_and_keys_stay,
+];
+
+fn a_clock_that_is_ahead_for_seconds_removes_nothing() -> Script {
+    Script::nodes(1).run(async |cluster| {
+        let scene = Scene::begin(cluster).await;
+        let (room, _) = scene.say().await;
+        cluster.set_clock(scene.node, WRONG_MS);
+        sleep(WRONG_FOR).await;
+        assert_eq!(scene.messages(&room).await, 1);
+        wait_for_clocks(scene.node, "retention is paused: the clocks are 400 days ahead").await;
+        assert_eq!(metric(scene.node, "madang_retention_paused").await, 1);
+        assert!(metric(scene.node, "madang_clock_jump_seconds").await.abs_diff(WRONG_S) < 60);
+
+        cluster.set_clock(scene.node, 0);
+        let goes_on = async || cluster.operator().clocks().await.unwrap().pause.is_none();
+        ask_until("retention is not paused", LIMIT, goes_on).await;
+        scene.let_retention_look().await;
+        assert_eq!(scene.messages(&room).await, 1);
+    })
+}
+
+fn what_is_said_while_the_clock_is_behind_stays_also_after_a_kill() -> Script {
+    Script::nodes(1).run(async |cluster| {
+        let scene = Scene::begin(cluster).await;
+        cluster.set_clock(scene.node, -WRONG_MS);
+        ask_until("the clock is behind", LIMIT, async || is_far_behind(scene.say().await.1)).await;
+        let (room, _) = scene.say().await;
+        cluster.kill(scene.node);
+        cluster.set_clock(scene.node, 0);
+        cluster.start_and_wait(scene.node).await;
+        scene.let_retention_look().await;
+        assert_eq!(scene.messages(&room).await, 1);
+    })
+}
+
+fn a_clock_that_was_behind_from_the_first_day_removes_nothing_when_it_is_set() -> Script {
+    let behind = |cluster: SimCluster| cluster.set_clock(cluster.nodes::<1>()[0], -WRONG_MS);
+    Script::nodes(1).before_start(behind).run(async |cluster| {
+        let scene = Scene::begin(cluster).await;
+        let (room, at_ms) = scene.say().await;
+        assert!(is_far_behind(at_ms));
+        cluster.set_clock(scene.node, 0);
+        agree_to_the_jump(scene.node).await;
+        scene.let_retention_look().await;
+        assert_eq!(scene.messages(&room).await, 1);
+    })
+}
+
+fn a_wrong_clock_and_a_right_one_do_not_meet_half_way() -> Script {
+    Script::nodes(3).shards(6).run(async |cluster| {
+        let (scene, [wrong, dead, right]) = (Scene::begin(cluster).await, cluster.nodes());
+        let mut rooms = Vec::new();
+        for _ in 0..8 {
+            rooms.push(scene.say().await.0);
+        }
+        cluster.tune(&[("retention.days", 30)]).await;
+        cluster.set_clock(wrong, WRONG_MS);
+        wait_for_clocks(wrong, "is 400 days ahead of the others").await;
+        assert!(metric(wrong, "madang_clock_error_seconds").await.abs_diff(WRONG_S) < 60);
+        cluster.kill(dead);
+        cluster.stop(right).await;
+        cluster.start_and_wait(right).await;
+        sleep(WRONG_FOR).await;
+        for room in &rooms {
+            assert_eq!(scene.messages(room).await, 1);
+        }
+        for _ in &rooms {
+            assert!(scene.say().await.1.abs_diff(now_ms()) < 60_000, "whichever node leads the room");
+        }
+        let report = operator_at(right).clocks().await.unwrap();
+        assert_eq!(report.pause, Some(RetentionPause::ClocksDiffer { agreeing: 1, voters: 3 }));
+        assert!(says(&report, "is 400 days ahead of the others"), "{report:?}");
+    })
+}
+
+fn data_buttons_presses_and_live_texts_expire_with_their_messages_and_keys_stay() -> Script {
+    Script::nodes(1).set("limits.live_idle_ms", 30_000).run(async |cluster| {
+        let Scene { node, minji } = Scene::begin(cluster).await;
+        let scopes = [BotScope::Rooms, BotScope::Send].into_iter().collect();
+        let key = create_key(&cluster.operator(), "shop".to_owned(), scopes).await.unwrap().unwrap();
+        let (url, shop) = (node.url(), Person { user: "shop".to_owned(), token: key.token });
+        let post =
+            async |who: &Person, path: &str, body: Value| request(who, &url, Method::POST, path, body).await;
+        let order =
+            json!({ "key": "order/7", "title": "Order 7", "members": ["minji"], "custom": { "total": 12 } });
+        let room = text(&post(&shop, "/v1/server/rooms", order).await.unwrap()["room"]);
+        let mut messages = Vec::new();
+        for cid in ["finished", "open"] {
+            let (buttons, custom) =
+                (json!([{ "id": "expiring", "label": "Track" }]), json!({ "expiring": 1 }));
+            let opening =
+                json!({ "cid": cid, "text": "expiring", "live": true, "buttons": buttons, "custom": custom });
+            let sent = post(&shop, &format!("/v1/server/rooms/{room}/messages"), opening).await.unwrap();
+            messages.push(format!("/v1/rooms/{room}/messages/{}", sent["seq"]));
+        }
+        let (part, press) = (json!({ "offset": 8, "text": " soon" }), format!("{}/presses", messages[0]));
+        post(&shop, &format!("{}/finish", messages[0]), part.clone()).await.unwrap();
+        post(&minji, &press, json!({ "cid": "p1", "button": "expiring" })).await.unwrap();
+
+        cluster.stop(node).await;
+        cluster.set_clock(node, WRONG_MS);
+        cluster.start_and_wait(node).await;
+        agree_to_the_jump(node).await;
+        let history = format!("/v1/rooms/{room}/messages");
+        ask_until("nothing of them is shown", LIMIT, async || {
+            !get(&minji, &url, &history).await.unwrap().to_string().contains("expiring")
+        })
+        .await;
+        let pressed = post(&minji, &press, json!({ "cid": "p2", "button": "expiring" })).await.unwrap_err();
+        let appended = post(&shop, &format!("{}/parts", messages[1]), part).await.unwrap_err();
+        assert!(pressed.is("not_found") && appended.is("not_found"), "{pressed}; {appended}");
+        let found =
+            post(&shop, "/v1/server/rooms", json!({ "key": "order/7", "title": "Another" })).await.unwrap();
+        assert_eq!(json!([found["room"], found["custom"]]), json!([room, { "total": 12 }]));
+    })
+}
+
+/// A cluster that keeps messages for a year, and somebody at its first node.
+struct Scene {
+    node: &'static Machine,
+    minji: Person,
+}
+
+impl Scene {
+    async fn begin(cluster: SimCluster) -> Self {
+        cluster.tune(&[("retention.days", 365), ("retention.every_ms", 1_000)]).await;
+        let [minji] = cluster.people(["minji"]).await;
+        Self { node: cluster.any(), minji }
+    }
+
+    /// Sends a message to a new room. Returns the room and the message's time.
+    async fn say(&self) -> (String, u64) {
+        let url = self.node.url();
+        let (room, http) = (self.minji.open_room(&url, "yard").await, self.minji.http(&url));
+        let send = || http.send(SendMessage { room: &room, cid: "today", text: "today", after: None });
+        let at_ms = patiently(LIMIT, send).await.unwrap().at_ms;
+        (room, at_ms)
+    }
+
+    async fn messages(&self, room: &str) -> usize {
+        let (url, path) = (self.node.url(), format!("/v1/rooms/{room}/messages"));
+        let page = patiently(LIMIT, || get(&self.minji, &url, &path)).await.unwrap();
+        page["events"].as_array().unwrap().iter().filter(|event| event["kind"] == "message").count()
+    }
+
+    /// Waits until retention has removed an old message twice, so that it has looked at every room in between.
+    async fn let_retention_look(&self) {
+        for _ in 0..2 {
+            let room = self.import_an_old_message().await;
+            ask_until("the old message is removed", LIMIT, async || self.messages(&room).await == 0).await;
+        }
+    }
+
+    /// Returns the new room that has it.
+    async fn import_an_old_message(&self) -> String {
+        let (room, user) = (RoomId(rand::random()), UserId::parse(&self.minji.user).unwrap());
+        let message = ImportedMessage {
+            user: user.clone(),
+            cid: Cid::parse("old").unwrap(),
+            at_ms: LONG_AGO_MS,
+            text: "old".to_owned(),
+            root: None,
+            stands_in: StandsIn::Room,
+            reactions: Vec::new(),
+        };
+        let (members, kind, life) = (vec![user.clone()], RoomKind::Group, RoomLife::Live);
+        let mut outcomes = Vec::new();
+        for op in [
+            ImportOp::Begin { title: "old".to_owned(), topic: String::new(), created_ms: LONG_AGO_MS },
+            ImportOp::Add(vec![message]),
+            ImportOp::Admit { members, kind, life, sort_title: String::new() },
+        ] {
+            outcomes.push(change_room(&operator_at(self.node), room, Some(user.clone()), op).await.unwrap());
+        }
+        assert_eq!(outcomes[1], ImportOutcome::Added(1));
+        room.to_string()
+    }
+}
+
+fn is_far_behind(at_ms: u64) -> bool {
+    at_ms < now_ms() - WRONG_MS.unsigned_abs() / 2
+}
+
+/// Whether `madang clock` prints this.
+fn says(report: &ClockReport, part: &str) -> bool {
+    report.wrong_clocks().chain(report.pause.map(|pause| pause.to_string())).any(|line| line.contains(part))
+}
+
+async fn wait_for_clocks(node: &Machine, part: &str) -> ClockReport {
+    wait_for(part, LIMIT, || async { operator_at(node).clocks().await.ok().filter(|it| says(it, part)) })
+        .await
+}
+
+/// `madang clock --agree`, once the node asks for it.
+async fn agree_to_the_jump(node: &Machine) {
+    let report = wait_for_clocks(node, "run `madang clock --agree`").await;
+    let Some(RetentionPause::ClocksJumped { ahead_ms }) = report.pause else { panic!("{report:?}") };
+    let report = operator_at(node).agree_to_clocks(ahead_ms, ClocksBefore::Right).await.unwrap();
+    assert_eq!(report.pause, None);
+}

@@ -1,0 +1,124 @@
+//! Promise: when a node dies, its users go offline within seconds. Nobody who is connected is shown as offline.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use madang_loadtest::accounts::patiently;
+use madang_loadtest::client::{PushFeed, RetryPolicy, ServerPush};
+use madang_test_support::ask_until;
+use madang_tests::people::{LIMIT, Person};
+use serde_json::{Value, json};
+use tokio::time::{Instant, sleep, timeout_at};
+
+use crate::neighbours::text;
+use crate::operator::PATIENCE;
+use crate::script::{Script, SimCluster, millis, post, secs};
+
+/// Two seconds until the node is missed and its shards have leaders again, five of grace, and one until the push.
+const OFFLINE_WITHIN: Duration = secs(10);
+/// Shorter than the grace period: nobody goes offline that fast.
+const NOT_BEFORE: Duration = secs(4);
+
+scripts![
+    who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does,
+    a_rolling_restart_takes_nobody_offline_on_any_node,
+];
+
+fn who_was_on_a_killed_node_goes_offline_within_the_bound_and_nobody_else_does() -> Script {
+    Script::nodes(3).shards(6).run(async |cluster| {
+        let (urls, people) = (cluster.urls(), people_in_a_room(cluster, 14).await);
+        // Two watch from the nodes that stay. The others are on the one that dies, and one of them moves in time.
+        let (watchers, walkers) = people.split_at(2);
+        let mut feeds = join_all(watchers.iter().zip(&urls[1..]).map(|(who, url)| who.listen(url))).await;
+        let _connections = join_all(walkers.iter().map(|walker| walker.listen(&urls[0]))).await;
+        wait_until_all_are(&urls, &people, "online").await;
+
+        cluster.kill(cluster.any());
+        let killed = Instant::now();
+        let _moved = patiently(LIMIT, || walkers[0].connect(&urls[1])).await.expect("a connection");
+        let gone: BTreeSet<String> = walkers[1..].iter().map(|walker| walker.user.clone()).collect();
+        for (_, feed) in &mut feeds {
+            timeout_at(killed + OFFLINE_WITHIN, receive_offline(feed, gone.clone())).await.expect("in time");
+        }
+        assert!(killed.elapsed() >= NOT_BEFORE, "after {:?} others could still come back", killed.elapsed());
+        for url in &urls[1..] {
+            for (user, state) in states(url, &people).await.expect("a response") {
+                assert_eq!(state, if gone.contains(&user) { "offline" } else { "online" }, "{user} at {url}");
+            }
+        }
+    })
+}
+
+fn a_rolling_restart_takes_nobody_offline_on_any_node() -> Script {
+    Script::nodes(3).shards(6).run(async |cluster| {
+        let (urls, people) = (cluster.urls(), people_in_a_room(cluster, 12).await);
+        let policy = RetryPolicy { give_up_after: PATIENCE, ..RetryPolicy::patient(LIMIT) };
+        let stay_connected = people.iter().enumerate().map(async |(number, person)| {
+            panic!("a client gave up: {}", person.client(&urls, number, policy).keep().await);
+        });
+        let watch = async |url: &String| {
+            loop {
+                for (user, state) in states(url, &people).await.unwrap_or_default() {
+                    assert_eq!(state, "online", "{user} at {url}");
+                }
+                sleep(millis(200)).await;
+            }
+        };
+        let restart = async {
+            for node in cluster.nodes::<3>() {
+                cluster.stop(node).await;
+                cluster.start_and_wait(node).await;
+                cluster.wait_until_whole().await;
+            }
+            // A grace period that has begun would end meanwhile.
+            sleep(OFFLINE_WITHIN).await;
+        };
+        let restart_and_watch = async {
+            wait_until_all_are(&urls, &people, "online").await;
+            tokio::select! {
+                _ = join_all(urls.iter().map(watch)) => {}
+                () = restart => {}
+            }
+        };
+        tokio::select! {
+            _ = join_all(stay_connected) => {}
+            () = restart_and_watch => {}
+        }
+        wait_until_all_are(&urls, &people, "offline").await;
+    })
+}
+
+/// So many people in one room that their homes are on all nodes.
+async fn people_in_a_room(cluster: SimCluster, count: usize) -> Vec<Person> {
+    let people = cluster.crowd(count).await;
+    cluster.room_of(&people.iter().collect::<Vec<_>>()).await;
+    people
+}
+
+/// The states of these users, as a node shows them to the first; `None`: it does not respond now.
+async fn states(url: &str, people: &[Person]) -> Option<Vec<(String, String)>> {
+    let users: Vec<&str> = people.iter().map(|person| person.user.as_str()).collect();
+    let response = post(&people[0], url, "/v1/presence", json!({ "users": users })).await.ok()?;
+    let state = |user: &Value| (text(&user["user"]), text(&user["state"]));
+    Some(response["users"].as_array()?.iter().map(state).collect())
+}
+
+async fn wait_until_all_are(urls: &[String], people: &[Person], state: &str) {
+    for url in urls {
+        let all_are =
+            async || states(url, people).await.is_some_and(|all| all.iter().all(|(_, is)| is == state));
+        ask_until(&format!("{url} shows all {state}"), LIMIT, all_are).await;
+    }
+}
+
+/// Waits for the pushes that these users went offline; panics if one says so of anybody else.
+async fn receive_offline(feed: &mut PushFeed, mut users: BTreeSet<String>) {
+    while !users.is_empty() {
+        let (_, push) = feed.next().await.expect("a connection that stays");
+        let ServerPush::Other(name, presence) = push else { continue };
+        if name == "presence" && presence["state"] == "offline" {
+            assert!(users.remove(&text(&presence["user"])), "{presence} is not true");
+        }
+    }
+}
