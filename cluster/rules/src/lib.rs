@@ -4,7 +4,7 @@
 //! Reading order: `rows.rs` (reads and writes of a batch), `shard.rs` (applies one command), `room.rs`
 //! (rooms), `account.rs` (accounts), `staff.rs` (staff, reports, suspensions), `effect.rs` (effects from
 //! other shards), `time.rs` (correction of wrong timestamps), `slots.rs`, `ownership.rs` and `split.rs` (what a shard
-//! holds, and how it is split), `meta.rs` (META).
+//! holds, and how it is split), `meta.rs` (META), `reconcile.rs` (makes recovered shards agree).
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
@@ -20,6 +20,7 @@ pub mod meta;
 pub mod notice;
 pub mod own_webhooks;
 pub mod ownership;
+pub mod reconcile;
 mod reindex;
 pub mod replica_id;
 pub mod room;

@@ -37,7 +37,9 @@ fn sources() -> Vec<(PathBuf, String)> {
 #[test]
 fn no_limit_and_no_default_changes() {
     let mut found = Vec::new();
-    for (_, code) in sources() {
+    // The reconciliation after a recovery is in no log, so no replica repeats it.
+    let logged = sources().into_iter().filter(|(path, _)| !path.parent().unwrap().ends_with("reconcile"));
+    for (_, code) in logged {
         for rest in code.split("const ").skip(1) {
             let Some((name, rest)) = rest.split_once(": ") else { continue };
             let is_constant = name.len() > 1 && name.bytes().all(|b| !b.is_ascii_lowercase() && b != b' ');

@@ -9,6 +9,7 @@ mod invariants;
 mod notifications;
 mod people;
 mod permissions;
+mod recovery;
 mod scope;
 mod splits;
 

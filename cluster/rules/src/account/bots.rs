@@ -181,7 +181,7 @@ pub(super) fn pause(turn: &mut CommandScope<'_, '_>, bot: &UserId, row: &UserRow
 }
 
 /// A bot accepts all invitations: nobody looks at them.
-pub(super) fn answer_invitation(
+pub(crate) fn answer_invitation(
     turn: &mut CommandScope<'_, '_>,
     user: &UserId,
     room: &RoomId,

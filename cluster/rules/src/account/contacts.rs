@@ -90,6 +90,21 @@ pub(super) fn forget(
     Ok(())
 }
 
+/// Stores both sides as a recovery has found them. The relation ends if the user blocks the other one, or is deleted.
+pub(crate) fn replace(
+    turn: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    other: &UserId,
+    before: ContactRow,
+    row: ContactRow,
+) -> Result<(), StorageError> {
+    set(turn, user, other, before, row)?;
+    if blocks(turn, user, other)? || deletion::is_deleted(turn, user)? {
+        end(turn, user, other)?;
+    }
+    Ok(())
+}
+
 /// Whether `user` blocks `other`.
 pub(crate) fn blocks(
     turn: &CommandScope<'_, '_>,

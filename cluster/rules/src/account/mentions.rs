@@ -8,7 +8,7 @@ use crate::command_scope::{CommandScope, CommandStop};
 use crate::rows::{mention_at_key, mention_key, user_key};
 
 /// How many mentions are kept; each further one deletes the oldest.
-pub(super) const MENTIONS_MAX: u64 = 1_000;
+pub(crate) const MENTIONS_MAX: u64 = 1_000;
 
 /// Sets or clears the mention of the user in the message at `seq` of `room`, as of the event at `room_seq`.
 /// Updates that are not newer than the stored state are dropped.

@@ -1,0 +1,239 @@
+//! Makes shards of different ages agree, after a recovery has taken each from another folder. It runs once, before the new
+//! cluster starts, and is in no log.
+//!
+//! What is stored in two shards is rebuilt from the side that decides it. Where the copy is newer than that side, it is
+//! the only record of a later decision: a departure from a room, a change of a contact and a suspension are then kept.
+//!
+//! Memory is bounded: one page of one table, and the names that were checked last.
+
+mod accounts;
+mod contacts;
+mod references;
+mod rooms;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use madang_model::StorageError;
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{Effect, EffectTarget, OutboxRow, RoomRow, Row, UserRow, table};
+
+use crate::command::StampedBy;
+use crate::command_scope::{COUNTERS_KEY, CommandScope, CommandStop, ShardCounters};
+use crate::ownership::slot_of_row;
+use crate::rows::{Base, RowKey, RowSet, room_key, user_key};
+use crate::slots::SlotMap;
+
+/// Rows of one table: key and value.
+pub type TablePage = Vec<(Vec<u8>, Vec<u8>)>;
+
+/// The rows of a shard that does not run.
+pub trait OfflineShard: Base {
+    /// A bounded number of the rows of `table` whose keys are greater than `after`, in order. Empty at the end.
+    fn page(&self, table: u8, after: &[u8]) -> Result<TablePage, StorageError>;
+
+    /// Stores rows; `None` removes one.
+    fn store(&mut self, writes: BTreeMap<RowKey, Option<Vec<u8>>>) -> Result<(), StorageError>;
+}
+
+/// A kind of change that makes shards agree.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Repair {
+    /// A name whose account is lost got a deleted account.
+    ReservedName,
+    /// A member was removed whose own list shows a departure that the room has lost.
+    Departure,
+    /// An entry of a user's list of rooms was added, changed or removed.
+    RoomList,
+    /// A user's row about a contact was changed.
+    Contact,
+    /// The blocks of a direct room were changed.
+    Block,
+    /// A bot was deleted with its owner, or its owner's list was changed.
+    Bot,
+    /// An identity was linked to its newest account.
+    Identity,
+    /// A suspension was changed, or a deleted account was taken off the staff.
+    Staff,
+    /// A mention, notification, saved message or report was changed because of what its room has.
+    Reference,
+    /// The size of a user's files in a room was changed.
+    FileTotal,
+}
+
+/// How often each kind of change was made.
+pub type Repairs = BTreeMap<Repair, u64>;
+
+/// Makes `shards`, which are all those of `slots` in order, agree. Afterwards their outboxes are empty.
+pub fn reconcile<S: OfflineShard>(
+    shards: &mut [S],
+    slots: SlotMap,
+    now_ms: u64,
+) -> Result<Repairs, StorageError> {
+    let shards = shards.iter_mut().map(|shard| shard as &mut dyn OfflineShard).collect();
+    let mut all = Reconciler { shards, slots, now_ms, repairs: Repairs::new(), checked: BTreeSet::new() };
+    // Until all that names a lost event is gone, no room may log an event: it would take the lost one's seq.
+    all.deliver(|effect| !matches!(effect, Effect::Accepted { .. } | Effect::Declined { .. }))?;
+    accounts::reconcile(&mut all)?;
+    contacts::reconcile(&mut all)?;
+    references::reconcile(&mut all)?;
+    rooms::reconcile(&mut all)?;
+    all.deliver(|_| true)?;
+    Ok(all.repairs)
+}
+
+/// Reads and writes the rows of all shards, each in the shard to which its key belongs.
+struct Reconciler<'s> {
+    shards: Vec<&'s mut dyn OfflineShard>,
+    slots: SlotMap,
+    now_ms: u64,
+    repairs: Repairs,
+    /// Names that are known to have an account.
+    checked: BTreeSet<UserId>,
+}
+
+impl Reconciler<'_> {
+    fn count(&mut self, repair: Repair) {
+        *self.repairs.entry(repair).or_default() += 1;
+    }
+
+    fn load<R: Row>(&self, table: u8, key: &[u8]) -> Result<Option<R>, StorageError> {
+        self.shard(self.shard_of(table, key)?)?.get(table, key)?.map(|row| R::decode(&row)).transpose()
+    }
+
+    fn account(&self, user: &UserId) -> Result<Option<UserRow>, StorageError> {
+        self.load(table::USER, &user_key(user))
+    }
+
+    fn is_deleted(&self, user: &UserId) -> Result<bool, StorageError> {
+        Ok(self.account(user)?.is_some_and(|row| row.is_deleted()))
+    }
+
+    fn room(&self, room: &RoomId) -> Result<Option<RoomRow>, StorageError> {
+        self.load(table::ROOM, &room_key(room))
+    }
+
+    fn counters(&self, shard: ShardId) -> Result<ShardCounters, StorageError> {
+        let row = self.shard(shard)?.get(table::SHARD, COUNTERS_KEY)?;
+        Ok(row.map(|row| ShardCounters::decode(&row)).transpose()?.unwrap_or_default())
+    }
+
+    fn save<R: Row>(&mut self, table: u8, key: &[u8], row: &R) -> Result<(), StorageError> {
+        self.store(self.shard_of(table, key)?, [((table, key.to_vec()), Some(row.encode()?))].into())
+    }
+
+    fn remove(&mut self, table: u8, key: &[u8]) -> Result<(), StorageError> {
+        self.store(self.shard_of(table, key)?, [((table, key.to_vec()), None)].into())
+    }
+
+    /// Runs a part of a state machine in a shard, as a command would. A refusal changes nothing.
+    fn change(
+        &mut self,
+        shard: ShardId,
+        run: impl FnOnce(&mut CommandScope<'_, '_>) -> Result<(), CommandStop>,
+    ) -> Result<(), StorageError> {
+        let (mut counters, mut rows) = (self.counters(shard)?, RowSet::new(self.shard(shard)?));
+        let mut turn = CommandScope {
+            rows: &mut rows,
+            at_ms: self.now_ms,
+            by: StampedBy::Node,
+            counters: &mut counters,
+            events: &mut Vec::new(),
+            outbox: Vec::new(),
+        };
+        match run(&mut turn) {
+            Ok(()) => rows.save(table::SHARD, COUNTERS_KEY.to_vec(), &counters)?,
+            Err(CommandStop::Refused(_)) => return Ok(()),
+            Err(CommandStop::Failed(error)) => return Err(error),
+        }
+        let writes = rows.into_writes();
+        self.store(shard, writes)
+    }
+
+    /// Applies an effect in its target shard.
+    fn apply(&mut self, effect: Effect) -> Result<(), StorageError> {
+        let shard = match effect.target() {
+            EffectTarget::Room(room) => self.slots.of_room(room),
+            EffectTarget::User(user) => self.slots.of_user(user),
+        };
+        self.change(shard, |turn| crate::effect::apply_effect(turn, &effect))
+    }
+
+    /// Delivers the waiting effects that are due, and those that they cause.
+    fn deliver(&mut self, is_due: fn(&Effect) -> bool) -> Result<(), StorageError> {
+        let mut has_delivered = true;
+        while std::mem::take(&mut has_delivered) {
+            for shard in self.slots.all() {
+                self.each_in(shard, table::OUTBOX, &mut |all, key, row| {
+                    let OutboxRow { effect } = OutboxRow::decode(row)?;
+                    if !is_due(&effect) {
+                        return Ok(());
+                    }
+                    has_delivered = true;
+                    all.apply(effect)?;
+                    all.store(shard, [((table::OUTBOX, key.to_vec()), None)].into())
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Visits the rows of a table in all shards: key and value. The value is as old as its page.
+    fn each(
+        &mut self,
+        table: u8,
+        mut visit: impl FnMut(&mut Self, &[u8], &[u8]) -> Result<(), StorageError>,
+    ) -> Result<(), StorageError> {
+        self.slots.all().try_for_each(|shard| self.each_in(shard, table, &mut visit))
+    }
+
+    fn each_in(
+        &mut self,
+        shard: ShardId,
+        table: u8,
+        visit: &mut impl FnMut(&mut Self, &[u8], &[u8]) -> Result<(), StorageError>,
+    ) -> Result<(), StorageError> {
+        let mut after = Vec::new();
+        loop {
+            let mut page = self.shard(shard)?.page(table, &after)?;
+            page.iter().try_for_each(|(key, row)| visit(self, key, row))?;
+            let Some((last, _)) = page.pop() else { return Ok(()) };
+            after = last;
+        }
+    }
+
+    fn shard_of(&self, table: u8, key: &[u8]) -> Result<ShardId, StorageError> {
+        Ok(self.slots.of_slot(slot_of_row(table, key).ok_or_else(|| unreadable(key))?))
+    }
+
+    fn shard(&self, shard: ShardId) -> Result<&dyn OfflineShard, StorageError> {
+        Ok(&**self.shards.get(usize::from(shard.0)).ok_or_else(|| missing(shard))?)
+    }
+
+    fn store(
+        &mut self,
+        shard: ShardId,
+        writes: BTreeMap<RowKey, Option<Vec<u8>>>,
+    ) -> Result<(), StorageError> {
+        self.shards.get_mut(usize::from(shard.0)).ok_or_else(|| missing(shard))?.store(writes)
+    }
+}
+
+/// The user with whom `key` begins, and what follows the byte 0 behind the name.
+fn split_user(key: &[u8]) -> Result<(UserId, &[u8]), StorageError> {
+    let mut parts = key.splitn(2, |byte| *byte == 0);
+    let name = parts.next().and_then(|name| UserId::stored(str::from_utf8(name).ok()?).ok());
+    Ok((name.ok_or_else(|| unreadable(key))?, parts.next().unwrap_or_default()))
+}
+
+/// The room with which `key` begins, and the rest.
+fn split_room(key: &[u8]) -> Result<(RoomId, &[u8]), StorageError> {
+    key.split_first_chunk().map(|(room, rest)| (RoomId(*room), rest)).ok_or_else(|| unreadable(key))
+}
+
+fn unreadable(key: &[u8]) -> StorageError {
+    StorageError::Corrupt { what: format!("a row has a key of no known shape: {key:02x?}") }
+}
+
+fn missing(shard: ShardId) -> StorageError {
+    StorageError::Corrupt { what: format!("shard {shard} is missing") }
+}

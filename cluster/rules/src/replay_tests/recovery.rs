@@ -1,0 +1,134 @@
+//! A recovery from shards of random ages. The seeds are fixed, so that a failure repeats.
+
+mod agreement;
+mod history;
+
+use std::collections::BTreeMap;
+
+use madang_model::StorageError;
+use madang_model::row::{Effect, OutboxRow, PushDueRow, Row, table};
+use proptest::prelude::*;
+use proptest::sample::Index;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
+
+use self::history::{Step, everyday_history, wild_history};
+use super::{Replica, accounts, files, invariants, people};
+use crate::command::{Command, Op};
+use crate::command_scope::COUNTERS_KEY;
+use crate::ownership::slot_of_op;
+use crate::reconcile::{OfflineShard, Repair, Repairs, TablePage, reconcile};
+use crate::rows::{MemoryBase, RowKey};
+use crate::slots::SlotMap;
+
+const SHARDS: u16 = 8;
+/// The time of the recovery: some suspensions and bans have ended then.
+const NOW_MS: u64 = 1_000;
+
+/// Pages are tiny, so that every table has several.
+impl OfflineShard for MemoryBase {
+    fn page(&self, table: u8, after: &[u8]) -> Result<TablePage, StorageError> {
+        let rows = self.0.range((table, [after, &[0]].concat())..).take_while(|((of, _), _)| *of == table);
+        Ok(rows.take(3).map(|((_, key), row)| (key.clone(), row.clone())).collect())
+    }
+
+    fn store(&mut self, writes: BTreeMap<RowKey, Option<Vec<u8>>>) -> Result<(), StorageError> {
+        self.write(writes);
+        Ok(())
+    }
+}
+
+/// A running cluster.
+struct Shards(Vec<Replica>);
+
+impl Shards {
+    fn run(&mut self, command: &Command) {
+        let shard = SlotMap::new(SHARDS).of_slot(slot_of_op(&command.op).unwrap());
+        self.0[usize::from(shard.0)].run(std::slice::from_ref(command), 1);
+    }
+
+    fn take_effects(&mut self) -> Vec<Effect> {
+        let mut effects = Vec::new();
+        for shard in &mut self.0 {
+            for (key, row) in invariants::rows::<OutboxRow>(&shard.base, table::OUTBOX) {
+                shard.base.0.remove(&(table::OUTBOX, key));
+                effects.push(row.effect);
+            }
+        }
+        effects
+    }
+
+    fn folder(&self, shard: usize) -> MemoryBase {
+        let mut rows = self.0[shard].base.clone();
+        // A new cluster does not get the notifications that waited.
+        rows.0.retain(|(table, _), _| *table != table::PUSH_QUEUE);
+        for (key, row) in invariants::rows::<PushDueRow>(&rows, table::PUSH_DUE) {
+            rows.0.insert((table::PUSH_DUE, key), PushDueRow { due_ms: 0, ..row }.encode().unwrap());
+        }
+        rows.0.insert((table::SHARD, COUNTERS_KEY.to_vec()), self.0[shard].counters.encode().unwrap());
+        rows
+    }
+}
+
+/// Each shard as it was after its number of steps. After none it is lost.
+fn folders(steps: &[Step], ages: &[usize]) -> Vec<MemoryBase> {
+    let mut shards = Shards(ages.iter().map(|_| Replica::default()).collect());
+    let mut folders = vec![MemoryBase::default(); ages.len()];
+    for (done, step) in (1..).zip(steps) {
+        match step {
+            Step::Run(command) => shards.run(command),
+            Step::Deliver => {
+                for effect in shards.take_effects() {
+                    shards.run(&Command::by_node(1, Op::Effect(effect)));
+                }
+            }
+        }
+        for shard in (0..ages.len()).filter(|shard| ages[*shard] == done) {
+            folders[shard] = shards.folder(shard);
+        }
+    }
+    folders
+}
+
+fn recover(shards: &mut [MemoryBase]) -> Repairs {
+    reconcile(shards, SlotMap::new(SHARDS), NOW_MS).unwrap()
+}
+
+#[test]
+fn shards_of_random_ages_agree_after_a_recovery_and_nobody_reads_more_than_before() {
+    let ages = prop::collection::vec(prop::option::weighted(0.6, any::<Index>()), usize::from(SHARDS));
+    let cases = (prop_oneof![3 => everyday_history(), 1 => wild_history()], ages);
+    let (mut seeded, mut made) = (TestRunner::deterministic(), Repairs::new());
+    for case in 0..600 {
+        let (steps, ages) = cases.new_tree(&mut seeded).unwrap().current();
+        let age = |age: &Option<Index>| age.map_or(steps.len(), |age| age.index(steps.len()));
+        let ages: Vec<usize> = ages.iter().map(age).collect();
+        eprintln!("case {case}: {ages:?} of {} steps", steps.len());
+        let before = folders(&steps, &ages);
+        let mut after = before.clone();
+        for (repair, count) in recover(&mut after) {
+            *made.entry(repair).or_default() += count;
+        }
+        agreement::check(&after);
+        agreement::check_access(&before, &after);
+        for shard in &after {
+            invariants::check(shard, &[]);
+            people::check(shard);
+            accounts::check(shard);
+            files::check(shard);
+        }
+        assert_eq!(recover(&mut after), Repairs::new(), "a second recovery finds nothing");
+    }
+    assert_eq!(made.len(), Repair::FileTotal as usize + 1, "not every kind of repair was tried: {made:?}");
+}
+
+#[test]
+fn shards_of_one_age_need_no_repair() {
+    let (histories, mut seeded) = (everyday_history(), TestRunner::deterministic());
+    for case in 0..200 {
+        let steps = histories.new_tree(&mut seeded).unwrap().current();
+        let mut shards = folders(&steps, &[steps.len(); SHARDS as usize]);
+        assert_eq!(recover(&mut shards), Repairs::new(), "case {case}");
+        agreement::check(&shards);
+    }
+}
