@@ -140,8 +140,8 @@ impl Cluster {
         self.parts.router.meta.watch()
     }
 
-    /// Waits until the cluster refuses this node for good, and answers why: its folder is an old copy. The process
-    /// should end.
+    /// Waits until the cluster refuses this node for good, and answers why: its folder is an old copy, or its
+    /// cluster was replaced. The process should end.
     pub fn refused(&self) -> impl Future<Output = String> + use<> {
         let mut refused = self.parts.membership.watch_refused();
         async move {
@@ -410,6 +410,7 @@ impl Cluster {
             nodes: self.parts.router.meta.now().alive().count(),
             shards: self.slots().shards(),
             missing_seeds: missing_seeds(&self.parts.router).len(),
+            other_cluster_nodes: self.parts.membership.other_clusters.lock().len(),
             format_version: self.format_version(),
             disk_check_age_s: self.parts.disk_checks.age_s(),
             replica_check_age_s: self.parts.replica_checks.age_s(),

@@ -75,5 +75,5 @@ pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;
 pub use replication::known_shards::{GrowingTable, KnownShards};
 pub use replication::metrics::{ClusterMetrics, PROBE_ROOM};
-pub use start::recovery::{RecoveredShard, Recovery};
+pub use start::recovery::{RecoveredRows, RecoveredShard, Recovery};
 pub use start::restore::Restore;

@@ -1,5 +1,6 @@
 //! This node as a member of its cluster: it follows META, finds and links the other nodes, compares clocks
-//! with them, switches to newer formats, and notices an old copy of its folder.
+//! with them, switches to newer formats, and notices an old copy of its folder, or that its cluster
+//! was replaced.
 
 pub(crate) mod clock_comparison;
 pub(crate) mod discovery;
@@ -12,3 +13,4 @@ pub(crate) mod members;
 pub(crate) mod meta_follower;
 mod new_shards;
 pub(crate) mod old_copy;
+pub(crate) mod successor;

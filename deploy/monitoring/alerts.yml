@@ -38,6 +38,11 @@ groups:
         for: 1h
         labels: { severity: info }
         annotations: { summary: "{{ $value }} seeds of {{ $labels.instance }} are no nodes of the cluster" }
+      - alert: MadangTwoClusters
+        expr: madang_other_cluster_nodes > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $value }} seeds or members of {{ $labels.instance }} belong to another cluster" }
       - alert: MadangSendsSlow
         expr: >-
           histogram_quantile(0.99, sum by (instance, le) (rate(madang_operation_duration_seconds_bucket{operation="send"}[10m]))) > 1
@@ -149,6 +154,11 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "the last complete backup is {{ $value | humanizeDuration }} old" }
+      - alert: MadangBackupMissing
+        expr: max(madang_last_backup_timestamp_seconds) == 0
+        for: 2d
+        labels: { severity: warning }
+        annotations: { summary: "the cluster has run for two days without a complete backup" }
       - alert: MadangPushFails
         expr: increase(madang_notifications_given_up_total[1h]) > 10
         labels: { severity: warning }

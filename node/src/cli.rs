@@ -12,6 +12,7 @@ mod operator;
 pub mod output;
 mod recover;
 mod serve;
+mod set_aside;
 mod settings;
 mod time_limit;
 
@@ -88,7 +89,7 @@ enum CliCommand {
     /// Read a whole backup and say what is wrong with it; needs no cluster.
     Verify(backup::ChosenBackup),
     /// Write a backup into this node's empty data folder, to begin a new cluster with it.
-    Restore(backup::ChosenBackup),
+    Restore(backup::RestoreArgs),
     /// Begin a new cluster with the data folders of stopped nodes, when most nodes are permanently lost.
     Recover(recover::RecoverArgs),
     /// Bring the export of another chat program into the running cluster: Slack or KakaoTalk.

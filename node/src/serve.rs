@@ -39,5 +39,5 @@ pub(crate) use options::link_client;
 pub use overrides::Overrides;
 pub use process::{NodeRemoved, Serve, serve};
 pub(crate) use secret::SecretForms;
-pub(crate) use stopped_node::open_stopped_node;
+pub(crate) use stopped_node::{open_stopped_node, set_data_aside};
 pub(crate) use stores::{data_disk, open_stores};

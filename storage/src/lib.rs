@@ -24,7 +24,7 @@
 //!
 //! Never here: clocks, retries of a sync, half-applied batches, types of RocksDB in a public signature.
 //!
-//! Reading order: `fence`, `rocks`, `space`, then `log`, `state`, `data_folder`, `files`.
+//! Reading order: `fence`, `rocks`, `space`, then `log`, `state`, `data_folder`, `stopped_folder`, `files`.
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
@@ -38,6 +38,7 @@ mod log;
 mod state;
 
 mod data_folder;
+mod stopped_folder;
 
 pub use data_folder::open_data_folder;
 pub use files::{CompleteFile, FileStore, PartialUpload};
@@ -54,3 +55,4 @@ pub use state::{
     RoomPageLimit, RowVisitor, ScanEnd, ScanLimit, StateBatch, StateOptions, StateStore, StateView,
     prefix_end, room_log_key,
 };
+pub use stopped_folder::StoppedFolder;

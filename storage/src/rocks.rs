@@ -12,5 +12,5 @@ pub(crate) use failure::failure;
 pub use failure::passes_with_space;
 pub(crate) use format::{check_format, raise_format};
 pub(crate) use heap::trim_heap;
-pub(crate) use open::{StoreFiles, open};
+pub(crate) use open::{StoreFiles, open, open_read_only};
 pub(crate) use options::{base_options, remember_places};

@@ -143,6 +143,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         live_key: None,
         certificate_requests: 0,
         growth: None,
+        predecessors: Vec::new(),
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -162,9 +163,19 @@ pub fn restored(
     let row = form(None, &MetaOp::Form { cluster_id, shards, replication, node }, at_ms)?;
     let (tunables, key, tuned) = (before.tunables.clone(), before.key.clone(), before.tuned.clone());
     let certificate = before.certificate.clone();
-    let origin = Some(before.first_cluster());
+    let (origin, predecessors) = (Some(before.first_cluster()), before.predecessors_of_next());
     let growth = before.growth.map(|growth| ShardGrowth { wanted: shards, is_splitting: false, ..growth });
-    Ok(MetaRow { machine_version: format, tunables, key, certificate, tuned, origin, growth, ..row })
+    Ok(MetaRow {
+        machine_version: format,
+        tunables,
+        key,
+        certificate,
+        tuned,
+        origin,
+        growth,
+        predecessors,
+        ..row
+    })
 }
 
 fn tune(row: &mut MetaRow, tunables: &Tunables) -> Result<(), MetaRefusal> {

@@ -1,5 +1,5 @@
 //! Looks for nodes that are not linked, at their addresses in META's state and at the seeds. All addresses
-//! may have changed, and this node may have been removed while it was offline.
+//! may have changed, and this node may have been removed while it was offline. Also finds nodes of other clusters there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Weak;
@@ -9,7 +9,10 @@ use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use super::members::Membership;
+use super::successor;
+use crate::error::ClusterError;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
+use crate::replication::identity::Identity;
 use crate::router::ClusterRouter;
 
 /// The interval between rounds.
@@ -55,15 +58,27 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
         for node in missed.turn(&ids) {
             tracing::warn!(node, "a node cannot be reached");
         }
+        let seeds = router.groups.options().peers.seeds.iter().map(String::as_str);
         let addresses: BTreeSet<&str> = if missing.is_empty() && row.version > 0 {
-            there.get(turn % there.len().max(1)).into_iter().map(|(_, address)| *address).collect()
+            // A seed that is no member may be a node of another cluster. It may also be dead, so one is asked a round.
+            let outside: Vec<&str> =
+                seeds.filter(|seed| row.alive().all(|(_, node)| node.peer != *seed)).collect();
+            let seed = outside.get(turn % outside.len().max(1)).copied();
+            there
+                .get(turn % there.len().max(1))
+                .map(|(_, address)| *address)
+                .into_iter()
+                .chain(seed)
+                .collect()
         } else {
             // Without META's state this node knows only the seeds.
-            let seeds = router.groups.options().peers.seeds.iter().map(String::as_str);
             missing.into_iter().map(|(_, address)| address).chain(seeds).collect()
         };
+        // What is linked belongs to this cluster.
+        membership.other_clusters.lock().retain(|other| there.iter().all(|(_, address)| address != other));
         for address in addresses {
             let answer = router.peers.ask_address(address, &OperatorRequest::Who).await;
+            note_cluster(&membership, address, answer.as_ref()).await;
             if let Some(OperatorAnswer::Member(view)) = answer {
                 membership.heard_of(&view, address);
                 // A copy of META from before this node joined has no row in which it could be marked as gone.
@@ -76,6 +91,26 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
         if row.version > 0 {
             membership.update_links();
         }
+    }
+}
+
+/// Records whether a node of another cluster has answered. If that cluster has replaced this one, this node must end.
+async fn note_cluster(membership: &Membership, address: &str, answer: Option<&OperatorAnswer>) {
+    let (router, Identity { node, cluster_id, .. }) = (&membership.router, membership.router.identity);
+    let is_other = matches!(answer, Some(OperatorAnswer::Member(view)) if view.cluster_id != cluster_id);
+    {
+        let mut others = membership.other_clusters.lock();
+        if is_other {
+            others.insert(address.to_owned());
+        } else {
+            others.remove(address);
+        }
+    }
+    if is_other
+        && let Err(ClusterError::Misfit(why)) =
+            successor::check(router.peers.links(), router.groups.log(), &router.meta.now(), node).await
+    {
+        membership.refused_for(why);
     }
 }
 

@@ -80,6 +80,7 @@ mod tests {
             live_key: None,
             certificate_requests: 0,
             growth: None,
+            predecessors: Vec::new(),
         }
     }
 

@@ -1,6 +1,6 @@
 //! This node's membership: its own addresses, and those of the other nodes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use madang_link::{PROTOCOL_VERSION, PeerAddress, PeerLinks};
@@ -31,6 +31,8 @@ pub(crate) struct Membership {
     pub(super) stamp: watch::Sender<Option<FolderStamp>>,
     /// Why the cluster refuses this node for good.
     refused: watch::Sender<Option<String>>,
+    /// The addresses of seeds and members at which a node of another cluster answered when they were asked last.
+    pub(crate) other_clusters: Mutex<BTreeSet<String>>,
 }
 
 impl Membership {
@@ -42,7 +44,16 @@ impl Membership {
         let http = watch::Sender::new(router.groups.options().peers.http.clone());
         let (format_switch, known_addresses) = (Mutex::default(), Mutex::default());
         let (stamp, refused) = (watch::Sender::new(stamp), watch::Sender::new(None));
-        Self { router, transport, format_switch, known_addresses, http, stamp, refused }
+        Self {
+            router,
+            transport,
+            format_switch,
+            known_addresses,
+            http,
+            stamp,
+            refused,
+            other_clusters: Mutex::default(),
+        }
     }
 
     /// Sets the address where clients reach this node.

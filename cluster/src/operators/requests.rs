@@ -32,8 +32,8 @@ const REMOVED_WITHIN: Duration = Duration::from_secs(5);
 
 /// Answers such a request.
 pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> OperatorAnswer {
-    let is_named = parts.router.meta.now().nodes.contains_key(&parts.router.identity.node);
-    if !is_named && !is_from_node(&request) {
+    let row = parts.router.meta.now();
+    if !row.nodes.contains_key(&parts.router.identity.node) && !is_from_node(&request) {
         return OperatorAnswer::Failed(format!("{NOT_A_MEMBER}: it joins, and waits for META's state"));
     }
     match request {
@@ -86,13 +86,12 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
             }
         }
         OperatorRequest::CheckFolder { node, stamp } => {
-            let is_old = parts.router.meta.now().is_old_copy(node, stamp);
-            checked(is_old.then_some(MetaRefusal::OldCopy { node }))
+            checked(row.is_old_copy(node, stamp).then_some(MetaRefusal::OldCopy { node }))
         }
         OperatorRequest::CheckRemoved { node } => {
-            let is_gone = parts.router.meta.now().state_of(node) == Some(NodeState::Gone);
-            checked(is_gone.then_some(MetaRefusal::NodeGone { node }))
+            checked((row.state_of(node) == Some(NodeState::Gone)).then_some(MetaRefusal::NodeGone { node }))
         }
+        OperatorRequest::CheckReplaced { cluster_id } => OperatorAnswer::Replaced(row.replaces(cluster_id)),
         OperatorRequest::Clocks => OperatorAnswer::Clocks(parts.router.clock.report()),
         OperatorRequest::CountExpiring { default, agreed } => {
             clocks::count(&parts.router, default, agreed).await

@@ -277,6 +277,12 @@ pub(crate) enum OperatorRequest {
     /// From a node that has joined and waits for META's state: was it removed meanwhile?
     #[serde(rename = "156")]
     CheckRemoved { node: u64 },
+    /// From a node of another cluster: was yours restored or recovered from that one?
+    #[serde(rename = "230")]
+    CheckReplaced {
+        #[serde(with = "serde_id")]
+        cluster_id: [u8; 16],
+    },
 }
 
 /// The answer to an [`OperatorRequest`].
@@ -324,6 +330,9 @@ pub(crate) enum OperatorAnswer {
     /// By shard; one whose leader does not answer is missing.
     #[serde(rename = "155")]
     ShardUsage(BTreeMap<u16, ShardUsage>),
+    /// Whether the cluster of the node that answers has replaced the one that was named.
+    #[serde(rename = "230")]
+    Replaced(bool),
 }
 
 /// The format that the cluster writes, and what delays the switch to the newest one.

@@ -153,6 +153,9 @@ fn what_is_said_about_shards_never_changes() {
     check(&OperatorRequest::OverviewWithGrowth, "a3313534");
     check(&OperatorRequest::ShardUsage, "a3313535");
     check(&OperatorRequest::CheckRemoved { node: 4 }, "81a33135369104");
+    let replaced = format!("81a332333091c410{}", "07".repeat(16));
+    check(&OperatorRequest::CheckReplaced { cluster_id: [7; 16] }, &replaced);
+    check(&OperatorAnswer::Replaced(true), "81a3323330c3");
     check(&OperatorAnswer::ShardsRefused("a".to_owned()), "81a3313534a161");
     check(&OperatorAnswer::ShardUsage(usage.into()), "81a33135358101920203");
 }

@@ -50,6 +50,8 @@ pub struct ClusterMetrics {
     pub shards: u16,
     /// Seeds of this node that are no nodes of the cluster now.
     pub missing_seeds: usize,
+    /// Addresses of seeds and members at which a node of another cluster answers.
+    pub other_cluster_nodes: usize,
     /// Entries applied to the state since the cluster was formed.
     pub applied_entries: u64,
     /// Entries in the logs that are not applied to the state now.

@@ -1,29 +1,29 @@
 //! Begins a new cluster with what stopped nodes have, when the majority is gone for good. Of each shard it takes the
 //! replica that is furthest, and goes on as a restore does. A split that has begun anywhere is completed.
+//! The shards may be of different ages, so they are made to agree before the new cluster starts.
+
+mod folder;
+mod written_shard;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use madang_model::id::{ShardId, UserId};
-use madang_model::row::{AccountState, FileHash, Row, UserRow, table};
-use madang_model::{GroupId, StorageError};
+use madang_model::GroupId;
+use madang_model::id::ShardId;
+use madang_model::row::{FileHash, Row, table};
 use madang_rules::command_scope::ShardCounters;
 use madang_rules::meta::{META_KEY, MetaRow, ShardGrowth};
-use madang_rules::rows::user_key;
+use madang_rules::reconcile::{Repairs, reconcile};
 use madang_rules::slots::SlotMap;
-use madang_storage::{LogStore, StateStore};
+use madang_storage::{LogStore, StateStore, StoppedFolder};
 
+use self::folder::{FoundReplica, SourceFolder};
+use self::written_shard::WrittenShard;
 use super::restore::Restore;
-use crate::backup::parts::BackupRow;
 use crate::backup::row_check::stored_files;
-use crate::clock::carry_count_over;
+use crate::clock::{carry_count_over, wall_ms};
 use crate::error::ClusterError;
-use crate::membership::meta_follower::recall;
-use crate::replication::identity::Identity;
-use crate::replication::raft::StoppedReplica;
-
-/// The length of a room's id, with which the keys of its members begin.
-const ROOM_BYTES: usize = 16;
+use crate::replication::raft::{GroupState, StoppedReplica};
 
 /// What the folders of stopped nodes have.
 pub struct Recovery {
@@ -32,14 +32,17 @@ pub struct Recovery {
     /// By shard: the replica that has its rows.
     replicas: Vec<Option<Arc<StoppedReplica>>>,
     shards: Vec<RecoveredShard>,
+    damage: Vec<String>,
 }
 
-/// A replica that can be read.
-struct FoundReplica {
-    node: u64,
-    /// Whether its node has written the same rows as the others.
-    is_sound: bool,
-    replica: Arc<StoppedReplica>,
+/// The rows of a new cluster.
+pub struct RecoveredRows {
+    /// To be finished once the uploaded files are in place.
+    pub restore: Restore,
+    /// The sizes of these files.
+    pub files: BTreeMap<FileHash, u64>,
+    /// What was changed so that the shards agree.
+    pub repairs: Repairs,
 }
 
 /// What is known of a shard in a recovery.
@@ -47,7 +50,7 @@ struct FoundReplica {
 pub enum RecoveredShard {
     /// It has everything that was acknowledged.
     Whole,
-    /// It lacks what the missing voters acknowledged alone, if they did.
+    /// It lacks what only the missing voters have stored, or the damaged part of a folder, if there is any.
     Until {
         /// The time of its newest command, if that is known.
         last_ms: Option<u64>,
@@ -59,38 +62,26 @@ pub enum RecoveredShard {
 }
 
 impl Recovery {
-    /// Reads the stores of stopped nodes. Errors: `Misfit`, unless all are of nodes of one cluster.
-    pub fn open(stores: &[(LogStore, StateStore)]) -> Result<Self, ClusterError> {
+    /// Reads the folders of stopped nodes, as far as they are not damaged. Errors: `Misfit`, unless all are of nodes of one
+    /// cluster.
+    pub fn open(folders: &[StoppedFolder]) -> Result<Self, ClusterError> {
         let misfit = |why: &str| ClusterError::Misfit(why.to_owned());
-        let mut nodes = Vec::new();
-        let mut rows = Vec::new();
-        for (log, state) in stores {
-            let identity = Identity::load(log)?.ok_or_else(|| misfit("a folder has no data of a node"))?;
-            nodes.push((identity, log, state));
-            rows.extend(recall(log)?);
-        }
-        let newest = rows.into_iter().max_by_key(|row| row.version);
-        let mut meta = newest.ok_or_else(|| misfit("none of the nodes ever was part of a cluster"))?;
-        if nodes.iter().any(|(identity, ..)| identity.cluster_id != meta.cluster_id) {
+        let mut sources = folders.iter().map(SourceFolder::open).collect::<Result<Vec<_>, _>>()?;
+        let newest = sources.iter().filter_map(|source| source.meta.clone()).max_by_key(|row| row.version);
+        let mut meta = newest.ok_or_else(|| misfit("none of the folders has readable data of a cluster"))?;
+        if sources.iter().filter_map(SourceFolder::cluster_id).any(|id| id != meta.cluster_id) {
             return Err(misfit("the folders are of different clusters: name those of one"));
         }
         let (mut slots, mut found) = (meta.slots(), Vec::<Vec<FoundReplica>>::new());
         while found.len() < usize::from(slots.shards()) {
             let group = GroupId(u16::try_from(found.len() + 1).unwrap_or(u16::MAX));
             let mut of_shard = Vec::new();
-            for (identity, log, state) in &nodes {
-                match StoppedReplica::open(log, state, group).and_then(read_whole) {
-                    Ok(Some(replica)) => {
-                        // The nodes may not have heard from META of the newest splits.
-                        slots = slots.with_shards(slots.shards().max(replica.shards));
-                        let (node, is_sound) = (identity.node, !state.is_condemned());
-                        of_shard.push(FoundReplica { node, is_sound, replica: Arc::new(replica) });
-                    }
-                    // Another node may have it, and this node's other shards may be sound.
-                    Ok(None) | Err(ClusterError::Storage(StorageError::Corrupt { .. })) => {}
-                    Err(error) => return Err(error),
-                }
+            for source in &mut sources {
+                of_shard.extend(source.replica(group)?);
             }
+            // The nodes may not have heard from META of the newest splits.
+            slots = slots
+                .with_shards(of_shard.iter().map(|one| one.replica.shards).fold(slots.shards(), u16::max));
             found.push(of_shard);
         }
         if slots.has_grown() {
@@ -99,7 +90,19 @@ impl Recovery {
                 Some(ShardGrowth { first: slots.first_shards(), wanted: meta.shards, is_splitting: false });
         }
         let (replicas, shards) = slots.all().map(|shard| choose(&found, slots, shard)).unzip();
-        Ok(Self { meta, logs: stores.iter().map(|(log, _)| log.clone()).collect(), replicas, shards })
+        let logs = folders.iter().filter_map(|folder| folder.log.clone()).collect();
+        Ok(Self {
+            meta,
+            logs,
+            replicas,
+            shards,
+            damage: sources.iter().flat_map(SourceFolder::damage).collect(),
+        })
+    }
+
+    /// The replicas that cannot be read to their end, in sentences.
+    pub fn damage(&self) -> &[String] {
+        &self.damage
     }
 
     /// The id of the cluster that the nodes were part of, as hexadecimal text.
@@ -112,47 +115,30 @@ impl Recovery {
         &self.shards
     }
 
-    /// Writes all shards into empty stores. Answers the restore, which is to be finished once the uploaded files are in
-    /// place, and the sizes of these files.
-    ///
-    /// A lost shard gets nothing but deleted accounts for the members of other shards' rooms: whoever signed up with such
-    /// a name would have that member's place.
-    pub async fn write(
-        &self,
-        log: LogStore,
-        state: StateStore,
-    ) -> Result<(Restore, BTreeMap<FileHash, u64>), ClusterError> {
+    /// Writes all shards into empty stores, and makes them agree. A lost shard begins without rows.
+    pub async fn write(&self, log: LogStore, state: StateStore) -> Result<RecoveredRows, ClusterError> {
         let meta = ([&[table::SHARD], META_KEY].concat().into(), self.meta.encode()?.into());
-        let restore = Restore::begin(log.clone(), state, &[meta]).await?;
+        let restore = Restore::begin(log.clone(), state.clone(), &[meta]).await?;
         carry_count_over(self.logs.iter(), &log);
-        let (slots, mut files) = (self.meta.slots(), BTreeMap::new());
-        let by_group = || self.meta.groups().zip(&self.replicas);
-        let lost = by_group().filter(|(_, replica)| replica.is_none());
-        let mut lost: BTreeMap<u16, BTreeSet<UserId>> =
-            lost.map(|(group, _)| (group, BTreeSet::new())).collect();
-        for (group, replica) in by_group().filter_map(|(group, replica)| Some((group, replica.as_ref()?))) {
-            let shard = restore.group(group)?;
-            replica.export((slots, ShardId(group - 1)), &mut |rows| {
-                files.extend(stored_files(&rows)?.into_iter().map(|file| (file.hash, file.bytes)));
-                for user in rows.iter().filter_map(member) {
-                    if let Some(users) = lost.get_mut(&MetaRow::shard_group(slots.of_user(&user)).0) {
-                        users.insert(user);
-                    }
+        let (slots, mut files, mut written) = (self.meta.slots(), BTreeMap::new(), Vec::new());
+        for (id, replica) in slots.all().zip(&self.replicas) {
+            let group = MetaRow::shard_group(id);
+            let shard = restore.group(group.0)?;
+            match replica {
+                Some(replica) => replica.export((slots, id), &mut |rows| {
+                    files.extend(stored_files(&rows)?.into_iter().map(|file| (file.hash, file.bytes)));
+                    shard.write(rows)
+                })?,
+                None => {
+                    shard.write(vec![StoppedReplica::counters_row(ShardCounters::default(), (slots, id))?])?
                 }
-                shard.write(rows)
-            })?;
+            }
             shard.finish().await?;
+            written.push(WrittenShard(GroupState::open(state.clone(), group)?));
         }
-        for (group, users) in lost {
-            let shard = restore.group(group)?;
-            shard.write(vec![StoppedReplica::counters_row(
-                ShardCounters::default(),
-                (slots, ShardId(group - 1)),
-            )?])?;
-            shard.write(users.iter().map(deleted_account).collect::<Result<_, _>>()?)?;
-            shard.finish().await?;
-        }
-        Ok((restore, files))
+        let repairs = reconcile(&mut written, slots, wall_ms())?;
+        state.flush()?;
+        Ok(RecoveredRows { restore, files, repairs })
     }
 }
 
@@ -167,7 +153,7 @@ fn choose(
     let all =
         lineage.flat_map(|of| found.get(usize::from(of.0)).into_iter().flatten().map(move |one| (of.0, one)));
     let all: Vec<_> = all.filter(|(_, one)| one.replica.has_rows_of(slots.range(shard))).collect();
-    let sound = all.iter().filter(|(_, one)| one.is_sound).map(|(_, one)| one.node).collect();
+    let sound = all.iter().filter(|(_, one)| one.is_sound).filter_map(|(_, one)| one.node).collect();
     // A shard has a higher number than the one that it was split from.
     let best = all.into_iter().max_by_key(|(of, one)| (one.is_sound, *of, one.replica.last));
     let Some((_, FoundReplica { is_sound, replica, .. })) = best else { return (None, RecoveredShard::Lost) };
@@ -177,31 +163,6 @@ fn choose(
         true => RecoveredShard::Until { last_ms: replica.last_ms },
     };
     (Some(Arc::clone(replica)), known)
-}
-
-/// Reads all rows of a replica once, so that damage is known before anything is written.
-fn read_whole(replica: Option<StoppedReplica>) -> Result<Option<StoppedReplica>, ClusterError> {
-    replica.iter().try_for_each(StoppedReplica::check)?;
-    Ok(replica)
-}
-
-/// Whose place in a room a row is, if it is one.
-fn member((key, _): &BackupRow) -> Option<UserId> {
-    let user = key.strip_prefix(&[table::MEMBER])?.get(ROOM_BYTES..)?;
-    UserId::parse(str::from_utf8(user).ok()?).ok()
-}
-
-fn deleted_account(user: &UserId) -> Result<BackupRow, StorageError> {
-    let row = UserRow {
-        display_name: String::new(),
-        password_hash: String::new(),
-        created_ms: 0,
-        sessions: Vec::new(),
-        state: AccountState::Deleted { at_ms: 0 },
-        picture: None,
-        custom: None,
-    };
-    Ok(([vec![table::USER], user_key(user)].concat().into(), row.encode()?.into()))
 }
 
 /// Whether nothing can have been committed without one of `nodes`.

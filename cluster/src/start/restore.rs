@@ -45,7 +45,8 @@ impl Restore {
     /// they have data, or the backup is of a newer release.
     pub async fn begin(log: LogStore, state: StateStore, meta: &[BackupRow]) -> Result<Self, ClusterError> {
         if Identity::load(&log)?.is_some() {
-            let why = "node.data_dir has the data of a node: a new cluster begins in an empty folder";
+            let why = "node.data_dir has the data of a node: a new cluster begins in an empty folder. \
+                `--set-aside` moves that data into a folder within it";
             return Err(ClusterError::Misfit(why.to_owned()));
         }
         let before = meta_row(meta)?;

@@ -20,7 +20,7 @@ use crate::clock::ClusterClock;
 use crate::error::ClusterError;
 use crate::membership::members::{Membership, describe};
 use crate::membership::meta_follower::recall;
-use crate::membership::{meta_follower, old_copy};
+use crate::membership::{meta_follower, old_copy, successor};
 use crate::node_parts::NodeParts;
 use crate::options::ClusterOptions;
 use crate::peer_requests::PeerRequests;
@@ -81,7 +81,10 @@ pub(crate) async fn run(
     let format = place.row.as_ref().map_or(0, MetaRow::format_version);
     let stamp = old_copy::renew(&log, format).await?;
     if let Some(row) = &place.row {
-        old_copy::check(&links, row, node, stamp).await?;
+        let checks = (successor::check(&links, &log, row, node), old_copy::check(&links, row, node, stamp));
+        // A successor takes the stamp for that of its own node with this id, so its verdict on it comes second.
+        let (replaced, copied) = tokio::join!(checks.0, checks.1);
+        replaced.and(copied)?;
     }
     links.set_stamp(stamp);
     links.activate(LinkIdentity { cluster_id, node, incarnation, shards }).await?;
@@ -230,6 +233,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         live_key: None,
         certificate_requests: 0,
         growth: None,
+        predecessors: Vec::new(),
     }
 }
 

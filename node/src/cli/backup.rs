@@ -18,6 +18,6 @@ mod target;
 mod verify;
 
 pub(super) use create::{BackupArgs, back_up};
-pub(super) use restore::restore;
+pub(super) use restore::{RestoreArgs, restore};
 pub(super) use target::ChosenBackup;
 pub(super) use verify::verify;

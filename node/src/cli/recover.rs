@@ -9,12 +9,14 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, bail, ensure};
 use futures_util::TryStreamExt;
 use madang_bucket::{Bucket, BucketOptions};
-use madang_cluster::{RecoveredShard, Recovery};
+use madang_cluster::{RecoveredRows, RecoveredShard, Recovery};
 use madang_model::row::FileHash;
+use madang_rules::reconcile::{Repair, Repairs};
 use madang_storage::{DataDisk, FileStore};
 
 use super::operator::wait;
 use super::output::{note, print};
+use super::set_aside::SetAsideFlag;
 use super::settings::{SettingFlags, path};
 use crate::config::{Config, unused_shards};
 use crate::serve::{bucket_options, data_disk, open_stopped_node, open_stores};
@@ -37,6 +39,9 @@ pub(super) struct RecoverArgs {
     leave_files_in_store: bool,
 
     #[command(flatten)]
+    old_data: SetAsideFlag,
+
+    #[command(flatten)]
     settings: SettingFlags,
 }
 
@@ -47,14 +52,16 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
     let is_target = |folder: &PathBuf| {
         folder.canonicalize().is_ok_and(|from| data_dir.canonicalize().is_ok_and(|to| from == to))
     };
+    let target = args.folders.iter().position(is_target);
     ensure!(
-        !args.folders.iter().any(is_target),
-        "{} is node.data_dir, into which the new cluster is written: move it away first, and name it there",
+        target.is_none() || args.old_data.set_aside,
+        "{} is node.data_dir, into which the new cluster is written: add `--set-aside`, or move it away first and name it \
+         there",
         data_dir.display()
     );
     note("reading the folders\n");
-    let stores = args.folders.iter().map(|folder| open_stopped_node(&config, folder));
-    let recovery = Recovery::open(&stores.collect::<anyhow::Result<Vec<_>>>()?)?;
+    let mut folders = args.folders.clone();
+    let mut recovery = read(&config, &folders, note)?;
     let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
     if let Some(lost) = lost.filter(|_| !args.without_lost_shards) {
         bail!(
@@ -62,25 +69,43 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
              restore a backup. `--without-lost-shards` goes on without those rooms and accounts"
         );
     }
+    // The data is moved only now, so that a refusal leaves the node as it was.
+    if let Some(folder) = target.and_then(|target| folders.get_mut(target)) {
+        drop(recovery);
+        *folder = args.old_data.carry_out(&config)?.context("node.data_dir has no data any more")?;
+        recovery = read(&config, &folders, |_| {})?;
+    } else {
+        args.old_data.carry_out(&config)?;
+    }
     wait(async {
         note("copying the rows, then the uploaded files\n");
         let (log, state) = open_stores(&config).await?;
-        let (restore, files) = recovery.write(log, state).await?;
+        let RecoveredRows { restore, files, repairs } = recovery.write(log, state).await?;
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let (old, new) = (recovery.cluster_id(), restore.cluster_id());
         let store = bucket_options(&config.files)?.filter(|_| !args.leave_files_in_store);
         let store = store
             .map(|options| Bucket::new(&BucketOptions { folder: old.clone(), ..options }))
             .transpose()?;
-        let missing = copy_files(&config, &args.folders, store, &files).await?;
+        let missing = copy_files(&config, &folders, store, &files).await?;
         restore.finish().await?;
         if args.leave_files_in_store {
             print(&format!(
                 "In the store, copy all objects from {old}/ to {new}/: until then they are missing.\n"
             ))?;
         }
-        print(&report(recovery.shards(), (files.len(), missing), data_dir))
+        print(&report(recovery.shards(), &repairs, (files.len(), missing), data_dir))
     })
+}
+
+/// Reads the folders, and passes on a line for each damage.
+fn read(config: &Config, folders: &[PathBuf], damaged: fn(&str)) -> anyhow::Result<Recovery> {
+    let folders = folders.iter().map(|folder| open_stopped_node(config, folder));
+    let folders = folders.collect::<anyhow::Result<Vec<_>>>()?;
+    folders.iter().flat_map(|folder| &folder.damage).for_each(|what| damaged(&format!("{what}.\n")));
+    let recovery = Recovery::open(&folders)?;
+    recovery.damage().iter().for_each(|what| damaged(&format!("{what}.\n")));
+    Ok(recovery)
 }
 
 /// Puts the uploaded files onto the node's disk, from the folders or from the old cluster's part of the store. Answers
@@ -153,7 +178,28 @@ fn shards_that(shards: &[RecoveredShard], holds: impl Fn(&RecoveredShard) -> boo
     }
 }
 
-fn report(shards: &[RecoveredShard], (files, missing): (usize, usize), data_dir: &Path) -> String {
+/// What the report calls a kind of change.
+fn repaired(repair: Repair) -> &'static str {
+    match repair {
+        Repair::ReservedName => "names of lost accounts, which nobody can take",
+        Repair::Departure => "members removed again, who had left or were removed",
+        Repair::RoomList => "entries in users' lists of rooms",
+        Repair::Contact => "contacts",
+        Repair::Block => "blocks in direct rooms",
+        Repair::Bot => "bots",
+        Repair::Identity => "accounts of single sign-on",
+        Repair::Staff => "suspensions and roles of the staff",
+        Repair::Reference => "mentions, notifications, saved messages and reports",
+        Repair::FileTotal => "sizes of users' files",
+    }
+}
+
+fn report(
+    shards: &[RecoveredShard],
+    repairs: &Repairs,
+    (files, missing): (usize, usize),
+    data_dir: &Path,
+) -> String {
     let until = shards.iter().filter_map(|shard| match shard {
         RecoveredShard::Until { last_ms } => Some(*last_ms),
         _ => None,
@@ -186,8 +232,13 @@ fn report(shards: &[RecoveredShard], (files, missing): (usize, usize), data_dir:
         }
     }
     let _ = writeln!(text, "  uploaded files: {missing} of {files} are missing");
-    text + "Start this node, then those that join it, with empty folders. Everybody has to log in again.\n\
-            Never start a node of the old cluster again.\n"
+    if !repairs.is_empty() {
+        text += "Changed, so that shards of different ages agree:\n";
+    }
+    for (repair, count) in repairs {
+        let _ = writeln!(text, "  {}: {count}", repaired(*repair));
+    }
+    text + "Start this node, then those that join it, with empty folders. Everybody has to log in again.\n"
 }
 
 #[cfg(test)]
@@ -204,15 +255,17 @@ mod tests {
             until(Some(9_000)),
             RecoveredShard::Lost,
         ];
-        let text = report(&shards, (7, 2), Path::new("new"));
+        let text = report(&shards, &[(Repair::Contact, 3)].into(), (7, 2), Path::new("new"));
         let expected = "\
   shard 0: nothing is missing
   shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
   shard 4: lost, with all rooms and accounts. Give new backups a new folder
   uploaded files: 2 of 7 are missing
+Changed, so that shards of different ages agree:
+  contacts: 3
 ";
         assert!(text.contains(expected), "{text}");
-        let text = report(&[until(Some(5_000)), until(None)], (0, 0), Path::new("new"));
+        let text = report(&[until(Some(5_000)), until(None)], &Repairs::new(), (0, 0), Path::new("new"));
         assert!(text.contains("other nodes stored may be missing"), "{text}");
     }
 }

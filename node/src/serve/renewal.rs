@@ -16,6 +16,8 @@ const WANTED: &str = "renew";
 const EMPTIED: &str = "join";
 /// Stays in the folder, to tell when it was emptied.
 const RENEWED: &str = "renewed";
+/// All files that a renewal leaves in the folder.
+pub(super) const FILES: [&str; 3] = [WANTED, EMPTIED, RENEWED];
 /// What is removed. Uploaded files stay: other nodes may still want them.
 const FOLDERS: [&str; 3] = ["log", "state", "search"];
 

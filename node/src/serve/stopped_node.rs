@@ -1,27 +1,52 @@
-//! Opens the folder of another node, which does not run.
+//! The folder of a node that does not run: opens it, and sets its data aside.
 
-use std::path::Path;
+use std::fs::{self, File};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use madang_storage::{LogStore, StateStore};
+use madang_model::StorageError;
+use madang_storage::StoppedFolder;
 
-use super::options;
+use super::{options, renewal};
 use crate::config::Config;
 
-/// Opens the stores in `folder`, and creates none. Errors: the node still runs, or this is not its folder.
-pub(crate) fn open_stopped_node(config: &Config, folder: &Path) -> anyhow::Result<(LogStore, StateStore)> {
-    let (log, state, name) = (folder.join("log"), folder.join("state"), folder.display());
-    let is_store = |path: &Path| path.join("CURRENT").is_file();
-    ensure!(
-        is_store(&log) && is_store(&state),
-        "{name} is not the data folder of a node: it lacks `log` or `state`"
-    );
-    let memory = options::memory(config);
-    let open = || -> anyhow::Result<_> {
-        Ok((
-            LogStore::open(&log, &options::log(config, &memory))?,
-            StateStore::open(&state, &options::state(&memory))?,
-        ))
+/// The folders with a node's data. The log is first: without it no node starts with the rest.
+const DATA: [&str; 4] = ["log", "state", "search", "files"];
+
+/// Opens the stores in `folder` as far as they can be read, and creates none. Errors: the node still runs, or this is not its
+/// folder.
+pub(crate) fn open_stopped_node(config: &Config, folder: &Path) -> anyhow::Result<StoppedFolder> {
+    let (name, memory) = (folder.display(), options::memory(config));
+    ensure!(has_stores(folder), "{name} is not the data folder of a node: it has neither `log` nor `state`");
+    StoppedFolder::open(folder, &options::log(config, &memory), &options::state(&memory)).map_err(|error| {
+        let advice =
+            if matches!(error, StorageError::Locked { .. }) { "; its node must be stopped" } else { "" };
+        anyhow::Error::new(error).context(format!("{name} cannot be read{advice}"))
+    })
+}
+
+/// Moves a node's data into a new folder within `node.data_dir`, which may be a mount point. Returns that folder; `None`:
+/// there is no data. Errors: the node still runs.
+pub(crate) fn set_data_aside(config: &Config) -> anyhow::Result<Option<PathBuf>> {
+    let data_dir = &config.node.data_dir;
+    if !has_stores(data_dir) {
+        return Ok(None);
+    }
+    drop(open_stopped_node(config, data_dir)?);
+    let aside = data_dir.join(jiff::Timestamp::now().strftime("old-%Y-%m-%d-%H%M%S").to_string());
+    let moved = || {
+        fs::DirBuilder::new().mode(0o700).create(&aside)?;
+        for name in DATA.into_iter().chain(renewal::FILES).filter(|name| data_dir.join(name).exists()) {
+            fs::rename(data_dir.join(name), aside.join(name))?;
+        }
+        File::open(&aside)?.sync_all()?;
+        File::open(data_dir)?.sync_all()
     };
-    open().with_context(|| format!("{name} cannot be read; its node must be stopped"))
+    moved().with_context(|| format!("cannot move the node's data into {}", aside.display()))?;
+    Ok(Some(aside))
+}
+
+fn has_stores(folder: &Path) -> bool {
+    folder.join("log").is_dir() || folder.join("state").is_dir()
 }

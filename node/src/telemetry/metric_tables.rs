@@ -200,6 +200,9 @@ const CLUSTER: &[MetricRow<ClusterMetrics>] = &[
     gauge("nodes", "Nodes of the cluster, running or not", |cluster| number(cluster.nodes)),
     gauge("shards", "Shards of the cluster", |cluster| u64::from(cluster.shards)),
     gauge("seeds_missing", "Seeds that are no nodes of the cluster", |cluster| number(cluster.missing_seeds)),
+    gauge("other_cluster_nodes", "Seeds and members that answer for another cluster", |cluster| {
+        number(cluster.other_cluster_nodes)
+    }),
 ];
 
 /// Only META's leader knows these. Other nodes say 0.

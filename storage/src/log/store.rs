@@ -72,7 +72,24 @@ impl LogStore {
         options: &LogOptions,
         journal: impl FnOnce(Arc<DB>) -> Box<dyn Journal>,
     ) -> Result<Self, StorageError> {
-        let db = Arc::new(open_db(path, options)?);
+        Self::of_db(open_db(path, options)?, options, journal)
+    }
+
+    /// Opens a log that [`Self::open`] refuses, for reading, as it was before the first damaged record was written. What
+    /// follows is missing, although it may have been acknowledged.
+    pub(crate) fn open_before_damage(path: &Path, options: &LogOptions) -> Result<Self, StorageError> {
+        let mut rocks = rocks::base_options(&options.memory, options.memtable_bytes);
+        rocks.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
+        let db = rocks::open_read_only(path, &rocks)?;
+        Self::of_db(db, options, |db| Box::new(RocksJournal::new(db, options.sync)))
+    }
+
+    fn of_db(
+        db: DB,
+        options: &LogOptions,
+        journal: impl FnOnce(Arc<DB>) -> Box<dyn Journal>,
+    ) -> Result<Self, StorageError> {
+        let db = Arc::new(db);
         rocks::check_format(&db, key::FORMAT_KEY, "log", FORMAT_VERSION)?;
         let groups = load_groups(&db)?;
         let shared = Arc::new(WriterShared {
@@ -375,8 +392,7 @@ impl Drop for LogHandle {
 /// Whether entries were purged from the log in `path`. Changes nothing there.
 pub(crate) fn was_purged(path: &Path, options: &LogOptions) -> Result<bool, StorageError> {
     let rocks = rocks::base_options(&options.memory, options.memtable_bytes);
-    let db = DB::open_for_read_only(&rocks, path, false)
-        .map_err(|error| failure(&format!("read {}", path.display()), &error))?;
+    let db = rocks::open_read_only(path, &rocks)?;
     Ok(load_groups(&db)?.values().any(|group| group.bounds().purged.is_some()))
 }
 

@@ -78,6 +78,13 @@ pub(crate) fn open(path: &Path, options: &Options) -> Result<DB, StorageError> {
     })
 }
 
+/// Opens the instance in `path` for reading, and changes nothing there. Takes no lock.
+pub(crate) fn open_read_only(path: &Path, options: &Options) -> Result<DB, StorageError> {
+    let opened = DB::open_for_read_only(options, path, false);
+    skip_destructors();
+    opened.map_err(|error| failure(&format!("read {}", path.display()), &error))
+}
+
 /// Whether RocksDB says that another instance has the folder. Before it tries the lock, it removes old info logs, which
 /// the other one may just have done.
 fn is_in_use(error: &str) -> bool {

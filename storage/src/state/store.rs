@@ -84,6 +84,19 @@ impl StateStore {
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
     }
 
+    /// Opens a state that [`Self::open`] refuses, for reading, as of the newest moment of which all files are there. It has
+    /// no rows if there is no such moment.
+    pub(crate) fn open_before_damage(path: &Path, options: &StateOptions) -> Result<Self, StorageError> {
+        let rocks_options = rocks::base_options(&options.memory, options.memtable_bytes)
+            .get_options_from_string("best_efforts_recovery=true")
+            .map_err(|error| failure("set options of RocksDB", &error))?;
+        let db = rocks::open_read_only(path, &rocks_options)?;
+        let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
+        let handle =
+            StateHandle { db, fence: Fence::default(), damage, condemned, disk: options.disk.clone() };
+        Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
+    }
+
     /// The same store, whose reads fail with `NotInMemory` where they would need the disk.
     #[must_use]
     pub fn in_memory(&self) -> Self {

@@ -133,6 +133,24 @@ fn the_job_for_backups_reaches_the_nodes_and_is_not_taken_for_one() {
     assert_ne!(pod["metadata"]["labels"], objects["Service madang"]["spec"]["selector"]);
 }
 
+#[test]
+fn the_job_for_a_recovery_runs_on_the_claim_of_a_node() {
+    let set = &manifest()["StatefulSet madang"]["spec"];
+    let job: Value = serde_saphyr::from_str(&read("kubernetes/recover.yaml")).unwrap();
+    let (of_node, of_job) = (&set["template"]["spec"], &job["spec"]["template"]["spec"]);
+    for same in ["/securityContext", "/containers/0/image", "/containers/0/volumeMounts/0"] {
+        assert_eq!(of_job.pointer(same).unwrap(), of_node.pointer(same).unwrap(), "{same}");
+    }
+    let claim = format!("{}-madang-0", set["volumeClaimTemplates"][0]["metadata"]["name"].as_str().unwrap());
+    assert_eq!(of_job["volumes"][0]["persistentVolumeClaim"]["claimName"], claim);
+    assert_ne!(job["spec"]["template"]["metadata"]["labels"], set["selector"]["matchLabels"]);
+    let arguments = of_job["containers"][0]["args"].as_array().unwrap();
+    let arguments: Vec<&str> = arguments.iter().filter_map(Value::as_str).collect();
+    assert_eq!(settings(&image_environment())["node"]["data_dir"].as_str(), Some(arguments[1]));
+    // With --help the program checks the other arguments, and does nothing.
+    assert!(Command::new(binary()).args(arguments).arg("--help").output().unwrap().status.success());
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn every_probe_is_answered() {
     let home = tempfile::tempdir().unwrap();

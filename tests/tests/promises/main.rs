@@ -32,6 +32,7 @@ mod process;
 mod products_in_upgrade;
 mod reach;
 mod recorded;
+mod recovery;
 mod replay;
 mod resume;
 mod retention;

@@ -69,6 +69,9 @@ pub struct MetaRow {
     /// `None`: no operator has asked for more shards. From format 10 on.
     #[serde(default)]
     pub growth: Option<ShardGrowth>,
+    /// The newest clusters in the line of restores that led to this one, oldest first. From format 12 on.
+    #[serde(default)]
+    pub predecessors: Vec<ClusterOrigin>,
 }
 
 /// The row is an array, so a field at its end is left out only together with all that follow. The derived form
@@ -84,6 +87,7 @@ impl Serialize for MetaRow {
             self.live_key.is_some(),
             self.certificate_requests != 0,
             self.growth.is_some(),
+            !self.predecessors.is_empty(),
         ];
         let later_fields = is_set.iter().rposition(|is_set| *is_set).map_or(0, |last| last + 1);
         let mut row = serializer.serialize_struct("MetaRow", 10 + later_fields)?;
@@ -120,6 +124,9 @@ impl Serialize for MetaRow {
         }
         if later_fields > 7 {
             row.serialize_field("growth", &self.growth)?;
+        }
+        if later_fields > 8 {
+            row.serialize_field("predecessors", &self.predecessors)?;
         }
         row.end()
     }

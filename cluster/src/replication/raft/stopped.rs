@@ -1,6 +1,7 @@
 //! Reads a shard's replica in the folder of a node that does not run, and changes nothing there.
 //!
 //! All entries of its log count, also those that it does not know to be committed: their sender may have been answered.
+//! A damaged log counts up to the damage.
 //! A shard that was split off may be there only as a seed, or only in the rows and the log of the shard that was split.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,6 +22,7 @@ use madang_rules::slots::{SlotMap, SlotRange};
 use madang_rules::split::HeldSlots;
 use madang_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
+use serde::de::DeserializeOwned;
 
 use super::entry::decode;
 use super::group_state::{Applied, GroupState};
@@ -37,7 +39,8 @@ type ChangedRows = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
 /// A shard's replica on a node that does not run.
 pub(crate) struct StoppedReplica {
-    log: LogStore,
+    /// `None`: it cannot be read, or the replica is only a seed.
+    log: Option<LogStore>,
     group: GroupId,
     state: GroupState,
     /// Set if the replica is only a seed. It has no log then.
@@ -53,12 +56,14 @@ pub(crate) struct StoppedReplica {
     pub(crate) last_ms: Option<u64>,
     /// The voters as of the newest entry: one set, or two while they change.
     pub(crate) voters: Vec<BTreeSet<u64>>,
+    /// Why the entries after `last` cannot be used, if there are any.
+    pub(crate) log_damage: Option<String>,
 }
 
 impl StoppedReplica {
     /// `None`: the node has no replica of this shard.
     pub(crate) fn open(
-        log: &LogStore,
+        log: Option<&LogStore>,
         state: &StateStore,
         group: GroupId,
     ) -> Result<Option<Self>, ClusterError> {
@@ -67,18 +72,19 @@ impl StoppedReplica {
             && let Some(seed) =
                 ShardSeed::all(state.store())?.into_iter().find(|seed| seed.shard + 1 == group.0)
         {
-            return Ok(Some(Self::of_seed(log, state, group, seed)?));
+            return Ok(Some(Self::of_seed(state, group, seed)?));
         }
         let (applied, mut members) = state.applied()?.map_or_else(Default::default, Applied::into_parts);
-        let bounds = log.bounds(group)?;
+        let purged = log.map(|log| log.bounds(group)).transpose()?.and_then(|bounds| bounds.purged);
+        let purged: Option<LogId> = purged.map(|mark| decoded("purged log id", &mark)).transpose()?;
         // A log without its beginning and without rows is what an interrupted removal leaves.
-        if applied.is_none() && bounds.purged.is_some() {
+        if applied.is_none() && purged.is_some() {
             return Ok(None);
         }
         let counters: ShardCounters = state.load(COUNTERS_KEY)?.unwrap_or_default();
         let (mut last, mut last_ms) = (applied, newest_ms(&counters));
         let mut shards = counters.held.map_or(0, |held| held.shards);
-        each_entry(log, group, bounds.first, |entry| {
+        let log_damage = each_entry(log, group, applied, |entry| {
             match &entry.payload {
                 EntryPayload::Normal(batch) => {
                     for command in batch.commands.iter() {
@@ -88,15 +94,17 @@ impl StoppedReplica {
                         }
                     }
                 }
-                EntryPayload::Membership(now) if Some(entry.log_id) > last => {
+                EntryPayload::Membership(now) => {
                     members = StoredMembership::new(Some(entry.log_id), now.clone());
                 }
-                EntryPayload::Membership(_) | EntryPayload::Blank => {}
+                EntryPayload::Blank => {}
             }
-            last = last.max(Some(entry.log_id));
+            last = Some(entry.log_id);
             Ok(())
         })?;
-        let (log, voters) = (log.clone(), voters(&members));
+        let log_damage =
+            log_damage.or_else(|| (purged > last).then(|| "the log begins behind the rows".to_owned()));
+        let (log, voters) = (log.cloned(), voters(&members));
         Ok(last.map(|last| Self {
             log,
             group,
@@ -108,15 +116,11 @@ impl StoppedReplica {
             last,
             last_ms,
             voters,
+            log_damage,
         }))
     }
 
-    fn of_seed(
-        log: &LogStore,
-        state: GroupState,
-        group: GroupId,
-        seed: ShardSeed,
-    ) -> Result<Self, StorageError> {
+    fn of_seed(state: GroupState, group: GroupId, seed: ShardSeed) -> Result<Self, StorageError> {
         let lacks =
             || StorageError::Corrupt { what: format!("the seed of shard {} lacks a row", seed.shard) };
         let row = |is_it: fn(&[u8]) -> bool| {
@@ -125,8 +129,20 @@ impl StoppedReplica {
         let (applied, members) = Applied::decode(&row(GroupState::is_applied_row)?)?.into_parts();
         let counters = ShardCounters::decode(&row(is_counters_row)?)?;
         let (last, last_ms) = (applied.ok_or_else(lacks)?, newest_ms(&counters));
-        let (log, shards, voters) = (log.clone(), seed.shard + 1, voters(&members));
-        Ok(Self { log, group, state, seed: Some(seed), applied, counters, shards, last, last_ms, voters })
+        let (log, shards, voters) = (None, seed.shard + 1, voters(&members));
+        Ok(Self {
+            log,
+            group,
+            state,
+            seed: Some(seed),
+            applied,
+            counters,
+            shards,
+            last,
+            last_ms,
+            voters,
+            log_damage: None,
+        })
     }
 
     /// Whether it has the rows of these slots, also if a split in its log gives them away.
@@ -202,17 +218,7 @@ impl StoppedReplica {
             return Ok((rows.collect(), counters));
         }
         let mut rows = RowSet::new(&self.state);
-        let mut next = self.applied.map_or(0, |applied| applied.index + 1);
-        each_entry(&self.log, self.group, next, |entry| {
-            // Left by an earlier leader, behind a snapshot that was installed.
-            if Some(entry.log_id) < self.applied {
-                return Ok(());
-            }
-            if entry.log_id.index != next {
-                let what = format!("the log of group {} lacks entry {next}", self.group.0);
-                return Err(StorageError::Corrupt { what });
-            }
-            next += 1;
+        each_entry(self.log.as_ref(), self.group, self.applied, |entry| {
             if let EntryPayload::Normal(batch) = &entry.payload {
                 for command in batch.commands.iter() {
                     // A refusal changes nothing, as it did when the command was answered.
@@ -240,20 +246,44 @@ fn voters(members: &StoredMembership) -> Vec<BTreeSet<u64>> {
     members.membership().get_joint_config().iter().map(nodes).collect()
 }
 
-/// Passes on the entries of a log from index `from` on.
+/// Passes on the entries of a log that follow `applied`, up to the first that is damaged or missing. Returns what is wrong
+/// with that one.
 fn each_entry(
-    log: &LogStore,
+    log: Option<&LogStore>,
     group: GroupId,
-    mut from: u64,
+    applied: Option<LogId>,
     mut take: impl FnMut(GroupEntry) -> Result<(), StorageError>,
-) -> Result<(), StorageError> {
+) -> Result<Option<String>, StorageError> {
+    let Some(log) = log else { return Ok(None) };
+    let mut next = applied.map_or(0, |applied| applied.index + 1);
+    let (mut from, mut at_once) = (next.max(log.bounds(group)?.first), u64::MAX);
     loop {
-        let entries = log.read(group, from..u64::MAX, PIECE_BYTES)?;
-        let Some(last) = entries.last() else { return Ok(()) };
+        let entries = match log.read(group, from..from.saturating_add(at_once), PIECE_BYTES) {
+            // The entries before the damaged one are read one by one.
+            Err(StorageError::Corrupt { .. }) if at_once > 1 => {
+                at_once = 1;
+                continue;
+            }
+            Err(StorageError::Corrupt { what }) => return Ok(Some(what)),
+            read => read?,
+        };
+        let Some(last) = entries.last() else { return Ok(None) };
         from = last.index + 1;
         for entry in entries {
-            let decoded = decode("raft entry", &entry.bytes);
-            take(decoded.map_err(|error| StorageError::Corrupt { what: error.to_string() })?)?;
+            let entry: GroupEntry = decoded("raft entry", &entry.bytes)?;
+            // Left by an earlier leader, behind a snapshot that was installed.
+            if Some(entry.log_id) < applied {
+                continue;
+            }
+            if entry.log_id.index != next {
+                return Ok(Some(format!("entry {next} is missing")));
+            }
+            next += 1;
+            take(entry)?;
         }
     }
+}
+
+fn decoded<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T, StorageError> {
+    decode(what, bytes).map_err(|error| StorageError::Corrupt { what: error.to_string() })
 }

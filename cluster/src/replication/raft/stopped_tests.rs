@@ -11,7 +11,7 @@ use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::meta::{MetaRow, ShardGrowth};
 use madang_rules::slots::SlotMap;
 use madang_rules::split::SplitOp;
-use madang_storage::{LogOptions, LogStore, StateOptions, StateStore};
+use madang_storage::{LogOptions, LogStore, StateOptions, StateStore, StoppedFolder};
 use madang_test_support::wait_until;
 use tempfile::TempDir;
 
@@ -61,13 +61,22 @@ fn empty_state() -> (StateStore, TempDir) {
     (StateStore::open(&folder.path().join("state"), &StateOptions::default()).unwrap(), folder)
 }
 
+fn stopped(log: &LogStore, state: &StateStore) -> StoppedFolder {
+    StoppedFolder {
+        path: "old".into(),
+        log: Some(log.clone()),
+        state: Some(state.clone()),
+        damage: Vec::new(),
+    }
+}
+
 /// Recovers these stores, and expects so many shards with these identities.
 async fn check(log: &LogStore, state: &StateStore, shards: u16, named: &BTreeSet<u8>) {
-    let recovery = Recovery::open(&[(log.clone(), state.clone())]).unwrap();
+    let recovery = Recovery::open(&[stopped(log, state)]).unwrap();
     assert_eq!(recovery.shards(), vec![RecoveredShard::Whole; shards.into()]);
     let (state, folder) = empty_state();
     let log = LogStore::open(&folder.path().join("log"), &LogOptions::default()).unwrap();
-    recovery.write(log.clone(), state.clone()).await.unwrap().0.finish().await.unwrap();
+    recovery.write(log.clone(), state.clone()).await.unwrap().restore.finish().await.unwrap();
     let (row, slots) = (recall(&log).unwrap().unwrap(), SlotMap::new(1).with_shards(shards));
     assert_eq!((row.slots(), row.is_growing()), (slots, false));
     for shard in slots.all() {
@@ -119,6 +128,6 @@ async fn a_new_shard_that_has_left_the_node_is_not_taken_from_what_is_left_of_it
     commit(&node, [split(1)]).await;
     let state = node.group.state().store();
     ShardSeed::all(state).unwrap()[0].discard(state).unwrap();
-    let recovery = Recovery::open(&[(node.log.clone(), state.clone())]).unwrap();
+    let recovery = Recovery::open(&[stopped(&node.log, state)]).unwrap();
     assert_eq!(recovery.shards(), [RecoveredShard::Whole, RecoveredShard::Lost]);
 }

@@ -12,18 +12,29 @@ use super::progress::BackupProgress;
 use super::target::{BackupTarget, ChosenBackup};
 use crate::cli::operator::wait;
 use crate::cli::output::{CommandEnd, note, print};
+use crate::cli::set_aside::SetAsideFlag;
 use crate::config::{Config, unused_shards};
 use crate::serve::{data_disk, open_stores};
 
-pub(in crate::cli) fn restore(chosen: ChosenBackup) -> anyhow::Result<CommandEnd> {
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct RestoreArgs {
+    #[command(flatten)]
+    chosen: ChosenBackup,
+
+    #[command(flatten)]
+    old_data: SetAsideFlag,
+}
+
+pub(in crate::cli) fn restore(RestoreArgs { chosen, old_data }: RestoreArgs) -> anyhow::Result<CommandEnd> {
     let loaded = chosen.settings.layers()?.load()?;
     let (shards_set, config) = (loaded.shards_set(), loaded.config);
     let target = BackupTarget::open(&chosen.place, &config)?;
     wait(async {
         let (name, manifest) = target.manifest(chosen.at.as_deref()).await?;
-        let (log, state) = open_stores(&config).await?;
         let (meta, shards) = manifest.groups.split_first().context("the backup has no groups")?;
         let meta = target.rows(meta).await?;
+        old_data.carry_out(&config)?;
+        let (log, state) = open_stores(&config).await?;
         let restore = Restore::begin(log, state, &meta).await?;
         unused_shards(shards_set, restore.slots()).iter().for_each(|caution| note(&format!("{caution}\n")));
         let mut progress = BackupProgress::begin("restored", manifest.objects().values().sum());

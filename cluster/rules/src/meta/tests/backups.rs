@@ -41,6 +41,20 @@ fn restored_clusters_have_the_origin_of_the_first_and_others_do_not() {
 }
 
 #[test]
+fn a_cluster_replaces_those_that_it_came_from_and_neither_siblings_nor_successors() {
+    let first = Meta::formed().row();
+    let (child, sibling) = (restore(&first, 20), restore(&first, 21));
+    let grandchild = restore(&child, 22);
+    let all = [&first, &child, &sibling, &grandchild];
+    let replaced = |row: &MetaRow| all.map(|other| row.replaces(other.cluster_id));
+    assert_eq!(replaced(&first), [false; 4]);
+    assert_eq!(replaced(&child), [true, false, false, false]);
+    assert_eq!(replaced(&grandchild), [true, true, false, false]);
+    let last = (30..60).fold(grandchild.clone(), |row, id| restore(&row, id));
+    assert_eq!((last.predecessors.len(), last.replaces([58; 16])), (16, true));
+}
+
+#[test]
 fn the_last_backup_and_the_origin_keep_their_bytes() {
     let hex = |row: &MetaRow| -> String {
         assert_eq!(&MetaRow::decode(&row.encode().unwrap()).unwrap(), row);
@@ -49,6 +63,8 @@ fn the_last_backup_and_the_origin_keep_their_bytes() {
     let plain = MetaRow { cluster_id: [7; 16], ..Meta::formed().row() };
     let rest = hex(&plain).strip_prefix("9a").expect("an array of ten fields").to_owned();
     assert_eq!(hex(&MetaRow { backed_up_ms: Some(5), ..plain.clone() }), format!("9e{rest}c0c09005"));
-    let origin = restore(&plain, 20).origin;
+    let MetaRow { origin, predecessors, .. } = restore(&plain, 20);
+    let expected = format!("dc0013{rest}c0c090c0c0c000c091c410{}", "07".repeat(16));
+    assert_eq!(hex(&MetaRow { predecessors, ..plain.clone() }), expected);
     assert_eq!(hex(&MetaRow { origin, ..plain }), format!("9f{rest}c0c090c0c410{}", "07".repeat(16)));
 }
