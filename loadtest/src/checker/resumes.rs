@@ -1,8 +1,8 @@
 //! Checks a client that only follows pushes and cursors: `ok` means all, and cursors never go back.
 //!
 //! The client always resumes from its newest cursor. It is owed every event behind its entering that was certainly
-//! written after it last began anew (without a cursor, `limited` or `reset`), in order. Nothing is owed of a stay that
-//! may have ended, or of a room that was shed.
+//! written after it last began anew (without a cursor, `limited` or `reset`), in order. A stay that has ended may
+//! lack its last events, but has no hole. Nothing is owed of a room that was shed.
 //!
 //! A room reaches its user's list some time after the user entered it, under faults seconds later. So the answer `ok`
 //! is a deadline only for rooms that the client has heard of; of the others, a later event shows the hole.
@@ -149,7 +149,7 @@ impl<'a> Following<'a> {
         };
         let through = self.heard_of(room, stay, entry.end).through;
         // Once pushes have begun on a connection, they go on without a hole.
-        let from = self.owed_from(room, stay, entry.end);
+        let from = self.next_of(room, stay);
         let from = from.map(|from| if before > stay.entered { through + 1 } else { from });
         if let Some(from) = from.filter(|from| *from < seq) {
             let spot = self.spot(room, entry);
@@ -236,9 +236,13 @@ impl<'a> Following<'a> {
 
     /// The first event of a stay that the client is still owed at `moment`; `None`: nothing is owed.
     fn owed_from(&self, room: RoomIndex, stay: Stay, moment: Moment) -> Option<u64> {
+        self.next_of(room, stay).filter(|_| stay.outlasts(self.index, room, moment))
+    }
+
+    /// The event of a stay that must come next, if any comes; `None`: the room was shed.
+    fn next_of(&self, room: RoomIndex, stay: Stay) -> Option<u64> {
         let through = self.heard.get(&(room, stay.entered)).map_or(stay.entered, |heard| heard.through);
-        let is_owed = stay.outlasts(self.index, room, moment) && !self.shed.contains(&room);
-        is_owed.then(|| through.max(self.index.times(room).possibly_by(self.anew)) + 1)
+        (!self.shed.contains(&room)).then(|| through.max(self.index.times(room).possibly_by(self.anew)) + 1)
     }
 
     fn heard_of(&mut self, room: RoomIndex, stay: Stay, since: Moment) -> &mut HeardStay {

@@ -21,7 +21,7 @@ pub(super) fn frames(missed: MissedEvents, bytes_max: usize) -> Option<Vec<Bytes
 
 /// The changes of the room list first, then the events of the rooms.
 fn pushes(missed: MissedEvents) -> impl Iterator<Item = Push> {
-    let MissedEvents { removed, added, events, told: _ } = missed;
+    let MissedEvents { removed, added, events, .. } = missed;
     let removed = removed.into_iter().map(|room| Push::RoomRemoved { room });
     let added = added.into_iter().map(|view| Push::RoomAdded(room_answer(view)));
     let events = events.into_iter().map(|event| Push::Event(event_answer(&event)));

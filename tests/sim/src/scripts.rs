@@ -19,6 +19,7 @@ mod cursors;
 mod drain;
 mod ended;
 mod failover;
+mod leaving_in_resume;
 mod majority;
 mod placement;
 mod presence;
@@ -34,6 +35,7 @@ const FILES: &[&[NamedScript]] = &[
     drain::SCRIPTS,
     ended::SCRIPTS,
     failover::SCRIPTS,
+    leaving_in_resume::SCRIPTS,
     majority::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,

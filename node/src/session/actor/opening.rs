@@ -98,6 +98,9 @@ impl SessionShared {
             Some(Resumed::Limited) => Some(Resume::Limited),
             Some(Resumed::Missed(missed)) => {
                 let told = missed.told.clone();
+                for stay in &missed.ended_stays {
+                    self.with_registration(|hub, key| hub.forget(key, *stay));
+                }
                 if let Some(frames) = missed_events::frames(missed, self.parts.options.page_backlog_bytes_max)
                 {
                     for frame in frames {

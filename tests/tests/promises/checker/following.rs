@@ -106,6 +106,13 @@ fn of_a_stay_that_ended_in_a_break_nothing_is_owed_but_of_the_next_all() {
 }
 
 #[test]
+fn a_stay_that_has_ended_may_lack_its_end_but_has_no_hole() {
+    Story::away("jmmmb").ok().pushed(&[3]).is_clean();
+    Story::away("jmmmb").ok().pushed(&[3, 4, 5]).is_clean();
+    Story::away("jmmmb").ok().pushed(&[5]).is_found(&["heard seq 5", "nothing from seq 3"]);
+}
+
+#[test]
 fn a_last_message_that_never_comes_is_found() {
     let awaited = || Told::Awaited { room: ROOM, seq: 2 };
     Story::followed("jm").said(&[2]).pushed(&[2]).told("jun", awaited()).is_clean();

@@ -4,9 +4,11 @@
 //! positions of its feed: the cursor's, and `told`, the position at the time of the look-up. Later events are
 //! pushed, because the session already listens. Of a room that the user entered after the cursor, everything since the
 //! entering was missed, whatever the cursor says of the room's shard.
+//!
+//! Invariant: the session listens to the stays that the user's list names, and the room's own shard may already know that
+//! one has ended. Of each such stay the session gets either every event, or `room_removed` and nothing else.
 
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -68,6 +70,8 @@ pub enum Resumed {
 pub struct MissedEvents {
     /// Rooms that the user has left.
     pub removed: Vec<RoomId>,
+    /// Those of them that the session listens to, like [`RoomList::joined`]. It must get none of their events.
+    pub ended_stays: Vec<(RoomId, u64)>,
     /// Rooms that the user has joined or is invited to, in their current state.
     pub added: Vec<RoomView>,
     /// New events in all joined rooms. The events of each room are in order of `seq` and without gaps.
@@ -166,7 +170,7 @@ impl Search<'_> {
         told.grow(slots.shards());
         let home = slots.of_user(&self.caller.user);
         let reader = self.current(home).await?;
-        let (pos, list) = (list.pos, &list.rooms);
+        let (pos, left, list) = (list.pos, &list.left, &list.rooms);
         if pos < self.since.of(home) {
             // The list may be of a replica that has only just begun to vote, and is behind.
             let is_ahead = reader.log_ends(Vec::new()).await?.pos < self.since.of(home);
@@ -183,9 +187,11 @@ impl Search<'_> {
         if moved.len() > self.limits.moves_max {
             return Err(SearchEnd::Answer(Resumed::Limited));
         }
-        let (removed, added) = self.moves(&moved).await?;
-        let entered = moved.iter().filter(|(room, _)| added.iter().any(|view| view.room == *room));
-        let entered = entered.map(|(room, row)| (room, row, 0));
+        let mut added = self.views(&moved).await?;
+        let joined = moved.iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
+        let (entered, ended): (Vec<_>, Vec<_>) =
+            joined.partition(|(room, _)| added.iter().any(|view| view.room == *room));
+        let entered = entered.into_iter().map(|(room, row)| (room, row, 0));
         let stayed = stayed.iter().map(|(room, row)| (room, row, self.since.of(slots.of_room(room))));
         let mut by_shard: BTreeMap<ShardId, Vec<OwedRoom>> = BTreeMap::new();
         for (room, row, since_pos) in stayed.chain(entered) {
@@ -195,8 +201,12 @@ impl Search<'_> {
             }
         }
         let behind = self.behind(by_shard, home, &mut told).await?;
-        let events = self.events(behind).await?;
-        Ok(MissedEvents { removed, added, events, told })
+        let mut ended_stays: Vec<_> = ended.into_iter().map(|(room, row)| (*room, row.room_seq)).collect();
+        let events = self.events(behind, &mut ended_stays).await?;
+        added.retain(|view| ended_stays.iter().all(|(room, _)| *room != view.room));
+        let removed = moved.iter().filter(|(_, row)| row.state.is_none()).map(|(room, _)| room);
+        let removed = removed.chain(left).chain(ended_stays.iter().map(|(room, _)| room)).copied().collect();
+        Ok(MissedEvents { removed, ended_stays, added, events, told })
     }
 
     /// A reader of a shard's current rows. A node that cannot tell whether its rows are current gives no
@@ -243,13 +253,22 @@ impl Search<'_> {
         Ok(behind)
     }
 
-    /// The missed events of these rooms in order of time; within a room always in order of `seq`.
-    async fn events(&self, behind: Vec<MissedRange>) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
-        let rooms = behind.into_iter().map(|behind| self.events_of(behind));
+    /// The missed events of these rooms in order of time; within a room always in order of `seq`. A room in which the
+    /// user's stay has ended is added to `ended_stays` instead.
+    async fn events(
+        &self,
+        behind: Vec<MissedRange>,
+        ended_stays: &mut Vec<(RoomId, u64)>,
+    ) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
+        let rooms =
+            behind.into_iter().map(|behind| async move { (behind.owed, self.events_of(behind).await) });
         let mut rooms = stream::iter(rooms).buffered(READS_AT_ONCE);
         let (mut events, mut bytes) = (Vec::new(), 0);
-        while let Some(found) = rooms.next().await {
-            let found = found?;
+        while let Some((owed, found)) = rooms.next().await {
+            let Some(found) = found? else {
+                ended_stays.push((owed.room, owed.entered_seq));
+                continue;
+            };
             bytes += found.iter().map(|event| weight(event)).sum::<usize>();
             events.extend(in_turn(found));
             if events.len() > self.limits.events_max || bytes > self.limits.bytes_max {
@@ -261,20 +280,20 @@ impl Search<'_> {
         Ok(events.into_iter().map(|(_, event)| event).collect())
     }
 
-    /// The missed events of one room, oldest first. The user's list may not know yet that the user has left it, or has left
-    /// and come back. Only one stay is told: the first.
-    async fn events_of(&self, behind: MissedRange) -> Result<Vec<Arc<RoomEvent>>, SearchEnd> {
+    /// The missed events of one room, oldest first. `None`: the stay that the user's list names has ended, whether or
+    /// not the user has come back since.
+    async fn events_of(&self, behind: MissedRange) -> Result<Option<Vec<Arc<RoomEvent>>>, SearchEnd> {
         let MissedRange { owed, through_pos, last_seq } = behind;
         let is_owed = |event: &RoomEvent| event.seq > owed.entered_seq && event.row.pos > owed.since_pos;
         let reader = self.readers.of_room(&owed.room).await?;
         // The cursor may cover the event by which the user has left, while the user's list does not say so yet.
         let member = reader.member(&owed.room, &self.caller.user).await?;
         if member.is_none_or(|row| row.state != MemberState::Joined) {
-            return Ok(Vec::new());
+            return Ok(None);
         }
         // From the newest event on: the user may have come back behind `last_seq`.
         let (mut page, mut limit, mut reaches_seq) = (LogPage::Newest, FIRST_PAGE_EVENTS, last_seq);
-        let (mut events, mut bytes, mut stay) = (Vec::new(), 0, 0..=u64::MAX);
+        let (mut events, mut bytes) = (Vec::new(), 0);
         loop {
             let found = reader.events(&owed.room, page, limit, self.limits.bytes_max).await?;
             // The log does not have what its end has promised.
@@ -284,7 +303,9 @@ impl Search<'_> {
             let next =
                 found.events.first().filter(|oldest| found.more && is_owed(oldest)).map(|oldest| oldest.seq);
             for event in found.events.into_iter().rev().filter(|event| is_owed(event)) {
-                stay = first_stay(&event, &self.caller.user, stay);
+                if shows_end_of_stay(&event, &self.caller.user) {
+                    return Ok(None);
+                }
                 if event.row.pos <= through_pos {
                     bytes += weight(&event);
                     events.push(event);
@@ -296,39 +317,33 @@ impl Search<'_> {
             let Some(next) = next else { break };
             (page, limit, reaches_seq) = (LogPage::Before(next), PAGE_EVENTS, next - 1);
         }
-        Ok(events.into_iter().rev().filter(|event| stay.contains(&event.seq)).collect())
+        Ok(Some(events.into_iter().rev().collect()))
     }
 
-    /// The rooms that the user has left, and the current state of those that the user has joined or is
-    /// invited to.
-    async fn moves(
-        &self,
-        moved: &[(RoomId, UserRoomRow)],
-    ) -> Result<(Vec<RoomId>, Vec<RoomView>), SearchEnd> {
-        let removed = moved.iter().filter(|(_, row)| row.state.is_none()).map(|(room, _)| *room).collect();
+    /// The current state of those rooms that the user has joined or is invited to.
+    async fn views(&self, moved: &[(RoomId, UserRoomRow)]) -> Result<Vec<RoomView>, SearchEnd> {
         let here: Vec<_> = moved.iter().filter_map(|(room, row)| Some((*room, row.state?))).collect();
         let views = here.into_iter().map(|(room, state)| async move {
             self.current(self.service.0.cluster.slots().of_room(&room)).await?;
             match self.readers.room(&self.caller.user, &room).await {
-                // Otherwise the user has joined or left it meanwhile, which is pushed.
+                // Otherwise the user has joined or left it meanwhile.
                 Ok(view) => Ok(view.my.as_ref().is_some_and(|my| my.state == state).then_some(view)),
                 Err(ServiceError::NoRoom(_)) => Ok(None),
                 Err(error) => Err(SearchEnd::Failed(error)),
             }
         });
         let views: Vec<_> = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok((removed, views.into_iter().flatten().collect()))
+        Ok(views.into_iter().flatten().collect())
     }
 }
 
-/// The seqs of the user's first stay from this event on; `later`: the same behind it.
-fn first_stay(event: &RoomEvent, user: &UserId, later: RangeInclusive<u64>) -> RangeInclusive<u64> {
+/// Whether an event shows that a stay of this user, which began before it, has ended. The user can enter or be invited only
+/// from outside.
+fn shows_end_of_stay(event: &RoomEvent, user: &UserId) -> bool {
     match &event.row.body {
-        EventBody::Joined if event.row.user == *user => event.seq..=*later.end(),
-        // The user was out, and what ends the invitation ends no stay.
-        EventBody::Invited { target } if target == user && *later.start() == 0 => u64::MAX..=u64::MAX,
-        _ if event.row.removed_user() == Some(user) => 0..=event.seq,
-        _ => later,
+        EventBody::Joined => event.row.user == *user,
+        EventBody::Invited { target } => target == user,
+        _ => event.row.removed_user() == Some(user),
     }
 }
 
@@ -353,34 +368,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_user_who_left_and_came_back_only_the_first_stay_is_told() {
+    fn a_stay_has_ended_once_its_user_leaves_or_is_found_outside() {
         let [minji, jun] = ["minji", "jun"].map(|name| UserId::parse(name).unwrap());
-        // Minji joins, leaves, is kicked, is invited; somebody else joins.
-        let event = |(seq, letter): (usize, char)| {
-            let (user, body) = match letter {
-                '+' => (minji.clone(), EventBody::Joined),
-                '-' => (minji.clone(), EventBody::Left),
-                'k' => (jun.clone(), EventBody::Kicked { target: minji.clone() }),
-                'i' => (jun.clone(), EventBody::Invited { target: minji.clone() }),
-                _ => (jun.clone(), EventBody::Joined),
-            };
-            let row = EventRow { at_ms: 0, user, pos: 0, messages: 0, body, messages_in_threads: 0 };
-            RoomEvent::new(RoomId([1; 16]), seq as u64 + 1, row)
-        };
         let cases = [
-            ("abc", "abc"),
-            ("a-b+c", "a-"),
-            ("ab+c", "+c"),
-            ("a+bkc+d", "+bk"),
-            ("aib+c", "+c"),
-            ("ai-b+", ""),
-            ("akbi+", "ak"),
+            (&minji, EventBody::Left, true),
+            (&minji, EventBody::Joined, true),
+            (&jun, EventBody::Kicked { target: minji.clone() }, true),
+            (&jun, EventBody::Invited { target: minji.clone() }, true),
+            (&jun, EventBody::Left, false),
+            (&jun, EventBody::Joined, false),
+            (&minji, EventBody::Kicked { target: jun.clone() }, false),
+            (&minji, EventBody::Invited { target: jun.clone() }, false),
         ];
-        for (log, told) in cases {
-            let newest_first = log.char_indices().rev().map(event);
-            let stay = newest_first.fold(0..=u64::MAX, |later, event| first_stay(&event, &minji, later));
-            let within = log.chars().zip(1..).filter(|(_, seq)| stay.contains(seq));
-            assert_eq!(within.map(|(letter, _)| letter).collect::<String>(), told, "{log}");
+        for (user, body, has_ended) in cases {
+            let row =
+                EventRow { at_ms: 0, user: user.clone(), pos: 0, messages: 0, body, messages_in_threads: 0 };
+            let event = RoomEvent::new(RoomId([1; 16]), 5, row);
+            assert_eq!(shows_end_of_stay(&event, &minji), has_ended, "{event:?}");
         }
     }
 

@@ -115,7 +115,7 @@ impl UserRoomList {
         let pos = self.pos().await?;
         let mut rooms = self.reader()?.user_rooms(&self.caller.user).await?;
         rooms.retain(|(_, row)| row.pos <= pos);
-        Ok(RoomList { pos, rooms })
+        Ok(RoomList { pos, rooms, left: Vec::new() })
     }
 
     /// Whether the list certainly still has the same rooms (the user's own settings for them may have
@@ -139,6 +139,7 @@ impl UserRoomList {
         };
         list.rooms.retain(|(room, _)| !left.contains(room));
         joined.retain(|(room, _)| left.contains(room));
+        list.left = left;
         (joined, is_complete)
     }
 
@@ -190,6 +191,8 @@ impl UserRoomList {
 pub struct RoomList {
     pub(crate) pos: u64,
     pub(crate) rooms: Vec<(RoomId, UserRoomRow)>,
+    /// The rooms that [`UserRoomList::take_left`] has taken out.
+    pub(crate) left: Vec<RoomId>,
 }
 
 impl RoomList {
