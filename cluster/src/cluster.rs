@@ -273,6 +273,12 @@ impl Cluster {
         self.parts.reads.reader_now(shard)
     }
 
+    /// Whether no node within reach can serve a current read of the shard, as earlier reads have shown. It is quick, and
+    /// false during an election and in the first seconds of a failure.
+    pub fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {
+        self.parts.reads.lacks_majority(shard).boxed()
+    }
+
     /// Reads the shard that holds a room, like [`Self::reader`].
     pub async fn reader_of_room(&self, room: &RoomId) -> Result<ShardReader, ClusterError> {
         self.reader(self.slots().of_room(room)).await

@@ -29,9 +29,9 @@ use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
 use crate::peers::{disks, group_statuses, quiet_heartbeats, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
-use crate::reads::reader::{Freshness, stale};
 use crate::remote_reads::feed_confirmation::leased;
 use crate::remote_reads::read_barrier::current_here;
+use crate::remote_reads::remote_read::{serve_current, serve_stale};
 use crate::replication::known_leader::Leader;
 use crate::router::settle_here;
 
@@ -192,19 +192,8 @@ fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'stati
 async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
     match request {
         PeerRequest::Propose { .. } => Err(not_here(Leader::Unknown)),
-        PeerRequest::Read { group, query } => {
-            if parts.router.groups.state().is_condemned() {
-                return Err(ClusterError::Unavailable { why: "this node's rows are wrong".to_owned() });
-            }
-            // The reader on the other node counts as current, so it must not get stale data.
-            match parts.reads.local_reader(group).await? {
-                (local, Freshness::Current) => {
-                    let local = local.within(parts.router.groups.slots());
-                    query.answer(&local).await.map(|found| PeerAnswer::Found(Box::new(found)))
-                }
-                (_, Freshness::Stale) => Err(stale()),
-            }
-        }
+        PeerRequest::Read { group, query } => serve_current(&parts.reads, group, query).await,
+        PeerRequest::StaleRead { group, query } => serve_stale(&parts.router, group, query).await,
         PeerRequest::Current { group } => {
             let handle = parts.router.groups.get(group)?;
             if handle.leader_now() != Leader::Here {

@@ -49,6 +49,9 @@ pub(crate) enum PeerRequest {
     /// To a node with a replica: answer this query with current data.
     #[serde(rename = "2")]
     Read { group: u16, query: Query },
+    /// To a node with a voter, while the group has no majority: the same with whatever rows it has. Older releases refuse it.
+    #[serde(rename = "210")]
+    StaleRead { group: u16, query: Query },
     /// To a group's leader: how many entries must be applied to show everything acknowledged?
     #[serde(rename = "3")]
     Current { group: u16 },
@@ -119,6 +122,9 @@ pub(crate) enum PeerAnswer {
     Proposed(Outcome),
     #[serde(rename = "2")]
     Found(Box<QueryAnswer>),
+    /// The rows show nothing of the last `age_ms`.
+    #[serde(rename = "210")]
+    FoundStale { found: Box<QueryAnswer>, age_ms: u64 },
     #[serde(rename = "3")]
     Current { entries: u64 },
     /// The entries, by group.

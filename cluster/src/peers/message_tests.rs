@@ -18,6 +18,7 @@ use super::message::{
     encode,
 };
 use super::quiet_heartbeats::GroupHeartbeat;
+use crate::reads::reader::{Query, QueryAnswer};
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = encode(value).unwrap();
@@ -64,6 +65,13 @@ fn what_is_said_about_feeds_by_topic_never_changes() {
 fn a_request_for_the_entries_of_many_groups_never_changes() {
     check(&PeerRequest::Leased(vec![1, 2]), "81a3313830920102");
     check(&PeerAnswer::Leased([(1, 5)].into()), "81a3313830810105");
+}
+
+#[test]
+fn a_stale_read_never_changes() {
+    check(&PeerRequest::StaleRead { group: 1, query: Query::Heads(Vec::new()) }, "81a3323130920181a13290");
+    let found = Box::new(QueryAnswer::Heads(Vec::new()));
+    check(&PeerAnswer::FoundStale { found, age_ms: 5 }, "81a33231309281a1329005");
 }
 
 #[test]

@@ -78,6 +78,9 @@ pub(crate) trait RemoteReader: Send + Sync {
     /// Sends a query to a node that holds a replica, and returns its answer.
     fn ask(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>>;
 
+    /// The same with whatever rows a voter has.
+    fn ask_stale(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>>;
+
     /// A current reader of any shard.
     fn reader(&self, shard: ShardId) -> BoxFuture<'static, Result<ShardReader, ClusterError>>;
 }
@@ -99,6 +102,8 @@ enum ReadSource {
     Here(LocalReader),
     /// Other nodes; the rows on this one, of which some are damaged, if nobody else answers.
     There(Option<LocalReader>),
+    /// The voters that are left of a shard without a majority.
+    StaleThere,
     /// Not known yet: the shard is being split off, or its replica here has to catch up.
     Later,
 }
@@ -129,6 +134,10 @@ impl ShardReader {
     pub(crate) fn there(elsewhere: Arc<dyn RemoteReader>) -> Self {
         let slots = elsewhere.slots();
         Self { source: ReadSource::There(None), elsewhere, slots, freshness: Freshness::Current }
+    }
+
+    pub(crate) fn stale_there(elsewhere: Arc<dyn RemoteReader>) -> Self {
+        Self { source: ReadSource::StaleThere, freshness: Freshness::Stale, ..Self::there(elsewhere) }
     }
 
     /// Reads a shard once its current rows can be read.
@@ -278,6 +287,7 @@ impl ShardReader {
                 Err(_) => query.answer(local).await,
                 found => found,
             },
+            ReadSource::StaleThere => self.elsewhere.ask_stale(query.clone()).await,
             ReadSource::Later => self.ask_current(self.elsewhere.shard(), query.clone()).await,
         }?;
         // Outdated data is still valid, but something that is missing may exist by now.

@@ -46,8 +46,8 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
 
 /// Of each of these groups whose lease this node holds: how many entries show everything acknowledged.
 pub(crate) fn leased(groups: &Groups, asked: &[u16]) -> BTreeMap<u16, u64> {
-    let entries = |group: &RaftGroup| group.holds_lease().then(|| group.applied().now().entries);
-    asked.iter().filter_map(|group| Some((*group, groups.get(*group).ok()?.with_group(entries)??))).collect()
+    let entries = |group: u16| groups.get(group).ok()?.with_group(RaftGroup::leased_entries)?;
+    asked.iter().filter_map(|group| Some((*group, entries(*group)?))).collect()
 }
 
 async fn confirm(router: &ClusterRouter, leader: u64, groups: Vec<u16>) {

@@ -2,24 +2,29 @@
 //! the leader how many entries are needed, then waits until its own replica has applied them. Reads that
 //! begin while a request is on its way share the next one, so that a thousand readers cost one round trip.
 //!
+//! A replica that does not catch up, as when it has just been removed, leaves the read to other nodes. A shard without a
+//! majority is read as stale, from any voter that is left.
+//!
 //! Source: Ongaro, "Consensus: Bridging Theory and Practice", 6.4 (read index).
 
 use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_model::id::ShardId;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::error::ClusterError;
 use crate::peers::message::{PeerAnswer, PeerRequest};
-use crate::reads::reader::{Freshness, LocalReader, RemoteReader, ShardReader};
+use crate::reads::reader::{Freshness, LocalReader, Query, RemoteReader, ShardReader};
 use crate::remote_reads::remote_read::RemoteRead;
 use crate::replication::group_handle::{GroupHandle, Replica};
 use crate::replication::known_leader::Leader;
 use crate::replication::known_shards::GrowingTable;
+use crate::replication::raft::RaftGroup;
 use crate::router::ClusterRouter;
 
 /// How long to wait after an error before the leader is asked again, unless the leader changes.
@@ -31,6 +36,22 @@ const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// everything again.
 pub(crate) const ELECTED_WITHIN: Duration = Duration::from_secs(4);
 
+/// How the wait for a current replica has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum BarrierEnd {
+    Passed,
+    /// Another node leads and has responded, but the replica here has not caught up with it.
+    Behind,
+    /// No leader has confirmed the read.
+    Unconfirmed,
+}
+
+impl BarrierEnd {
+    fn freshness(self) -> Freshness {
+        if self == Self::Passed { Freshness::Current } else { Freshness::Stale }
+    }
+}
+
 /// The reads that wait for one group.
 #[derive(Default)]
 pub(crate) struct Barrier(Mutex<BarrierQueue>);
@@ -38,7 +59,7 @@ pub(crate) struct Barrier(Mutex<BarrierQueue>);
 #[derive(Default)]
 struct BarrierQueue {
     running: bool,
-    next: Vec<oneshot::Sender<Freshness>>,
+    next: Vec<oneshot::Sender<BarrierEnd>>,
 }
 
 /// Current reads of the replicas on this node, and of those elsewhere.
@@ -65,16 +86,35 @@ impl CurrentReads {
             let is_led = leader.wait_for(|leader| *leader != Leader::Unknown);
             drop(timeout_at(handle.known_since + ELECTED_WITHIN, is_led).await);
         }
-        if handle.voter().is_none() {
-            return Ok(ShardReader::there(self.elsewhere(shard)?).chosen_by(slots));
+        let elsewhere = self.elsewhere(shard)?;
+        if let Some(replica) = handle.voter() {
+            let began = Instant::now();
+            let end = self.wait(handle, &replica).await;
+            if end == BarrierEnd::Passed {
+                handle.note_current(began);
+                handle.note_caught_up(began);
+            }
+            if end == BarrierEnd::Passed || end == BarrierEnd::Unconfirmed && handle.voter().is_some() {
+                let local = LocalReader::new(Arc::clone(replica.group.state()));
+                return Ok(ShardReader::here(local, elsewhere, end.freshness()).chosen_by(slots));
+            }
         }
-        let began = Instant::now();
-        let (local, freshness) = self.local_reader(handle.id().0).await?;
-        if freshness == Freshness::Current {
-            handle.note_current(began);
-            handle.note_caught_up(began);
+        let reader = match is_refused_elsewhere(handle, &*elsewhere).await {
+            true => ShardReader::stale_there(elsewhere),
+            false => ShardReader::there(elsewhere),
+        };
+        Ok(reader.chosen_by(slots))
+    }
+
+    /// See [`Cluster::lacks_majority`](crate::Cluster::lacks_majority).
+    pub(crate) async fn lacks_majority(&self, shard: ShardId) -> bool {
+        let (Ok(handle), Ok(elsewhere)) = (self.router.groups.shard(shard), self.elsewhere(shard)) else {
+            return false;
+        };
+        match handle.voter() {
+            Some(_) => has_lost_majority(&self.router, handle),
+            None => is_refused_elsewhere(handle, &*elsewhere).await,
         }
-        Ok(ShardReader::here(local, self.elsewhere(shard)?, freshness).chosen_by(slots))
     }
 
     /// See [`Cluster::reader_now`](crate::Cluster::reader_now).
@@ -94,8 +134,9 @@ impl CurrentReads {
     /// A reader of this node's replica, once the replica is current. If that cannot be confirmed in time, the
     /// read is stale.
     pub(crate) async fn local_reader(&self, group: u16) -> Result<(LocalReader, Freshness), ClusterError> {
-        let replica = self.router.groups.get(group)?.here()?;
-        let freshness = self.wait(group, &replica).await;
+        let handle = self.router.groups.get(group)?;
+        let replica = handle.here()?;
+        let freshness = self.wait(handle, &replica).await.freshness();
         Ok((LocalReader::new(Arc::clone(replica.group.state())), freshness))
     }
 
@@ -118,14 +159,20 @@ impl CurrentReads {
         self.elsewhere.get_or(shard.0, new).cloned().ok_or_else(missing)
     }
 
-    /// Waits until this node's replica shows everything that any node acknowledged before the call. If that
-    /// cannot be confirmed in time, the read is stale.
-    async fn wait(&self, group: u16, replica: &Replica) -> Freshness {
-        if replica.group.holds_lease() {
-            return Freshness::Current;
+    /// Waits until this node's replica shows everything that any node acknowledged before the call, for a limited time.
+    async fn wait(&self, handle: &GroupHandle, replica: &Replica) -> BarrierEnd {
+        let (group, applied) = (handle.id().0, replica.group.applied());
+        if let Some(entries) = replica.group.leased_entries()
+            && (applied.now().entries >= entries
+                || timeout(LOOK_AGAIN_AFTER, applied.reached(entries)).await.is_ok())
+        {
+            return BarrierEnd::Passed;
         }
-        let Some(barrier) = self.barriers.get_or(group, Arc::default) else { return Freshness::Stale };
-        let (answer, freshness) = oneshot::channel();
+        let barrier = self.barriers.get_or(group, Arc::default);
+        let Some(barrier) = barrier.filter(|_| !has_lost_majority(&self.router, handle)) else {
+            return BarrierEnd::Unconfirmed;
+        };
+        let (answer, end) = oneshot::channel();
         let starts = {
             let mut waiting = barrier.0.lock();
             waiting.next.push(answer);
@@ -134,7 +181,7 @@ impl CurrentReads {
         if starts {
             tokio::spawn(run(Arc::downgrade(&self.router), group, Arc::clone(barrier)));
         }
-        freshness.await.unwrap_or(Freshness::Stale)
+        end.await.unwrap_or(BarrierEnd::Unconfirmed)
     }
 }
 
@@ -150,37 +197,57 @@ async fn run(router: Weak<ClusterRouter>, group: u16, barrier: Arc<Barrier>) {
         if readers.is_empty() {
             return;
         }
-        let freshness = match router.upgrade() {
-            Some(router) => round(&router, group).await,
-            None => Freshness::Stale,
+        let end = match router.upgrade() {
+            Some(router) => wait_for_leader(&router, group).await,
+            None => BarrierEnd::Unconfirmed,
         };
         for reader in readers {
             // A read that was given up needs no answer.
-            let _ = reader.send(freshness);
+            let _ = reader.send(end);
         }
     }
 }
 
 /// Waits until this node's replica shows everything that any node acknowledged before the call.
 pub(crate) async fn round(router: &ClusterRouter, group: u16) -> Freshness {
-    let begun = Instant::now();
+    wait_for_leader(router, group).await.freshness()
+}
+
+async fn wait_for_leader(router: &ClusterRouter, group: u16) -> BarrierEnd {
+    let votes =
+        || router.groups.get(group).is_ok_and(|handle| handle.with_group(RaftGroup::has_vote) == Some(true));
+    let (begun, had_vote, is_led_elsewhere) = (Instant::now(), votes(), AtomicBool::new(false));
     let patience = Duration::from_millis(router.groups.options().read_wait_ms);
-    let mut search = pin!(caught_up(router, group));
-    let mut found = timeout_at(begun + patience, &mut search).await;
-    while found.is_err() && begun.elapsed() < ELECTED_WITHIN && is_with_majority(router, group) {
-        found = timeout_at(Instant::now() + LOOK_AGAIN_AFTER, &mut search).await;
-    }
-    match found {
-        Ok(Ok(())) => Freshness::Current,
-        Ok(Err(error)) => {
-            tracing::debug!(group, %error, "a read is served as stale");
-            Freshness::Stale
-        }
-        Err(_) => {
-            tracing::debug!(group, waited = ?begun.elapsed(), "a read is served as stale: nobody knows");
-            Freshness::Stale
+    let mut search = pin!(caught_up(router, group, &is_led_elsewhere));
+    loop {
+        match timeout(LOOK_AGAIN_AFTER.min(patience), &mut search).await {
+            Ok(Ok(())) => return BarrierEnd::Passed,
+            Ok(Err(_)) => break,
+            // A replica that is being removed may never get the entries.
+            Err(_) if had_vote && !votes() => break,
+            Err(_) if begun.elapsed() < patience => {}
+            // Only an election is worth a longer wait.
+            Err(_) if is_led_elsewhere.load(Ordering::Relaxed) => break,
+            Err(_) if begun.elapsed() < ELECTED_WITHIN && is_with_majority(router, group) => {}
+            Err(_) => break,
         }
     }
+    let end =
+        if is_led_elsewhere.load(Ordering::Relaxed) { BarrierEnd::Behind } else { BarrierEnd::Unconfirmed };
+    tracing::debug!(group, waited = ?begun.elapsed(), ?end, "the replica here cannot serve a current read");
+    end
+}
+
+/// Whether the replica here has been without a majority for as long as a read would wait for one.
+fn has_lost_majority(router: &ClusterRouter, handle: &GroupHandle) -> bool {
+    let confirmed_at = handle.feed_complete_at.borrow().unwrap_or(handle.known_since);
+    confirmed_at.elapsed() > Duration::from_millis(router.groups.options().read_wait_ms)
+        && !is_with_majority(router, handle.id().0)
+}
+
+/// Whether no other node can serve a current read. They are asked only if they have all refused the last one.
+async fn is_refused_elsewhere(handle: &GroupHandle, elsewhere: &dyn RemoteReader) -> bool {
+    handle.was_read_refused.load(Ordering::Relaxed) && elsewhere.ask(Query::Tails(Vec::new())).await.is_err()
 }
 
 /// Whether this node reaches a majority of a group's voters, which have a leader or will soon elect one.
@@ -193,7 +260,11 @@ fn is_with_majority(router: &ClusterRouter, group: u16) -> bool {
 }
 
 /// Asks the leader until it answers, then waits until this node's replica has applied as many entries.
-async fn caught_up(router: &ClusterRouter, group: u16) -> Result<(), ClusterError> {
+async fn caught_up(
+    router: &ClusterRouter,
+    group: u16,
+    is_led_elsewhere: &AtomicBool,
+) -> Result<(), ClusterError> {
     let handle = router.groups.get(group)?;
     let replica = handle.here()?;
     let mut leader = handle.leader();
@@ -206,11 +277,12 @@ async fn caught_up(router: &ClusterRouter, group: u16) -> Result<(), ClusterErro
         };
         match reached {
             Ok(entries) => {
+                is_led_elsewhere.store(now != Leader::Here, Ordering::Relaxed);
                 replica.group.applied().reached(entries).await;
                 return Ok(());
             }
             Err(_) => {
-                let _ = tokio::time::timeout(ASK_AGAIN_AFTER, leader.changed()).await;
+                let _ = timeout(ASK_AGAIN_AFTER, leader.changed()).await;
             }
         }
     }
@@ -219,10 +291,10 @@ async fn caught_up(router: &ClusterRouter, group: u16) -> Result<(), ClusterErro
 /// How many entries must be applied to show everything acknowledged. For the leader: confirms that no other
 /// node leads.
 pub(crate) async fn current_here(replica: &Replica) -> Result<u64, ClusterError> {
-    if replica.group.holds_lease() {
-        return Ok(replica.group.applied().now().entries);
+    match replica.group.leased_entries() {
+        Some(entries) => Ok(entries),
+        None => replica.group.confirm().await,
     }
-    replica.group.confirm().await
 }
 
 async fn current_at(router: &ClusterRouter, node: u64, group: u16) -> Result<u64, ClusterError> {

@@ -1,6 +1,8 @@
 //! Reads of shards for which this node has no voter.
 
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -11,8 +13,9 @@ use tokio::time::Instant;
 
 use crate::error::ClusterError;
 use crate::peers::message::{PeerAnswer, PeerRequest};
-use crate::reads::reader::{Query, QueryAnswer, RemoteReader, ShardReader};
+use crate::reads::reader::{Freshness, LocalReader, Query, QueryAnswer, RemoteReader, ShardReader, stale};
 use crate::remote_reads::read_barrier::CurrentReads;
+use crate::replication::group_handle::GroupHandle;
 use crate::replication::known_leader::Leader;
 use crate::replication::known_shards::KnownShards;
 use crate::router::ClusterRouter;
@@ -43,28 +46,81 @@ impl RemoteReader for RemoteRead {
         let (reads, group) = (self.reads.clone(), MetaRow::shard_group(self.shard).0);
         async move {
             let router = Arc::clone(&reads.upgrade().ok_or_else(stopping)?.router);
-            let mut failure =
-                ClusterError::Unavailable { why: "no node that holds the shard is linked".to_owned() };
-            for node in who_to_ask(&router, group)? {
-                // A read can be repeated.
-                match router.peers.ask(node, PeerRequest::Read { group, query: query.clone() }).await {
-                    Ok(PeerAnswer::Found(found)) => {
-                        let handle = router.groups.get(group)?;
-                        handle.note_current(Instant::now());
-                        // A damaged node goes on asking others.
-                        if router.groups.resources().state.damage().is_none() {
-                            handle.note_read_elsewhere();
-                        }
-                        return Ok(*found);
-                    }
-                    Ok(other) => failure = other.misfit(),
-                    Err(error) => failure = error,
-                }
-            }
-            Err(failure)
+            let handle = router.groups.get(group)?;
+            let found = ask_holders(&router, handle, PeerRequest::Read { group, query }).await;
+            let is_refused = matches!(found, Err(ClusterError::Unavailable { .. }));
+            handle.was_read_refused.store(is_refused, Ordering::Relaxed);
+            found
         }
         .boxed()
     }
+
+    fn ask_stale(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>> {
+        let (reads, group) = (self.reads.clone(), MetaRow::shard_group(self.shard).0);
+        async move {
+            let router = Arc::clone(&reads.upgrade().ok_or_else(stopping)?.router);
+            ask_holders(&router, router.groups.get(group)?, PeerRequest::StaleRead { group, query }).await
+        }
+        .boxed()
+    }
+}
+
+/// Sends a read to one holder after the other, until one serves it.
+async fn ask_holders(
+    router: &ClusterRouter,
+    handle: &GroupHandle,
+    request: PeerRequest,
+) -> Result<QueryAnswer, ClusterError> {
+    let mut failure = ClusterError::Unavailable { why: "no node that holds the shard is linked".to_owned() };
+    for node in who_to_ask(router, handle.id().0)? {
+        let (found, age) = match router.peers.ask(node, request.clone()).await {
+            Ok(PeerAnswer::Found(found)) => (found, Duration::ZERO),
+            Ok(PeerAnswer::FoundStale { found, age_ms }) => (found, Duration::from_millis(age_ms)),
+            other => {
+                failure = other.map_or_else(|error| error, PeerAnswer::misfit);
+                continue;
+            }
+        };
+        let now = Instant::now();
+        handle.note_current(now.checked_sub(age).unwrap_or(now));
+        // A damaged node goes on asking others.
+        if router.groups.resources().state.damage().is_none() {
+            handle.note_read_elsewhere();
+        }
+        return Ok(*found);
+    }
+    Err(failure)
+}
+
+/// Serves another node's [`PeerRequest::Read`].
+pub(crate) async fn serve_current(
+    reads: &CurrentReads,
+    group: u16,
+    query: Query,
+) -> Result<PeerAnswer, ClusterError> {
+    if reads.router.groups.state().is_condemned() {
+        return Err(ClusterError::Unavailable { why: "this node's rows are wrong".to_owned() });
+    }
+    // The reader on the other node counts as current, so it must not get stale data.
+    let (local, Freshness::Current) = reads.local_reader(group).await? else { return Err(stale()) };
+    let found = query.answer(&local.within(reads.router.groups.slots())).await?;
+    Ok(PeerAnswer::Found(Box::new(found)))
+}
+
+/// Serves another node's [`PeerRequest::StaleRead`]. Only a voter does: a learner may lack most of the rows.
+pub(crate) async fn serve_stale(
+    router: &ClusterRouter,
+    group: u16,
+    query: Query,
+) -> Result<PeerAnswer, ClusterError> {
+    let handle = router.groups.get(group)?;
+    let replica = handle.voter().filter(|_| !router.groups.state().is_condemned());
+    let no_rows =
+        || ClusterError::Unavailable { why: "this node has no usable rows of the shard".to_owned() };
+    let local = LocalReader::new(Arc::clone(replica.ok_or_else(no_rows)?.group.state()));
+    let found = Box::new(query.answer(&local.within(router.groups.slots())).await?);
+    let age_ms = handle.heard_at().map_or(0, |at| u64::try_from(at.elapsed().as_millis()).unwrap_or(0));
+    Ok(PeerAnswer::FoundStale { found, age_ms })
 }
 
 fn stopping() -> ClusterError {

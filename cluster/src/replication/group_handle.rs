@@ -2,7 +2,7 @@
 //! stays the same while replicas are opened and removed.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use madang_model::GroupId;
 use madang_model::id::ShardId;
@@ -66,6 +66,8 @@ pub(crate) struct GroupHandle {
     pub(crate) current_at: Mutex<Option<Instant>>,
     /// When another node last gave this one rows or events of the group, unless the replica here has caught up since.
     read_elsewhere_at: Mutex<Option<Instant>>,
+    /// Whether every node that holds the group has refused the last current read, or was out of reach.
+    pub(crate) was_read_refused: AtomicBool,
     /// Since when this node knows the group.
     pub(crate) known_since: Instant,
 }
@@ -87,6 +89,7 @@ impl GroupHandle {
             topic_added: Notify::new(),
             current_at: Mutex::default(),
             read_elsewhere_at: Mutex::default(),
+            was_read_refused: AtomicBool::new(false),
             known_since: Instant::now(),
         }
     }

@@ -124,7 +124,7 @@ impl ShardReader {
             ReadSource::Here(local) => Some(is_called(local, user, room)).filter(|found| {
                 !is_damaged(found) && self.elsewhere.slots().of_user(user) == self.elsewhere.shard()
             }),
-            ReadSource::There(_) | ReadSource::Later => None,
+            ReadSource::There(_) | ReadSource::StaleThere | ReadSource::Later => None,
         }
     }
 

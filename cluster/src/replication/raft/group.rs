@@ -28,7 +28,7 @@ use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
 use super::lease::{AwakeSince, ClockLook};
 use super::log::GroupLog;
-use super::network::{GroupNetwork, PeerTransport, RaftCall};
+use super::network::{AnnouncedCommit, GroupNetwork, PeerTransport, RaftCall};
 use super::quiescence::Quiescence;
 use super::runtime::supervised;
 use super::snapshot_transfer::Receiving;
@@ -61,6 +61,7 @@ pub(crate) struct RaftGroup {
     pub(super) raft: Raft<TypeConfig, GroupMachine>,
     state: Arc<GroupState>,
     pub(super) applied: AppliedWatch,
+    pub(super) announced: AnnouncedCommit,
     pub(super) receiving: Arc<Receiving>,
     /// The term in which this node began to transfer leadership; 0: none. From then on another node may be
     /// elected at once, so the lease of that term is void.
@@ -105,8 +106,13 @@ impl RaftGroup {
         let (voice, withheld) = (feed_source.clone(), WithheldNodes::default());
         let machine = GroupMachine::open(Arc::clone(&state), voice, applied.clone(), shards, fault_switch)?;
         let mut log = GroupLog::new(log, id);
-        let network =
-            GroupNetwork { transport: Arc::clone(&transport), group: id, withheld: withheld.clone() };
+        let announced = AnnouncedCommit::default();
+        let network = GroupNetwork {
+            transport: Arc::clone(&transport),
+            group: id,
+            withheld: withheld.clone(),
+            announced: announced.clone(),
+        };
         let patience = options.patience();
         let vote = log.read_vote().await.map_err(unavailable)?;
         let followed = vote.is_some_and(|vote| vote.committed && vote.leader_id.node_id != replica.raw());
@@ -121,6 +127,7 @@ impl RaftGroup {
             raft,
             state,
             applied,
+            announced,
             receiving: Arc::default(),
             transfer_term: Arc::default(),
             promised_until,

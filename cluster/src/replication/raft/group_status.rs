@@ -96,6 +96,12 @@ impl RaftGroup {
         self.leads(&metrics) && lease::holds(self.me, voters, follower, look.now, awake_since)
     }
 
+    /// While this node holds the lease: how many entries a read must show. They include all that was acknowledged, and all
+    /// that a follower may have pushed already.
+    pub(crate) fn leased_entries(&self) -> Option<u64> {
+        self.holds_lease().then(|| self.applied.now().entries.max(self.announced.entries()))
+    }
+
     /// Whether this node leads and recently had the acknowledgement of a majority. Sufficient for planning,
     /// but not for reads: another leader may exist already.
     pub(crate) fn is_followed(&self) -> bool {

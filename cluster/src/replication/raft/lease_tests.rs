@@ -1,8 +1,8 @@
 //! A follower does not vote for another node until the leader's lease expires, also after a restart. The
 //! waiting time is the follower's own setting, so a leader must not use its own.
 
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, mpsc};
 
 use madang_test_support::wait_until;
 use openraft::raft::{VoteRequest, VoteResponse};
@@ -70,4 +70,35 @@ async fn a_leader_that_would_wait_long_itself_holds_no_lease_once_others_elect()
     assert!(first.progress().leads, "not much of a test: it has heard of its successor");
     assert!(!first.holds_lease(), "it would show what was before its successor's answers");
     write(if leads(second) { second } else { third }).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn a_read_by_the_lease_must_show_what_a_follower_has_applied_before_the_leader() {
+    let options = RaftOptions {
+        election_min_ms: LEASE_MS,
+        election_max_ms: LEASE_MS + 1_000,
+        ..RaftOptions::default()
+    };
+    let [first, second, _third] = three(&Arc::new(TestNetwork::default()), &options).await;
+    let (leader, follower) = (first.group.clone(), second.group.clone());
+    write(&leader).await;
+    let before = leader.applied().now().entries;
+
+    // The leader's state machine needs this lock to apply an entry.
+    let ((locked, is_locked), (release, is_released)) = (mpsc::channel(), mpsc::channel::<()>());
+    let state = Arc::clone(leader.state());
+    let holder = std::thread::spawn(move || {
+        let _sums = state.sums.lock();
+        locked.send(()).unwrap();
+        let _ = is_released.recv();
+    });
+    is_locked.recv().unwrap();
+    let reads = async {
+        wait_until("the follower applies it", LIMIT, || follower.applied().now().entries > before).await;
+        assert_eq!(leader.applied().now().entries, before);
+        assert_eq!(leader.leased_entries(), Some(follower.applied().now().entries));
+        drop(release);
+    };
+    tokio::join!(write(&leader), reads);
+    holder.join().unwrap();
 }

@@ -4,6 +4,7 @@ use std::future::{Future, ready};
 use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -109,6 +110,22 @@ pub(super) struct GroupNetwork {
     pub(super) transport: Arc<dyn PeerTransport>,
     pub(super) group: GroupId,
     pub(super) withheld: WithheldNodes,
+    pub(super) announced: AnnouncedCommit,
+}
+
+/// How many entries this replica has reported to its followers as committed. A follower may apply them before the leader.
+#[derive(Clone, Default)]
+pub(super) struct AnnouncedCommit(Arc<AtomicU64>);
+
+impl AnnouncedCommit {
+    pub(super) fn entries(&self) -> u64 {
+        self.0.load(Ordering::Acquire)
+    }
+
+    /// Called before the request is sent.
+    fn note(&self, request: &AppendEntriesRequest<TypeConfig>) {
+        self.0.fetch_max(request.leader_commit.map_or(0, |log_id| log_id.index + 1), Ordering::AcqRel);
+    }
 }
 
 impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
@@ -120,6 +137,7 @@ impl RaftNetworkFactory<TypeConfig> for GroupNetwork {
             group: self.group,
             to: ReplicaId::from_raw(target),
             withheld: self.withheld.clone(),
+            announced: self.announced.clone(),
         }
     }
 }
@@ -132,6 +150,7 @@ pub(super) struct RaftPeer {
     group: GroupId,
     to: ReplicaId,
     withheld: WithheldNodes,
+    announced: AnnouncedCommit,
 }
 
 impl RaftPeer {
@@ -187,6 +206,7 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
         if !rpc.entries.is_empty() {
             self.withheld.check(self.to)?;
         }
+        self.announced.note(&rpc);
         Ok(self.call(RaftCall::Append, &rpc, option.hard_ttl()).await?)
     }
 
@@ -201,8 +221,9 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
     {
         let (transport, to, group) = (Arc::clone(&self.transport), self.to, self.group);
-        let mut has_taken_entries = false;
+        let (announced, mut has_taken_entries) = (self.announced.clone(), false);
         let answered = requests.filter(move |request| {
+            announced.note(request);
             let is_commit = request.entries.is_empty() && has_taken_entries;
             has_taken_entries |= !request.entries.is_empty();
             if is_commit && let Ok(request) = encode(request) {
