@@ -41,7 +41,7 @@ use madang_actors::connected_devices::Devices;
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hot_rooms::HotRoomReporter;
 use madang_actors::hub::Hubs;
-use madang_cluster::{Cluster, ClusterError, GrowingTable, ServiceId};
+use madang_cluster::{Cluster, ClusterError, Freshness, GrowingTable, ServiceId};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
 use madang_supervision::TaskGuard;
@@ -182,13 +182,13 @@ impl Notifications {
         &self,
         user: &UserId,
         inbox: &InboxRow,
-    ) -> Result<Vec<InboxCause>, ClusterError> {
+    ) -> Result<(Vec<InboxCause>, Freshness), ClusterError> {
         let causes = Causes::new(&self.0.parts.cluster, user, &[]);
         let (entries, corrections) = self.0.review(&causes, (user, inbox), ReviewScope::All).await?;
         if let Err(error) = self.0.correct(user, corrections).await {
             tracing::debug!(%error, "an inbox is corrected later");
         }
-        Ok(entries)
+        Ok((entries, if causes.has_missed_shard() { Freshness::Stale } else { Freshness::Current }))
     }
 
     /// Something that is in no log may have ended causes for a user in a room.

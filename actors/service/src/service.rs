@@ -95,6 +95,7 @@ pub use people::search::PersonView;
 pub use products::PRODUCTS_SINCE_FORMAT;
 pub use products::keys::{IssuedServerKey, ServerKeyView};
 pub use products::rooms::{NewServerRoom, ServerRoomChange};
+pub use readers::Completeness;
 pub use rooms::commands::RoomCommands;
 pub use rooms::default_rooms::{DefaultRoomState, DefaultRoomView};
 pub use rooms::invitations::InvitationView;

@@ -109,8 +109,9 @@ impl Actor for Owner {
                 state.carry_out(effects, &myself);
             }
             RoomMessage::Loaded(Err(error)) => {
+                tracing::debug!(%error, "the newest events of a room are not cached");
                 let effects = state.machine.load_failed();
-                state.carry_out_with(effects, Some(error), &myself);
+                state.carry_out(effects, &myself);
             }
             RoomMessage::SharedRead(key, read) => {
                 let effects = state.machine.landed(key, &read);

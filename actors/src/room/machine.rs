@@ -238,10 +238,11 @@ impl<W> RoomMachine<W> {
         effects
     }
 
-    /// The newest events could not be read.
+    /// The newest events could not be read. A reader's own source may still have them, if it accepts stale rows.
     pub(super) fn load_failed(&mut self) -> Vec<RoomEffect<W>> {
         let (asked, late) = self.no_longer_loading();
-        asked.into_iter().chain(late).map(|(_, reader)| RoomEffect::Fail(reader)).collect()
+        let waiting = asked.into_iter().chain(late);
+        waiting.filter_map(|(wanted, reader)| self.read_off_the_thread(wanted, reader)).collect()
     }
 
     /// A shared page was read, or the read has failed.

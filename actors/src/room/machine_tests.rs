@@ -168,11 +168,11 @@ fn who_tries_to_enter_again_and_again_does_not_shut_the_door() {
 }
 
 #[test]
-fn readers_beyond_the_limit_are_turned_away_and_a_failed_load_is_told_to_all() {
+fn readers_beyond_the_limit_are_turned_away_and_a_failed_load_leaves_each_to_its_own_read() {
     let mut machine = machine(ActorOptions { room_readers_max: 1, ..ActorOptions::default() });
     machine.read(newest(5, 1), 1);
     assert_eq!(machine.read(newest(5, 1), 2), [RoomEffect::TurnAway(2, 1)]);
-    assert_eq!(machine.load_failed(), [RoomEffect::Fail(1)]);
+    assert!(matches!(machine.load_failed()[..], [RoomEffect::ReadForAll(_, 1, _)]));
     assert_eq!(machine.read(newest(5, 1), 3), [RoomEffect::Load { events_max: 200 }]);
 }
 

@@ -159,7 +159,7 @@ pub struct Page {
     pub events: Vec<HistoryEntry>,
     /// Whether there are more events in the requested direction (for `around`: older ones).
     pub more: bool,
-    /// Present and true while this node cannot reach the leaders: the page is correct but may be outdated.
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,

@@ -70,6 +70,14 @@ pub struct Contacts {
     pub contacts: Vec<Contact>,
     /// Where the next page starts, if there is one.
     pub next: Option<String>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its users are shown by their ids. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// A blocked user.
@@ -142,6 +150,14 @@ pub struct People {
     pub users: Vec<Person>,
     /// Where the next page starts, if there is one.
     pub next: Option<String>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its users are missing. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// Changes the caller's privacy settings.
@@ -189,10 +205,14 @@ pub struct Unread {
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub threads: u64,
-    /// Present and true while this node cannot reach the leaders: the totals may be outdated.
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its rooms are not counted. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// Reports how far messages of a room have reached one of the caller's devices.
@@ -249,6 +269,14 @@ pub struct Invitation {
 pub struct Invitations {
     /// The invitations.
     pub invitations: Vec<Invitation>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its rooms are missing. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 impl Check for OfUser {}

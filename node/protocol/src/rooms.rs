@@ -82,10 +82,14 @@ pub struct Rooms {
     /// Where the next page starts, if there is one.
     #[schema(required)]
     pub next: Option<String>,
-    /// Present and true while this node cannot reach the leaders: the page is correct but may be outdated.
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its rooms are missing. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// Identifies a room.
@@ -150,10 +154,14 @@ pub struct Members {
     /// Where the next page starts, if there is one.
     #[schema(required)]
     pub next: Option<String>,
-    /// Present and true while this node cannot reach the leaders: the page is correct but may be outdated.
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its users are shown by their ids, and a search may miss them. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// One member.
@@ -247,7 +255,7 @@ pub struct Room {
     /// The product's data on the room.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
-    /// Present and true while this node cannot reach the leaders: the data is correct but may be outdated.
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,

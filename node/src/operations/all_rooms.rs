@@ -21,9 +21,14 @@ pub(super) async fn list(
 ) -> Result<json::AllRooms, ServiceError> {
     let limit = page_items(Operation::AllRooms, ask.limit);
     let search = ask.search.as_ref().map(|search| search.as_str());
-    let PeopleList { items, next } =
+    let PeopleList { items, next, completeness } =
         operations.service.shared_rooms(caller, search, limit, ask.next.as_deref()).await?;
-    Ok(json::AllRooms { rooms: items.into_iter().map(shared_room).collect(), next })
+    Ok(json::AllRooms {
+        rooms: items.into_iter().map(shared_room).collect(),
+        next,
+        stale: completeness.is_stale(),
+        partial: completeness.is_partial(),
+    })
 }
 
 pub(super) async fn inspect(
@@ -34,7 +39,7 @@ pub(super) async fn inspect(
     let limit = page_items(Operation::InspectRoom, ask.limit);
     let SharedRoomMembers { room, members } =
         operations.service.shared_room(caller, ask.room, limit, ask.next.as_deref()).await?;
-    let PeopleList { items, next } = members;
+    let PeopleList { items, next, .. } = members;
     let members = items.into_iter().map(|(user, row)| json::SharedRoomMember {
         user,
         role: responses::role(row.role),

@@ -1,6 +1,6 @@
 //! The handlers of messages: history, edits, reactions, pins, threads, mentions and receipts.
 
-use madang_cluster::{Freshness, LogPage};
+use madang_cluster::LogPage;
 use madang_model::row;
 use madang_model::row::{EditedTo, Mentions, Switch, VersionRow};
 use madang_protocol::Operation;
@@ -185,5 +185,10 @@ fn pin_page(page: PinPage) -> json::Pins {
 fn mention_page(page: MentionPage) -> json::MentionList {
     let nobody = MyReactions::new();
     let mentions = page.events.iter().map(|event| responses::event_for(event, &nobody)).collect();
-    json::MentionList { mentions, next: page.next, stale: page.freshness == Freshness::Stale }
+    json::MentionList {
+        mentions,
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    }
 }

@@ -64,7 +64,12 @@ pub(super) async fn bans(
 ) -> Result<json::Bans, ServiceError> {
     let items = page_items(Operation::Bans, ask.limit);
     let page = operations.service.bans(caller, ask.room, items, ask.next.as_deref()).await?;
-    Ok(json::Bans { bans: page.items.into_iter().map(ban_info).collect(), next: page.next })
+    Ok(json::Bans {
+        bans: page.items.into_iter().map(ban_info).collect(),
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    })
 }
 
 pub(super) async fn mute(

@@ -1,6 +1,7 @@
 //! The handlers of notifications, and what devices get of them.
 
 use madang_actors::views::{NotificationChange, PageNotification};
+use madang_cluster::Freshness;
 use madang_model::id::UserId;
 use madang_model::row;
 use madang_model::row::{
@@ -114,7 +115,7 @@ pub(super) async fn inbox(
     let limit = page_items(Operation::Inbox, ask.limit);
     let view = operations.service.inbox(caller, limit, ask.next.as_deref()).await?;
     let entries = view.entries.into_iter().map(entry).collect();
-    Ok(Inbox { unread: view.unread, entries, next: view.next })
+    Ok(Inbox { unread: view.unread, entries, next: view.next, stale: view.freshness == Freshness::Stale })
 }
 
 pub(super) async fn read_inbox(

@@ -17,7 +17,12 @@ pub(super) async fn contacts(
 ) -> Result<json::Contacts, ServiceError> {
     let items = page_items(Operation::Contacts, ask.limit);
     let page = operations.service.contacts(caller, items, ask.next.as_deref()).await?;
-    Ok(json::Contacts { contacts: page.items.into_iter().map(contact).collect(), next: page.next })
+    Ok(json::Contacts {
+        contacts: page.items.into_iter().map(contact).collect(),
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    })
 }
 
 pub(super) async fn request_contact(
@@ -58,7 +63,8 @@ pub(super) async fn blocks(
     ask: json::PeoplePage,
 ) -> Result<json::Blocks, ServiceError> {
     let items = page_items(Operation::Blocks, ask.limit);
-    let PeopleList { items, next } = operations.service.blocks(caller, items, ask.next.as_deref()).await?;
+    let PeopleList { items, next, .. } =
+        operations.service.blocks(caller, items, ask.next.as_deref()).await?;
     let blocks = items.into_iter().map(|block| json::BlockInfo { user: block.user, at_ms: block.at_ms });
     Ok(json::Blocks { blocks: blocks.collect(), next })
 }
@@ -105,7 +111,12 @@ fn people_answer(found: PeopleList<PersonView>) -> json::People {
         let picture = picture_path(&user, picture);
         json::Person { user, display_name, picture, bot: is_bot }
     };
-    json::People { users: found.items.into_iter().map(person).collect(), next: found.next }
+    json::People {
+        users: found.items.into_iter().map(person).collect(),
+        next: found.next,
+        stale: found.completeness.is_stale(),
+        partial: found.completeness.is_partial(),
+    }
 }
 
 pub(super) async fn privacy(

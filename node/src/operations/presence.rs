@@ -23,8 +23,9 @@ pub(super) async fn get(
     caller: &Caller,
     ask: GetPresence,
 ) -> Result<Presences, ServiceError> {
-    let users = operations.service.presence(caller, ask.users).await?;
-    Ok(Presences { users: users.into_iter().map(|(user, shown)| presence(&user, &shown)).collect() })
+    let page = operations.service.presence(caller, ask.users).await?;
+    let users = page.items.into_iter().map(|(user, shown)| presence(&user, &shown)).collect();
+    Ok(Presences { users, stale: page.completeness.is_stale(), partial: page.completeness.is_partial() })
 }
 
 pub(super) async fn set(

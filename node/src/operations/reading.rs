@@ -1,6 +1,5 @@
 //! The handlers of read markers, unread counts and followed threads.
 
-use madang_cluster::Freshness;
 use madang_model::row::{ThreadCounts, UnreadCounts};
 use madang_protocol::Operation;
 use madang_protocol::accounts::Empty;
@@ -51,7 +50,12 @@ pub(super) async fn threads(
         mentions: counts.mentions,
     };
     let threads = page.threads.into_iter().map(thread).collect();
-    Ok(FollowedThreads { threads, next: page.next, stale: page.freshness == Freshness::Stale })
+    Ok(FollowedThreads {
+        threads,
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    })
 }
 
 pub(super) async fn unread(
@@ -66,7 +70,8 @@ pub(super) async fn unread(
         mentions: totals.mentions,
         unread_in_threads: totals.unread_in_threads,
         threads: totals.threads,
-        stale: totals.freshness == Freshness::Stale,
+        stale: totals.completeness.is_stale(),
+        partial: totals.completeness.is_partial(),
     })
 }
 

@@ -124,8 +124,12 @@ fn own_membership(mine: OwnMembership) -> json::My {
 }
 
 pub(super) fn rooms(page: RoomViews) -> json::Rooms {
-    let stale = page.freshness == Freshness::Stale;
-    json::Rooms { rooms: page.rooms.into_iter().map(room).collect(), next: page.next, stale }
+    json::Rooms {
+        rooms: page.rooms.into_iter().map(room).collect(),
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    }
 }
 
 pub(super) fn members(page: MemberViews) -> json::Members {
@@ -140,8 +144,12 @@ pub(super) fn members(page: MemberViews) -> json::Members {
         online: member.shown.state != Availability::Offline,
         presence: super::responses::state(member.shown.state),
     };
-    let stale = page.freshness == Freshness::Stale;
-    json::Members { members: page.members.into_iter().map(member).collect(), next: page.next, stale }
+    json::Members {
+        members: page.members.into_iter().map(member).collect(),
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    }
 }
 
 /// An event, as pushes and pages of history show it.

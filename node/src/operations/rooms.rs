@@ -160,8 +160,12 @@ pub(super) async fn invitations(
     caller: &Caller,
     _: Empty,
 ) -> Result<Invitations, ServiceError> {
-    let invitations = operations.service.invitations(caller).await?;
-    Ok(Invitations { invitations: invitations.into_iter().map(invitation).collect() })
+    let page = operations.service.invitations(caller).await?;
+    Ok(Invitations {
+        invitations: page.items.into_iter().map(invitation).collect(),
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    })
 }
 
 pub(super) async fn decline(

@@ -1,6 +1,5 @@
 //! The handlers of saved messages.
 
-use madang_cluster::Freshness;
 use madang_model::row::SavedEntry;
 use madang_protocol::Operation;
 use madang_protocol::accounts::Empty;
@@ -47,7 +46,12 @@ pub(super) async fn list(
     };
     let page = operations.service.saved_messages(caller, detail, limit, ask.next.as_deref()).await?;
     let saved = page.entries.into_iter().map(|(entry, message)| saved_message(entry, message.as_deref()));
-    Ok(SavedMessages { saved: saved.collect(), next: page.next, stale: page.freshness == Freshness::Stale })
+    Ok(SavedMessages {
+        saved: saved.collect(),
+        next: page.next,
+        stale: page.completeness.is_stale(),
+        partial: page.completeness.is_partial(),
+    })
 }
 
 fn saved_message(entry: SavedEntry, message: Option<&RoomEvent>) -> SavedMessage {

@@ -40,7 +40,7 @@ pub(super) async fn reports(
 ) -> Result<json::Reports, ServiceError> {
     let limit = page_items(Operation::Reports, ask.limit);
     let state = state_asked(ask.state.unwrap_or(json::ReportState::Open));
-    let PeopleList { items, next } =
+    let PeopleList { items, next, .. } =
         operations.service.reports(caller, state, limit, ask.next.as_deref()).await?;
     Ok(json::Reports { reports: items.into_iter().map(report_answer).collect(), next })
 }
@@ -97,8 +97,14 @@ pub(super) async fn audit(
     ask: json::AuditPage,
 ) -> Result<json::Audit, ServiceError> {
     let limit = page_items(Operation::Audit, ask.limit);
-    let PeopleList { items, next } = operations.service.audit(caller, limit, ask.next.as_deref()).await?;
-    Ok(json::Audit { entries: items.into_iter().map(audit_entry).collect(), next })
+    let PeopleList { items, next, completeness } =
+        operations.service.audit(caller, limit, ask.next.as_deref()).await?;
+    Ok(json::Audit {
+        entries: items.into_iter().map(audit_entry).collect(),
+        next,
+        stale: completeness.is_stale(),
+        partial: completeness.is_partial(),
+    })
 }
 
 fn report_answer(view: ReportView) -> json::Report {

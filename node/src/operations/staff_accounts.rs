@@ -6,8 +6,8 @@ use madang_protocol::people::OfUser;
 use madang_protocol::staff::accounts as json;
 use madang_protocol::staff::suspension::Suspension;
 use madang_service::service::caller::Caller;
-use madang_service::service::operators::{AccountPage, AccountSummary};
-use madang_service::service::{AccountView, ServiceError};
+use madang_service::service::operators::AccountSummary;
+use madang_service::service::{AccountView, PeopleList, ServiceError};
 
 use super::dispatch::Operations;
 use super::room_settings::until_ms;
@@ -21,9 +21,14 @@ pub(super) async fn list(
 ) -> Result<json::Accounts, ServiceError> {
     let limit = page_items(Operation::Accounts, ask.limit);
     let search = ask.search.as_ref().map_or("", |search| search.as_str());
-    let AccountPage { accounts, next } =
+    let PeopleList { items, next, completeness } =
         operations.service.accounts_for_staff(caller, search, limit, ask.next.as_deref()).await?;
-    Ok(json::Accounts { accounts: accounts.into_iter().map(account).collect(), next })
+    Ok(json::Accounts {
+        accounts: items.into_iter().map(account).collect(),
+        next,
+        stale: completeness.is_stale(),
+        partial: completeness.is_partial(),
+    })
 }
 
 pub(super) async fn show(

@@ -36,7 +36,7 @@ pub(super) async fn suspensions(
     ask: json::SuspensionsPage,
 ) -> Result<json::Suspensions, ServiceError> {
     let limit = page_items(Operation::Suspensions, ask.limit);
-    let PeopleList { items, next } =
+    let PeopleList { items, next, .. } =
         operations.service.suspensions(caller, limit, ask.next.as_deref()).await?;
     let suspensions = items.into_iter().map(|view| json::Suspension {
         user: view.user,

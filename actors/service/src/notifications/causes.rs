@@ -91,6 +91,11 @@ impl<'a> Causes<'a> {
         Self { cluster, user, read, shards }
     }
 
+    /// Whether a shard could not be read, so that an entry was left as it was.
+    pub(super) fn has_missed_shard(&self) -> bool {
+        self.shards.readers.iter().any(|reader| reader.get().is_some_and(Result::is_err))
+    }
+
     /// What an entry has become; `None`: nothing is left of it. Reasons below `least` do not count. Errors: the shard of
     /// its room does not answer.
     pub(super) async fn judge(

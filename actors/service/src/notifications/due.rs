@@ -131,7 +131,7 @@ impl NotificationsShared {
         }
         let cluster = &self.parts.cluster;
         let reader = cluster.reader_now(cluster.slots().of_room(id))?;
-        let named = default_title(cluster, &reader, (id, &room), user).await?;
+        let (named, _) = default_title(cluster, &reader, (id, &room), user).await?;
         about.room_title = room.pair.is_none().then(|| named.unwrap_or(room.title));
         Ok(about)
     }

@@ -2,15 +2,65 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::DefaultRetention;
 use madang_rules::slots::SlotMap;
+use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
 use super::ServiceError;
+
+/// Shards that are read at the same time.
+const SHARDS_AT_ONCE: usize = 16;
+
+/// How good the result of an operation is that reads many shards. The worst is the greatest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Completeness {
+    /// It shows everything that was acknowledged before.
+    Current,
+    /// Some of it may be outdated.
+    Stale,
+    /// It lacks what is in a shard that could not be read.
+    Partial,
+}
+
+impl Completeness {
+    /// Also true of a partial result, so that clients which know only `stale` do not rely on it.
+    pub fn is_stale(self) -> bool {
+        self != Self::Current
+    }
+
+    /// Whether something may be missing.
+    pub fn is_partial(self) -> bool {
+        self == Self::Partial
+    }
+}
+
+impl From<Freshness> for Completeness {
+    fn from(freshness: Freshness) -> Self {
+        match freshness {
+            Freshness::Current => Self::Current,
+            Freshness::Stale => Self::Stale,
+        }
+    }
+}
+
+#[derive(Default)]
+struct UsedShard {
+    reader: OnceCell<ShardReader>,
+    /// The operation goes on without it, and does not wait for it again.
+    is_unavailable: AtomicBool,
+}
+
+impl UsedShard {
+    fn has_stale_reader(&self) -> bool {
+        self.reader.get().is_some_and(|reader| reader.freshness() == Freshness::Stale)
+    }
+}
 
 /// The readers of one operation: one for each shard that it reads. A reader is created at first use, because
 /// that may take a request to the shard's leader. It shows everything that was acknowledged before then. To
@@ -21,7 +71,9 @@ use super::ServiceError;
 pub(crate) struct ShardReaders {
     cluster: Cluster,
     slots: SlotMap,
-    shards: Vec<OnceCell<ShardReader>>,
+    shards: Vec<UsedShard>,
+    /// The worst that was [noted](Self::note).
+    noted: Mutex<Completeness>,
     /// A user, and whom that user blocks.
     pub(super) blocked: OnceCell<(UserId, Arc<BTreeSet<UserId>>)>,
     /// How many events were looked at to count unread messages.
@@ -34,7 +86,8 @@ impl ShardReaders {
         Self {
             cluster: cluster.clone(),
             slots,
-            shards: slots.all().map(|_| OnceCell::new()).collect(),
+            shards: slots.all().map(|_| UsedShard::default()).collect(),
+            noted: Mutex::new(Completeness::Current),
             blocked: OnceCell::new(),
             events_counted: AtomicUsize::new(0),
         }
@@ -75,23 +128,86 @@ impl ShardReaders {
         self.slots.of_room(room)
     }
 
+    /// The shard that has `user`.
+    pub(super) fn shard_of_user(&self, user: &UserId) -> ShardId {
+        self.slots.of_user(user)
+    }
+
     /// A reader of the shard that has `user`.
     pub(super) async fn of_user(&self, user: &UserId) -> Result<&ShardReader, ServiceError> {
         self.of(self.slots.of_user(user)).await
     }
 
+    /// A reader of the staff's shard.
+    pub(super) async fn of_staff(&self) -> Result<&ShardReader, ServiceError> {
+        self.of(self.slots.staff_shard()).await
+    }
+
     /// Whether all readers used so far are current.
     pub(super) fn freshness(&self) -> Freshness {
-        let stale = |cell: &OnceCell<ShardReader>| {
-            cell.get().is_some_and(|reader| reader.freshness() == Freshness::Stale)
-        };
-        if self.shards.iter().any(stale) { Freshness::Stale } else { Freshness::Current }
+        self.freshness_of(self.slots.all())
+    }
+
+    /// The same for these shards.
+    pub(super) fn freshness_of(&self, shards: impl IntoIterator<Item = ShardId>) -> Freshness {
+        let mut used = shards.into_iter().filter_map(|shard| self.shards.get(usize::from(shard.0)));
+        let is_stale =
+            used.any(|used| used.has_stale_reader() || used.is_unavailable.load(Ordering::Relaxed));
+        if is_stale { Freshness::Stale } else { Freshness::Current }
+    }
+
+    /// How good all is that was read so far.
+    pub(super) fn completeness(&self) -> Completeness {
+        Completeness::from(self.freshness()).max(*self.noted.lock())
+    }
+
+    /// Counts something that the readers themselves do not show.
+    pub(super) fn note(&self, completeness: Completeness) {
+        let mut noted = self.noted.lock();
+        *noted = completeness.max(*noted);
     }
 
     /// A reader of a shard.
     pub(super) async fn of(&self, shard: ShardId) -> Result<&ShardReader, ServiceError> {
-        let cell = self.shards.get(usize::from(shard.0)).ok_or_else(ClusterError::just_split)?;
         let reader = || async { self.cluster.reader(shard).await.map(|reader| reader.chosen_by(self.slots)) };
-        Ok(cell.get_or_try_init(reader).await?)
+        Ok(self.used(shard)?.reader.get_or_try_init(reader).await?)
+    }
+
+    /// Runs a read of one shard for an operation that can do without it. `None`: the shard is unavailable, and the
+    /// operation's result is [partial](Completeness::Partial). After a split the error stays, so that the operation is repeated.
+    pub(super) async fn if_available<T>(
+        &self,
+        shard: ShardId,
+        read: impl Future<Output = Result<T, ServiceError>>,
+    ) -> Result<Option<T>, ServiceError> {
+        let used = self.used(shard)?;
+        if used.is_unavailable.load(Ordering::Relaxed) {
+            return Ok(None);
+        }
+        match read.await {
+            Err(ServiceError::Unavailable(_) | ServiceError::Timeout)
+                if self.cluster.slots() == self.slots =>
+            {
+                self.note(Completeness::Partial);
+                // A stale reader fails at once, and perhaps only for a row that it lacks.
+                used.is_unavailable.fetch_or(!used.has_stale_reader(), Ordering::Relaxed);
+                Ok(None)
+            }
+            found => found.map(Some),
+        }
+    }
+
+    /// Runs a read of each shard that is [available](Self::if_available).
+    pub(super) async fn of_each_shard<T, F: Future<Output = Result<T, ServiceError>>>(
+        &self,
+        read: impl Fn(ShardId) -> F,
+    ) -> Result<Vec<T>, ServiceError> {
+        let reads: Vec<_> = self.shards().map(|shard| self.if_available(shard, read(shard))).collect();
+        let found: Vec<Option<T>> = stream::iter(reads).buffered(SHARDS_AT_ONCE).try_collect().await?;
+        Ok(found.into_iter().flatten().collect())
+    }
+
+    fn used(&self, shard: ShardId) -> Result<&UsedShard, ClusterError> {
+        self.shards.get(usize::from(shard.0)).ok_or_else(ClusterError::just_split)
     }
 }

@@ -13,12 +13,15 @@ use madang_rules::event::RoomEvent;
 use madang_text::unicode;
 
 use super::ServiceError;
-use super::readers::ShardReaders;
+use super::readers::{Completeness, ShardReaders};
 use super::rooms::summary;
 
 /// The profile for clients that know nothing of webhooks.
 pub(super) fn profile_of_webhooks() -> ProfileView {
-    let (user, display_name) = (UserId::of_webhooks(), "Webhook".to_owned());
+    bare_profile(UserId::of_webhooks(), "Webhook".to_owned())
+}
+
+fn bare_profile(user: UserId, display_name: String) -> ProfileView {
     ProfileView {
         user,
         display_name,
@@ -40,8 +43,8 @@ pub struct RoomViews {
     pub rooms: Vec<RoomView>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
-    /// Whether it may be outdated.
-    pub freshness: Freshness,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
 }
 
 /// One member of a room.
@@ -72,8 +75,8 @@ pub struct MemberViews {
     pub members: Vec<MemberView>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
-    /// Whether it may be outdated.
-    pub freshness: Freshness,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
 }
 
 /// Shows rooms to the audiences as the service's answers show them.
@@ -130,14 +133,18 @@ impl ShardReaders {
             Some(last) => summary::last_in_room(reader, &head, last).await?,
             None => None,
         };
-        let default_title = match my {
+        let (default_title, of_title) = match my {
             Some(_) => summary::default_title(self.cluster(), reader, (room, &head), user).await?,
-            None => None,
+            None => (None, Completeness::Current),
         };
+        self.note(of_title);
         let peer = match &head.pair {
-            Some((a, b)) => Some(self.profile(if a == user { b } else { a }).await?),
+            Some((a, b)) => Some(self.profile_or_id(if a == user { b } else { a }).await?),
             None => None,
         };
+        let users = std::iter::once(user).chain(peer.as_ref().map(|peer| &peer.user));
+        let shards = users.map(|user| self.shard_of_user(user)).chain([self.shard_of(room)]);
+        let freshness = if of_title.is_stale() { Freshness::Stale } else { self.freshness_of(shards) };
         let kept = self.default_retention().in_room(head.retention.own);
         let (key, custom) =
             if my.is_some() { key_and_custom(reader, room, &head).await? } else { (None, None) };
@@ -152,8 +159,20 @@ impl ShardReaders {
             last_in_room,
             my,
             peer,
-            freshness: self.freshness(),
+            freshness,
         })
+    }
+
+    /// The same for a list. `None`: the user has left it since the list was read, or its shard is unavailable.
+    pub(super) async fn listed_room(
+        &self,
+        user: &UserId,
+        room: &RoomId,
+    ) -> Result<Option<RoomView>, ServiceError> {
+        match self.if_available(self.shard_of(room), self.room(user, room)).await {
+            Err(ServiceError::NoRoom(_)) => Ok(None),
+            view => view,
+        }
     }
 
     /// The room as a server sees it: without messages, which no key reads.
@@ -190,6 +209,12 @@ impl ShardReaders {
         };
         let (created_ms, picture, custom) = (row.created_ms, row.picture, row.custom.map(|custom| custom.0));
         Ok(ProfileView { user: user.clone(), display_name, created_ms, deleted, picture, bot_owner, custom })
+    }
+
+    /// The same for a list. While the user's shard is unavailable, the id is shown as the name.
+    pub(super) async fn profile_or_id(&self, user: &UserId) -> Result<ProfileView, ServiceError> {
+        let profile = self.if_available(self.shard_of_user(user), self.profile(user)).await?;
+        Ok(profile.unwrap_or_else(|| bare_profile(user.clone(), user.to_string())))
     }
 
     /// Refuses if there is no such user, or no longer.

@@ -243,10 +243,14 @@ pub struct MentionList {
     /// Where the next page starts, if there is one.
     #[schema(required)]
     pub next: Option<String>,
-    /// Present and true while this node cannot reach the leaders: the page is correct but may be outdated.
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its messages are missing. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 impl Check for Forward {}

@@ -318,6 +318,10 @@ pub struct Inbox {
     /// For the next page; absent: this is the last one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
 }
 
 /// Marks entries of the inbox as read.

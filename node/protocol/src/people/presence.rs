@@ -78,6 +78,14 @@ impl Check for GetPresence {
 pub struct Presences {
     /// The users.
     pub users: Vec<Presence>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its users are shown as offline. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// The presence that a user wants others to see.

@@ -119,6 +119,14 @@ pub struct Bans {
     /// Where the next page starts, if there is one.
     #[schema(required)]
     pub next: Option<String>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its users are shown by their ids. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// A banned user.

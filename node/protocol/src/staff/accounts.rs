@@ -55,6 +55,14 @@ pub struct Accounts {
     pub accounts: Vec<Account>,
     /// Where the next page starts, if there is one.
     pub next: Option<String>,
+    /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub stale: bool,
+    /// Present and true while a shard cannot be read at all: its accounts are missing. Then `stale` is true too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub partial: bool,
 }
 
 /// An account with its sessions.

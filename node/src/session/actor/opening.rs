@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use madang_actors::feed_position::{Positions, SessionStart};
 use madang_actors::hub::Begun;
 use madang_actors::outbound::Close;
@@ -175,8 +176,12 @@ impl SessionShared {
         }
     }
 
+    /// Does not wait for the rooms of a shard without a majority.
     async fn has_begun(&self, rooms: &[(RoomId, u64)]) -> bool {
-        self.parts.hubs.begun(rooms.iter().map(|(room, _)| *room).collect()).await == Begun::Yes
+        let (hubs, rooms) = (&self.parts.hubs, rooms.iter().map(|(room, _)| *room).collect());
+        let (served, without_majority) = self.parts.operations.service().partition_by_majority(rooms).await;
+        hubs.begun(served).await == Begun::Yes
+            && hubs.begun(without_majority).now_or_never() == Some(Begun::Yes)
     }
 
     /// What the session has missed. It is shown nothing unless it is known not to have ended.

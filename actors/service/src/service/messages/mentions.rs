@@ -7,7 +7,6 @@
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::Freshness;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, Everybody, MemberState, MentionRow, Mentions, RoomLife, Switch};
 use madang_rules::command::Refusal;
@@ -16,7 +15,7 @@ use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{EverybodyMentionKey, MentionsCursor};
-use crate::service::readers::ShardReaders;
+use crate::service::readers::{Completeness, ShardReaders};
 use crate::service::{Service, ServiceError, json_size};
 
 /// Rooms or messages that are read at the same time.
@@ -34,8 +33,8 @@ pub struct MentionPage {
     pub events: Vec<Arc<RoomEvent>>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
-    /// Whether newer messages may be missing.
-    pub freshness: Freshness,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
 }
 
 /// A mention by name: its number in the user's list, and the message if it still mentions the user.
@@ -65,7 +64,8 @@ impl Service {
         let rows = reader.mentions(&caller.user, after.number, limit + 1).await?;
         let (from, user) = (&readers, &caller.user);
         let found = rows.into_iter().map(|(number, row)| async move {
-            Ok::<_, ServiceError>((number, from.mentioned(user, &row).await?))
+            let event = from.if_available(from.shard_of(&row.room), from.mentioned(user, &row)).await?;
+            Ok::<_, ServiceError>((number, event.flatten()))
         });
         let mut named: Vec<Named> = stream::iter(found).buffered(READS_AT_ONCE).try_collect().await?;
         let mut calls = readers.calls_of_everybody(&caller.user, after.call).await?;
@@ -75,7 +75,7 @@ impl Service {
             event.take_if(|event| blocked.contains(&event.row.user));
         }
         let (events, next) = merge(named, calls, after, (limit, self.0.options.history_bytes_max));
-        Ok(MentionPage { events, next: next.map(MentionsCursor::text), freshness: readers.freshness() })
+        Ok(MentionPage { events, next: next.map(MentionsCursor::text), completeness: readers.completeness() })
     }
 }
 
@@ -169,7 +169,8 @@ impl ShardReaders {
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
         let heads = joined.map(|(room, row)| async move {
             coop::consume_budget().await;
-            let head = self.of_room(&room).await?.room(&room).await?;
+            let head = async { Ok(self.of_room(&room).await?.room(&room).await?) };
+            let head = self.if_available(self.shard_of(&room), head).await?.flatten();
             let head = head.filter(|head| head.life != RoomLife::Deleted);
             let last_ms = head.as_ref().map_or(0, |head| head.last_event_ms);
             let calls = head.map_or_else(Vec::new, |head| head.calls);

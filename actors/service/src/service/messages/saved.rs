@@ -4,7 +4,6 @@
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::Freshness;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, SavedEntry, Switch};
 use madang_rules::account::saved::SAVED_MAX;
@@ -12,7 +11,7 @@ use madang_rules::command::{AccountOp, Refusal};
 use madang_rules::event::RoomEvent;
 
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
+use crate::service::readers::{Completeness, ShardReaders};
 use crate::service::{Service, ServiceError, json_size};
 
 /// The first format with saved messages.
@@ -37,8 +36,8 @@ pub struct SavedPage {
     pub entries: Vec<(SavedEntry, Option<Arc<RoomEvent>>)>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
-    /// Whether it may be outdated.
-    pub freshness: Freshness,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
 }
 
 impl Service {
@@ -96,17 +95,25 @@ impl Service {
         let left = older.len();
         let read = older.into_iter().rev().take(limit).map(|entry| async move {
             let message = match detail {
-                SavedDetail::Messages => readers.saved_message(user, entry).await?,
-                SavedDetail::References => None,
+                SavedDetail::Messages => {
+                    readers
+                        .if_available(readers.shard_of(&entry.room), readers.saved_message(user, entry))
+                        .await?
+                }
+                SavedDetail::References => Some(None),
             };
             Ok::<_, ServiceError>((entry, message))
         });
         let mut entries: Vec<_> = stream::iter(read).buffered(READS_AT_ONCE).try_collect().await?;
-        let sizes = entries.iter().map(|(_, message)| message.as_deref().map_or(0, json_size::event));
+        let sizes = entries
+            .iter()
+            .map(|(_, message)| message.iter().flatten().map(|event| json_size::event(event)).sum());
         let fitting = json_size::fitting(sizes, self.0.options.history_bytes_max);
         entries.truncate(fitting);
         let next = entries.last().filter(|_| entries.len() < left).map(|(entry, _)| entry.number.to_string());
-        Ok(SavedPage { entries, next, freshness: readers.freshness() })
+        // An entry without its message would look like one that can never be read again.
+        let entries = entries.into_iter().filter_map(|(entry, message)| Some((entry, message?))).collect();
+        Ok(SavedPage { entries, next, completeness: readers.completeness() })
     }
 }
 

@@ -14,7 +14,7 @@ use tokio::task::coop;
 
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent, WordOptions, indexed};
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, page_cursor};
+use crate::service::{Completeness, Service, ServiceError, page_cursor};
 
 /// Names that are read at the same time.
 const READS_AT_ONCE: usize = 32;
@@ -94,7 +94,8 @@ impl Service {
         let MessageHits { hits, more, partial, .. } = self.hits_as_meant(&mut search).await?;
         let next = hits.last().filter(|_| more).map(page_cursor::hit_text);
         let words = matcher(&search)?;
-        let events = self.found_events(caller, &hits).await?;
+        let (events, completeness) = self.found_events(caller, &hits).await?;
+        let partial = partial || completeness.is_partial();
         let found = events.into_iter().filter_map(|event| matched(event, &words, has)).collect();
         Ok(SearchResults { found, next, partial })
     }
@@ -157,18 +158,20 @@ impl Service {
         &self,
         caller: &Caller,
         hits: &[MessageHit],
-    ) -> Result<Vec<Arc<RoomEvent>>, ServiceError> {
+    ) -> Result<(Vec<Arc<RoomEvent>>, Completeness), ServiceError> {
         let mut seqs = BTreeMap::<RoomId, Vec<u64>>::new();
         hits.iter().for_each(|hit| seqs.entry(hit.room).or_default().push(hit.seq));
         let (readers, mut events) = (self.readers(), BTreeMap::new());
         for (room, seqs) in seqs {
-            if readers.joined(&caller.user, &room).await.is_err() {
+            let joined = readers.if_available(readers.shard_of(&room), readers.joined(&caller.user, &room));
+            if !matches!(joined.await, Ok(Some(_))) {
                 continue;
             }
             let read = readers.of_room(&room).await?.events_at(&room, seqs, usize::MAX).await?;
             events.extend(read.into_iter().map(|event| ((room, event.seq), event)));
         }
-        Ok(hits.iter().filter_map(|hit| events.remove(&(hit.room, hit.seq))).collect())
+        let events = hits.iter().filter_map(|hit| events.remove(&(hit.room, hit.seq))).collect();
+        Ok((events, readers.completeness()))
     }
 }
 

@@ -4,14 +4,13 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::Freshness;
 use madang_model::id::RoomId;
 use madang_model::row::ThreadCounts;
 use madang_rules::event::RoomEvent;
 
 use super::unread::{CountedRoom, MARKERS_SINCE_FORMAT, READS_AT_ONCE};
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
+use crate::service::readers::{Completeness, ShardReaders};
 use crate::service::{Service, ServiceError, json_size, page_cursor};
 
 /// The threads of so many rooms are listed: first of those with unread ones, then of those with the latest activity.
@@ -35,8 +34,8 @@ pub struct FollowedThreadViews {
     pub threads: Vec<FollowedThreadView>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
-    /// Whether it may be outdated.
-    pub freshness: Freshness,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
 }
 
 /// A thread's place in the list, which begins with the greatest.
@@ -83,7 +82,7 @@ impl Service {
                 break;
             }
         }
-        Ok(FollowedThreadViews { threads, next, freshness: readers.freshness() })
+        Ok(FollowedThreadViews { threads, next, completeness: readers.completeness() })
     }
 }
 

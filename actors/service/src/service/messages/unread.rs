@@ -8,14 +8,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::{CountableMessage, CountedPart, Freshness, ShardReader};
+use madang_cluster::{CountableMessage, CountedPart, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, MemberRow, MemberState, RoomLife, RoomRow, UnreadCounts};
 use madang_rules::room::{EVERYBODY_MENTIONS_MAX, UNREAD_MENTIONS_MAX};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
+use crate::service::readers::{Completeness, ShardReaders};
 use crate::service::{Service, ServiceError};
 
 /// Before this format there are no markers of threads, and only the counters count.
@@ -45,8 +45,8 @@ pub struct UnreadTotals {
     pub unread_in_threads: u64,
     /// Followed threads with unread replies.
     pub threads: u64,
-    /// Whether the numbers may be outdated.
-    pub freshness: Freshness,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
 }
 
 /// A joined room, and what is unread there.
@@ -68,7 +68,7 @@ impl Service {
             mentions: sum(|counts| counts.mentions),
             unread_in_threads: sum(|counts| counts.unread_in_threads),
             threads: sum(|counts| counts.threads.iter().filter(|thread| thread.unread > 0).count() as u64),
-            freshness: readers.freshness(),
+            completeness: readers.completeness(),
         })
     }
 }
@@ -94,10 +94,10 @@ impl ShardReaders {
         let joined: Vec<RoomId> = joined.map(|(room, _)| room).collect();
         let counted = joined.into_iter().map(|room| async move {
             coop::consume_budget().await;
-            self.counted_room(user, room, is_wanted).await
+            self.if_available(self.shard_of(&room), self.counted_room(user, room, is_wanted)).await
         });
         let counted: Vec<_> = stream::iter(counted).buffer_unordered(READS_AT_ONCE).try_collect().await?;
-        Ok(counted.into_iter().flatten().collect())
+        Ok(counted.into_iter().flatten().flatten().collect())
     }
 
     async fn counted_room(

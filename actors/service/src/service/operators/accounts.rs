@@ -21,7 +21,7 @@ use crate::service::accounts::ISSUE_TIMES_SINCE_FORMAT;
 use crate::service::people::search::NameIndex;
 use crate::service::readers::ShardReaders;
 use crate::service::staff::accounts::AccountView;
-use crate::service::{Expiry, Service, ServiceError, fresh_id, page_cursor};
+use crate::service::{Expiry, PeopleList, Service, ServiceError, fresh_id, page_cursor};
 
 /// Accounts on a page at most.
 const PAGE_MAX: usize = 200;
@@ -43,13 +43,15 @@ impl Service {
         search: &str,
         limit: usize,
         next: Option<&str>,
-    ) -> Result<AccountPage, ServiceError> {
+    ) -> Result<PeopleList<AccountSummary>, ServiceError> {
         self.check_accounts_format()?;
         let limit = limit.clamp(1, PAGE_MAX);
         let (search, after) = (self.folding().fold(search), next.map(page_cursor::parse_name).transpose()?);
-        let read = || async { found(&self.readers(), &search, after.clone(), limit).await };
-        let (users, next) = self.read_across_splits(read).await?;
-        let readers = self.readers();
+        let read = || async {
+            let readers = self.readers();
+            found(&readers, &search, after.clone(), limit).await.map(|found| (found, readers))
+        };
+        let ((users, next), readers) = self.read_across_splits(read).await?;
         let rows = users.into_iter().map(|user| {
             let readers = &readers;
             async move {
@@ -60,7 +62,22 @@ impl Service {
         let rows: Vec<Option<(UserId, UserRow)>> =
             stream::iter(rows).buffered(READS_AT_ONCE).try_collect().await?;
         let accounts = self.summaries(rows.into_iter().flatten().collect()).await?;
-        Ok(AccountPage { accounts, next: next.as_ref().map(page_cursor::name_text) })
+        Ok(readers.page(accounts, next.as_ref().map(page_cursor::name_text)))
+    }
+
+    /// The same for a command line, whose page cannot say that accounts are missing.
+    pub(super) async fn all_accounts(
+        &self,
+        search: &str,
+        limit: usize,
+        next: Option<&str>,
+    ) -> Result<AccountPage, ServiceError> {
+        let PeopleList { items: accounts, next, completeness } = self.accounts(search, limit, next).await?;
+        if completeness.is_partial() {
+            let why = "a shard cannot be read, so the list would lack accounts: see `madang status`";
+            return Err(ServiceError::Unavailable(why.to_owned()));
+        }
+        Ok(AccountPage { accounts, next })
     }
 
     /// Everything that operators see of an account.

@@ -37,7 +37,7 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
     match request {
         AccountRequest::List { search, limit, next } => {
             let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-            Ok(AccountAnswer::List(service.accounts(&search, limit, next.as_deref()).await?))
+            Ok(AccountAnswer::List(service.all_accounts(&search, limit, next.as_deref()).await?))
         }
         AccountRequest::Show(user) => Ok(AccountAnswer::Show(service.account(&user).await?)),
         AccountRequest::RenewPassword(user) => {

@@ -12,7 +12,7 @@ use madang_rules::command::{AccountOp, ContactOp, Op, Refusal, Reply};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::readers::ShardReaders;
+use crate::service::readers::{Completeness, ShardReaders};
 use crate::service::{Service, ServiceError, page_cursor};
 use crate::splits;
 
@@ -55,6 +55,15 @@ pub struct PeopleList<T> {
     pub items: Vec<T>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
+    /// Whether it may be outdated or incomplete.
+    pub completeness: Completeness,
+}
+
+impl ShardReaders {
+    /// A page of what these readers have read.
+    pub(in crate::service) fn page<T>(&self, items: Vec<T>, next: Option<String>) -> PeopleList<T> {
+        PeopleList { items, next, completeness: self.completeness() }
+    }
 }
 
 /// A user's privacy settings.
@@ -98,12 +107,13 @@ impl Service {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
-                let ProfileView { display_name, picture, .. } = readers.profile(&user).await?;
+                let ProfileView { display_name, picture, .. } = readers.profile_or_id(&user).await?;
                 let (relation, at_ms) = (row.relation(), row.at_ms);
                 Ok::<_, ServiceError>(ContactView { user, display_name, picture, relation, at_ms })
             }
         });
-        Ok(PeopleList { items: stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?, next })
+        let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(readers.page(items, next))
     }
 
     /// Changes the relation between the caller and `other`. Returns the new relation.
@@ -157,7 +167,7 @@ impl Service {
         };
         let (rows, next) = live(limit, after, read, |row| row.blocked == Blocked::Yes).await?;
         let items = rows.into_iter().map(|(user, row)| BlockView { user, at_ms: row.at_ms }).collect();
-        Ok(PeopleList { items, next })
+        Ok(readers.page(items, next))
     }
 
     /// Blocks `other` and their bots: no direct messages, no presence, no invitations. Their pending invitations are

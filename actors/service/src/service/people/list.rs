@@ -50,7 +50,7 @@ impl Service {
             items.push(person);
             last_listed = Some(name);
         }
-        Ok(PeopleList { items, next: last.as_ref().map(page_cursor::name_text) })
+        Ok(readers.page(items, last.as_ref().map(page_cursor::name_text)))
     }
 }
 

@@ -1,5 +1,6 @@
 //! How the caller is called: devices, settings, and the inbox.
 
+use madang_cluster::Freshness;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice, PushLanguage,
@@ -23,6 +24,8 @@ pub struct InboxView {
     pub entries: Vec<InboxCause>,
     /// The cursor of the next page, if there is one.
     pub next: Option<String>,
+    /// Whether entries may be outdated.
+    pub freshness: Freshness,
 }
 
 impl Service {
@@ -96,7 +99,7 @@ impl Service {
         next: Option<&str>,
     ) -> Result<InboxView, ServiceError> {
         let after = next.map(page_cursor::parse_entry).transpose()?;
-        let mut entries = self.entries_of(&caller.user).await?;
+        let (mut entries, freshness) = self.entries_of(&caller.user).await?;
         let unread = unread(&entries);
         let place = |cause: &InboxCause| (cause.entry.at_ms, cause.entry.seq);
         entries.retain(|cause| after.is_none_or(|after| place(cause) < (after.0, after.1)));
@@ -110,16 +113,16 @@ impl Service {
         let entries: Vec<InboxCause> = entries.into_iter().take(limit).take_while(fits).collect();
         let last = entries.last().filter(|_| entries.len() < all);
         let next = last.map(|cause| page_cursor::entry_text(cause.entry.at_ms, cause.entry.seq));
-        Ok(InboxView { unread, entries, next })
+        Ok(InboxView { unread, entries, next, freshness })
     }
 
     /// The entries of a user's inbox that are left today.
-    async fn entries_of(&self, user: &UserId) -> Result<Vec<InboxCause>, ServiceError> {
+    async fn entries_of(&self, user: &UserId) -> Result<(Vec<InboxCause>, Freshness), ServiceError> {
         let inbox = self.readers().of_user(user).await?.inbox(user).await?;
-        let mut entries = self.0.notifications.reviewed(user, &inbox).await?;
+        let (mut entries, freshness) = self.0.notifications.reviewed(user, &inbox).await?;
         let now_ms = self.now_ms();
         entries.retain(|cause| !is_too_old(&self.0.cluster, &cause.entry, now_ms));
-        Ok(entries)
+        Ok((entries, freshness))
     }
 
     /// Marks entries of the caller's inbox as read, by their tags; `None`: all. Returns how many are unread.
@@ -136,7 +139,7 @@ impl Service {
             }
         };
         self.notify(&caller.user, NotificationOp::Read(read)).await?;
-        Ok(unread(&self.entries_of(&caller.user).await?))
+        Ok(unread(&self.entries_of(&caller.user).await?.0))
     }
 
     /// Counters of notifications.

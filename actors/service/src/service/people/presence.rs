@@ -12,7 +12,7 @@ use super::contacts::blocks_any;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::moderation::{Expiry, check_end};
-use crate::service::{Service, ServiceError};
+use crate::service::{PeopleList, Service, ServiceError};
 
 /// Rows that are read at the same time for one request.
 const READS_AT_ONCE: usize = 32;
@@ -39,12 +39,12 @@ pub struct OwnPresence {
 
 impl Service {
     /// What the caller sees of these users, in their order. Users who do not exist or block the caller are
-    /// offline.
+    /// offline, and so are those whose shard is unavailable.
     pub async fn presence(
         &self,
         caller: &Caller,
         users: Vec<UserId>,
-    ) -> Result<Vec<(UserId, VisiblePresence)>, ServiceError> {
+    ) -> Result<PeopleList<(UserId, VisiblePresence)>, ServiceError> {
         let there = self.0.presence.shown(&users).await;
         let asking = &self.blockable(caller).await?;
         let (readers, now_ms) = (self.readers(), self.now_ms());
@@ -52,16 +52,22 @@ impl Service {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
-                let reader = readers.of_user(&user).await?;
-                let shown = match there {
-                    _ if blocks_any(reader, &user, asking).await? => VisiblePresence::hidden(),
-                    Some(shown) => shown.at(now_ms),
-                    None => VisiblePresence::gone(&reader.presence(&user).await?.unwrap_or_default(), now_ms),
+                let shown = async {
+                    let reader = readers.of_user(&user).await?;
+                    Ok(match there {
+                        _ if blocks_any(reader, &user, asking).await? => VisiblePresence::hidden(),
+                        Some(shown) => shown.at(now_ms),
+                        None => {
+                            VisiblePresence::gone(&reader.presence(&user).await?.unwrap_or_default(), now_ms)
+                        }
+                    })
                 };
-                Ok::<_, ServiceError>((user, shown))
+                let shown = readers.if_available(readers.shard_of_user(&user), shown).await?;
+                Ok::<_, ServiceError>((user, shown.unwrap_or_else(VisiblePresence::hidden)))
             }
         });
-        stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await
+        let items = stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(readers.page(items, None))
     }
 
     /// Changes the caller's presence settings. A status ends at its own end time or after its duration,
@@ -157,7 +163,8 @@ impl Service {
         let shown = users.iter().cloned().zip(there).map(|(user, there)| async move {
             let Some(shown) = there else { return Ok(VisiblePresence::hidden()) };
             coop::consume_budget().await;
-            let hidden = blocks_any(readers.of_user(&user).await?, &user, asking).await?;
+            let blocks = async { blocks_any(readers.of_user(&user).await?, &user, asking).await };
+            let hidden = readers.if_available(readers.shard_of_user(&user), blocks).await?.unwrap_or(true);
             Ok::<_, ServiceError>(if hidden { VisiblePresence::hidden() } else { shown.at(now_ms) })
         });
         stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await

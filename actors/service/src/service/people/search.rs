@@ -11,8 +11,6 @@ use crate::service::{PeopleList, Service, ServiceError, page_cursor};
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;
-/// Shards that are searched at the same time.
-const SHARDS_AT_ONCE: usize = 8;
 
 /// A user that a search found.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,16 +43,14 @@ impl ShardReaders {
         after: Option<&Name>,
         limit: usize,
     ) -> Result<Vec<Name>, ServiceError> {
-        let shards = self.shards().map(|shard| async move {
+        let of_shard = |shard| async move {
             let reader = self.of(shard).await?;
             Ok::<_, ServiceError>(match index {
                 NameIndex::Public => reader.names(prefix, after, limit).await?,
                 NameIndex::All => reader.all_names(prefix, after, limit).await?,
             })
-        });
-        let found: Vec<Vec<Name>> =
-            stream::iter(shards).buffer_unordered(SHARDS_AT_ONCE).try_collect().await?;
-        let mut found: Vec<Name> = found.into_iter().flatten().collect();
+        };
+        let mut found: Vec<Name> = self.of_each_shard(of_shard).await?.into_iter().flatten().collect();
         found.sort_unstable();
         found.truncate(limit);
         Ok(found)
@@ -96,6 +92,7 @@ impl Service {
                 Ok::<_, ServiceError>(PersonView { user, display_name, picture, is_bot })
             }
         });
-        Ok(PeopleList { items: stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?, next })
+        let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(readers.page(items, next))
     }
 }

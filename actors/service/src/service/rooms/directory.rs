@@ -1,15 +1,11 @@
 //! The directory of open rooms, sorted by title over all shards.
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::DirectoryEntry;
 use madang_model::id::ShardId;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{RoomViews, Service, ServiceError, page_cursor};
-
-/// Shards that are read at the same time.
-const SHARDS_AT_ONCE: usize = 16;
 
 impl Service {
     /// The open rooms that anyone may join, by title; with `search`, those whose normalized title begins with
@@ -30,7 +26,7 @@ impl Service {
         let (rooms, taken) = self.views_of(&readers, &caller.user, page).await?;
         let last = taken.checked_sub(1).and_then(|last| found.get(last)).filter(|_| found.len() > taken);
         let next = last.map(page_cursor::listed_text);
-        Ok(RoomViews { rooms, next, freshness: readers.freshness() })
+        Ok(RoomViews { rooms, next, completeness: readers.completeness() })
     }
 
     /// The first `limit` entries of all shards together. Each shard is asked for that many, because all may
@@ -45,8 +41,7 @@ impl Service {
         let of_shard = |shard: ShardId| async move {
             Ok::<_, ServiceError>(readers.of(shard).await?.directory(prefix, after, limit).await?)
         };
-        let shards = stream::iter(readers.shards().map(of_shard)).buffered(SHARDS_AT_ONCE);
-        let mut found: Vec<DirectoryEntry> = shards.try_concat().await?;
+        let mut found: Vec<DirectoryEntry> = readers.of_each_shard(of_shard).await?.concat();
         found.sort_unstable();
         found.truncate(limit);
         Ok(found)

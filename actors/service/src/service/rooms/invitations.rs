@@ -9,7 +9,7 @@ use madang_rules::room::rights::{RoomAction, allows};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError};
+use crate::service::{PeopleList, Service, ServiceError};
 use crate::standing::{self, AccountStanding};
 
 /// Rows of one list that are read at the same time.
@@ -28,7 +28,7 @@ pub struct InvitationView {
 
 impl Service {
     /// The caller's invitations, newest first.
-    pub async fn invitations(&self, caller: &Caller) -> Result<Vec<InvitationView>, ServiceError> {
+    pub async fn invitations(&self, caller: &Caller) -> Result<PeopleList<InvitationView>, ServiceError> {
         let readers = self.readers();
         let mut rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
         rooms.retain(|(_, row)| row.state == Some(MemberState::Invited));
@@ -37,16 +37,12 @@ impl Service {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
-                match readers.room(&caller.user, &room).await {
-                    Ok(room) => Ok(Some(InvitationView { room, by: row.by, at_ms: row.at_ms })),
-                    // It was withdrawn between the two reads.
-                    Err(ServiceError::NoRoom(_)) => Ok(None),
-                    Err(error) => Err(error),
-                }
+                let view = readers.listed_room(&caller.user, &room).await?;
+                Ok::<_, ServiceError>(view.map(|room| InvitationView { room, by: row.by, at_ms: row.at_ms }))
             }
         });
-        let views = stream::iter(views).buffered(READS_AT_ONCE);
-        views.try_filter_map(|view| std::future::ready(Ok(view))).try_collect().await
+        let views: Vec<_> = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(readers.page(views.into_iter().flatten().collect(), None))
     }
 
     /// Declines an invitation.

@@ -13,7 +13,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_cluster::Freshness;
 use madang_model::id::{RoomId, ShardId, UserId};
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
@@ -21,7 +20,7 @@ use tokio::task::coop;
 
 use crate::service::ServiceError;
 use crate::service::page_cursor::RoomKey;
-use crate::service::readers::ShardReaders;
+use crate::service::readers::{Completeness, ShardReaders};
 
 /// Rooms with events since the first page that are put back to their earlier position at most. Any more come
 /// at the end: they may appear twice, but none is missing.
@@ -111,8 +110,8 @@ impl RoomOrders {
 
     /// Caches an order for the next page.
     pub(crate) fn keep(&self, readers: &ShardReaders, user: &UserId, order: &Arc<RoomOrder>) {
-        // An outdated order must not be used for pages that are current.
-        if readers.freshness() == Freshness::Current {
+        // An outdated or incomplete order must not be used for pages that are current.
+        if readers.completeness() == Completeness::Current {
             self.kept.insert((user.clone(), order.as_of_ms), Arc::clone(order));
         }
     }
@@ -160,15 +159,15 @@ impl RoomOrders {
         }
         self.count(pinned.len());
         let looks = by_shard.into_iter().map(|(shard, rooms)| async move {
-            Ok::<_, ServiceError>(readers.of(shard).await?.activity(rooms).await?)
+            readers.if_available(shard, async { Ok(readers.of(shard).await?.activity(rooms).await?) }).await
         });
-        let looked: Vec<Vec<(RoomId, u64)>> =
+        let looked: Vec<Option<Vec<(RoomId, u64)>>> =
             stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
         let key = |(room, last_event_ms)| {
             let pinned_ms = pinned.get(&room).copied().unwrap_or_default();
             RoomKey { pinned_ms, last_event_ms, room }
         };
-        Ok(looked.into_iter().flatten().map(key).collect())
+        Ok(looked.into_iter().flatten().flatten().map(key).collect())
     }
 
     /// Puts rooms back to where they were at an earlier time.

@@ -27,8 +27,6 @@ pub(in crate::service) use search::FoundBy;
 /// Rows of one list that are read at the same time. Rows on this node are ready at once, so each read first
 /// consumes task budget, and a long list does not block the thread.
 const READS_AT_ONCE: usize = 32;
-/// Shards that are searched at the same time.
-const SHARDS_AT_ONCE: usize = 8;
 /// Up to this many members, including invited users, a search reads all of them.
 const LOOKED_AT_MAX: usize = 200;
 /// In larger rooms a page asks each shard four times at most. If hardly any user with such a name is a
@@ -71,7 +69,8 @@ impl Service {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
-                let ProfileView { display_name, picture, bot_owner, .. } = readers.profile(&user).await?;
+                let ProfileView { display_name, picture, bot_owner, .. } =
+                    readers.profile_or_id(&user).await?;
                 Ok::<_, ServiceError>(MemberView {
                     user,
                     display_name,
@@ -85,7 +84,7 @@ impl Service {
             }
         });
         let members = stream::iter(members).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(MemberViews { members, next, freshness: readers.freshness() })
+        Ok(MemberViews { members, next, completeness: readers.completeness() })
     }
 }
 
@@ -121,11 +120,11 @@ impl Service {
         after: Option<&Name>,
         of_each: usize,
     ) -> Result<Vec<Vec<Name>>, ServiceError> {
-        let answers = readers.shards().map(|shard| async move {
+        let of_shard = |shard| async move {
             coop::consume_budget().await;
             Ok::<_, ServiceError>(readers.of(shard).await?.all_names(prefix, after, of_each).await?)
-        });
-        stream::iter(answers).buffered(SHARDS_AT_ONCE).try_collect().await
+        };
+        readers.of_each_shard(of_shard).await
     }
 }
 
@@ -192,7 +191,8 @@ impl ShardReaders {
 
     /// The normalized texts under which a search finds a user.
     async fn names_of(&self, user: &UserId) -> Result<Vec<String>, ServiceError> {
-        let row = self.of_user(user).await?.people(user).await?;
-        Ok(row.map(|row| row.names).unwrap_or_default())
+        let row = async { Ok(self.of_user(user).await?.people(user).await?) };
+        let row = self.if_available(self.shard_of_user(user), row).await?;
+        Ok(row.flatten().map(|row| row.names).unwrap_or_default())
     }
 }

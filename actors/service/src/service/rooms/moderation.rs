@@ -152,13 +152,13 @@ impl Service {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
-                let display_name = readers.profile(&user).await?.display_name;
+                let display_name = readers.profile_or_id(&user).await?.display_name;
                 let (by, at_ms, until, reason) = (row.by, row.at_ms, row.until, row.reason);
                 Ok::<_, ServiceError>(BanView { user, display_name, by, at_ms, until, reason })
             }
         });
         let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(PeopleList { items, next })
+        Ok(readers.page(items, next))
     }
 
     /// Mutes a member and their bots.

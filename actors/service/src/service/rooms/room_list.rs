@@ -1,6 +1,6 @@
 //! A user's room list. A page reads many rows, several at a time, because each may be on another node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::{StreamExt, stream};
 use madang_actors::views::RoomView;
@@ -55,12 +55,24 @@ impl Service {
             }
             RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) }.text()
         });
-        Ok(RoomViews { rooms, next, freshness: readers.freshness() })
+        Ok(RoomViews { rooms, next, completeness: readers.completeness() })
     }
 
     /// Metrics of the orders of room lists.
     pub fn room_order_metrics(&self) -> RoomOrderMetrics {
         self.0.room_orders.metrics()
+    }
+
+    /// Those of these rooms whose shards may have a majority, and those whose shards are known to lack one.
+    pub async fn partition_by_majority(&self, rooms: Vec<RoomId>) -> (Vec<RoomId>, Vec<RoomId>) {
+        let (cluster, slots) = (&self.0.cluster, self.0.cluster.slots());
+        let mut lacking = BTreeSet::new();
+        for shard in rooms.iter().map(|room| slots.of_room(room)).collect::<BTreeSet<_>>() {
+            if cluster.lacks_majority(shard).await {
+                lacking.insert(shard);
+            }
+        }
+        rooms.into_iter().partition(|room| !lacking.contains(&slots.of_room(room)))
     }
 
     /// A handle with which a session that opens reads the user's room list.
@@ -78,7 +90,7 @@ impl Service {
     ) -> Result<(Vec<RoomView>, usize), ServiceError> {
         let views = ids.into_iter().map(|room| async move {
             coop::consume_budget().await;
-            readers.room(user, &room).await
+            readers.listed_room(user, &room).await
         });
         let mut views = stream::iter(views).buffered(READS_AT_ONCE);
         let (mut rooms, mut bytes, mut taken) = (Vec::new(), 0, 0);
@@ -86,8 +98,7 @@ impl Service {
             && let Some(view) = views.next().await
         {
             taken += 1;
-            if let Some(view) = gone_meanwhile(view) {
-                let view = view?;
+            if let Some(view) = view? {
                 bytes += json_size::room(&view);
                 rooms.push(view);
             }
@@ -207,13 +218,5 @@ impl RoomList {
     /// That position.
     pub fn pos(&self) -> u64 {
         self.pos
-    }
-}
-
-/// A room that the user left between two reads is skipped.
-fn gone_meanwhile<T>(view: Result<T, ServiceError>) -> Option<Result<T, ServiceError>> {
-    match view {
-        Err(ServiceError::NoRoom(_)) => None,
-        other => Some(other),
     }
 }

@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use madang_cluster::{Cluster, ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{EventBody, RoomKind, RoomRow};
+use madang_model::row::{EventBody, RoomKind, RoomRow, UserRow};
 use madang_rules::event::RoomEvent;
 use madang_text::unicode;
+
+use crate::service::Completeness;
 
 /// Names in a title.
 const NAMES_MAX: usize = 3;
@@ -15,33 +17,44 @@ const PAGE: (usize, usize) = (16, 16 * 1024);
 const PAGES_MAX: usize = 8;
 
 /// The title of a group without one, for `user`, who is in it or invited: the names of the others, as in
-/// `Ara, Jun, Minji +2`. `None` for other rooms, and if nobody else is there.
+/// `Ara, Jun, Minji +2`. `None` for other rooms, and if nobody else is there. Also how good the names are: a user
+/// whose shard is unavailable is named by the id.
 pub(crate) async fn default_title(
     cluster: &Cluster,
     reader: &ShardReader,
     (room, head): (&RoomId, &RoomRow),
     user: &UserId,
-) -> Result<Option<String>, ClusterError> {
+) -> Result<(Option<String>, Completeness), ClusterError> {
+    let mut completeness = Completeness::Current;
     if head.kind != RoomKind::Group || !head.title.is_empty() {
-        return Ok(None);
+        return Ok((None, completeness));
     }
     let mut names = Vec::new();
     for (other, _) in reader.members(room, "", None, NAMES_MAX + 1).await? {
         if other != *user && names.len() < NAMES_MAX {
-            names.push(name_of(cluster, &other).await.unwrap_or_else(|| other.to_string()));
+            let (row, of_row) = account_of(cluster, &other).await.unwrap_or((None, Completeness::Partial));
+            let name = row.map(|row| row.display_name).filter(|name| unicode::is_visible(name));
+            names.push(name.unwrap_or_else(|| other.to_string()));
+            completeness = completeness.max(of_row);
         }
     }
     let title = match (head.joined + head.invited).saturating_sub(1 + names.len() as u64) {
         0 => names.join(", "),
         more => format!("{} +{more}", names.join(", ")),
     };
-    Ok((!names.is_empty()).then_some(title))
+    Ok(((!names.is_empty()).then_some(title), completeness))
 }
 
-/// Asks no leader, so a room is shown also while the shard of a member has none.
-async fn name_of(cluster: &Cluster, user: &UserId) -> Option<String> {
-    let row = cluster.reader_now(cluster.slots().of_user(user)).ok()?.user(user).await.ok()??;
-    Some(row.display_name).filter(|name| unicode::is_visible(name))
+/// Asks no leader if this node has the rows, so a room is shown at once also while the shard of a member has none.
+async fn account_of(
+    cluster: &Cluster,
+    user: &UserId,
+) -> Result<(Option<UserRow>, Completeness), ClusterError> {
+    if let Ok(row) = cluster.reader_now(cluster.slots().of_user(user))?.user(user).await {
+        return Ok((row, Completeness::Current));
+    }
+    let reader = cluster.reader_of_user(user).await?;
+    Ok((reader.user(user).await?, reader.freshness().into()))
 }
 
 /// The newest message that stands in the room itself, if `last`, the newest of all, does not.

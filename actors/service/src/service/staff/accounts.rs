@@ -4,8 +4,8 @@ use madang_model::id::{SessionId, UserId};
 use madang_rules::command::{AccountOp, Refusal};
 
 use crate::service::caller::Caller;
-use crate::service::operators::{AccountPage, AccountSummary};
-use crate::service::{Service, ServiceError, SessionView};
+use crate::service::operators::AccountSummary;
+use crate::service::{PeopleList, Service, ServiceError, SessionView};
 
 /// Everything that the staff sees of one account.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,7 +26,7 @@ impl Service {
         search: &str,
         limit: usize,
         next: Option<&str>,
-    ) -> Result<AccountPage, ServiceError> {
+    ) -> Result<PeopleList<AccountSummary>, ServiceError> {
         self.check_staff(caller).await?;
         self.accounts(search, limit, next).await
     }

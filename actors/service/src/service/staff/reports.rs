@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::{AuditPosition, LogPage, ReportPosition};
 use madang_model::id::{ReportId, RoomId, ShardId, UserId};
 use madang_model::row::{
@@ -24,8 +23,6 @@ const QUOTED_BYTES_MAX: usize = 2_000;
 const CONTEXT_BYTES_MAX: usize = 256 * 1024;
 /// How often a user may report the same target again after a report was closed.
 const REPORTS_AGAIN_MAX: usize = 20;
-/// Shards whose audit logs are read at the same time.
-const SHARDS_AT_ONCE: usize = 8;
 
 /// What is reported.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -148,7 +145,8 @@ impl Service {
     ) -> Result<PeopleList<ReportView>, ServiceError> {
         let after: Option<ReportPosition> = next.map(page_cursor::parse_place).transpose()?;
         self.check_staff(caller).await?;
-        let mut rows = self.staff_reader().await?.queue(state, after, limit + 1).await?;
+        let readers = self.readers();
+        let mut rows = readers.of_staff().await?.queue(state, after, limit + 1).await?;
         // A report has a dozen messages, so a page is also limited in bytes.
         let bytes_max = self.0.options.history_bytes_max;
         let fitting =
@@ -157,7 +155,7 @@ impl Service {
         rows.truncate(fitting);
         let next = rows.last().filter(|_| more).map(|(place, _)| page_cursor::place_text(*place));
         let items = rows.into_iter().map(|((_, report), row)| ReportView { report, row }).collect();
-        Ok(PeopleList { items, next })
+        Ok(readers.page(items, next))
     }
 
     /// Changes a report's state. Only for the staff.
@@ -214,17 +212,13 @@ impl Service {
     ) -> Result<PeopleList<AuditView>, ServiceError> {
         let before = next.map(page_cursor::AuditCursor::parse).transpose()?;
         self.check_staff(caller).await?;
-        let readers = self.readers();
-        let shards = readers.shards().map(|shard| {
-            let readers = &readers;
-            async move {
-                let before = before.map(|before| before_in(shard, before));
-                let rows = readers.of(shard).await?.audit(before, limit + 1).await?;
-                Ok::<_, ServiceError>(rows.into_iter().map(move |(at, row)| (at.0, shard.0, at.1, row)))
-            }
-        });
-        let found: Vec<_> = stream::iter(shards).buffer_unordered(SHARDS_AT_ONCE).try_collect().await?;
-        let mut found: Vec<_> = found.into_iter().flatten().collect();
+        let readers = &self.readers();
+        let of_shard = |shard: ShardId| async move {
+            let before = before.map(|before| before_in(shard, before));
+            let rows = readers.of(shard).await?.audit(before, limit + 1).await?;
+            Ok(rows.into_iter().map(|(at, row)| (at.0, shard.0, at.1, row)).collect::<Vec<_>>())
+        };
+        let mut found: Vec<_> = readers.of_each_shard(of_shard).await?.into_iter().flatten().collect();
         found.sort_unstable_by_key(|(at_ms, shard, number, _)| std::cmp::Reverse((*at_ms, *shard, *number)));
         let more = found.len() > limit;
         found.truncate(limit);
@@ -232,7 +226,7 @@ impl Service {
             page_cursor::AuditCursor { at_ms: *at_ms, shard: *shard, number: *number }.text()
         });
         let items = found.into_iter().map(|(at_ms, _, _, row)| AuditView { at_ms, row }).collect();
-        Ok(PeopleList { items, next })
+        Ok(readers.page(items, next))
     }
 }
 

@@ -17,8 +17,6 @@ use crate::standing::RIGHTS_SINCE_FORMAT;
 
 /// Rooms that each shard is asked for at least. It reads some times as many, where most rooms are direct ones.
 const OF_EACH_MIN: usize = 50;
-/// Shards that are read at the same time.
-const SHARDS_AT_ONCE: usize = 8;
 /// Rooms whose owners are looked up at the same time.
 const OWNERS_AT_ONCE: usize = 16;
 /// How often all shards are read for one page. If few rooms fit the search, the page has fewer.
@@ -68,18 +66,16 @@ impl Service {
         let mut found = Vec::new();
         for _ in 0..STEPS_MAX {
             let Some(place) = walk.place.filter(|_| found.len() < limit) else { break };
-            let answers = readers.shards().map(|shard| {
-                let (readers, of_each) = (&readers, limit.max(OF_EACH_MIN));
-                async move {
-                    Ok::<_, ServiceError>(readers.of(shard).await?.shared_rooms(place.before, of_each).await?)
-                }
-            });
-            let answers = stream::iter(answers).buffer_unordered(SHARDS_AT_ONCE).try_collect().await?;
+            let (readers, of_each) = (&readers, limit.max(OF_EACH_MIN));
+            let of_shard = |shard| async move {
+                Ok(readers.of(shard).await?.shared_rooms(place.before, of_each).await?)
+            };
+            let answers = readers.of_each_shard(of_shard).await?;
             found.extend(walk.take(answers, limit - found.len(), fits));
         }
         let items = found.into_iter().map(|(room, row)| readers.with_owner(room, row));
         let items = stream::iter(items).buffered(OWNERS_AT_ONCE).try_collect().await?;
-        Ok(PeopleList { items, next: walk.place.map(|place| place.text()) })
+        Ok(readers.page(items, walk.place.map(|place| place.text())))
     }
 
     /// One room with its members. Only for the staff.
@@ -97,7 +93,7 @@ impl Service {
         let row = row.filter(is_shared).ok_or(Refusal::NoRoom)?;
         let (items, next) = readers.roll(&room, limit, next).await?;
         let room = readers.with_owner(room, row).await?;
-        Ok(SharedRoomMembers { room, members: PeopleList { items, next } })
+        Ok(SharedRoomMembers { room, members: readers.page(items, next) })
     }
 
     /// Archives a room or deletes something of it, without a role in it. Only for the staff; only admins delete a room.

@@ -81,12 +81,13 @@ impl Service {
     ) -> Result<PeopleList<SuspensionView>, ServiceError> {
         let after = next.map(page_cursor::parse_member).transpose()?;
         self.check_staff(caller).await?;
-        let mut rows = self.staff_reader().await?.suspensions(after, limit + 1).await?;
+        let readers = self.readers();
+        let mut rows = readers.of_staff().await?.suspensions(after, limit + 1).await?;
         let more = rows.len() > limit;
         rows.truncate(limit);
         let next = rows.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
         let now_ms = self.now_ms();
         let items = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
-        Ok(PeopleList { items: items.map(|(user, row)| SuspensionView { user, row }).collect(), next })
+        Ok(readers.page(items.map(|(user, row)| SuspensionView { user, row }).collect(), next))
     }
 }
