@@ -5,6 +5,8 @@
 //! Many shards take turns, or the writes would grow with nodes times shards and no shard would ever be quiet. The others get
 //! a current read, which needs their leader and a majority too.
 //!
+//! A shard that has no majority fails on every node, so it does not count against one that reaches most other nodes.
+//!
 //! It writes one row per shard, which says that a reserved user is not in a reserved room. Each write replaces
 //! the row, so nothing grows.
 
@@ -22,6 +24,7 @@ use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio_util::sync::CancellationToken;
 
+use super::unready::cut_off_from;
 use crate::telemetry::{Finding, Readiness};
 
 /// The time between two rounds over all shards.
@@ -31,6 +34,8 @@ const EVERY: Duration = Duration::from_secs(5);
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// After this time without a successful round, failures are logged as warnings.
 const WARN_AFTER: Duration = Duration::from_secs(5);
+/// A node that starts may need this long to link to all others. Until then it cannot tell whose failure a shard's is.
+const LINKED_WITHIN: Duration = Duration::from_secs(5);
 /// The time limit of one probe.
 const WITHIN: Duration = Duration::from_secs(3);
 /// Up to so many shards, each round writes to all of them …
@@ -87,7 +92,7 @@ pub async fn run(cluster: Cluster, readiness: Readiness, stop: CancellationToken
 async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
     let mut names: Vec<(ShardId, UserId)> = Vec::new();
     let (mut again_after, mut sick_since) = (AGAIN_AFTER, None);
-    let mut working = BTreeSet::new();
+    let (started, mut working, mut without_majority) = (Instant::now(), BTreeSet::new(), Vec::new());
     // Each node begins with other shards.
     for round in usize::try_from(cluster.node_id()).unwrap_or_default().. {
         let slots = cluster.slots();
@@ -96,10 +101,21 @@ async fn probe_repeatedly(cluster: &Cluster, readiness: &Readiness) {
         let began = Instant::now();
         let kind = |shard| ProbeKind::of(shard, names.len(), round, &working);
         let looks = names.iter().map(|(shard, user)| probe_shard(cluster, *shard, user, kind(*shard)));
-        let findings = join_all(looks).await;
+        let mut findings = join_all(looks).await;
+        if started.elapsed() >= LINKED_WITHIN && cut_off_from(cluster).is_none() {
+            for finding in findings.iter_mut().filter(|finding| finding.took.is_err()) {
+                finding.fails_everywhere = cluster.lacks_majority(ShardId(finding.shard)).await;
+            }
+        }
+        let shards: Vec<u16> = findings.iter().filter(|it| it.fails_everywhere).map(|it| it.shard).collect();
+        if std::mem::replace(&mut without_majority, shards) != without_majority
+            && !without_majority.is_empty()
+        {
+            tracing::warn!(shards = ?without_majority, "shards have no majority: `madang status` says what to do");
+        }
         working =
             findings.iter().filter(|finding| finding.took.is_ok()).map(|finding| finding.shard).collect();
-        let pause = match findings.iter().find(|finding| finding.took.is_err()) {
+        let pause = match Finding::obstacle(&findings) {
             Some(sick) => {
                 // Leaders are elected shortly after a node starts, and change whenever another node restarts.
                 if sick_since.get_or_insert(began).elapsed() < WARN_AFTER {
@@ -135,7 +151,7 @@ async fn probe_shard(cluster: &Cluster, shard: ShardId, user: &UserId, kind: Pro
         Ok(Leader::Node(node)) => Some(node),
         Ok(Leader::Unknown) | Err(_) => None,
     };
-    Finding { shard: shard.0, leader, took }
+    Finding { shard: shard.0, leader, took, fails_everywhere: false }
 }
 
 /// Writes to one shard and waits until the write shows.

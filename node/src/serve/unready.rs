@@ -125,7 +125,7 @@ pub(super) async fn follow(cluster: &Cluster, clients: &ClientDrain, readiness: 
 
 /// The nodes that may serve better than this one.
 async fn better_nodes(cluster: &Cluster) -> Option<(BetterNodes, BTreeSet<u64>)> {
-    let (me, linked) = (cluster.node_id(), cluster.peers().borrow().clone());
+    let linked = cluster.peers().borrow().clone();
     // An older release does not know the service, and counts as not ready.
     let ask = |node: u64| async move {
         let answer = timeout(LOOK_EVERY, cluster.request(node, ServiceId::READINESS, Bytes::new())).await;
@@ -136,10 +136,14 @@ async fn better_nodes(cluster: &Cluster) -> Option<(BetterNodes, BTreeSet<u64>)>
     if !ready.is_empty() {
         return Some((BetterNodes::Ready, ready));
     }
-    let meta = cluster.meta().borrow().clone();
+    Some((BetterNodes::Unreached, cut_off_from(cluster)?))
+}
+
+/// The majority of the nodes, if this one cannot reach them.
+pub(super) fn cut_off_from(cluster: &Cluster) -> Option<BTreeSet<u64>> {
+    let (meta, linked) = (cluster.meta().borrow().clone(), cluster.peers().borrow().clone());
     let states: Vec<(u64, NodeState)> = meta.alive().map(|(id, node)| (id, node.state)).collect();
-    let unreached = unreached_majority(&states, |node| node == me || linked.contains(&node))?;
-    Some((BetterNodes::Unreached, unreached))
+    unreached_majority(&states, |node| node == cluster.node_id() || linked.contains(&node))
 }
 
 /// The nodes out of reach that may take clients, if they are more than those in reach. One that stopped in order takes none.

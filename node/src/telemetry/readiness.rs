@@ -39,6 +39,18 @@ pub struct Finding {
     pub leader: Option<u64>,
     /// How long a write took to come back, or the error.
     pub took: Result<Duration, String>,
+    /// Whether the shard has failed for all nodes, so that no other would serve clients better.
+    pub fails_everywhere: bool,
+}
+
+impl Finding {
+    /// The failure that keeps a node from being ready: one of its own, or any if no shard works.
+    pub fn obstacle(findings: &[Self]) -> Option<&Self> {
+        let has_working_shard = findings.iter().any(|finding| finding.took.is_ok());
+        findings
+            .iter()
+            .find(|finding| finding.took.is_err() && !(finding.fails_everywhere && has_working_shard))
+    }
 }
 
 impl fmt::Display for Finding {
@@ -47,6 +59,7 @@ impl fmt::Display for Finding {
             self.leader.map_or_else(|| "no leader known".to_owned(), |node| format!("leader node {node}"));
         match &self.took {
             Ok(took) => write!(f, "shard {}: ok, {leader}, {} ms", self.shard, took.as_millis()),
+            Err(why) if self.fails_everywhere => write!(f, "shard {}: has no majority: {why}", self.shard),
             Err(why) => write!(f, "shard {}: failed, {leader}: {why}", self.shard),
         }
     }
@@ -94,9 +107,9 @@ impl Readiness {
         self.findings.borrow().clone()
     }
 
-    /// Stores new results. The node is ready if no shard failed.
+    /// Stores new results. The node is ready unless they have an [obstacle](Finding::obstacle).
     pub fn found(&self, findings: Vec<Finding>) {
-        let failed = findings.iter().find_map(|finding| finding.took.is_err().then(|| finding.to_string()));
+        let failed = Finding::obstacle(&findings).map(Finding::to_string);
         self.findings.send_replace(findings.into());
         self.set(failed.map_or(Ready::Ready, Ready::Failing));
     }
@@ -135,14 +148,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shard_that_failed_is_why_the_node_is_not_ready() {
+    fn a_shard_that_failed_is_why_the_node_is_not_ready_unless_it_fails_everywhere_and_another_works() {
         let readiness = Readiness::starting();
-        let well = Finding { shard: 0, leader: Some(2), took: Ok(Duration::from_millis(3)) };
-        let sick = Finding { shard: 1, leader: None, took: Err("its feed ended".to_owned()) };
-        readiness.found(vec![well.clone(), sick]);
+        let well = Finding {
+            shard: 0,
+            leader: Some(2),
+            took: Ok(Duration::from_millis(3)),
+            fails_everywhere: false,
+        };
+        let sick = Finding {
+            shard: 1,
+            leader: None,
+            took: Err("its feed ended".to_owned()),
+            fails_everywhere: false,
+        };
+        readiness.found(vec![well.clone(), sick.clone()]);
         let why = "shard 1: failed, no leader known: its feed ended".to_owned();
+        assert_eq!(readiness.get(), Ready::Failing(why.clone()));
+        let lost = Finding { shard: 2, fails_everywhere: true, ..sick.clone() };
+        readiness.found(vec![lost.clone(), sick, well.clone()]);
         assert_eq!(readiness.get(), Ready::Failing(why));
-        readiness.found(vec![well]);
+        readiness.found(vec![lost.clone()]);
+        assert_eq!(readiness.get(), Ready::Failing("shard 2: has no majority: its feed ended".to_owned()));
+        readiness.found(vec![well, lost]);
         assert_eq!(readiness.get(), Ready::Ready);
         assert_eq!(readiness.findings()[0].to_string(), "shard 0: ok, leader node 2, 3 ms");
     }

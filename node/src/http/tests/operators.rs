@@ -77,7 +77,7 @@ impl ClusterSource for OneNode {
 async fn readyz_tells_more_to_those_who_ask_for_it() {
     let fixture = fixture();
     let verbose = || fixture.ask(TestRequest::get().uri("/readyz?verbose"));
-    let found = |shard, took| Finding { shard, leader: Some(2), took };
+    let found = |shard, took| Finding { shard, leader: Some(2), took, fails_everywhere: false };
     let took = |ms| Ok(Duration::from_millis(ms));
     fixture.state.readiness.found(vec![found(0, took(3)), found(1, took(12))]);
     let answer = verbose().await;
