@@ -1,7 +1,7 @@
 //! The whole cluster in simulated time. One seed decides the nodes, their limits, the clients, the operator and the
 //! faults; the same seed gives the same run. The nodes and the clients are those of the real program and its tests.
 //!
-//! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `operator`, `neighbours`, `shop` and `calm`.
+//! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `outage`, `operator`, `neighbours`, `shop` and `calm`.
 //! Instead of a seed, a `script` can name the steps; `scripts` has these tests.
 //! Below them: `world` (the steps), `process`, `libc_hooks`, `network`, `machine`, `node`, `timeline`. Above: `campaign`
 //! (many seeds, each in a process of its own), `tests`.
@@ -15,6 +15,7 @@ mod neighbours;
 mod network;
 mod node;
 mod operator;
+mod outage;
 mod outcome;
 mod plan;
 mod process;

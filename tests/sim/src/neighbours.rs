@@ -87,6 +87,11 @@ impl Neighbours {
         }
     }
 
+    /// The one who speaks, and all rooms of that person.
+    pub(crate) fn speaker_with_rooms(&self) -> (Person, [String; 2]) {
+        (self.speaker.clone(), [self.room.clone(), self.short_room.clone()])
+    }
+
     /// Fills the room with retention. Then all machines are suspended until these messages are old.
     pub(crate) async fn pass_a_night(&mut self) {
         let (speaks, path) =

@@ -42,6 +42,8 @@ pub(crate) struct Plan {
     pub(crate) steps: Vec<(u64, OperatorStep)>,
     /// When a second operator asks for more shards, in milliseconds, and for how many more. In the order of time.
     pub(crate) splits: Vec<(u64, u16)>,
+    /// Whether one shard loses its majority for a long time, behind the other faults.
+    pub(crate) has_outage: bool,
     pub(crate) fault_switch: FaultSwitch,
 }
 
@@ -67,7 +69,9 @@ pub(crate) struct FaultEpisode {
 impl Plan {
     pub(crate) fn of(seed: u64) -> Self {
         let dice = &mut Dice::new(seed);
-        let nodes = dice.pick(&[1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6, 7]);
+        let has_outage = seed % 8 == 5;
+        let nodes =
+            dice.pick(if has_outage { &[5, 6, 7] } else { &[1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6, 7] });
         let lasts_ms = dice.between(4_000, 12_000);
         let steps = steps(dice, lasts_ms);
         let joins = steps.iter().filter(|(_, step)| *step == OperatorStep::Join).count() as u64;
@@ -100,6 +104,7 @@ impl Plan {
             episodes: episodes(dice, lasts_ms),
             steps,
             splits: Vec::new(),
+            has_outage,
             fault_switch: FaultSwitch::None,
         };
         Self { splits: splits(dice, &plan), ..plan }

@@ -17,7 +17,7 @@ use crate::operator::{PATIENCE, SimOperator};
 use crate::shop::Shop;
 use crate::timeline::{self, complain, count_path, note};
 use crate::world::World;
-use crate::{calm, faults};
+use crate::{calm, faults, outage};
 
 /// How often to look at what META says of the nodes.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -40,9 +40,15 @@ pub(crate) async fn run(world: &'static World) {
     }
     note(format_args!("== people chat"));
     let struck = join_all(plan.episodes.iter().map(|episode| faults::run(world, *episode)));
+    let (speaker, rooms) = neighbours.speaker_with_rooms();
     let mended = async {
         tokio::join!(struck, operator.work(), sleep(Duration::from_millis(plan.lasts_ms)));
         note(format_args!("== the faults are over"));
+        let is_whole = operator.wait_until_whole().await;
+        if !(is_whole && plan.has_outage) {
+            return is_whole;
+        }
+        outage::run(world, &speaker, &rooms).await;
         operator.wait_until_whole().await
     };
     let (is_whole, (), ()) = tokio::join!(mended, neighbours.talk(), shop.trade());

@@ -20,6 +20,7 @@ mod drain;
 mod ended;
 mod failover;
 mod leaving_in_resume;
+mod lost_shard;
 mod majority;
 mod placement;
 mod presence;
@@ -36,6 +37,7 @@ const FILES: &[&[NamedScript]] = &[
     ended::SCRIPTS,
     failover::SCRIPTS,
     leaving_in_resume::SCRIPTS,
+    lost_shard::SCRIPTS,
     majority::SCRIPTS,
     placement::SCRIPTS,
     presence::SCRIPTS,

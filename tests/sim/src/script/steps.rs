@@ -25,7 +25,7 @@ pub(crate) struct SimCluster {
 }
 
 impl SimCluster {
-    pub(super) fn new(world: &'static World) -> Self {
+    pub(crate) fn new(world: &'static World) -> Self {
         Self { world }
     }
 

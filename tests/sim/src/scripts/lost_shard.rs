@@ -1,0 +1,219 @@
+//! Promise: a shard that fails costs only its part, and a replica that falls behind costs nothing.
+
+use std::sync::atomic::Ordering::SeqCst;
+
+use madang_loadtest::client::{ClientConnection, ClientEventKind, Pushes, ServerPush};
+use madang_model::id::ShardId;
+use madang_tests::people::{LIMIT, Person};
+use serde_json::{Value, json};
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::machine::Machine;
+use crate::script::{Script, SimCluster, get, post, say, secs};
+
+scripts![
+    a_shard_without_a_majority_is_listed_as_stale_and_the_other_rooms_go_on,
+    a_shard_without_any_replica_is_left_out_and_each_list_says_so,
+    a_node_whose_replica_falls_behind_reads_elsewhere_and_closes_no_connection,
+];
+
+/// Minji's account is in a shard that stays, and so are those of her rooms but one.
+struct Yard {
+    minji: Person,
+    jun: Person,
+    /// Her account is in the shard that fails.
+    ara: Person,
+    /// With all three.
+    served_room: String,
+    lost_room: String,
+    /// Of Minji and somebody in the shard that fails.
+    direct_room: String,
+}
+
+impl Yard {
+    async fn new(cluster: SimCluster, is_lost: impl Fn(ShardId) -> bool) -> Self {
+        let (url, stays) = (&cluster.any().url(), |shard| !is_lost(shard));
+        let (minji, jun) = (cluster.person_in("minji", stays).await, cluster.person_in("jun", stays).await);
+        let ara = cluster.person_in("ara", &is_lost).await;
+        let served_room = cluster.room_in(&[&minji, &jun, &ara], stays).await;
+        let lost_room = cluster.room_in(&[&minji, &jun], &is_lost).await;
+        for room in [&served_room, &lost_room] {
+            let mention = json!({ "cid": "c1", "text": "hello", "mentions": { "users": [minji.user] } });
+            let sent = post(&jun, url, &format!("/v1/rooms/{room}/messages"), mention).await.unwrap();
+            post(&minji, url, &format!("/v1/me/saved/{room}/{}", sent["seq"]), json!({})).await.unwrap();
+        }
+        post(&ara, url, &format!("/v1/me/contacts/{}", minji.user), json!({})).await.unwrap();
+        let mut number = 0;
+        let direct_room = loop {
+            let other = cluster.person_in(&format!("bora{number}-"), &is_lost).await;
+            let room = post(&other, url, "/v1/rooms", json!({ "kind": "direct", "with": minji.user }))
+                .await
+                .unwrap();
+            let room = room["room"].as_str().unwrap().to_owned();
+            if stays(cluster.shard_of_room(&room)) {
+                break room;
+            }
+            number += 1;
+        };
+        Self { minji, jun, ara, served_room, lost_room, direct_room }
+    }
+
+    /// Each operation that reads many shards, with its response.
+    async fn lists(&self, node: &Machine) -> Vec<(String, Value)> {
+        let members = format!("/v1/rooms/{}/members", self.served_room);
+        let own = ["unread", "threads", "mentions", "saved", "contacts"].map(|list| format!("/v1/me/{list}"));
+        let shared = ["/v1/rooms", "/v1/open-rooms", "/v1/people", "/v1/users?prefix=a", &members];
+        let mut lists = Vec::new();
+        for path in own.into_iter().chain(shared.map(str::to_owned)) {
+            let list = get(&self.minji, &node.url(), &path).await;
+            let list = list.unwrap_or_else(|error| panic!("{path} at {node}: {error}"));
+            lists.push((path, list));
+        }
+        let presence =
+            post(&self.minji, &node.url(), "/v1/presence", json!({ "users": [self.ara.user] })).await;
+        lists.push(("/v1/presence".to_owned(), presence.expect("presence")));
+        lists
+    }
+
+    /// Minji connects without waiting for the lost shard, and receives what Jun sends.
+    async fn assert_people_talk_at(&self, node: &Machine) {
+        let (url, began) = (node.url(), Instant::now());
+        for path in ["/readyz", "/readyz?replicas"] {
+            get(&self.minji, &url, path).await.unwrap_or_else(|error| panic!("{path} at {node}: {error}"));
+        }
+        let (_connection, mut feed) = self.minji.listen(&url).await;
+        assert!(began.elapsed() < secs(2), "{node} has taken {:?} to connect", began.elapsed());
+        let seq = say(&self.jun, &url, &self.served_room, &format!("at-{}", node.number)).await;
+        loop {
+            let pushed =
+                timeout(secs(2), feed.next()).await.expect("a push").expect("a connection that stays");
+            if matches!(pushed.1, ServerPush::Event(event) if event.seq == seq) {
+                return;
+            }
+        }
+    }
+
+    /// The entry of a room in Minji's list.
+    async fn listed(&self, node: &Machine, room: &str) -> Option<Value> {
+        let page = get(&self.minji, &node.url(), "/v1/rooms").await.expect("a list of rooms");
+        page["rooms"].as_array().unwrap().iter().find(|listed| listed["room"] == room).cloned()
+    }
+
+    /// Starts the nodes again. Then nothing is marked any more.
+    async fn assert_all_returns(&self, cluster: SimCluster, killed: &[&'static Machine]) {
+        killed.iter().for_each(|node| cluster.start(node));
+        cluster.wait_until_whole().await;
+        for node in cluster.running() {
+            for (path, list) in self.lists(node).await {
+                assert_eq!(
+                    (&list["stale"], &list["partial"]),
+                    (&Value::Null, &Value::Null),
+                    "{path} at {node}"
+                );
+            }
+            assert!(self.listed(node, &self.lost_room).await.is_some());
+        }
+    }
+}
+
+/// Two of seven nodes die that share the staff's shard, and as few others as possible.
+fn a_shard_without_a_majority_is_listed_as_stale_and_the_other_rooms_go_on() -> Script {
+    Script::nodes(7).shards(16).run(async |cluster| {
+        let shared_by = |pair: [&'static Machine; 2]| -> Vec<ShardId> {
+            let has_both = |shard: &ShardId| pair.iter().all(|node| cluster.voters_of(*shard).contains(node));
+            cluster.slots().all().filter(has_both).collect()
+        };
+        let [a, b, c] = cluster.voters_of(cluster.slots().staff_shard())[..] else { panic!("three voters") };
+        let killed = [[a, b], [a, c], [b, c]].into_iter().min_by_key(|pair| shared_by(*pair).len()).unwrap();
+        let lost = shared_by(killed);
+        let yard = Yard::new(cluster, |shard| lost.contains(&shard)).await;
+
+        killed.iter().for_each(|node| cluster.kill(node));
+        sleep(secs(12)).await;
+        for node in cluster.running() {
+            for (path, list) in yard.lists(node).await {
+                assert_eq!(list["stale"], true, "{path} at {node}");
+                assert_eq!(list["partial"], Value::Null, "{path} at {node}");
+            }
+            let old = yard.listed(node, &yard.lost_room).await.expect("the room, as its last replica has it");
+            assert_eq!((&old["stale"], &old["last"]["text"]), (&json!(true), &json!("hello")));
+            assert_eq!(yard.listed(node, &yard.served_room).await.expect("the room")["stale"], Value::Null);
+            let history =
+                get(&yard.minji, &node.url(), &format!("/v1/rooms/{}/messages", yard.lost_room)).await;
+            assert_eq!(history.expect("its history")["stale"], true);
+            yard.assert_people_talk_at(node).await;
+            let refused =
+                get(&yard.ara, &node.url(), "/v1/rooms").await.expect_err("her session may have ended");
+            assert!(refused.is("unavailable"), "{refused}");
+        }
+        yard.assert_all_returns(cluster, &killed).await;
+    })
+}
+
+fn a_shard_without_any_replica_is_left_out_and_each_list_says_so() -> Script {
+    Script::nodes(3).shards(3).set("raft.replication", 1).run(async |cluster| {
+        let staff = cluster.leader_of(cluster.slots().staff_shard()).await;
+        let killed = *cluster.running().iter().rfind(|node| **node != staff).unwrap();
+        let lost: Vec<_> =
+            cluster.slots().all().filter(|shard| cluster.voters_of(*shard) == [killed]).collect();
+        let yard = Yard::new(cluster, |shard| lost.contains(&shard)).await;
+
+        cluster.kill(killed);
+        sleep(secs(12)).await;
+        for node in cluster.running() {
+            let lists = yard.lists(node).await;
+            for (path, list) in &lists {
+                assert_eq!(
+                    (&list["stale"], &list["partial"]),
+                    (&json!(true), &json!(true)),
+                    "{path} at {node}"
+                );
+            }
+            let list = |end: &str| &lists.iter().find(|(path, _)| path.ends_with(end)).unwrap().1;
+            assert_eq!(list("/unread")["mentions"], 1);
+            assert_eq!(list("/mentions")["mentions"].as_array().unwrap().len(), 1);
+            assert_eq!(list("/saved")["saved"].as_array().unwrap().len(), 1);
+            assert_eq!(list("/members")["members"].as_array().unwrap().len(), 3);
+            assert_eq!(list("/contacts")["contacts"][0]["user"], yard.ara.user);
+            assert_eq!(
+                get(&yard.minji, &node.url(), "/v1/me/inbox").await.expect("the inbox")["stale"],
+                true
+            );
+            assert_eq!(yard.listed(node, &yard.lost_room).await, None);
+            assert_eq!(yard.listed(node, &yard.direct_room).await.expect("a room that works")["stale"], true);
+            yard.assert_people_talk_at(node).await;
+        }
+        yard.assert_all_returns(cluster, &[killed]).await;
+    })
+}
+
+/// Its replica gets no entries for a while, as one that has just been taken out of its group.
+fn a_node_whose_replica_falls_behind_reads_elsewhere_and_closes_no_connection() -> Script {
+    Script::nodes(4).shards(4).run(async |cluster| {
+        let votes = |node: &'static Machine, shard: ShardId| cluster.voters_of(shard).contains(&node);
+        let lacks_shard = |node: &&'static Machine| cluster.slots().all().any(|shard| !votes(node, shard));
+        let slow = cluster.running().into_iter().find(lacks_shard).expect("a node without one of the shards");
+        let follows = |shard| votes(slow, shard) && !slow.cluster().unwrap().leads(shard);
+        let minji = cluster.person_in("minji", |shard| !votes(slow, shard)).await;
+        let jun = cluster.person_in("jun", |shard| !votes(slow, shard)).await;
+        let room = cluster.room_in(&[&jun], follows).await;
+        let leader = cluster.leader_of_room(&room).await.url();
+        let connected = ClientConnection::connect(&slow.url(), &minji.token, Pushes::Kept { max: 100 }, LIMIT).await;
+        let (_connection, mut feed, _) = connected.expect("a connection");
+
+        slow.disk_ms_max.store(3_600_000, SeqCst);
+        say(&jun, &leader, &room, "before").await;
+        sleep(secs(1)).await;
+        minji.join(&leader, &room).await;
+        let seq = say(&jun, &leader, &room, "behind").await;
+        let page = get(&jun, &slow.url(), &format!("/v1/rooms/{room}/messages")).await.expect("a page");
+        let newest = page["events"].as_array().unwrap().last().unwrap();
+        assert_eq!((&page["stale"], &newest["seq"]), (&Value::Null, &json!(seq)));
+        loop {
+            let pushed = timeout(LIMIT, feed.next()).await.expect("a push").expect("a connection that stays");
+            if matches!(pushed.1, ServerPush::Event(event) if matches!(event.kind, ClientEventKind::Message { .. })) {
+                break;
+            }
+        }
+    })
+}
