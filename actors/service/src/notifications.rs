@@ -12,7 +12,7 @@
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
-//! `gathered`, `follower`, `home`, `focus`, `causes`, `review`, `queue`, `due`, `delivery`, `text`, `peers`.
+//! `gathered`, `skipped_homes`, `follower`, `home`, `focus`, `causes`, `review`, `queue`, `due`, `delivery`, `text`, `peers`.
 
 pub(crate) mod addresses;
 mod causes;
@@ -30,6 +30,7 @@ mod push;
 mod queue;
 mod quiet_hours;
 mod review;
+mod skipped_homes;
 mod text;
 mod wire;
 

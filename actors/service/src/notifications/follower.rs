@@ -17,6 +17,7 @@ use tokio::time::{Instant, timeout};
 
 use super::concerned::{self, EndedFor, ToEverybody};
 use super::gathered::{GatheredEvents, RoomReads, gather};
+use super::skipped_homes::NotifiedHomes;
 use super::wire::NotificationRequest::{Review, Take};
 use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
 use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
@@ -71,39 +72,68 @@ impl NotificationsShared {
         // Subscribed first, so that nothing is lost between the log and the feed.
         let mut feed = self.parts.cluster.feed(shard)?;
         let (mut changes, mut walks) = (self.parts.cluster.changes(shard)?, RoomWalks::new());
-        let mut done = self.catch_up(shard, &mut walks).await?;
-        let mut saved = (done, Instant::now());
+        let homes = &NotifiedHomes::all(shard);
+        let mut done = self.catch_up(homes, &mut walks).await?;
+        let (mut saved, mut homes_checked) = ((done, Instant::now()), Instant::now());
         while self.leads(shard) {
             let wait = if walks.is_empty() { AGAIN_AFTER } else { BETWEEN_PAGES };
-            let next_look = changes.next_look(wait, !walks.is_empty() || done > saved.0);
+            let next_look = changes.next_look(wait, !walks.is_empty() || done > saved.0 || !homes.are_all());
             let Some(gathered) = gather(&mut feed, next_look).await else { return Ok(()) };
             let pos = gathered.pos;
-            self.tell(shard, gathered, &mut walks).await?;
+            self.tell(homes, gathered, &mut walks).await?;
             if let Some((room, after)) = walks.pop_front()
-                && let Some(last) = self.review_members(shard, room, after.as_ref()).await?
+                && let Some(last) = self.review_members(homes, room, after.as_ref()).await?
             {
                 walks.push_front((room, Some(last)));
             }
             done = done.max(pos);
+            if !homes.are_all() && homes_checked.elapsed() >= AGAIN_AFTER {
+                self.catch_up_returned(homes, &mut walks).await?;
+                // What was not stored while a home was skipped is due now.
+                (saved.0, homes_checked) = (0, Instant::now());
+            }
             if done > saved.0 && saved.1.elapsed() >= SAVED_EVERY {
-                self.save(shard, done).await?;
+                self.save(homes, done).await?;
                 saved = (done, Instant::now());
             }
         }
         Ok(())
     }
 
-    /// Stores nothing during a split: a catch-up reads only the rooms that stay, and the new shard would take over its position.
-    async fn save(&self, shard: ShardId, pos: u64) -> Result<(), ClusterError> {
-        if is_being_split(&self.parts.cluster, shard) {
+    /// Sends each skipped home that has a majority again what it has missed.
+    async fn catch_up_returned(
+        self: &Arc<Self>,
+        homes: &NotifiedHomes,
+        walks: &mut RoomWalks,
+    ) -> Result<(), ClusterError> {
+        for (home, slots) in homes.skipped() {
+            if !self.parts.cluster.lacks_majority(home).await {
+                let returned = NotifiedHomes::only(homes.from, slots);
+                self.catch_up(&returned, walks).await?;
+                if returned.skipped().is_empty() {
+                    homes.restore(home);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Stores nothing while a home is skipped. Nor during a split: a catch-up reads only the rooms that stay, and the new
+    /// shard would take over its position.
+    async fn save(&self, homes: &NotifiedHomes, pos: u64) -> Result<(), ClusterError> {
+        if !homes.are_all() || is_being_split(&self.parts.cluster, homes.from) {
             return Ok(());
         }
-        self.parts.cluster.propose(shard, Op::Noticed(pos)).await.map(|_| ())
+        self.parts.cluster.propose(homes.from, Op::Noticed(pos)).await.map(|_| ())
     }
 
     /// Tells what came after the stored position. Returns the position up to which all is told.
-    async fn catch_up(self: &Arc<Self>, shard: ShardId, walks: &mut RoomWalks) -> Result<u64, ClusterError> {
-        let reader = self.parts.cluster.reader(shard).await?;
+    async fn catch_up(
+        self: &Arc<Self>,
+        homes: &NotifiedHomes,
+        walks: &mut RoomWalks,
+    ) -> Result<u64, ClusterError> {
+        let reader = self.parts.cluster.reader(homes.from).await?;
         let newest = reader.log_ends(Vec::new()).await?.pos;
         // Nobody is called for what was said long before there were notifications.
         let (known, age_max) = reader.noticed().await?.map_or((0, JUST_NOW), |known| (known, TOO_OLD));
@@ -116,17 +146,17 @@ impl NotificationsShared {
                 let Some(last) = rooms.last() else { break };
                 after = Some(*last);
                 for end in reader.log_ends(rooms).await?.rooms.into_iter().filter(|end| end.pos > known) {
-                    self.catch_up_room(shard, &reader, end.room, (known, oldest_ms), walks).await?;
+                    self.catch_up_room(homes, &reader, end.room, (known, oldest_ms), walks).await?;
                 }
             }
-            self.save(shard, newest).await?;
+            self.save(homes, newest).await?;
         }
         Ok(newest)
     }
 
     async fn catch_up_room(
         self: &Arc<Self>,
-        shard: ShardId,
+        homes: &NotifiedHomes,
         reader: &ShardReader,
         room: RoomId,
         (known, oldest_ms): (u64, u64),
@@ -139,7 +169,7 @@ impl NotificationsShared {
             let is_rest_old = !read.events.iter().all(|event| is_new(&event));
             let mut gathered = GatheredEvents::default();
             read.events.iter().filter(is_new).for_each(|event| gathered.keep(event));
-            self.tell(shard, gathered, walks).await?;
+            self.tell(homes, gathered, walks).await?;
             match read.events.first() {
                 Some(first) if read.more && !is_rest_old => page = LogPage::Before(first.seq),
                 _ => return Ok(()),
@@ -150,15 +180,15 @@ impl NotificationsShared {
     /// Tells the homes what was gathered, and waits until they have stored it.
     async fn tell(
         self: &Arc<Self>,
-        shard: ShardId,
+        homes: &NotifiedHomes,
         gathered: GatheredEvents,
         walks: &mut RoomWalks,
     ) -> Result<(), ClusterError> {
         if !self.corrects() {
-            self.send(shard, reads_of(&gathered.reads), |read| &read.user, |reads| Take(reads, Vec::new()))
+            self.send(homes, reads_of(&gathered.reads), |read| &read.user, |reads| Take(reads, Vec::new()))
                 .await?;
         }
-        let reader = self.parts.cluster.reader_now(shard)?;
+        let reader = self.parts.cluster.reader_now(homes.from)?;
         let mut found = Vec::new();
         for event in gathered.events() {
             found.push((event, concerned::find(&reader, event).await?));
@@ -183,24 +213,24 @@ impl NotificationsShared {
             while let Some(everybody) = &everybody {
                 let (members, last) = concerned::members(&reader, &event.room, after.as_ref()).await?;
                 notices.extend(unread(&everybody.message, everybody.notices(members)));
-                self.send_notices(shard, std::mem::take(&mut notices)).await?;
+                self.send_notices(homes, std::mem::take(&mut notices)).await?;
                 after = last;
                 if after.is_none() {
                     break;
                 }
             }
             if notices.len() >= SENT_AT_ONCE {
-                self.send_notices(shard, std::mem::take(&mut notices)).await?;
+                self.send_notices(homes, std::mem::take(&mut notices)).await?;
             }
         }
-        self.send_notices(shard, notices).await?;
-        if self.corrects() { self.ask_for_reviews(shard, &reader, gathered, walks).await } else { Ok(()) }
+        self.send_notices(homes, notices).await?;
+        if self.corrects() { self.ask_for_reviews(homes, &reader, gathered, walks).await } else { Ok(()) }
     }
 
     /// Has the homes review everybody for whom a cause may have ended.
     async fn ask_for_reviews(
         self: &Arc<Self>,
-        shard: ShardId,
+        homes: &NotifiedHomes,
         reader: &ShardReader,
         gathered: GatheredEvents,
         walks: &mut RoomWalks,
@@ -222,10 +252,10 @@ impl NotificationsShared {
         let anywhere = users.into_iter().map(|user| UserReview { user, room: None, read: Vec::new() });
         let reviews: Vec<_> = in_rooms.chain(anywhere).collect();
         for some in reviews.chunks(SENT_AT_ONCE) {
-            self.send(shard, some.to_vec(), |review| &review.user, Review).await?;
+            self.send(homes, some.to_vec(), |review| &review.user, Review).await?;
         }
         for room in rooms {
-            if !walks.contains(&(room, None)) && self.review_members(shard, room, None).await?.is_some() {
+            if !walks.contains(&(room, None)) && self.review_members(homes, room, None).await?.is_some() {
                 walks.push_back((room, None));
             }
         }
@@ -235,14 +265,14 @@ impl NotificationsShared {
     /// Has one page of a room's members reviewed. Returns the last of them if more follow.
     async fn review_members(
         self: &Arc<Self>,
-        shard: ShardId,
+        homes: &NotifiedHomes,
         room: RoomId,
         after: Option<&UserId>,
     ) -> Result<Option<UserId>, ClusterError> {
         let (members, last) =
-            concerned::members(&self.parts.cluster.reader_now(shard)?, &room, after).await?;
+            concerned::members(&self.parts.cluster.reader_now(homes.from)?, &room, after).await?;
         let review = |(user, _)| UserReview { user, room: Some(room), read: Vec::new() };
-        self.send(shard, members.into_iter().map(review).collect(), |review| &review.user, Review).await?;
+        self.send(homes, members.into_iter().map(review).collect(), |review| &review.user, Review).await?;
         Ok(last)
     }
 
@@ -254,37 +284,41 @@ impl NotificationsShared {
 
     async fn send_notices(
         self: &Arc<Self>,
-        from: ShardId,
+        homes: &NotifiedHomes,
         mut notices: Vec<UserNotice>,
     ) -> Result<(), ClusterError> {
         for notice in &mut notices {
             notice.is_hot = notice.subject.room().is_some_and(|room| self.parts.heats.is_hot(room));
         }
-        self.send(from, notices, |notice| &notice.to, |notices| Take(Vec::new(), notices)).await
+        self.send(homes, notices, |notice| &notice.to, |notices| Take(Vec::new(), notices)).await
     }
 
     /// Sends items to the homes of their users. A home that does not answer is asked again as long as this
-    /// node leads the shard they come from: without its majority nobody could store them. Errors: it no
+    /// node leads the shard they come from, or until it is known to have no majority: then it is skipped. Errors: it no
     /// longer leads, and must not store that these are told.
     async fn send<T: Send>(
         self: &Arc<Self>,
-        from: ShardId,
+        homes: &NotifiedHomes,
         items: Vec<T>,
         user_of: fn(&T) -> &UserId,
         request_of: fn(Vec<T>) -> NotificationRequest,
     ) -> Result<(), ClusterError> {
-        let mut homes: BTreeMap<ShardId, Vec<T>> = BTreeMap::new();
-        for item in items {
-            homes.entry(self.parts.cluster.slots().of_user(user_of(&item))).or_default().push(item);
+        let (slots, mut by_home) = (self.parts.cluster.slots(), BTreeMap::<ShardId, Vec<T>>::new());
+        for item in items.into_iter().filter(|item| homes.include(user_of(item))) {
+            by_home.entry(slots.of_user(user_of(&item))).or_default().push(item);
         }
-        let requests: Vec<_> = homes.into_iter().map(|(home, items)| (home, request_of(items))).collect();
+        let requests: Vec<_> = by_home.into_iter().map(|(home, items)| (home, request_of(items))).collect();
         let told = requests.into_iter().map(|(home, request)| async move {
-            while self.leads(from) {
+            while self.leads(homes.from) {
                 match self.ask_home(home, request.clone()).await {
                     Ok(()) => return Ok(()),
                     Err(error) => {
                         tracing::debug!(%home, %error, "a home hears later whom something concerns")
                     }
+                }
+                if self.parts.cluster.lacks_majority(home).await {
+                    homes.skip(home, slots.range(home));
+                    return Ok(());
                 }
                 tokio::time::sleep(AGAIN_AFTER / 4).await;
             }

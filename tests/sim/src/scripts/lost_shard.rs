@@ -4,6 +4,7 @@ use std::sync::atomic::Ordering::SeqCst;
 
 use madang_loadtest::client::{ClientConnection, ClientEventKind, Pushes, ServerPush};
 use madang_model::id::ShardId;
+use madang_test_support::ask_until;
 use madang_tests::people::{LIMIT, Person};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
@@ -93,16 +94,43 @@ impl Yard {
         }
     }
 
+    /// Jun mentions Ara, and then Minji, who is notified although Ara cannot be. Returns the `seq` of the first message.
+    async fn assert_others_are_notified(&self, url: &str) -> Value {
+        let mut seqs = Vec::new();
+        for person in [&self.ara, &self.minji] {
+            let mention =
+                json!({ "cid": person.user, "text": "hello", "mentions": { "users": [person.user] } });
+            let sent =
+                post(&self.jun, url, &format!("/v1/rooms/{}/messages", self.served_room), mention).await;
+            seqs.push(sent.expect("an ack")["seq"].clone());
+            sleep(secs(1)).await;
+        }
+        self.wait_for_inbox_entry(&self.minji, url, &seqs[1]).await;
+        seqs.swap_remove(0)
+    }
+
+    async fn wait_for_inbox_entry(&self, person: &Person, url: &str, seq: &Value) {
+        let is_meant = |entry: &Value| entry["room"] == *self.served_room && entry["seq"] == *seq;
+        ask_until(&format!("{} is notified", person.user), secs(10), async || {
+            let inbox = get(person, url, "/v1/me/inbox").await.unwrap_or_default();
+            inbox["entries"].as_array().is_some_and(|entries| entries.iter().any(is_meant))
+        })
+        .await;
+    }
+
     /// The entry of a room in Minji's list.
     async fn listed(&self, node: &Machine, room: &str) -> Option<Value> {
         let page = get(&self.minji, &node.url(), "/v1/rooms").await.expect("a list of rooms");
         page["rooms"].as_array().unwrap().iter().find(|listed| listed["room"] == room).cloned()
     }
 
-    /// Starts the nodes again. Then nothing is marked any more.
+    /// Starts the nodes again. Then Ara is notified of what she has missed, and nothing is marked any more.
     async fn assert_all_returns(&self, cluster: SimCluster, killed: &[&'static Machine]) {
+        let url = cluster.any().url();
+        let missed_seq = self.assert_others_are_notified(&url).await;
         killed.iter().for_each(|node| cluster.start(node));
         cluster.wait_until_whole().await;
+        self.wait_for_inbox_entry(&self.ara, &url, &missed_seq).await;
         for node in cluster.running() {
             for (path, list) in self.lists(node).await {
                 assert_eq!(
