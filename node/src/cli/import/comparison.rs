@@ -1,7 +1,7 @@
 //! Whether a chat without ids is the one that a room holds. One greeting that was sent to two people begins two chats
 //! alike, and people have other names in a later file.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 
 use madang_model::id::{Cid, UserId};
 use madang_service::service::import::{PresentMessage, first_words};
@@ -10,8 +10,6 @@ use super::present::PresentRoom;
 use crate::import::ExportedMessage;
 
 const MINUTE_MS: u64 = 60_000;
-/// Messages of one minute that are compared with each of its others.
-const MINUTE_MESSAGES_MAX: usize = 1_000;
 
 /// How a chat and a room differ.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -61,21 +59,22 @@ impl ChatComparison {
         comparison.only_there = others.iter().filter(is_between).count();
         let times = chat.iter().map(|message| message.at_ms);
         let span = times.clone().min().unwrap_or_default()..=times.max().unwrap_or_default();
-        let left = unmatched.0.values().flatten();
+        let left = unmatched.0.values().flat_map(HashMap::values).flatten();
         comparison.only_here =
             left.filter(|message| message.first_words.is_some() && span.contains(&message.at_ms)).count();
         comparison
     }
 
     /// Somebody is renamed if the room has most of their messages from one other account.
-    fn find_renamed(&mut self, others: &[&ExportedMessage], unmatched: &mut UnmatchedMessages<'_>) {
+    fn find_renamed<'a>(&mut self, others: &[&'a ExportedMessage], unmatched: &mut UnmatchedMessages<'a>) {
         let mut by_author = BTreeMap::<&str, Vec<&ExportedMessage>>::new();
         others.iter().for_each(|message| by_author.entry(&message.by).or_default().push(message));
         for (author, messages) in by_author {
             let mut votes = BTreeMap::<&UserId, usize>::new();
             for message in &messages {
-                let alike: HashSet<&UserId> = unmatched.alike(message).map(|present| &present.user).collect();
-                alike.into_iter().for_each(|user| *votes.entry(user).or_default() += 1);
+                for user in unmatched.authors_of_alike(message) {
+                    *votes.entry(user).or_default() += 1;
+                }
             }
             let best = votes.into_iter().max_by_key(|(_, votes)| *votes);
             let Some((user, _)) = best.filter(|(_, votes)| votes * 2 > messages.len()) else { continue };
@@ -92,36 +91,37 @@ impl ChatComparison {
     }
 }
 
-/// The messages of a room whose cid the chat does not have, by minute.
-struct UnmatchedMessages<'a>(HashMap<u64, Vec<&'a PresentMessage>>);
+/// The minute of a message, and its first words unless it is deleted.
+type Likeness<'a> = (u64, Option<&'a str>);
+
+/// The messages of a room whose cid the chat does not have, by minute and first words, then by account.
+struct UnmatchedMessages<'a>(HashMap<Likeness<'a>, HashMap<&'a UserId, VecDeque<&'a PresentMessage>>>);
 
 impl<'a> UnmatchedMessages<'a> {
     fn of(room: &'a PresentRoom, there: &HashSet<&Cid>) -> Self {
-        let mut minutes = HashMap::<u64, Vec<&PresentMessage>>::new();
+        let mut unmatched = Self(HashMap::new());
         // The node cuts long messages into parts, whose cids have a dot and a number more.
         let is_whole = |message: &&PresentMessage| !message.cid.as_str().contains('.');
         for message in room.messages.iter().filter(is_whole).filter(|message| !there.contains(&message.cid)) {
-            minutes.entry(message.at_ms / MINUTE_MS).or_default().push(message);
+            let alike = unmatched.0.entry((message.at_ms / MINUTE_MS, message.first_words.as_deref()));
+            alike.or_default().entry(&message.user).or_default().push_back(message);
         }
-        Self(minutes)
+        unmatched
     }
 
-    /// Those of a message's minute that begin like it.
-    fn alike(&self, message: &ExportedMessage) -> impl Iterator<Item = &'a PresentMessage> {
-        let minute =
-            self.0.get(&(message.at_ms / MINUTE_MS)).into_iter().flatten().take(MINUTE_MESSAGES_MAX).copied();
-        minute.filter(|present| present.first_words.as_deref() == Some(first_words(&message.text)))
+    /// The accounts that have a message in the same minute that begins like this one.
+    fn authors_of_alike(&self, message: &'a ExportedMessage) -> impl Iterator<Item = &'a UserId> {
+        let alike = self.0.get(&(message.at_ms / MINUTE_MS, Some(first_words(&message.text))));
+        alike.into_iter().flatten().filter(|(_, messages)| !messages.is_empty()).map(|(user, _)| *user)
     }
 
     /// Removes the one of this account that is the message, or was before its deletion. Answers the account.
-    fn take(&mut self, message: &ExportedMessage, user: Option<&UserId>) -> Option<UserId> {
-        let minute = self.0.get_mut(&(message.at_ms / MINUTE_MS))?;
-        let with = |words: Option<&str>| {
-            let mut first = minute.iter().take(MINUTE_MESSAGES_MAX);
-            first.position(|present| Some(&present.user) == user && present.first_words.as_deref() == words)
-        };
-        let at = with(Some(first_words(&message.text))).or_else(|| with(None))?;
-        Some(minute.swap_remove(at).user.clone())
+    fn take(&mut self, message: &'a ExportedMessage, user: Option<&UserId>) -> Option<UserId> {
+        let (minute, user) = (message.at_ms / MINUTE_MS, user?);
+        let taken = [Some(first_words(&message.text)), None]
+            .into_iter()
+            .find_map(|words| self.0.get_mut(&(minute, words))?.get_mut(user)?.pop_front());
+        taken.map(|present| present.user.clone())
     }
 }
 
@@ -205,5 +205,14 @@ mod tests {
         }
         let (_, twice) = check(&[HELLO, HARU], &[HELLO, HARU, (10, "haru", "hi\nagain")], "t");
         assert!(twice.reworded.is_empty(), "the room's message stands for one of the chat");
+    }
+
+    #[test]
+    fn every_message_of_a_busy_minute_is_recognized() {
+        let texts: Vec<String> = (0..3_000).map(|number| number.to_string()).collect();
+        let by = |author| texts.iter().map(|text| (10, author, text.as_str())).collect::<Vec<_>>();
+        for author in ["haru2", "flower"] {
+            assert_eq!(check(&by("haru"), &by(author), "t").1.reworded.len(), texts.len(), "{author}");
+        }
     }
 }
