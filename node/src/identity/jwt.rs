@@ -16,6 +16,8 @@ use super::keys::VerifyingKey;
 
 /// Longer tokens are refused unread.
 const TOKEN_BYTES_MAX: usize = 16 * 1024;
+/// The most keys with which one signature is checked. Only keys or tokens without an id need more than one check.
+const KEYS_TRIED_MAX: usize = 100;
 /// The most that errors and logs show of what a stranger wrote.
 const SHOWN_CHARS_MAX: usize = 200;
 /// By how much the clock of an issuer may differ.
@@ -46,6 +48,12 @@ pub enum JwtError {
     /// No key fits the signature.
     #[error("the signature of the token is wrong")]
     Signature,
+    /// More keys could fit than are tried.
+    #[error(
+        "the token is not signed with one of the first {KEYS_TRIED_MAX} keys of its issuer, and no more are tried: \
+         give the keys ids, and name the key in the token's `kid`"
+    )]
+    TooManyKeys,
     /// The claims are no JSON, or one has another type.
     #[error("the claims of the token cannot be read: {0}")]
     Claims(String),
@@ -163,8 +171,8 @@ impl<'a> UncheckedToken<'a> {
         let is_signed = |key: &VerifyingKey| {
             crypto::verify(self.signature, self.message.as_bytes(), &key.key, self.algorithm).unwrap_or(false)
         };
-        if !fitting.any(is_signed) {
-            return Err(JwtError::Signature);
+        if !fitting.by_ref().take(KEYS_TRIED_MAX).any(is_signed) {
+            return Err(if fitting.peek().is_some() { JwtError::TooManyKeys } else { JwtError::Signature });
         }
         let claims = serde_json::from_slice(&bytes(self.payload)?);
         claims.map_err(|error| JwtError::Claims(shortened(&error.to_string())))

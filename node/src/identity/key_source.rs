@@ -53,7 +53,7 @@ impl KeySource {
         let may_be_new = match &verified {
             Err(JwtError::UnknownKey(_)) => true,
             // Without an id it may be signed with another key than those that were tried.
-            Err(JwtError::Signature | JwtError::NoKeyFor { .. }) => {
+            Err(JwtError::Signature | JwtError::TooManyKeys | JwtError::NoKeyFor { .. }) => {
                 token.key_id().is_empty() || keys.is_empty()
             }
             _ => false,

@@ -5,8 +5,6 @@ use jsonwebtoken::{Algorithm, AlgorithmFamily, DecodingKey};
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Keys of one issuer that are used.
-const KEYS_MAX: usize = 100;
 /// The shortest secret of HS256 (RFC 7518, section 3.2).
 const SECRET_BYTES_MIN: usize = 32;
 const PEM_BEGIN: &str = "-----BEGIN ";
@@ -82,7 +80,7 @@ pub(super) fn read(text: &str) -> Result<Vec<VerifyingKey>, KeysError> {
         let key = DecodingKey::from_rsa_pem(block).or_else(|_| DecodingKey::from_ec_pem(block));
         Some(VerifyingKey::new(None, key.or_else(|_| DecodingKey::from_ed_pem(block)).ok()?))
     });
-    some(keys.take(KEYS_MAX).collect())
+    some(keys.collect())
 }
 
 /// Reads a JWK set. Leaves out keys that are for something else, and secrets: whoever can read the set would know them.
@@ -92,13 +90,7 @@ pub(super) fn read_set(bytes: &[u8]) -> Result<Vec<VerifyingKey>, KeysError> {
         keys: Vec<Value>,
     }
     let set: KeySet = serde_json::from_slice(bytes).map_err(|_| KeysError::Unreadable)?;
-    some(
-        set.keys
-            .into_iter()
-            .filter_map(|key| from_jwk(&serde_json::from_value(key).ok()?))
-            .take(KEYS_MAX)
-            .collect(),
-    )
+    some(set.keys.into_iter().filter_map(|key| from_jwk(&serde_json::from_value(key).ok()?)).collect())
 }
 
 fn some(keys: Vec<VerifyingKey>) -> Result<Vec<VerifyingKey>, KeysError> {

@@ -77,6 +77,19 @@ async fn each_algorithm_is_accepted_with_its_own_key_alone() {
 }
 
 #[tokio::test]
+async fn a_key_is_found_by_its_id_among_any_number_and_without_one_the_limit_is_named() {
+    let issuers: Vec<_> = (0..=100).map(|id| Issuer::with_id(Algorithm::EdDSA, &id.to_string())).collect();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, Issuer::key_set(&issuers.iter().collect::<Vec<_>>())).unwrap();
+    let tokens = DeviceTokens::new(&Jwt { keys_file: file.path().into(), ..settings() }).unwrap().unwrap();
+    let mut last = issuers.into_iter().next_back().unwrap();
+    tokens.check(&last.token("7"), now_s() * 1_000).await.unwrap();
+    last.key_id = None;
+    let why = refusal(&tokens, &last.token("7")).await.to_string();
+    assert!(why.contains("first 100 keys") && why.contains("`kid`"), "{why}");
+}
+
+#[tokio::test]
 async fn google_alone_may_leave_the_scheme_out_and_stays_the_same_issuer() {
     let (issuer, file) = (Issuer::new(Algorithm::HS256), tempfile::NamedTempFile::new().unwrap());
     std::fs::write(&file, madang_test_support::issuer::SECRET).unwrap();
