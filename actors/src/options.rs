@@ -96,8 +96,6 @@ pub struct PresenceOptions {
     pub grace_ms: u64,
     /// Larger rooms get no presence changes.
     pub room_members_max: u64,
-    /// A user's presence changes go to this many of the user's rooms at most.
-    pub rooms_max: usize,
 }
 
 impl Default for ActorOptions {
@@ -143,12 +141,6 @@ impl Default for TypingOptions {
 
 impl Default for PresenceOptions {
     fn default() -> Self {
-        Self {
-            switch: OnOff::On,
-            idle_after_ms: 600_000,
-            grace_ms: 5_000,
-            room_members_max: 200,
-            rooms_max: 500,
-        }
+        Self { switch: OnOff::On, idle_after_ms: 600_000, grace_ms: 5_000, room_members_max: 200 }
     }
 }

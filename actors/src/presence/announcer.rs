@@ -151,7 +151,6 @@ impl Announcer {
     }
 
     /// The user's rooms that have listeners on this node, are not too large and have presence switched on.
-    /// The newest ones if there are too many.
     async fn rooms_to_tell(
         &self,
         core: &PresenceCore,
@@ -166,8 +165,7 @@ impl Announcer {
         let told_of = |room: &RoomId| {
             self.audiences.is_heard(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
         };
-        let heard = rooms.into_iter().rev().filter(|(room, _)| told_of(room));
-        for (room, _) in heard.take(core.options.rooms_max) {
+        for (room, _) in rooms.into_iter().rev().filter(|(room, _)| told_of(room)) {
             let head = core.cluster.reader_now(slots.of_room(&room))?.head(&room).await?;
             let is_told = |head: RoomHead| {
                 head.joined <= core.options.room_members_max && head.features.has(Feature::Presence)

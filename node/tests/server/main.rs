@@ -24,6 +24,7 @@ mod identities;
 mod idle_proxies;
 mod inbox;
 mod invitations;
+mod large_rooms;
 mod last_seen;
 mod limits;
 mod live;

@@ -2557,7 +2557,7 @@ export interface SharedRoom {
   last_event_ms: number;
   /** The number of members. */
   members: number;
-  /** Its owner. Absent in a large room if the owner was not found quickly. */
+  /** Its owner. Absent if a server has made the room, or if it has no members. */
   owner?: string;
   /** The room. */
   room: string;

@@ -7,6 +7,7 @@ pub(crate) mod directory;
 pub(crate) mod invitations;
 pub(crate) mod links;
 pub(crate) mod list_order;
+pub(crate) mod member_pages;
 pub(crate) mod members;
 pub(crate) mod membership;
 pub(crate) mod moderation;

@@ -149,6 +149,8 @@ fn reads_of_what_servers_and_bots_set_up() {
         &ServersQuery::OpenLive { after, limit: 5 },
         "81a1339292c41001010101010101010101010101010101a75f73657276657205",
     );
+    check(&ServersQuery::BotsWithCommands { limit: 5 }, "81a1349105");
+    check(&ServersAnswer::BotsWithCommands(vec![server.clone()]), "81a13491a75f736572766572");
     check(&QueryAnswer::Servers(ServersAnswer::Room(None)), "81a331363081a131c0");
     check(&ServersAnswer::Commands(vec![(server.clone(), vec![])]), "81a1329192a75f73657276657290");
     check(

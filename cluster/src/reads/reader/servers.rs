@@ -24,6 +24,9 @@ pub(crate) enum ServersQuery {
     Commands(Vec<UserId>),
     #[serde(rename = "3")]
     OpenLive { after: Option<(RoomId, UserId)>, limit: usize },
+    /// Only from format 12 on.
+    #[serde(rename = "4")]
+    BotsWithCommands { limit: usize },
 }
 
 /// The answer to a [`ServersQuery`].
@@ -35,6 +38,8 @@ pub(crate) enum ServersAnswer {
     Commands(Vec<(UserId, Vec<BotCommand>)>),
     #[serde(rename = "3")]
     OpenLive(Vec<OpenLiveEntry>),
+    #[serde(rename = "4")]
+    BotsWithCommands(Vec<UserId>),
 }
 
 impl ServersQuery {
@@ -42,7 +47,7 @@ impl ServersQuery {
         match self {
             Self::Room(_) => false,
             Self::Commands(users) => users.len() > FEW_ROWS,
-            Self::OpenLive { limit, .. } => *limit > FEW_ROWS,
+            Self::OpenLive { limit, .. } | Self::BotsWithCommands { limit } => *limit > FEW_ROWS,
         }
     }
 
@@ -53,7 +58,7 @@ impl ServersQuery {
                 [user] => QueryScope::One(Slot::of_user(user)),
                 _ => QueryScope::Shard,
             },
-            Self::OpenLive { .. } => QueryScope::Shard,
+            Self::OpenLive { .. } | Self::BotsWithCommands { .. } => QueryScope::Shard,
         }
     }
 
@@ -75,6 +80,10 @@ impl ServersQuery {
                 };
                 ServersAnswer::OpenLive(local.list(table::OPEN_LIVE, &[], after.as_deref(), *limit, entry)?)
             }
+            Self::BotsWithCommands { limit } => {
+                let bot = |key: &[u8], _: &[u8]| text_id(key, UserId::stored);
+                ServersAnswer::BotsWithCommands(local.list(table::BOT_COMMANDS, &[], None, *limit, bot)?)
+            }
         })
     }
 }
@@ -95,6 +104,14 @@ impl ShardReader {
     ) -> Result<Vec<(UserId, Vec<BotCommand>)>, ClusterError> {
         match self.ask(Query::Servers(ServersQuery::Commands(users))).await? {
             QueryAnswer::Servers(ServersAnswer::Commands(found)) => Ok(found),
+            other => Err(other.misfit()),
+        }
+    }
+
+    /// The first `limit` bots of the shard that have commands. Only from format 12 on.
+    pub async fn bots_with_commands(&self, limit: usize) -> Result<Vec<UserId>, ClusterError> {
+        match self.ask(Query::Servers(ServersQuery::BotsWithCommands { limit })).await? {
+            QueryAnswer::Servers(ServersAnswer::BotsWithCommands(bots)) => Ok(bots),
             other => Err(other.misfit()),
         }
     }

@@ -65,9 +65,6 @@ pub(crate) enum StaffAnswer {
     DefaultRooms(DefaultRoomsRow),
 }
 
-/// The most staff members that a list returns; no cluster appoints that many.
-const STAFF_MAX: usize = 10_000;
-
 impl StaffQuery {
     pub(super) fn reads_many_rows(&self) -> bool {
         !matches!(self, Self::Staff(_) | Self::Report(_) | Self::Invitations | Self::DefaultRooms)
@@ -77,7 +74,7 @@ impl StaffQuery {
         Ok(match self {
             Self::Staff(user) => StaffAnswer::Staff(local.load(table::STAFF, &user_key(user))?),
             Self::AllStaff => {
-                StaffAnswer::AllStaff(local.list(table::STAFF, &[], None, STAFF_MAX, |key, bytes| {
+                StaffAnswer::AllStaff(local.list(table::STAFF, &[], None, usize::MAX, |key, bytes| {
                     Ok((text_id(key, UserId::parse)?, StaffRow::decode(bytes)?))
                 })?)
             }

@@ -33,7 +33,7 @@ pub struct SharedRoom {
     pub kind: RoomKind,
     /// Its title.
     pub title: String,
-    /// Its owner. Absent in a large room if the owner was not found quickly.
+    /// Its owner. Absent if a server has made the room, or if it has no members.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub owner: Option<UserId>,

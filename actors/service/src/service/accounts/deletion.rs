@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{MemberState, Role, RoomLife, RoomRow};
+use madang_model::row::{Role, RoomLife, RoomRow};
 use madang_rules::command::{
     AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
 };
@@ -20,6 +20,7 @@ use crate::service::accounts::ACCOUNTS_SINCE_FORMAT;
 use crate::service::accounts::sessions::password_of;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
+use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError};
 use crate::splits;
 use crate::standing::{self, AccountStanding};
@@ -28,10 +29,6 @@ use crate::standing::{self, AccountStanding};
 const TURN: Duration = Duration::from_secs(1);
 /// Accounts that are read at once.
 const ACCOUNTS_AT_ONCE: usize = 16;
-/// Members that are read at once to find a room's next owner.
-const MEMBERS_AT_ONCE: usize = 200;
-/// Members among whom the next owner is looked for; more only while there is no candidate.
-const MEMBERS_MAX: usize = 2_000;
 const WRONG_PASSWORD: &str = "the password is wrong";
 
 impl Service {
@@ -222,19 +219,11 @@ impl Removal<'_> {
             return Ok(None);
         }
         let accounts = ShardReaders::new(self.cluster);
-        let (mut best, mut after): (Option<(Successor, UserId)>, Option<UserId>) = (None, None);
-        let mut read = 0;
-        loop {
-            let members = reader.members(room, "", after.as_ref(), MEMBERS_AT_ONCE).await?;
-            after = members.last().map(|(user, _)| user.clone());
-            let is_last = members.len() < MEMBERS_AT_ONCE;
-            read += members.len();
+        let (mut pages, mut best) = (MemberPages::all(reader, *room), None::<(Successor, UserId)>);
+        while let Some(members) = pages.next_page().await? {
             for (user, row) in members {
                 let is_better = |than: Successor| best.as_ref().is_none_or(|(best, _)| than > *best);
-                if user == *self.user
-                    || row.state != MemberState::Joined
-                    || !is_better(Successor::Person(row.role))
-                {
+                if user == *self.user || !is_better(Successor::Person(row.role)) {
                     continue;
                 }
                 let account = accounts.of_user(&user).await?.user(&user).await?;
@@ -251,9 +240,6 @@ impl Removal<'_> {
                 if is_better(candidate) {
                     best = Some((candidate, user));
                 }
-            }
-            if is_last || (read >= MEMBERS_MAX && best.is_some()) {
-                break;
             }
         }
         Ok(best.map(|(_, user)| user))

@@ -9,10 +9,8 @@ use madang_rules::room::RECEIPTS_MEMBERS_MAX;
 use super::send::unexpected;
 use super::unread::MARKERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
+use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError};
-
-/// Member rows that are read for a room's receipts. Rows beyond the joined members are invited users.
-const MEMBERS_READ_MAX: usize = 2_000;
 
 /// How far a member has read and received, as far as others may see it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -88,15 +86,15 @@ impl Service {
         if !head.features.has(Feature::Receipts) {
             return Err(Refusal::FeatureOff.into());
         }
-        let members = reader.members(&room, "", None, MEMBERS_READ_MAX).await?;
-        let joined = members.into_iter().filter(|(_, row)| row.state == MemberState::Joined);
-        Ok(joined
-            .map(|(user, row)| MemberReceipt {
+        let (mut pages, mut receipts) = (MemberPages::all(reader, room), Vec::new());
+        while let Some(members) = pages.next_page().await? {
+            receipts.extend(members.into_iter().map(|(user, row)| MemberReceipt {
                 user,
                 read_seq: row.shown_seq,
                 received_seq: row.received_seq.max(row.shown_seq),
-            })
-            .collect())
+            }));
+        }
+        Ok(receipts)
     }
 
     /// Who may see how far the caller has read. Always current, even if this node lags behind, because a

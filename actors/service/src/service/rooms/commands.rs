@@ -3,22 +3,25 @@
 use std::collections::BTreeMap;
 
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{BotCommand, MemberState};
+use madang_model::row::BotCommand;
 use madang_rules::command::{AccountOp, BotOp, Refusal};
 
+use super::member_pages::{MEMBERS_AT_ONCE, MemberPages};
 use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
 use crate::service::{PRODUCTS_SINCE_FORMAT, Service, ServiceError, json_size};
 
-/// The members among whom bots are looked for, the first by user id, and how many are read at once.
-const MEMBERS_MAX: usize = 2_000;
-const MEMBERS_AT_ONCE: usize = 200;
+/// Nodes of older formats cannot list the bots that have commands.
+const BOT_LISTS_SINCE_FORMAT: u32 = 12;
+/// The most bots that one shard is asked for. If it has more, the members are read instead.
+const BOTS_OF_SHARD_MAX: usize = 10_000;
 
 /// The commands of a room's bots.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RoomCommands {
     /// Each with its bot, by the bot's id.
     pub commands: Vec<(UserId, BotCommand)>,
-    /// Whether there may be more: the room or the list is too large.
+    /// Whether there may be more: they do not fit into one response, or a shard cannot be read.
     pub is_cut: bool,
 }
 
@@ -41,17 +44,21 @@ impl Service {
             return Ok(RoomCommands::default());
         }
         let (reader, slots) = (readers.of_room(&room).await?, self.0.cluster.slots());
-        let (mut commands, mut after) = (Vec::new(), None);
-        let (mut is_cut, bytes_max) = (true, self.0.options.history_bytes_max);
-        for _ in 0..MEMBERS_MAX / MEMBERS_AT_ONCE {
-            let members = reader.members(&room, "", after.as_ref(), MEMBERS_AT_ONCE).await?;
-            after = members.get(MEMBERS_AT_ONCE - 1).map(|(user, _)| user.clone());
+        let head = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
+        let member_rows = usize::try_from(head.joined + head.invited).unwrap_or(usize::MAX);
+        let mut pages = match readers.bots_if_fewer_than(member_rows).await? {
+            Some(bots) => MemberPages::among(reader, room, bots),
+            None => MemberPages::all(reader, room),
+        };
+        let (mut commands, bytes_max) = (Vec::new(), self.0.options.history_bytes_max);
+        while let Some(members) = pages.next_page().await? {
             let mut by_shard: BTreeMap<ShardId, Vec<UserId>> = BTreeMap::new();
-            for (user, _) in members.into_iter().filter(|(_, row)| row.state == MemberState::Joined) {
+            for (user, _) in members {
                 by_shard.entry(slots.of_user(&user)).or_default().push(user);
             }
             for (shard, users) in by_shard {
-                for (bot, named) in readers.of(shard).await?.commands_among(users).await? {
+                let bots = async { Ok(readers.of(shard).await?.commands_among(users).await?) };
+                for (bot, named) in readers.if_available(shard, bots).await?.into_iter().flatten() {
                     commands.extend(named.into_iter().map(|command| (bot.clone(), command)));
                 }
             }
@@ -60,13 +67,23 @@ impl Service {
                 json_size::fitting(commands.iter().map(|(_, it)| json_size::command(it)), bytes_max);
             if fitting < commands.len() {
                 commands.truncate(fitting);
-                break;
-            }
-            if after.is_none() {
-                is_cut = false;
-                break;
+                return Ok(RoomCommands { commands, is_cut: true });
             }
         }
-        Ok(RoomCommands { commands, is_cut })
+        Ok(RoomCommands { commands, is_cut: readers.completeness().is_partial() })
+    }
+}
+
+impl ShardReaders {
+    /// All bots of the cluster that have commands; `None`: it is about as cheap to read so many members of a room.
+    async fn bots_if_fewer_than(&self, members: usize) -> Result<Option<Vec<UserId>>, ServiceError> {
+        let shards = self.shards().count();
+        if members <= MEMBERS_AT_ONCE.max(shards) || self.format_version() < BOT_LISTS_SINCE_FORMAT {
+            return Ok(None);
+        }
+        let limit = (members / shards).min(BOTS_OF_SHARD_MAX);
+        let of_shard = |shard| async move { Ok(self.of(shard).await?.bots_with_commands(limit).await?) };
+        let lists: Vec<Vec<UserId>> = self.of_each_shard(of_shard).await?;
+        Ok(lists.iter().all(|bots| bots.len() < limit).then(|| lists.concat()))
     }
 }

@@ -12,6 +12,7 @@ use madang_rules::command::{Refusal, RoomOp, StaffRoomOp};
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
+use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{PeopleList, Service, ServiceError, page_cursor};
 use crate::standing::RIGHTS_SINCE_FORMAT;
 
@@ -21,9 +22,6 @@ const OF_EACH_MIN: usize = 50;
 const OWNERS_AT_ONCE: usize = 16;
 /// How often all shards are read for one page. If few rooms fit the search, the page has fewer.
 const STEPS_MAX: usize = 8;
-/// Members that are read at once to find the owner, and how often.
-const MEMBERS_AT_ONCE: usize = 200;
-const MEMBER_READS_MAX: usize = 10;
 
 /// A room, for the staff.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,7 +30,7 @@ pub struct SharedRoomView {
     pub room: RoomId,
     /// Its row.
     pub row: RoomRow,
-    /// The owner; `None`: a large room whose owner was not among the first members.
+    /// The owner; `None`: a server has made the room, or it has no members.
     pub owner: Option<UserId>,
 }
 
@@ -118,29 +116,27 @@ impl Service {
 
 impl ShardReaders {
     async fn with_owner(&self, room: RoomId, row: RoomRow) -> Result<SharedRoomView, ServiceError> {
-        let owner = self.owner_of(&room).await?;
+        let owner = self.owner_of(&room, &row).await?;
         Ok(SharedRoomView { room, row, owner })
     }
 
-    /// Usually whoever made the room. Otherwise the owner is looked for among the first members.
-    async fn owner_of(&self, room: &RoomId) -> Result<Option<UserId>, ServiceError> {
+    /// Usually whoever made the room. Otherwise the members are read until the owner is found.
+    async fn owner_of(&self, room: &RoomId, head: &RoomRow) -> Result<Option<UserId>, ServiceError> {
         let reader = self.of_room(room).await?;
+        if head.has_server_row && reader.server_room(room).await?.is_some_and(|row| row.is_ownerless) {
+            return Ok(None);
+        }
         if let Some(first) = reader.event(room, 1).await? {
             let maker = &first.row.user;
             if reader.member(room, maker).await?.is_some_and(|row| row.role == Role::Owner) {
                 return Ok(Some(maker.clone()));
             }
         }
-        let mut after: Option<UserId> = None;
-        for _ in 0..MEMBER_READS_MAX {
-            let members = reader.members(room, "", after.as_ref(), MEMBERS_AT_ONCE).await?;
-            if let Some((owner, _)) = members.iter().find(|(_, row)| row.role == Role::Owner) {
-                return Ok(Some(owner.clone()));
+        let mut pages = MemberPages::all(reader, *room);
+        while let Some(members) = pages.next_page().await? {
+            if let Some((owner, _)) = members.into_iter().find(|(_, row)| row.role == Role::Owner) {
+                return Ok(Some(owner));
             }
-            if members.len() < MEMBERS_AT_ONCE {
-                break;
-            }
-            after = members.last().map(|(user, _)| user.clone());
         }
         Ok(None)
     }

@@ -1,0 +1,163 @@
+//! Results do not depend on where a name sorts in a large room, or in another long list.
+
+use futures_util::future::join_all;
+use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::{BotCommand, RoomKind, StaffRole};
+use madang_rules::command::{AccountOp, Authority, BotOp, ImportOp, Op, RoomOp, StaffOp};
+use madang_test_support::ask_until;
+use serde_json::{Value, json};
+
+use crate::client::Client;
+use crate::node::{LIMIT, PASSWORD, TestNode};
+use crate::server_keys::connected;
+
+/// Members whose names sort before those of everybody who matters in a test.
+const CROWD: usize = 2_100;
+
+fn user(name: &str) -> UserId {
+    UserId::parse(name).unwrap()
+}
+
+/// Names that begin with `prefix`, in order.
+fn numbered(prefix: &str) -> impl Iterator<Item = UserId> {
+    (0..100_000).map(move |number| user(&format!("{prefix}{number:05}")))
+}
+
+/// Commits commands in any order. As requests, so many would take too long.
+async fn commit(node: &TestNode, commands: Vec<(ShardId, Op)>) {
+    for some in commands.chunks(200) {
+        let outcomes = join_all(some.iter().map(|(shard, op)| node.cluster().propose(*shard, op.clone())));
+        for outcome in outcomes.await {
+            outcome.unwrap().unwrap();
+        }
+    }
+}
+
+fn in_room(node: &TestNode, room: RoomId, name: &str, op: RoomOp) -> (ShardId, Op) {
+    (node.cluster().slots().of_room(&room), Op::Room { room, user: user(name), op })
+}
+
+/// An open room of `owner` with the crowd and these users in it.
+async fn large_room(node: &TestNode, owner: &mut Client, others: &[&str]) -> String {
+    let room = owner.create_room("open", &[]).await;
+    let members = numbered("a").take(CROWD).chain(others.iter().map(|name| user(name))).collect();
+    let enter = RoomOp::Import(ImportOp::Enter(members));
+    commit(node, vec![in_room(node, RoomId::parse(&room).unwrap(), "minji", enter)]).await;
+    room
+}
+
+/// The role of a member; null for anybody else.
+async fn role(client: &mut Client, room: &str, name: &str) -> Value {
+    client.ask("members", json!({ "room": room, "search": name })).await["members"][0]["role"].clone()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_room_of_a_deleted_account_goes_to_the_highest_role_wherever_the_name_sorts() {
+    let node = TestNode::start().await;
+    let (mut minji, mut zoe) = (node.newcomer("minji").await, node.newcomer("zoe").await);
+    for name in ["a00000", "yuna"] {
+        node.newcomer(name).await;
+    }
+    let room = large_room(&node, &mut minji, &["yuna", "zoe"]).await;
+    for (name, role) in [("yuna", "moderator"), ("zoe", "admin")] {
+        minji.ask("set_role", json!({ "room": room, "user": name, "role": role })).await;
+    }
+
+    minji.ask("delete_account", json!({ "password": PASSWORD })).await;
+    ask_until("the owner has left", LIMIT, async || role(&mut zoe, &room, "minji").await.is_null()).await;
+    assert_eq!(role(&mut zoe, &room, "a00000").await, "member");
+    assert_eq!(role(&mut zoe, &room, "yuna").await, "moderator");
+    assert_eq!(role(&mut zoe, &room, "zoe").await, "owner");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_staff_sees_the_owner_of_a_large_room_that_has_changed_hands() {
+    let node = TestNode::start_with(|config| config.safety.admins = vec!["root".to_owned()]).await;
+    let (mut root, mut minji) = (node.newcomer("root").await, node.newcomer("minji").await);
+    node.newcomer("zoe").await;
+    let room = large_room(&node, &mut minji, &["zoe"]).await;
+    minji.ask("set_role", json!({ "room": room, "user": "zoe", "role": "owner" })).await;
+    assert_eq!(root.ask("all_rooms", json!({})).await["rooms"][0]["owner"], "zoe");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_large_room_has_the_commands_of_all_its_bots_whether_the_cluster_has_few_bots_or_many() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    for name in ["ci", "elsewhere", "zbot"] {
+        minji.ask("create_bot", json!({ "bot": name })).await;
+        let token = minji.ask("create_bot_token", json!({ "bot": name, "scopes": ["read", "send"] })).await;
+        let mut bot = connected(&node, token["token"].as_str().unwrap()).await;
+        bot.ask("set_commands", json!({ "commands": [{ "name": "help", "description": "Helps" }] })).await;
+    }
+    let here = json!({ "room": large_room(&node, &mut minji, &["ci", "zbot"]).await });
+    let help = |bot: &str| json!({ "bot": bot, "name": "help", "description": "Helps" });
+    let both = json!({ "commands": [help("ci"), help("zbot")] });
+    assert_eq!(minji.ask("commands", here.clone()).await, both);
+
+    // With so many bots before `zbot` in its shard, the members are read instead of the bots.
+    let slots = node.cluster().slots();
+    let shard = slots.of_user(&user("zbot"));
+    let create = BotOp::Create { owner: user("minji"), display_name: String::new(), names: Vec::new() };
+    let command = BotCommand { name: "other".to_owned(), description: String::new(), usage: None };
+    for op in [create, BotOp::SetCommands(vec![command])] {
+        let bots = numbered("b").filter(|bot| slots.of_user(bot) == shard).take(CROWD / 2);
+        let commands = bots.map(|user| (shard, Op::User { user, op: AccountOp::Bot(op.clone()) }));
+        commit(&node, commands.collect()).await;
+    }
+    assert_eq!(minji.ask("commands", here).await, both);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn receipts_have_every_member_however_many_users_are_invited() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("open", &[]).await;
+    let invite = |guest| in_room(&node, RoomId::parse(&room).unwrap(), "minji", RoomOp::Invite(guest));
+    // A client that does not read is disconnected.
+    drop(minji);
+    commit(&node, numbered("a").take(CROWD).map(invite).collect()).await;
+    let receipts = node.again("minji").await.ask("receipts", json!({ "room": room })).await;
+    let users: Vec<_> = receipts["receipts"].as_array().unwrap().iter().map(|it| &it["user"]).collect();
+    assert_eq!(users, [&json!("minji")]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn presence_reaches_the_oldest_room_of_a_user_with_many_rooms() {
+    const ROOMS: usize = 600;
+    let node = TestNode::start_with(|config| config.presence.notice_after_ms = 10).await;
+    for name in ["minji", "jun"] {
+        node.newcomer(name).await;
+    }
+    let id = |number: usize| RoomId((number as u128 + 1).to_be_bytes());
+    let create = |number| {
+        let (title, topic, sort_title) = (String::new(), String::new(), String::new());
+        let op = RoomOp::Create { kind: RoomKind::Open, title, topic, members: Vec::new(), sort_title };
+        in_room(&node, id(number), "minji", op)
+    };
+    commit(&node, (0..ROOMS).map(create).collect()).await;
+    ask_until("all rooms are in the user's list", LIMIT, async || {
+        let reader = node.cluster().reader_of_user(&user("minji")).await.unwrap();
+        reader.user_rooms(&user("minji")).await.unwrap().len() == ROOMS
+    })
+    .await;
+    node.again("jun").await.ask("join", json!({ "room": id(0).to_string() })).await;
+
+    let (mut minji, mut jun) = (node.again("minji").await, node.again("jun").await);
+    let status = json!({ "text": "at lunch" });
+    minji.ask("set_presence", json!({ "status": status })).await;
+    while jun.push("presence").await["status"] != status {}
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_whole_staff_is_read_however_large_it_is() {
+    const STAFF: usize = 10_001;
+    let node = TestNode::start().await;
+    let shard = node.cluster().slots().staff_shard();
+    let appoint = |member| {
+        let op = StaffOp::Appoint { user: member, role: Some(StaffRole::Moderator) };
+        (shard, Op::Staff { by: user("root"), standing: Authority::Named, op })
+    };
+    commit(&node, numbered("a").take(STAFF).map(appoint).collect()).await;
+    assert_eq!(node.cluster().reader(shard).await.unwrap().all_staff().await.unwrap().len(), STAFF);
+}
