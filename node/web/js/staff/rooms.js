@@ -86,7 +86,7 @@ export function roomView(app, id) {
     load: async (next) => {
       const { room, members, next: more } = await app.call('inspect_room', { room: id, ...(next && { next }) });
       facts.replaceChildren(
-        ...drawRoom(app, room, Boolean(next || more)),
+        ...drawRoom(app, room),
         roomActions(app, room, () => list.reload()),
       );
       return { rows: members, next: more };
@@ -103,15 +103,11 @@ export function roomView(app, id) {
   );
 }
 
-const drawRoom = (
-  app,
-  { room, title, kind, owner, created_ms, last_event_ms, seq, members, invited, archived },
-  hasMore,
-) => [
+const drawRoom = (app, { room, title, kind, owner, created_ms, last_event_ms, seq, members, invited, archived }) => [
   h('h2', {}, title || t('room.untitled')),
   factList([
     [t('allrooms.kind'), t(`allrooms.${kind}`) + (archived ? ` · ${t('allrooms.archived')}` : '')],
-    [t('allrooms.owner'), ownerOf(app, owner, hasMore)],
+    [t('allrooms.owner'), ownerOf(app, owner)],
     [t('allrooms.people'), t('allrooms.members', { n: members })],
     [t('allrooms.waiting'), invited > 0 && String(invited)],
     [t('allrooms.size'), t('allrooms.entries', { n: seq })],
@@ -121,10 +117,10 @@ const drawRoom = (
   ]),
 ];
 
-/** A room that a server has made has no owner. In a large room the node may also have missed one. */
-function ownerOf(app, owner, hasMore) {
+/** A room that a server has made has no owner. */
+function ownerOf(app, owner) {
   if (owner) return h('a', { href: app.addressOfUser(owner) }, `@${owner}`);
-  return !hasMore && t('allrooms.nobody');
+  return t('allrooms.nobody');
 }
 
 function roomActions(app, { room, title, archived }, reload) {
