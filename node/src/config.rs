@@ -36,7 +36,7 @@ pub use section::{
     Auth, Config, Drain, Files, Http, Jwt, Limits, Log, Node, Openid, Peer, PushSettings, Raft, Rooms,
     Safety, Session, Storage, Traces, Webhooks,
 };
-pub use setting::{Applies, Section, SettingInfo, ValueShape};
+pub use setting::{Applies, Prominence, Section, SettingInfo, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};
 pub use warnings::{setting_warnings, unused_shards};
 

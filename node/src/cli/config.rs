@@ -11,7 +11,8 @@ use crate::telemetry::start_logging;
 /// The subcommands of `madang config`.
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Action {
-    /// Print every setting with its meaning, its value and the source of the value, as a complete file.
+    /// Print every setting with its meaning, its value and the source of the value, as a complete file. The common ones
+    /// come first.
     Print {
         /// Print the defaults; ignore file, environment and flags.
         #[arg(long)]

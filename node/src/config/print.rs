@@ -1,4 +1,7 @@
-//! Prints a complete, commented `madang.toml` from the tables of settings.
+//! Prints a complete, commented `madang.toml` from the tables of settings: first the common ones, then the advanced ones.
+//!
+//! Both parts have settings of one section, and TOML allows each `[section]` header only once. So every setting is written
+//! with its full name, as a dotted key.
 
 use std::fmt::Write;
 
@@ -6,10 +9,16 @@ use serde_json::Value;
 
 use super::load::Loaded;
 use super::section::Config;
-use super::setting::{Applies, SettingInfo, ValueShape};
+use super::setting::{Applies, Prominence, SettingInfo, ValueShape};
 
 /// The maximum line width of comments.
 const WIDTH: usize = 100;
+
+/// The parts of the file, with their headings.
+const PARTS: [(Prominence, &str); 2] = [
+    (Prominence::Common, "COMMON SETTINGS"),
+    (Prominence::Advanced, "ADVANCED SETTINGS: their defaults suit nearly everybody"),
+];
 
 /// The file with all defaults.
 pub fn defaults_toml() -> String {
@@ -26,7 +35,8 @@ pub fn loaded_toml(loaded: &Loaded) -> String {
 
 fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> String {
     let mut out = String::from(
-        "# madang.toml: every setting with its meaning and its default.\n\
+        "# madang.toml: every setting with its meaning and its default, the common ones first.\n\
+         # `http.listen = …` before the first [section] of a file is the same as `listen = …` under [http].\n\
          # Environment variables override this file (MADANG_HTTP__LISTEN for http.listen; an empty one\n\
          # counts as not set), and flags override both (--http-listen). Variables and flags take lists as a,b\n\
          # or as [\"a\", \"b\"]. `madang config check` checks a file, and the files that it names.\n\
@@ -34,18 +44,25 @@ fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> Str
     );
     let values = serde_json::to_value(config).unwrap_or_default();
     let defaults = serde_json::to_value(Config::default()).unwrap_or_default();
-    for section in Config::SECTIONS {
-        out.push('\n');
-        comment(&mut out, section.doc);
-        let _ = writeln!(out, "[{}]", section.name);
-        for setting in section.settings {
-            let pointer = format!("/{}", setting.key.replace('.', "/"));
-            let value = values.pointer(&pointer).unwrap_or(&Value::Null);
-            let default = defaults.pointer(&pointer).unwrap_or(&Value::Null);
-            out.push('\n');
-            comment(&mut out, setting.doc);
-            let _ = writeln!(out, "# {}", facts(setting, default));
-            line(&mut out, setting, value, origin(setting));
+    for (prominence, heading) in PARTS {
+        let rule = "=".repeat(WIDTH - 2);
+        let _ = writeln!(out, "\n# {rule}\n# {heading}\n# {rule}");
+        for section in Config::SECTIONS {
+            let mut settings =
+                section.settings.iter().filter(|setting| setting.prominence == prominence).peekable();
+            if settings.peek().is_some() {
+                let _ = writeln!(out, "\n# --- {} ---", section.name);
+                comment(&mut out, section.doc);
+            }
+            for setting in settings {
+                let pointer = format!("/{}", setting.key.replace('.', "/"));
+                let value = values.pointer(&pointer).unwrap_or(&Value::Null);
+                let default = defaults.pointer(&pointer).unwrap_or(&Value::Null);
+                out.push('\n');
+                comment(&mut out, setting.doc);
+                let _ = writeln!(out, "# {}", facts(setting, default));
+                line(&mut out, setting, value, origin(setting));
+            }
         }
     }
     out
@@ -57,10 +74,10 @@ fn line(out: &mut String, setting: &SettingInfo, value: &Value, origin: Option<S
     let is_hidden =
         setting.shape == ValueShape::Secret && value.as_str().is_some_and(|text| !text.is_empty());
     if is_hidden {
-        let _ = writeln!(out, "# {} is set, not shown # {}", setting.name(), origin.unwrap_or_default());
+        let _ = writeln!(out, "# {} is set, not shown # {}", setting.key, origin.unwrap_or_default());
         return;
     }
-    let _ = write!(out, "{} = {}", setting.name(), literal(value));
+    let _ = write!(out, "{} = {}", setting.key, literal(value));
     if let Some(origin) = origin {
         let _ = write!(out, " # {origin}");
     }

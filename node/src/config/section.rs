@@ -115,7 +115,7 @@ section! {
     /// The node itself.
     Node = "node" {
         /// The folder for all data of this node. It is created if it is missing. Two nodes must never share one.
-        data_dir: PathBuf = PathBuf::from("./madang-data"), ValueShape::Path, Restart;
+        data_dir: PathBuf = PathBuf::from("./madang-data"), ValueShape::Path, Restart, Common;
         /// How long a stopping node waits for connections to close and for work in progress, after it has told its
         /// clients to disconnect.
         shutdown_grace_ms: u64 = 10_000, number("milliseconds", 0, HOUR_MS), Restart;
@@ -138,19 +138,19 @@ section! {
     /// How clients reach the node: HTTP and WebSocket on one port, `/livez`, `/readyz` and `/metrics` among them.
     Http = "http" {
         /// Address and port. Port 0 takes any free one (see `--ready-file`).
-        listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7300)), ValueShape::Address { port: 7300 }, Restart;
+        listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7300)), ValueShape::Address { port: 7300 }, Restart, Common;
         /// The public address of this node: `host:port`, or behind a proxy an origin, such as
         /// "https://chat-1.example.org". Other nodes recommend it to clients. Empty: `listen`. If that is a wildcard
         /// address, or is loopback while other machines may be in the cluster, clients are never sent here.
-        advertise: String = String::new(), ValueShape::Text("host:port or origin"), Restart;
+        advertise: String = String::new(), ValueShape::Text("host:port or origin"), Restart, Common;
         /// The certificate chain for clients (PEM), this node's certificate first. The port then speaks only TLS:
         /// `https://` and `wss://`. Set it together with `tls_key`. SIGHUP reloads both files; open connections stay.
-        tls_certificate: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        tls_certificate: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// Its private key (PEM), without a passphrase.
-        tls_key: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        tls_key: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// Instead of the two files: host names, such as "chat.example.org", for which the cluster orders and renews a
         /// certificate by itself (ACME). Setting this accepts the certificate authority's terms.
-        acme_names: Vec<String> = Vec::new(), ValueShape::List("host names"), Restart;
+        acme_names: Vec<String> = Vec::new(), ValueShape::List("host names"), Restart, Common;
         /// Where the node answers the certificate authority's challenge (HTTP-01): port 80 of each name must reach this
         /// address. Browsers are redirected to https.
         acme_listen: SocketAddr = SocketAddr::from(([0, 0, 0, 0], 80)), ValueShape::Address { port: 80 }, Restart;
@@ -160,7 +160,7 @@ section! {
         /// Root certificates (PEM) to trust for a certificate authority of your own. Empty: those of the system.
         acme_directory_ca: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
         /// An email address at which the certificate authority can contact you.
-        acme_contact: String = String::new(), ValueShape::Text("mail address"), Restart;
+        acme_contact: String = String::new(), ValueShape::Text("mail address"), Restart, Common;
         /// Concurrent TLS handshakes. Further ones wait, for `request_ms` at most. A handshake that starts while half
         /// of them are in use times out after an eighth of `request_ms`.
         tls_handshakes_max: usize = 1_024, number("handshakes", 1, 1_000_000), Restart;
@@ -171,16 +171,16 @@ section! {
         workers: usize = 0, number("threads", 0, 256), Restart;
         /// Origins (such as "https://chat.example.org") whose pages may use this node from a browser (CORS), in
         /// addition to the node's own.
-        allowed_origins: Vec<WebOrigin> = Vec::new(), ValueShape::List("origins"), Restart;
+        allowed_origins: Vec<WebOrigin> = Vec::new(), ValueShape::List("origins"), Restart, Common;
         /// Addresses and networks (such as "10.0.0.7", "10.1.0.0/16") of the proxies in front of this node. For their
         /// requests, rate limits and the log use the client address in `Forwarded` or `X-Forwarded-For`. For all other
         /// requests they use the address of the connection.
-        trusted_proxies: Vec<ProxyNetwork> = Vec::new(), ValueShape::List("addresses or networks"), Restart;
+        trusted_proxies: Vec<ProxyNetwork> = Vec::new(), ValueShape::List("addresses or networks"), Restart, Common;
         /// Concurrent WebSocket connections. Further ones are refused and told to retry later. Client sockets of any
         /// kind are limited to about twice this number; further ones are closed at once. The node raises its limit of
         /// open files as far as it may (`ulimit -Hn`, LimitNOFILE=) and reserves 1,800 for other uses. If too few are
         /// left, it accepts fewer connections, and says so when it starts.
-        connections_max: usize = 18_200, number("connections", 1, 10_000_000), Restart;
+        connections_max: usize = 18_200, number("connections", 1, 10_000_000), Restart, Common;
         /// WebSocket handshakes accepted per second, on average. This protects connected clients when many others
         /// reconnect at once. 0: no limit.
         handshakes_per_second: u32 = 3_000, number("handshakes per second", 0, 1_000_000), Restart;
@@ -216,19 +216,19 @@ section! {
     Peer = "peer" {
         /// Address and port for other nodes, and for commands such as `madang status`. Any address but loopback needs a
         /// secret. Port 0 takes any free one.
-        listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7400)), ValueShape::Address { port: 7400 }, Restart;
+        listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7400)), ValueShape::Address { port: 7400 }, Restart, Common;
         /// `host:port` at which other nodes reach this one. Empty: `listen`, or, if that is a wildcard address, the
         /// seed that is this machine.
-        advertise: String = String::new(), ValueShape::Text("host:port"), Restart;
+        advertise: String = String::new(), ValueShape::Text("host:port"), Restart, Common;
         /// `host:port` of the nodes that form the cluster, this one among them, or of nodes that are part of
         /// it. Needed only to find the cluster: a node that has joined knows the others.
-        seeds: Vec<String> = Vec::new(), ValueShape::List("host:port"), Restart;
+        seeds: Vec<String> = Vec::new(), ValueShape::List("host:port"), Restart, Common;
         /// A node without seeds forms a cluster of its own, also when it listens beyond loopback.
-        single: bool = false, ValueShape::Flag, Restart;
+        single: bool = false, ValueShape::Flag, Restart, Common;
         /// The shared secret of the cluster, the same on all nodes. Better kept in a file, or in the environment.
-        secret: SecretText = SecretText::default(), ValueShape::Secret, Restart;
+        secret: SecretText = SecretText::default(), ValueShape::Secret, Restart, Common;
         /// A file with the secret, instead of `secret`.
-        secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// This node's certificate (PEM), for mutual TLS between nodes. Set all three files, or none. If the
         /// certificate has an extended key usage, that must allow both server and client authentication.
         tls_certificate: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
@@ -237,7 +237,7 @@ section! {
         /// The certificate authority that signed the certificates of all nodes (PEM).
         tls_ca: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
         /// Failure zone: replicas of a shard go to different zones as long as there are enough.
-        zone: String = String::new(), ValueShape::Text("name"), Restart;
+        zone: String = String::new(), ValueShape::Text("name"), Restart, Common;
         /// How much of the cluster this node should hold, compared with the others.
         weight: u16 = 100, number("percent", 1, 10_000), Restart;
         /// A node that has sent a peer nothing for so long sends a heartbeat. After three missed ones they reconnect.
@@ -300,10 +300,10 @@ section! {
         /// no limit.
         password_changes_per_minute: u32 = 5, number("changes per minute", 0, 1_000_000), Restart;
         /// Users that may be created from one address (IPv6: one /64). 0: no limit.
-        sign_ups_per_minute: u32 = 10, number("sign-ups per minute", 0, 1_000_000), Restart;
+        sign_ups_per_minute: u32 = 10, number("sign-ups per minute", 0, 1_000_000), Restart, Common;
         /// Logins that may be tried from one address (IPv6: one /64). One at an OpenID Connect provider counts as two.
         /// Invite links may be opened without an account as often. 0: no limit.
-        logins_per_minute: u32 = 30, number("logins per minute", 0, 1_000_000), Restart;
+        logins_per_minute: u32 = 30, number("logins per minute", 0, 1_000_000), Restart, Common;
         /// Addresses for which sign-ups and logins are counted separately. Further addresses share one count.
         addresses_max: usize = 100_000, number("addresses", 1, 10_000_000), Restart;
         /// Whether sign-ups and logins from this machine itself (127.0.0.0/8, ::1) are never limited. A
@@ -328,7 +328,7 @@ section! {
         auth_deadline_ms: u64 = 10_000, number("milliseconds", 100, HOUR_MS), Restart;
         /// Who may create an account: `open` everybody, `invited` who has an invitation (`madang user invite`),
         /// `closed` nobody but operators (`madang user add`). The same on all nodes.
-        sign_up: SignUpRule = SignUpRule::Open, ValueShape::Word(&["open", "invited", "closed"]), Restart;
+        sign_up: SignUpRule = SignUpRule::Open, ValueShape::Word(&["open", "invited", "closed"]), Restart, Common;
     }
 }
 
@@ -352,9 +352,9 @@ section! {
     Raft = "raft" {
         /// Shards with which a new cluster begins; `madang shards` adds more while it runs. Each is led by one node.
         /// More shards cost more processor time for the same load.
-        shards: u16 = 8, number("shards", 1, 1024), Restart;
+        shards: u16 = 8, number("shards", 1, 1024), Restart, Common;
         /// Replicas of each shard, if the cluster has that many nodes. Fixed when the cluster is formed.
-        replication: u8 = 3, number("nodes", 1, 7), Restart;
+        replication: u8 = 3, number("nodes", 1, 7), Restart, Common;
         /// Commands that are agreed on together, as one raft entry.
         batch_commands_max: usize = 512, number("commands", 1, 65_536), Restart;
         /// Entries of one shard in flight at the same time.
@@ -443,13 +443,13 @@ section! {
     Safety = "safety" {
         /// User ids that are admins as long as they are listed here. They appoint the rest of the staff. Let them
         /// sign up before anybody else can take the names.
-        admins: Vec<String> = Vec::new(), ValueShape::List("user ids"), Restart;
+        admins: Vec<String> = Vec::new(), ValueShape::List("user ids"), Restart, Common;
         /// Whether users get a list of all people who let themselves be found. Without it they find them by name only. The
         /// same on all nodes.
         people_list: bool = true, ValueShape::Flag, Restart;
         /// Forbidden words in messages, names, titles, topics, statuses and reactions, in any case, width or Unicode
         /// composition. Words in Latin letters match whole words only, all others match anywhere.
-        words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart;
+        words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Common;
         /// Which links are allowed in what others would see, media and pictures included: all, only those to
         /// `link_hosts`, or none.
         links: LinkRule = LinkRule::Allow, ValueShape::Word(&["allow", "listed", "refuse"]), Restart;
@@ -469,11 +469,11 @@ section! {
         /// Hosts in your own network (names or addresses) to which the node may connect when any user names them, such
         /// as the receiver of a webhook, also without TLS. `ci.internal:8080` opens one port, `ci.internal` all. All
         /// others must be on the public internet.
-        private_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart;
+        private_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Common;
         /// Whether messages get link previews. The node then fetches addresses that users choose: see "Previews of
         /// links" in docs/operating/webhooks.md.
-        web_previews: bool = false, ValueShape::Flag, Restart;
-        /// Whether it fetches pages of `private_hosts` too. Every user can then read their titles.
+        web_previews: bool = false, ValueShape::Flag, Restart, Common;
+        /// Whether pages of `private_hosts` get link previews too. Every user can then read their titles.
         private_previews: bool = true, ValueShape::Flag, Restart;
         /// How long the staff can still read a reported file after its last report was closed.
         reported_files_ms: u64 = 2_592_000_000, number("milliseconds", 0, 315_360_000_000), Restart;

@@ -10,6 +10,15 @@ pub enum Applies {
     Reload,
 }
 
+/// Where a setting is printed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Prominence {
+    /// Many operators change it, so it comes first.
+    Common,
+    /// Its default suits nearly everybody.
+    Advanced,
+}
+
 /// The kind of values that a setting accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ValueShape {
@@ -52,6 +61,8 @@ pub struct SettingInfo {
     pub shape: ValueShape,
     /// When a change takes effect.
     pub applies: Applies,
+    /// Where it is printed.
+    pub prominence: Prominence,
 }
 
 impl SettingInfo {
@@ -82,14 +93,17 @@ pub(super) const fn number(unit: &'static str, min: u64, max: u64) -> ValueShape
     ValueShape::Number { unit, min, max }
 }
 
-/// Defines a section's struct, its `Default` and its [`Section`] table.
+/// Defines a section's struct, its `Default` and its [`Section`] table. A setting that many operators change ends with
+/// `, Common`.
 macro_rules! section {
+    (@prominence) => { crate::config::setting::Prominence::Advanced };
+    (@prominence $prominence:ident) => { crate::config::setting::Prominence::$prominence };
     (
         $(#[doc = $section_doc:literal])*
         $name:ident = $table:literal {
             $(
                 $(#[doc = $doc:literal])*
-                $field:ident: $type:ty = $default:expr, $shape:expr, $applies:ident;
+                $field:ident: $type:ty = $default:expr, $shape:expr, $applies:ident $(, $prominence:ident)?;
             )*
         }
     ) => {
@@ -117,6 +131,7 @@ macro_rules! section {
                         doc: &[$($doc),*],
                         shape: $shape,
                         applies: crate::config::setting::Applies::$applies,
+                        prominence: crate::config::setting::section!(@prominence $($prominence)?),
                     },
                 )*],
             };

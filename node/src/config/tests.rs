@@ -124,9 +124,11 @@ fn a_secret_is_shown_to_nobody() {
         }
     }
     let loaded = layers(Some(path.clone()), &[], &[]).load().unwrap();
-    let said = format!("\n# secret is set, not shown # {}\n", path.display());
+    let said = format!("\n# peer.secret is set, not shown # {}\n", path.display());
     assert!(loaded_toml(&loaded).contains(&said), "{}", loaded_toml(&loaded));
-    assert!(loaded_toml(&layers(None, &[], &[]).load().unwrap()).contains("\nsecret = \"\" # default\n"));
+    assert!(
+        loaded_toml(&layers(None, &[], &[]).load().unwrap()).contains("\npeer.secret = \"\" # default\n")
+    );
 
     let (_dir, path) = file("[peer]\nsecret = 1234567\n");
     let message = refusal(layers(Some(path), &[], &[]));
@@ -302,8 +304,32 @@ fn what_is_printed_can_be_loaded_again() {
 fn a_loaded_file_is_printed_with_the_origin_of_each_value() {
     let loaded = layers(None, &[("MADANG_HTTP__WORKERS", "2")], &[]).load().unwrap();
     let text = loaded_toml(&loaded);
-    assert!(text.contains("\nworkers = 2 # the environment variable MADANG_HTTP__WORKERS\n"), "{text}");
-    assert!(text.contains("\nkeep_alive_ms = 75000 # default\n"), "{text}");
+    assert!(text.contains("\nhttp.workers = 2 # the environment variable MADANG_HTTP__WORKERS\n"), "{text}");
+    assert!(text.contains("\nhttp.keep_alive_ms = 75000 # default\n"), "{text}");
+}
+
+#[test]
+fn the_few_common_settings_are_printed_first_and_changed_values_of_both_parts_load_again() {
+    let changed = [
+        ("MADANG_LOG__FORMAT", "json"),
+        ("MADANG_HTTP__WORKERS", "2"),
+        ("MADANG_HTTP__CONNECTIONS_MAX", "9"),
+    ];
+    let loaded = layers(None, &changed, &[]).load().unwrap();
+    let text = loaded_toml(&loaded);
+    let (common, advanced) = text.split_once("# ADVANCED SETTINGS").unwrap();
+    assert!(common.contains("\nlog.format = \"json\"") && advanced.contains("\nhttp.workers = 2"), "{text}");
+    let count = common.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).count();
+    assert!(count <= 60, "{count} settings are too many to be read first");
+    let (_dir, path) = file(&text);
+    assert_eq!(layers(Some(path), &[], &[]).load().unwrap().config, loaded.config);
+}
+
+#[test]
+fn a_printed_line_that_is_copied_below_a_header_is_refused_with_where_it_belongs() {
+    let (_dir, path) = file("[peer]\nhttp.listen = '127.0.0.1:1'\n");
+    let message = refusal(layers(Some(path), &[], &[]));
+    assert!(message.contains("line 2; `http.listen` is below [peer]: move it above"), "{message}");
 }
 
 #[test]

@@ -28,6 +28,15 @@ impl fmt::Display for UnknownKey {
         if let Some(line) = self.line {
             write!(f, ", line {line}")?;
         }
+        // A line of `madang config print` that was copied below a header.
+        if let (Origin::File(_), Some((section, name))) = (&self.origin, self.key.split_once('.'))
+            && Config::settings().any(|setting| setting.key == name)
+        {
+            return write!(
+                f,
+                "; `{name}` is below [{section}]: move it above the first [section] of the file"
+            );
+        }
         match self.nearest {
             Some(nearest) => {
                 write!(f, "; did you mean `{nearest}`?")?;

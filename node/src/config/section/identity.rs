@@ -10,15 +10,15 @@ section! {
     Jwt = "jwt" {
         /// The issuer whose tokens are accepted: their `iss`. Empty: no tokens are accepted. With another issuer
         /// everybody gets a new, empty account.
-        issuer: String = String::new(), ValueShape::Text("issuer"), Restart;
+        issuer: String = String::new(), ValueShape::Text("issuer"), Restart, Common;
         /// What the tokens must say in `aud`, so that those for other services do not count here.
-        audience: String = String::new(), ValueShape::Text("audience"), Restart;
+        audience: String = String::new(), ValueShape::Text("audience"), Restart, Common;
         /// A file with the secret that the issuer signs with (HS256), at least 32 bytes.
-        secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// A file with the issuer's public keys (RS256, ES256, EdDSA): PEM, or a JWK set.
-        keys_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        keys_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// The address at which the issuer publishes its keys (JWKS). They are fetched again when they change.
-        keys_url: String = String::new(), ValueShape::Text("URL"), Restart;
+        keys_url: String = String::new(), ValueShape::Text("URL"), Restart, Common;
         /// The claim that a new account gets its user name from. If the name is taken or not valid, a similar one is
         /// generated.
         user_name_claim: String = "preferred_username".to_owned(), ValueShape::Text("claim"), Restart;
@@ -27,7 +27,7 @@ section! {
         device_claim: String = "sid".to_owned(), ValueShape::Text("claim"), Restart;
         /// Claims that the tokens must have, each as "claim=value", such as "groups=chat". Of the values of one claim,
         /// one is enough. `email` counts only with `email_verified`. Empty: everybody whom the issuer knows gets in.
-        required_claims: Vec<String> = Vec::new(), ValueShape::List("claims"), Restart;
+        required_claims: Vec<String> = Vec::new(), ValueShape::List("claims"), Restart, Common;
     }
 }
 
@@ -37,22 +37,22 @@ section! {
     Openid = "openid" {
         /// The provider's issuer URL. The rest is discovered at `<issuer>/.well-known/openid-configuration`.
         /// Empty: there is no such login. With another issuer everybody gets a new, empty account.
-        issuer: String = String::new(), ValueShape::Text("URL"), Restart;
+        issuer: String = String::new(), ValueShape::Text("URL"), Restart, Common;
         /// The id that the provider gave this chat.
-        client_id: String = String::new(), ValueShape::Text("id"), Restart;
+        client_id: String = String::new(), ValueShape::Text("id"), Restart, Common;
         /// A file with the secret that belongs to it. Empty: it has none (a public client).
-        client_secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        client_secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// The provider's name on the button, such as "Example Inc.".
-        label: String = String::new(), ValueShape::Text("name"), Restart;
+        label: String = String::new(), ValueShape::Text("name"), Restart, Common;
         /// The origin at which people open the chat page, such as "https://chat.example.org". The provider sends them
         /// back to `<address>/v1/openid/callback`.
-        address: String = String::new(), ValueShape::Text("origin"), Restart;
+        address: String = String::new(), ValueShape::Text("origin"), Restart, Common;
         /// The scopes to request, in addition to `openid`.
         scopes: Vec<String> = vec!["profile".to_owned()], ValueShape::List("scopes"), Restart;
         /// Claims that the ID token must have, each as "claim=value", such as "groups=chat". Of the values of one
         /// claim, one is enough. `email` counts only with `email_verified`. Empty: everybody whom the provider knows
         /// gets in.
-        required_claims: Vec<String> = Vec::new(), ValueShape::List("claims"), Restart;
+        required_claims: Vec<String> = Vec::new(), ValueShape::List("claims"), Restart, Common;
         /// The claim that a new account gets its user name from. If the name is taken or not valid, a similar one is
         /// generated.
         user_name_claim: String = "preferred_username".to_owned(), ValueShape::Text("claim"), Restart;

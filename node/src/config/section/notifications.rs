@@ -25,21 +25,21 @@ section! {
     /// node the same.
     PushSettings = "push" {
         /// Your contact for the push services of browsers: an email address or an https URL. Empty: no Web Push.
-        contact: String = String::new(), ValueShape::Text("address"), Restart;
+        contact: String = String::new(), ValueShape::Text("address"), Restart, Common;
         /// Where people open the chat page, such as "https://chat.example.org". Empty: `http.advertise`.
         page_url: String = String::new(), ValueShape::Text("address"), Restart;
         /// The JSON file of a Google service account that may send by Firebase Cloud Messaging. Empty: no FCM.
-        fcm_account_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        fcm_account_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// Where FCM is.
         fcm_url: String = "https://fcm.googleapis.com".to_owned(), ValueShape::Text("address"), Restart;
         /// The key for Apple's push service (.p8). Empty: no APNs.
-        apns_key_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
+        apns_key_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
         /// The id of this key.
-        apns_key_id: String = String::new(), ValueShape::Text("id"), Restart;
+        apns_key_id: String = String::new(), ValueShape::Text("id"), Restart, Common;
         /// The id of your team at Apple.
-        apns_team_id: String = String::new(), ValueShape::Text("id"), Restart;
+        apns_team_id: String = String::new(), ValueShape::Text("id"), Restart, Common;
         /// The bundle id of your app.
-        apns_topic: String = String::new(), ValueShape::Text("id"), Restart;
+        apns_topic: String = String::new(), ValueShape::Text("id"), Restart, Common;
         /// Where APNs is. Apps from Xcode need "https://api.sandbox.push.apple.com".
         apns_url: String = "https://api.push.apple.com".to_owned(), ValueShape::Text("address"), Restart;
         /// A webhook (Standard Webhooks 1.0) for devices of all other kinds. Empty: none.

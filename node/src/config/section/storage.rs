@@ -7,7 +7,7 @@ section! {
     /// Disk.
     Storage = "storage" {
         /// Memory for blocks read from disk, shared by everything the node keeps.
-        cache_bytes: usize = 128 * 1024 * 1024, number("bytes", MIB, 1024 * GIB), Restart;
+        cache_bytes: usize = 128 * 1024 * 1024, number("bytes", MIB, 1024 * GIB), Restart, Common;
         /// Memory for writes that are not yet in sorted files, for log and state together.
         write_buffer_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
         /// Memory for the newest raft entries of all shards, which are read again during replication.

@@ -8,12 +8,12 @@ section! {
     Log = "log" {
         /// What is logged: levels (error, warn, info, debug, trace), for everything or by module, separated
         /// by commas. Whatever it says, nothing that people write is logged.
-        filter: String = "info,ractor=warn,ractor_cluster=error,openraft=off,actix_server=warn".to_owned(), ValueShape::Text("filter"), Reload;
+        filter: String = "info,ractor=warn,ractor_cluster=error,openraft=off,actix_server=warn".to_owned(), ValueShape::Text("filter"), Reload, Common;
         /// Lines that may wait for a slow reader of the log. Further ones are dropped, and counted in
         /// `madang_log_lines_dropped_total`: a reader that stops does not stop the node.
         lines_waiting_max: usize = 8_192, number("lines", 16, 1_000_000), Restart;
         /// `text` for people, `json` for machines.
-        format: LogFormat = LogFormat::Text, ValueShape::Word(&["text", "json"]), Restart;
+        format: LogFormat = LogFormat::Text, ValueShape::Word(&["text", "json"]), Restart, Common;
     }
 }
 
