@@ -4,7 +4,7 @@
 #   deploy/setup.sh build          what compiling needs (libclang for RocksDB's bindings, a C++ compiler)
 #   deploy/setup.sh node           the node packages: the linter, what drives the browser in tests, and the SDK's compiler
 #   deploy/setup.sh lint           what `make lint` and `make check` need: both of these
-#   deploy/setup.sh test           also what `make test` needs (Chromium, fonts, tools for faults, generators of clients)
+#   deploy/setup.sh test           also what `make test` needs (nextest, Chromium, fonts, tools for faults, generators of clients)
 #   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -69,8 +69,17 @@ python_generator() {
   cp $list "$dir"
 }
 
+# Without it `cargo test` runs the test programs one after the other.
+nextest() {
+  ! cargo nextest --version >/dev/null 2>&1 || return 0
+  echo "installing cargo-nextest from crates.io (once, some minutes)" >&2
+  cargo install --locked --quiet cargo-nextest --version 0.9.143 >&2 ||
+    echo "not installed: cargo-nextest, so the tests take longer" >&2
+}
+
 for_tests() {
   build
+  nextest
   install chromium fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps python3 python3-venv strace xz-utils \
     libfaketime curl jq openssl
   node_packages tests/generated

@@ -5,19 +5,20 @@
 #   rust      all Rust tests but those of `release`
 #   browser   the chat page, against its bundle
 #   sdk       the SDK, and clients that are generated from the OpenAPI document
-#   release   what needs older releases or other people's programs, or takes long
+#   release   what needs older releases or other people's programs, or takes long; the load tester and the image
 #
-# All parts run, also after a failure.
+# All parts run, also after a failure. The run ends with the 20 slowest tests.
 set -uo pipefail
 [ $# -ge 1 ] || { sed -n 2,8p "$0" >&2; exit 2; }
 cd "$(dirname "$0")/.."
 
-# Rust tests in modules of these names belong to `release`.
-release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs::)
+# Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
+release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs::
+  load_test::further_runs:: replay::a_replay_ live_cost:: container::)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-touch "$work/output" "$work/rust.skipped" "$work/node.skipped"
+touch "$work/output" "$work/nextest" "$work/rust.skipped" "$work/node.skipped"
 export MADANG_FAILURES="${MADANG_FAILURES:-$CARGO_TARGET_DIR/failures}"
 export MADANG_BIN="$CARGO_TARGET_DIR/debug/madang"
 broken=()
@@ -34,7 +35,8 @@ step() {
 cargo_tests() {
   export MADANG_SKIPPED="$work/rust.skipped"
   if cargo nextest --version > /dev/null 2>&1; then
-    cargo nextest run --config-file tests/nextest.toml --locked --workspace --no-fail-fast "$@"
+    cargo nextest run --config-file tests/nextest.toml --locked --workspace --no-fail-fast --status-level pass "$@" 2>&1 |
+      tee -a "$work/nextest" | grep --text --line-buffered --invert-match 'PASS.* \[ *[0-9.]*s\]'
   else
     RUST_TEST_THREADS=${RUST_TEST_THREADS:-2} cargo test --locked --workspace --no-fail-fast "$@"
   fi
@@ -63,6 +65,15 @@ build_releases() {
 new_fault_schedules() {
   MADANG_FAULT_SEED=$((RANDOM * 32768 + RANDOM)) MADANG_FAULT_SCHEDULES=20 MADANG_FAULT_SECONDS=${MADANG_FAULT_SECONDS:-12} \
     MADANG_SKIPPED="$work/rust.skipped" cargo test --locked --workspace --test promises -- fault:: --nocapture
+}
+
+# Reads the lines of nextest, `PASS [ 1.5s] (1/9) BINARY NAME`, and of Node.js, `✔ NAME (1500ms)`. `cargo test` prints no times.
+slowest_tests() {
+  sed -nE -e 's/\x1b\[[0-9;]*m//g' \
+    -e 's/^ *[A-Z][A-Z+ -]* \[ *([0-9.]+)s\] (\([^)]*\) )?(.*)/\1 \3/p' \
+    -e 's/^ *(✔|✖) (.*) \(([0-9.]+)ms\)$/\3e-3 \2/p' "$work/nextest" "$work/output" |
+    LC_ALL=C sort -grk 1,1 |
+    LC_ALL=C awk '{ seconds = $1; $1 = "" } !seen[$0]++ && ++count <= 20 { printf "%7.1f s %s\n", seconds, $0 }'
 }
 
 if [ "$*" != unit ]; then
@@ -97,6 +108,8 @@ for part; do
 done
 
 echo
+echo "the slowest tests:"
+slowest_tests
 cat "$work/times"
 sed 's/^/skipped: /' "$work/rust.skipped" "$work/node.skipped"
 # Rust's runners count a skipped test as passed.

@@ -38,49 +38,56 @@ async fn a_chat_follows_a_test_plan_and_goose_counts_every_ack() {
     assert!(rows(&goose, "hear") > acked, "nobody heard the others: {report}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_mixed_day_follows_a_test_plan_and_everybody_leaves_level() {
-    let mut run = Run::start(&format!("mixed-day --messages 20 --day-seconds 1 --test-plan {PLAN}")).await;
-    let (_, goose) = run.ends_with(0).await;
-    assert_eq!(goose["maximum_users"], 4);
-    assert_eq!([done(&goose, "connect"), rows(&goose, "level")], [7, 7]);
-    for operation in ["send", "mark read", "react", "history", "set presence", "hear"] {
-        assert!(rows(&goose, operation) > 0, "no {operation}");
+/// Only `make test-release` runs these.
+mod further_runs {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_mixed_day_follows_a_test_plan_and_everybody_leaves_level() {
+        let mut run =
+            Run::start(&format!("mixed-day --messages 20 --day-seconds 1 --test-plan {PLAN}")).await;
+        let (_, goose) = run.ends_with(0).await;
+        assert_eq!(goose["maximum_users"], 4);
+        assert_eq!([done(&goose, "connect"), rows(&goose, "level")], [7, 7]);
+        for operation in ["send", "mark read", "react", "history", "set presence", "hear"] {
+            assert!(rows(&goose, operation) > 0, "no {operation}");
+        }
     }
-}
 
-#[tokio::test(flavor = "multi_thread")]
-async fn controllers_raise_and_lower_the_users_of_a_chat() {
-    let report = steer("chat --rate 40").await;
-    assert_eq!((&report["users"], &report["rooms"]), (&json!(6), &json!(2)));
-}
+    #[tokio::test(flavor = "multi_thread")]
+    async fn controllers_raise_and_lower_the_users_of_a_chat() {
+        let report = steer("chat --rate 40").await;
+        assert_eq!((&report["users"], &report["rooms"]), (&json!(6), &json!(2)));
+    }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn controllers_raise_and_lower_the_users_of_a_mixed_day() {
-    steer("mixed-day --day-seconds 10").await;
-}
+    #[tokio::test(flavor = "multi_thread")]
+    async fn controllers_raise_and_lower_the_users_of_a_mixed_day() {
+        steer("mixed-day --day-seconds 10").await;
+    }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_steered_chat_whose_node_dies_is_faulty() {
-    let telnet = own_address().http;
-    let mut run = Run::start(&format!("chat --users 2 --telnet {telnet}")).await;
-    run.wait_for_connections(2).await;
-    run.node.take().unwrap().kill();
-    by_telnet(telnet, "shutdown").await;
-    let (report, _) = run.ends_with(1).await;
-    assert_ne!(report["wrong"], json!([]));
-}
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_steered_chat_whose_node_dies_is_faulty() {
+        let telnet = own_address().http;
+        let mut run = Run::start(&format!("chat --users 2 --telnet {telnet}")).await;
+        run.wait_for_connections(2).await;
+        run.node.take().unwrap().kill();
+        by_telnet(telnet, "shutdown").await;
+        let (report, _) = run.ends_with(1).await;
+        assert_ne!(report["wrong"], json!([]));
+    }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn the_scenario_of_the_manual_runs() {
-    let data = tempfile::tempdir().unwrap();
-    let node = Node::start(data.path(), &SCENARIO_SETTINGS).await;
-    let line = format!("--host {} --users 2 --iterations 3 --no-telnet --quiet", node.url);
-    let configuration = GooseConfiguration::parse_args_default(&line.split(' ').collect::<Vec<_>>()).unwrap();
-    let attack = GooseAttack::initialize_with_config(configuration).unwrap();
-    let metrics = attack.register_scenario(own_scenario::scenario().unwrap()).execute().await.unwrap();
-    let goose = serde_json::to_value(metrics).unwrap();
-    assert_eq!([done(&goose, "talk"), rows(&goose, "send"), rows(&goose, "history")], [6, 6, 6]);
+    #[tokio::test(flavor = "multi_thread")]
+    async fn the_scenario_of_the_manual_runs() {
+        let data = tempfile::tempdir().unwrap();
+        let node = Node::start(data.path(), &SCENARIO_SETTINGS).await;
+        let line = format!("--host {} --users 2 --iterations 3 --no-telnet --quiet", node.url);
+        let configuration =
+            GooseConfiguration::parse_args_default(&line.split(' ').collect::<Vec<_>>()).unwrap();
+        let attack = GooseAttack::initialize_with_config(configuration).unwrap();
+        let metrics = attack.register_scenario(own_scenario::scenario().unwrap()).execute().await.unwrap();
+        let goose = serde_json::to_value(metrics).unwrap();
+        assert_eq!([done(&goose, "talk"), rows(&goose, "send"), rows(&goose, "history")], [6, 6, 6]);
+    }
 }
 
 #[test]
