@@ -62,6 +62,7 @@ pub use peers::fuzz::peer_messages;
 pub use peers::health::{ClusterHealth, RelayedLink};
 pub use peers::message::{ClientLoad, FormatView};
 pub use peers::overview::{GroupView, NodeView, Overview};
+pub use peers::release::NodeRelease;
 pub use peers::service::{PeerService, ServiceId};
 pub use peers::shard_usage::ShardUsage;
 pub use placement::controller::Shortfalls;

@@ -14,6 +14,7 @@ mod message_tests;
 pub(crate) mod overview;
 pub(crate) mod quiet_heartbeats;
 pub(crate) mod raft_transport;
+pub(crate) mod release;
 pub(crate) mod service;
 pub(crate) mod settings;
 pub(crate) mod settings_exchange;

@@ -174,8 +174,14 @@ groups:
         expr: increase(madang_log_lines_dropped_total[10m]) > 0
         labels: { severity: info }
         annotations: { summary: "the log of {{ $labels.instance }} lacks lines" }
-      - alert: MadangUpgradeUnfinished
+      - alert: MadangVersionsDiffer
         expr: count(count by (version) (madang_build_info)) > 1
         for: 1d
         labels: { severity: info }
         annotations: { summary: "the nodes run different releases" }
+      # A cluster finishes an upgrade by itself after three days (peer.format_switch_after_ms).
+      - alert: MadangUpgradeUnfinished
+        expr: max(madang_format_newest) > max(madang_format_version)
+        for: 4d
+        labels: { severity: info }
+        annotations: { summary: "the cluster does not write format {{ $value }} yet" }

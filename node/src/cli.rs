@@ -5,6 +5,7 @@
 
 mod backup;
 mod config;
+mod confirmation;
 mod dev;
 mod exit;
 mod import;
@@ -23,6 +24,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
+use madang_cluster::NodeRelease;
 
 use crate::cli::output::{CommandEnd, print};
 use crate::config::ConfigError;
@@ -72,7 +74,7 @@ enum CliCommand {
     /// Let a drained node serve again.
     Undrain(operator::node_steps::StepArgs),
     /// Move everything away from a node and remove it from the cluster permanently.
-    Leave(operator::node_steps::StepArgs),
+    Leave(operator::node_steps::LeaveArgs),
     /// Remove a dead node that will not come back.
     Remove(operator::remove::RemoveArgs),
     /// Show or change the settings of the running cluster: `madang tune shed.typing=500`.
@@ -114,7 +116,7 @@ enum CliCommand {
         /// The folder.
         folder: PathBuf,
     },
-    /// Print the version.
+    /// Print the version, and the newest data format that it reads and writes.
     Version,
 }
 
@@ -140,7 +142,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Rooms(args) => operator::rooms::run(args),
         CliCommand::Drain(args) => operator::node_steps::run(args, NodeStep::Drain),
         CliCommand::Undrain(args) => operator::node_steps::run(args, NodeStep::Undrain),
-        CliCommand::Leave(args) => operator::node_steps::run(args, NodeStep::Leave),
+        CliCommand::Leave(args) => operator::node_steps::leave(args),
         CliCommand::Remove(args) => operator::remove::run(args),
         CliCommand::Tune(args) => operator::tune::run(args),
         CliCommand::Clock(args) => operator::clock::run(args),
@@ -156,7 +158,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Config(action) => done(config::run(action)),
         CliCommand::Completions { shell } => done(print(&completions(shell))),
         CliCommand::ManPages { folder } => done(man_pages(&folder)),
-        CliCommand::Version => done(print(&format!("madang {}\n", env!("CARGO_PKG_VERSION")))),
+        CliCommand::Version => done(print(&version())),
     };
     match ended {
         Ok(CommandEnd::Done) => EXIT_DONE,
@@ -190,6 +192,12 @@ fn error_text(error: &anyhow::Error) -> String {
         _ if said.contains(&cause) => said,
         _ => format!("{said}: {cause}"),
     })
+}
+
+/// Scripts read the first line, so it has nothing but name and version.
+fn version() -> String {
+    let NodeRelease { newest_format, version } = NodeRelease::own();
+    format!("madang {version}\nnewest data format: {newest_format}\n")
 }
 
 fn completions(shell: clap_complete::Shell) -> String {

@@ -5,6 +5,7 @@ mod exchange;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use madang_loadtest::local::{Launch, LocalAddress, SECRET};
 use madang_test_support::{issuer, skip};
@@ -107,17 +108,23 @@ impl FrozenHost {
         node
     }
 
-    /// Runs an operator's command against its node. Panics if that fails.
-    pub fn operate(&self, arguments: &[&str]) {
-        assert_eq!(self.try_operate(arguments), Ok(()), "{arguments:?}");
+    /// Runs an operator's command against its node, and returns what it prints. Panics if that fails.
+    pub fn operate(&self, arguments: &[&str]) -> String {
+        self.try_operate(arguments).unwrap_or_else(|said| panic!("{arguments:?}: {said}"))
     }
 
     /// The same; the error is what the program said.
-    pub fn try_operate(&self, arguments: &[&str]) -> Result<(), String> {
-        let mut program = std::process::Command::new(&self.program);
+    pub fn try_operate(&self, arguments: &[&str]) -> Result<String, String> {
+        let ran = self.operator(arguments).output().expect("the operator's program");
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        if ran.status.success() { Ok(text(&ran.stdout)) } else { Err(text(&ran.stderr)) }
+    }
+
+    /// The operator's program with these arguments, ready to ask its node.
+    pub fn operator(&self, arguments: &[&str]) -> Command {
+        let mut program = Command::new(&self.program);
         program.args(arguments).args(["--node", &self.address.peer.to_string()]).envs(self.variables());
-        let ran = program.output().expect("the operator's program");
-        if ran.status.success() { Ok(()) } else { Err(String::from_utf8_lossy(&ran.stderr).into_owned()) }
+        program
     }
 
     fn variables(&self) -> impl Iterator<Item = (&str, &str)> {

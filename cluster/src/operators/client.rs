@@ -18,6 +18,7 @@ use crate::peers::backup::{BackupAnswer, BackupCut, BackupPart, BackupRequest};
 use crate::peers::clocks::{ClockReport, ClocksBefore, ExpiryCount};
 use crate::peers::message::{FormatView, OperatorAnswer, OperatorRequest, decode, encode};
 use crate::peers::overview::Overview;
+use crate::peers::release::NodeRelease;
 use crate::peers::service::ServiceId;
 use crate::peers::shard_usage::ShardUsage;
 
@@ -126,6 +127,24 @@ impl Operator {
     pub async fn format(&self) -> Result<FormatView, ClusterError> {
         match self.ask(&OperatorRequest::Format).await? {
             OperatorAnswer::Format(view) => Ok(view),
+            other => Err(misfit(other)),
+        }
+    }
+
+    /// The release that this one node runs.
+    pub async fn release(&self) -> Result<NodeRelease, ClusterError> {
+        match self.ask(&OperatorRequest::Release).await? {
+            OperatorAnswer::Release(release) => Ok(release),
+            OperatorAnswer::Failed(why) if is_unknown_request(&why) => self.older_release().await,
+            other => Err(misfit(other)),
+        }
+    }
+
+    async fn older_release(&self) -> Result<NodeRelease, ClusterError> {
+        match self.ask(&OperatorRequest::FormatHere).await? {
+            OperatorAnswer::Format(view) => Ok(NodeRelease::older(view.newest)),
+            // Only the release of format 1 does not know this request either.
+            OperatorAnswer::Failed(why) if is_unknown_request(&why) => Ok(NodeRelease::older(1)),
             other => Err(misfit(other)),
         }
     }
@@ -261,10 +280,14 @@ impl Operator {
     }
 }
 
+/// That is how every release answers a request that it does not know.
+fn is_unknown_request(why: &str) -> bool {
+    why.contains("cannot be read: unknown variant")
+}
+
 fn misfit(answer: OperatorAnswer) -> ClusterError {
     match answer {
-        // That is how every release answers a request that it does not know.
-        OperatorAnswer::Failed(why) if why.contains("cannot be read: unknown variant") => {
+        OperatorAnswer::Failed(why) if is_unknown_request(&why) => {
             ClusterError::Unavailable { why: OLDER_RELEASE.to_owned() }
         }
         OperatorAnswer::Failed(why) => ClusterError::Unavailable { why },

@@ -15,6 +15,7 @@ use crate::membership::format_version;
 use crate::node_parts::NodeParts;
 use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
 use crate::peers::overview::Overview;
+use crate::peers::release::NodeRelease;
 use crate::peers::service::ServiceId;
 use crate::peers::shard_usage;
 use crate::placement::controller::give_up;
@@ -80,10 +81,8 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
             Err(error) => failed(error),
         },
         OperatorRequest::Backup { node, request } => {
-            match begin::ask(&parts.router, &parts.backups, node, request).await {
-                Ok(answer) => OperatorAnswer::Backup(answer),
-                Err(error) => failed(error),
-            }
+            let response = begin::ask(&parts.router, &parts.backups, node, request).await;
+            response.map_or_else(failed, OperatorAnswer::Backup)
         }
         OperatorRequest::CheckFolder { node, stamp } => {
             checked(row.is_old_copy(node, stamp).then_some(MetaRefusal::OldCopy { node }))
@@ -98,6 +97,7 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
         }
         OperatorRequest::AgreeToClocks { ahead_ms, before } => clocks::agree(&parts.router, ahead_ms, before),
         OperatorRequest::FormatHere => OperatorAnswer::Format(format_version::view_here(&parts.membership)),
+        OperatorRequest::Release => OperatorAnswer::Release(NodeRelease::own()),
     }
 }
 

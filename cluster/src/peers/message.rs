@@ -18,6 +18,7 @@ use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
 use super::feed_request::{FeedWait, TopicChange};
 use super::overview::Overview;
 use super::quiet_heartbeats::GroupHeartbeat;
+use super::release::NodeRelease;
 use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
@@ -289,6 +290,9 @@ pub(crate) enum OperatorRequest {
         #[serde(with = "serde_id")]
         cluster_id: [u8; 16],
     },
+    /// Which release does this node run?
+    #[serde(rename = "190")]
+    Release,
 }
 
 /// The answer to an [`OperatorRequest`].
@@ -339,6 +343,9 @@ pub(crate) enum OperatorAnswer {
     /// Whether the cluster of the node that answers has replaced the one that was named.
     #[serde(rename = "230")]
     Replaced(bool),
+    /// The release that the node runs.
+    #[serde(rename = "190")]
+    Release(NodeRelease),
 }
 
 /// The format that the cluster writes, and what delays the switch to the newest one.

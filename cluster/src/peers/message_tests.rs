@@ -154,6 +154,12 @@ fn what_is_said_about_relays_never_changes() {
 }
 
 #[test]
+fn what_is_said_about_releases_never_changes() {
+    check(&OperatorRequest::Release, "a3313930");
+    check(&OperatorAnswer::Release(super::release::NodeRelease::older(11)), "81a3313930920ba5302e322e30");
+}
+
+#[test]
 fn what_is_said_about_shards_never_changes() {
     let usage = [(1, super::shard_usage::ShardUsage { bytes: 2, events: 3 })];
     check(&PeerRequest::ShardUsage, "a3313535");

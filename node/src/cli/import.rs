@@ -18,8 +18,9 @@ mod survey;
 use anyhow::bail;
 use madang_cluster::Operator;
 
+use super::confirmation;
 use super::operator::contact::OperatorContact;
-use super::operator::{expiry, wait};
+use super::operator::wait;
 use super::output::{CommandEnd, note, print};
 use crate::import::{ChatExport, Remarks};
 pub(super) use args::ImportArgs;
@@ -50,7 +51,7 @@ pub(super) fn run(args: ImportArgs) -> anyhow::Result<CommandEnd> {
         if !plan.questions.is_empty() {
             bail!("{}\nNothing was imported", plan.questions.join("\n"));
         }
-        if !expiry::is_accepted(warnings(&plan, too_old(&mut export, days)?), yes)? {
+        if !confirmation::is_accepted(warnings(&plan, too_old(&mut export, days)?), yes)? {
             return Ok(CommandEnd::Unhealthy);
         }
         send::all(&node, &mut export, &mut plan).await?;

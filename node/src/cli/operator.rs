@@ -10,9 +10,10 @@ pub(super) mod clock;
 pub(super) mod contact;
 #[cfg(test)]
 mod example;
-pub(super) mod expiry;
+mod expiry;
 pub(super) mod key;
 pub(super) mod node_steps;
+mod releases;
 pub(super) mod remove;
 pub(super) mod ring;
 pub(super) mod rooms;

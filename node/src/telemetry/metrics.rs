@@ -33,6 +33,11 @@ impl Metrics {
             "The version of the program",
             Info::new([("version", env!("CARGO_PKG_VERSION"))]),
         );
+        registry.register(
+            "format_newest",
+            "The newest format that this program reads and writes",
+            ConstGauge::new(i64::from(madang_link::PROTOCOL_VERSION)),
+        );
         registry.register_with_unit(
             "start_time",
             "When the node was started, since 1970-01-01 UTC",

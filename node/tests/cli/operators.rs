@@ -45,7 +45,7 @@ fn a_wrong_secret_is_named_and_never_shown() {
     assert_eq!(right.code, Some(0), "{}", right.err);
 
     let shown = run(&["config", "print", "--set", "peer.secret=the-right-one"]);
-    assert!(shown.out.contains("# secret is set, not shown # the flag --set"), "{}", shown.out);
+    assert!(shown.out.contains("# peer.secret is set, not shown # the flag --set"), "{}", shown.out);
     assert!(!shown.out.contains("-one"));
 }
 
@@ -105,6 +105,19 @@ fn shards_are_listed_and_split_and_a_number_that_cannot_be_reached_is_refused_wi
     let first_slots: Vec<u64> = listed.iter().map(|shard| shard["first_slot"].as_u64().unwrap()).collect();
     assert_eq!(first_slots, [0, 512, 256, 768, 128]);
     assert!(listed.iter().all(|shard| shard["estimated_bytes"].is_u64() && shard["events_per_s"].is_u64()));
+}
+
+#[test]
+fn the_program_and_the_status_name_the_version_and_its_newest_format() {
+    let (version, format) = (env!("CARGO_PKG_VERSION"), madang_link::PROTOCOL_VERSION);
+    assert_eq!(run(&["version"]).out, format!("madang {version}\nnewest data format: {format}\n"));
+    assert_eq!(run(&["--version"]).out, format!("madang {version}\n"));
+    let node = Serving::start(&[]);
+    let status = run(&["status", "--node", node.peer()]).out;
+    assert!(
+        status.contains(&format!("\nversion {version} (newest format {format}) on node 1\n")),
+        "{status}"
+    );
 }
 
 #[test]

@@ -2,17 +2,17 @@
 //! how much would go.
 
 use std::fs;
-use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::Duration;
 
 use madang_loadtest::accounts::patiently;
 use madang_loadtest::client::SendMessage;
 use madang_loadtest::local::SECRET;
-use madang_test_support::{ask_until, skip};
+use madang_test_support::ask_until;
 use madang_tests::clock::NodeClock;
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::people::{LIMIT, Person};
+use madang_tests::terminal::{has_terminal, run_typing};
 use reqwest::Method;
 use serde_json::Value;
 use tempfile::TempDir;
@@ -105,19 +105,6 @@ fn run(mut command: Command) -> (bool, String) {
     (ran.status.success(), String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned())
 }
 
-/// The same on a terminal on which somebody types this.
-fn run_typing(command: &Command, typed: &str) -> (bool, String) {
-    let words = [command.get_program()].into_iter().chain(command.get_args());
-    let line: String = words.map(|word| format!("'{}' ", word.display())).collect();
-    let mut script = Command::new("script");
-    script.args(["--quiet", "--return", "--command", &line, "/dev/null"]);
-    script.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
-    let mut running = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    running.stdin.take().unwrap().write_all(typed.as_bytes()).unwrap();
-    let ran = running.wait_with_output().unwrap();
-    (ran.status.success(), String::from_utf8_lossy(&ran.stdout).into_owned())
-}
-
 #[track_caller]
 fn assert_says((is_done, said): (bool, String), expected: (bool, &str)) {
     assert!(is_done == expected.0 && said.contains(expected.1), "not {expected:?} but {is_done}: {said}");
@@ -141,8 +128,8 @@ async fn after_a_long_stop_retention_waits_for_one_command() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn tune_and_import_say_how_many_messages_would_go_and_ask_on_a_terminal() {
-    if Command::new("script").arg("--version").output().is_err() {
-        return skip("script, of Debian's bsdutils");
+    if !has_terminal() {
+        return;
     }
     let Some(scene) = Scene::begin(3).await else { return };
     let too_old = "3 of 3 messages are older than retention.days=365";

@@ -5,6 +5,7 @@ mod backup_in_upgrade;
 mod careful_retention;
 mod checker;
 mod clock;
+mod confirmation;
 mod container;
 mod control;
 mod cursors;

@@ -4,6 +4,7 @@ use madang_cluster::{ClockReport, ClocksBefore, RetentionPause};
 
 use super::contact::ContactFlags;
 use super::{expiry, wait};
+use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, note, print};
 
 #[derive(Debug, clap::Args)]
@@ -38,7 +39,7 @@ pub(in crate::cli) fn run(args: ClockArgs) -> anyhow::Result<CommandEnd> {
             if warning.is_some() {
                 note(&time(&report));
             }
-            if !expiry::is_accepted(warning, yes)? {
+            if !confirmation::is_accepted(warning, yes)? {
                 return Ok(CommandEnd::Unhealthy);
             }
             report = node.agree_to_clocks(ahead_ms, before).await?;

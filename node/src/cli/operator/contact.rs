@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use madang_actors::hot_rooms;
 use madang_actors::hot_rooms::HotRooms;
-use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, Operator, Overview, ShardUsage};
+use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, NodeRelease, Operator, Overview, ShardUsage};
 use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
 use madang_service::service::operators::AccountRefusal;
@@ -207,6 +207,13 @@ impl OperatorContact {
     /// The format that the cluster writes, and what prevents a switch to the newest one.
     pub(in crate::cli) async fn format(&mut self) -> Result<FormatView, ContactError> {
         self.ask(async |node| node.format().await).await
+    }
+
+    /// The release of the node at this address.
+    pub(in crate::cli) async fn release_at(&self, address: &str) -> Result<NodeRelease, ContactError> {
+        let (options, older_options) = (self.options.clone(), self.older_options.clone());
+        let mut one = Self { options, older_options, addresses: [address.to_owned()].into() };
+        one.ask(async |node| node.release().await).await
     }
 
     /// Switches the cluster to a newer format.

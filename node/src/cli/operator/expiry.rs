@@ -1,13 +1,9 @@
-//! For commands after which retention removes messages: says how many, and asks.
-
-use std::io::IsTerminal;
+//! For commands after which retention removes messages: says how many.
 
 use madang_cluster::{ClocksBefore, ExpiryCount};
 use madang_model::row::DefaultRetention;
 
 use super::contact::OperatorContact;
-use super::remove::is_yes;
-use crate::cli::output::note;
 
 /// Says how many messages would go with these limits, and after this agreement to a jump of the clocks. `None`: none.
 pub(super) async fn warning(
@@ -29,21 +25,6 @@ fn warning_text(count: ExpiryCount) -> Option<String> {
         (messages, false) => format!("At least {messages} messages would"),
     };
     Some(format!("{how_many} be removed permanently by retention, at once or when they are an hour old."))
-}
-
-/// Shows the warning, if there is one, and asks whether to go on. Nobody is asked after `--yes`, or without a terminal.
-pub(in crate::cli) fn is_accepted(warning: Option<String>, yes: bool) -> anyhow::Result<bool> {
-    let Some(warning) = warning else { return Ok(true) };
-    note(&format!("{warning}\n"));
-    if yes || !std::io::stdin().is_terminal() || !std::io::stderr().is_terminal() {
-        return Ok(true);
-    }
-    note("Go on? [y/N] ");
-    let is_accepted = is_yes()?;
-    if !is_accepted {
-        note("Nothing was done.\n");
-    }
-    Ok(is_accepted)
 }
 
 #[cfg(test)]

@@ -8,9 +8,10 @@ use madang_service::service::operators::client;
 use madang_text::unicode;
 use serde::Serialize;
 
-use super::contact::ContactFlags;
+use super::contact::{ContactFlags, OperatorContact};
 use super::user::{Output, date, said, shown};
 use super::{tables, wait};
+use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, note};
 use crate::operations::key_answer;
 
@@ -42,6 +43,10 @@ pub(in crate::cli) enum KeyAction {
         /// Its id, as `madang key list` shows it
         #[arg(value_name = "ID", value_parser = key_id)]
         id: SessionId,
+
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
 
         #[command(flatten)]
         contact: ContactFlags,
@@ -108,16 +113,34 @@ pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
             Ok(ended)
         }
         KeyAction::List { output: Output { json, contact } } => {
-            let mut contact = contact.open()?;
-            let keys = wait(async { Ok(contact.account(async |node| client::keys(&node).await).await?) })?;
-            shown(json, &ServerKeys { keys: keys.into_iter().map(key_answer).collect() }, table)
+            shown(json, &list(&mut contact.open()?)?, table)
         }
-        KeyAction::Revoke { id, contact } => {
+        KeyAction::Revoke { id, yes, contact } => {
             let mut contact = contact.open()?;
+            if confirmation::is_needed(yes)
+                && let Some(key) = list(&mut contact)?.keys.iter().find(|key| key.id == id)
+                && !confirmation::ask(&revocation_text(key))?
+            {
+                return Ok(CommandEnd::Unhealthy);
+            }
             wait(async { Ok(contact.account(async |node| client::revoke_key(&node, id).await).await?) })?;
             said(&format!("key {id} has ended\n"))
         }
     }
+}
+
+fn list(contact: &mut OperatorContact) -> anyhow::Result<ServerKeys> {
+    let keys = wait(async { Ok(contact.account(async |node| client::keys(&node).await).await?) })?;
+    Ok(ServerKeys { keys: keys.into_iter().map(key_answer).collect() })
+}
+
+fn revocation_text(key: &ServerKeyInfo) -> String {
+    format!(
+        "The key `{}` (last used {}) would end, with its connections and the webhook that it has set. This cannot be \
+         undone: its server needs a new key.",
+        key.name,
+        date(key.seen_ms)
+    )
 }
 
 fn table(list: &ServerKeys) -> String {

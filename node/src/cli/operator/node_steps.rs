@@ -7,6 +7,7 @@ use madang_rules::meta::NodeState;
 
 use super::contact::{ContactFlags, OperatorContact};
 use super::wait;
+use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, print};
 use crate::cli::time_limit::TimeLimit;
 
@@ -30,6 +31,16 @@ pub(in crate::cli) struct StepArgs {
     contact: ContactFlags,
 }
 
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct LeaveArgs {
+    #[command(flatten)]
+    step: StepArgs,
+
+    /// Do not ask for confirmation
+    #[arg(long)]
+    yes: bool,
+}
+
 /// What a node is to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::cli) enum NodeStep {
@@ -48,11 +59,37 @@ enum StepProgress {
     Done(String),
 }
 
+pub(in crate::cli) fn leave(LeaveArgs { step, yes }: LeaveArgs) -> anyhow::Result<CommandEnd> {
+    run_if(step, NodeStep::Leave, |node| {
+        if node.state == NodeState::Leaving.to_string() || !confirmation::is_needed(yes) {
+            return Ok(true);
+        }
+        confirmation::ask(&format!(
+            "Node {0} at {1} would give its {2} replicas to the other nodes and leave the cluster. Once it has left, \
+             this cannot be undone: its data folder can never join again. For a restart, use `madang drain {0}`.",
+            node.node, node.peer, node.votes
+        ))
+    })
+}
+
 pub(in crate::cli) fn run(args: StepArgs, step: NodeStep) -> anyhow::Result<CommandEnd> {
+    run_if(args, step, |_| Ok(true))
+}
+
+fn run_if(
+    args: StepArgs,
+    step: NodeStep,
+    is_confirmed: impl FnOnce(&NodeView) -> anyhow::Result<bool>,
+) -> anyhow::Result<CommandEnd> {
     let mut contact = args.contact.open()?;
     wait(async {
         let overview = contact.overview().await?;
         let id = args.id.unwrap_or(overview.node);
+        if let Some(node) = overview.nodes.iter().find(|node| node.node == id)
+            && !is_confirmed(node)?
+        {
+            return Ok(CommandEnd::Unhealthy);
+        }
         let state = match step {
             NodeStep::Drain => NodeState::Draining,
             NodeStep::Undrain => NodeState::Up,

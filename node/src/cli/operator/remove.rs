@@ -1,12 +1,13 @@
 //! `madang remove`: removes a node that is dead for good.
 
-use std::io::{BufRead, IsTerminal, Write};
+use std::io::IsTerminal;
 
 use anyhow::bail;
 use madang_cluster::{NodeView, Overview};
 
 use super::contact::ContactFlags;
 use super::wait;
+use crate::cli::confirmation::is_yes;
 use crate::cli::output::{CommandEnd, note, print};
 
 #[derive(Debug, clap::Args)]
@@ -79,14 +80,6 @@ fn confirmation_text(node: &NodeView, overview: &Overview) -> String {
     }
     text.push_str(&format!("Remove node {id}? [y/N] "));
     text
-}
-
-/// Reads the answer to a question.
-pub(super) fn is_yes() -> anyhow::Result<bool> {
-    std::io::stdout().flush()?;
-    let mut answer = String::new();
-    std::io::stdin().lock().read_line(&mut answer)?;
-    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use serde::Serialize;
 use super::contact::{ContactFlags, OperatorContact};
 use super::status_text::join_ids;
 use super::{tables, wait};
+use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, note, print};
 use crate::cli::time_limit::TimeLimit;
 
@@ -29,6 +30,10 @@ pub(in crate::cli) struct ShardsArgs {
     /// Return as soon as the cluster has accepted the number; do not wait for the splits and moves
     #[arg(long, requires = "shards")]
     no_wait: bool,
+
+    /// Do not ask for confirmation
+    #[arg(long, requires = "shards")]
+    yes: bool,
 
     #[command(flatten)]
     limit: TimeLimit,
@@ -54,7 +59,7 @@ struct ShardLine {
 }
 
 pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
-    let ShardsArgs { shards, no_wait, limit, json, contact } = args;
+    let ShardsArgs { shards, no_wait, yes, limit, json, contact } = args;
     let mut contact = contact.open()?;
     let say = |text: &str| -> anyhow::Result<()> {
         if !json {
@@ -65,6 +70,12 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
     };
     wait(async {
         if let Some(shards) = shards {
+            if confirmation::is_needed(yes)
+                && let Some(cost) = cost(&contact.overview().await?, shards)
+                && !confirmation::ask(&cost)?
+            {
+                return Ok(CommandEnd::Unhealthy);
+            }
             contact.want_shards(shards).await?;
             say(&format!(
                 "the cluster is to have {shards} shards; it goes on with that if this command is ended\n"
@@ -81,6 +92,25 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
         }
         Ok(CommandEnd::Done)
     })
+}
+
+/// What it costs to have so many shards. `None`: the number adds none to those that were asked for, or will be refused.
+fn cost(overview: &Overview, shards: u16) -> Option<String> {
+    let (slots, nodes) = (overview.slots(), overview.nodes.len().max(1));
+    let now = slots.shards();
+    if shards <= overview.growth.map_or(now, |growth| growth.wanted.max(now)) || shards > slots.shards_max() {
+        return None;
+    }
+    let per_node =
+        |shards: u16| (usize::from(shards) * usize::from(overview.replication).min(nodes)).div_ceil(nodes);
+    Some(format!(
+        "The cluster has {now} shards and would have {shards}. This cannot be undone: shards are never merged, and \
+         later backups keep their number.\nA node would hold about {} replicas instead of {}. Each costs processor time \
+         and memory, even when it is idle. Two shards for each node are usually enough, which is {} here.",
+        per_node(shards),
+        per_node(now),
+        2 * nodes
+    ))
 }
 
 /// Says what is left to do whenever it changes, until there are so many shards and none moves.
@@ -191,6 +221,18 @@ mod tests {
      1  512-1023    NONE  none                   -         -
 ";
         assert_eq!(table(&lines), expected);
+    }
+
+    #[test]
+    fn only_a_number_that_adds_shards_has_a_cost() {
+        let mut overview = example::three_nodes();
+        let text = cost(&overview, 320).unwrap();
+        assert!(text.contains("about 320 replicas instead of 2.") && text.ends_with("is 6 here."), "{text}");
+        overview.replication = 1;
+        assert!(cost(&overview, 320).unwrap().contains("about 107 replicas instead of 1."));
+        assert_eq!([1, 2, 1_025].map(|shards| cost(&overview, shards)), [None, None, None]);
+        overview.growth = Some(ShardGrowth { first: 2, wanted: 8, is_splitting: false });
+        assert_eq!([4, 8, 9].map(|shards| cost(&overview, shards).is_some()), [false, false, true]);
     }
 
     #[test]

@@ -3,9 +3,11 @@
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
-use madang_cluster::{FormatView, Overview};
+use madang_cluster::Overview;
+use serde::Serialize;
 
 use super::contact::{ContactFlags, OperatorContact};
+use super::releases::{self, NodeReleases};
 use super::{status_text, wait};
 use crate::cli::output::{CommandEnd, note};
 use crate::cli::time_limit::TimeLimit;
@@ -48,6 +50,14 @@ enum ShowStatus {
     AtTheEnd,
 }
 
+/// What `--json` prints.
+#[derive(Serialize)]
+struct StatusReport {
+    #[serde(flatten)]
+    cluster: ClusterReport,
+    releases: NodeReleases,
+}
+
 pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
     let StatusArgs { watch, exit_when_healthy, limit, json, contact } = args;
     let mut contact = contact.open()?;
@@ -80,7 +90,7 @@ pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
 
 async fn once(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Result<CommandEnd> {
     let overview = contact.overview().await?;
-    print(&shown(&overview, format(contact).await, show)?)?;
+    print(&shown(contact, &overview, show).await?)?;
     Ok(if overview.ailments().is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })
 }
 
@@ -91,7 +101,7 @@ async fn refresh(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Res
         Ok(overview) => {
             let ailments = overview.ailments();
             if ailments.is_empty() || !matches!(show, ShowStatus::AtTheEnd) {
-                print(&shown(&overview, format(contact).await, show)?)?;
+                print(&shown(contact, &overview, show).await?)?;
             }
             Ok(ailments.join("; "))
         }
@@ -107,19 +117,22 @@ async fn refresh(contact: &mut OperatorContact, show: ShowStatus) -> anyhow::Res
     }
 }
 
-/// `None`: the node that answers runs the previous release and does not know this request.
-async fn format(contact: &mut OperatorContact) -> Option<FormatView> {
-    contact.format().await.ok()
-}
-
-fn shown(overview: &Overview, format: Option<FormatView>, show: ShowStatus) -> anyhow::Result<String> {
+async fn shown(
+    contact: &mut OperatorContact,
+    overview: &Overview,
+    show: ShowStatus,
+) -> anyhow::Result<String> {
+    // A node of 0.1.0 does not know this request.
+    let format = contact.format().await.ok();
+    let releases = releases::of_all_nodes(contact, overview).await;
     if let ShowStatus::Json = show {
-        return Ok(format!("{}\n", serde_json::to_string(&ClusterReport::new(overview.clone(), format))?));
+        let report = StatusReport { cluster: ClusterReport::new(overview.clone(), format), releases };
+        return Ok(format!("{}\n", serde_json::to_string(&report)?));
     }
     let clear = if let ShowStatus::Screen = show { CLEAR } else { "" };
     let upgrade = format.filter(|format| format.version < format.newest);
-    let upgrade = upgrade.map(|format| format!("\n{}", status_text::format(&format))).unwrap_or_default();
-    Ok(format!("{clear}{}{upgrade}", status_text::status(overview)))
+    let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
+    Ok(format!("{clear}{}\n{}{upgrade}", status_text::status(overview), releases::text(&releases)))
 }
 
 fn print(text: &str) -> anyhow::Result<()> {

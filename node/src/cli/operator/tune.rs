@@ -4,6 +4,7 @@ use madang_rules::meta::{Tunables, TuneError};
 
 use super::contact::ContactFlags;
 use super::{expiry, tables, wait};
+use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, print};
 use crate::config::ConfigError;
 use crate::tunables::{TunablesReport, change};
@@ -43,7 +44,7 @@ pub(in crate::cli) fn run(args: TuneArgs) -> anyhow::Result<CommandEnd> {
         let mut before = contact.overview().await?.tunables;
         let limits = changed(&before)?.retention.in_rooms();
         if limits != before.retention.in_rooms() {
-            if !expiry::is_accepted(expiry::warning(&mut contact, limits, None).await, yes)? {
+            if !confirmation::is_accepted(expiry::warning(&mut contact, limits, None).await, yes)? {
                 return Ok(CommandEnd::Unhealthy);
             }
             // Somebody may have tuned something else while the question was open.

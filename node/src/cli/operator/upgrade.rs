@@ -4,6 +4,7 @@ use madang_cluster::FormatView;
 
 use super::contact::ContactFlags;
 use super::{status_text, wait};
+use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, print};
 
 #[derive(Debug, clap::Args)]
@@ -11,6 +12,10 @@ pub(in crate::cli) struct UpgradeArgs {
     /// Switch to the newest format now; after that no node can go back to the previous release
     #[arg(long)]
     finish: bool,
+
+    /// Do not ask for confirmation
+    #[arg(long, requires = "finish")]
+    yes: bool,
 
     /// Print one JSON object, for programs
     #[arg(long)]
@@ -22,11 +27,18 @@ pub(in crate::cli) struct UpgradeArgs {
 
 /// Exits with 0 if the newest format is written.
 pub(in crate::cli) fn run(args: UpgradeArgs) -> anyhow::Result<CommandEnd> {
-    let UpgradeArgs { finish, json, contact } = args;
+    let UpgradeArgs { finish, yes, json, contact } = args;
     let mut contact = contact.open()?;
     wait(async {
         let mut format = contact.format().await?;
         if finish && format.version < format.newest {
+            // While nodes hold the upgrade back, the cluster refuses, and names them.
+            if format.held_back_by.is_empty()
+                && confirmation::is_needed(yes)
+                && !confirmation::ask(&consequences(&format))?
+            {
+                return Ok(CommandEnd::Unhealthy);
+            }
             contact.switch_format(format.newest).await?;
             format = FormatView {
                 version: format.newest,
@@ -42,4 +54,11 @@ pub(in crate::cli) fn run(args: UpgradeArgs) -> anyhow::Result<CommandEnd> {
         })?;
         Ok(if format.version < format.newest { CommandEnd::Unhealthy } else { CommandEnd::Done })
     })
+}
+
+fn consequences(FormatView { version, newest, .. }: &FormatView) -> String {
+    format!(
+        "The cluster would write format {newest} instead of {version}. This cannot be undone: older releases can then \
+         neither join the cluster nor open its data folders and later backups. Run `madang backup` first."
+    )
 }

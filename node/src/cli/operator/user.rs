@@ -15,8 +15,8 @@ use madang_protocol::fields::DisplayName;
 use madang_service::service::operators::client;
 
 use super::contact::{ContactFlags, OperatorContact};
-use super::remove::is_yes;
 use super::wait;
+use crate::cli::confirmation::is_yes;
 use crate::cli::output::{CommandEnd, note, print};
 pub(in crate::cli) use text::date;
 
