@@ -446,6 +446,24 @@ fn every_test_a_document_names_exists() {
 }
 
 #[test]
+fn a_new_format_means_a_new_minor_version() {
+    let read = |path: &str| fs::read_to_string(root().join(path)).unwrap();
+    let value = |path: &str, before: &str, end| between(&read(path), before, end).next().unwrap().to_owned();
+    let minor =
+        |version: &str| version.split('.').take(2).map(|part| part.parse().unwrap()).collect::<Vec<u32>>();
+    let table = value("ARCHITECTURE.md", "## Format versions", '#');
+    let rows = table.lines().filter_map(|row| row.strip_prefix("| ")?.split_once(" | ")).skip(1);
+    let rows: Vec<_> = rows.map(|(format, rest)| (format, minor(rest))).collect();
+    // Formats 2 to 11 share one version.
+    assert!(rows[10..].is_sorted_by(|old, new| old.1 < new.1), "each format needs a new version: {rows:?}");
+    let ((format, since), version) = (rows.last().unwrap(), value("Cargo.toml", "\nversion = \"", '"'));
+    assert_eq!(value("cluster/link/src/handshake/frame.rs", "PROTOCOL_VERSION: u32 = ", ';'), *format);
+    assert_eq!(value("storage/src/log/store.rs", "FORMAT_VERSION: u8 = ", ';'), *format);
+    assert!(minor(&version) >= *since, "format {format} needs version {since:?} in Cargo.toml");
+    assert_eq!(value("CHANGELOG.md", "\n## ", '\n'), version, "the changelog begins with this version");
+}
+
+#[test]
 fn nothing_unfinished_is_left_behind() {
     let marks =
         [concat!("todo", "!("), concat!("unimple", "mented!("), concat!("FIX", "ME"), concat!("XX", "X")];
