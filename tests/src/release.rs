@@ -6,26 +6,12 @@ use std::process::Command;
 
 use madang_test_support::skip;
 
-/// The release from which every later one must be reached, and the last one that knows format 1 only.
+/// 0.1.0, from which every later release must be reached. It writes format 1.
 pub const FIRST: &str = "f1c2bb5";
-/// The release that brought format 2.
-pub const FORMAT_2: &str = "e02de00";
-/// The release that brought format 3.
-pub const FORMAT_3: &str = "3acf3aa";
-/// The release that brought format 4.
-pub const FORMAT_4: &str = "ddc13a2";
-/// The last release that writes format 5.
+/// The first of the two programs that were released as 0.2.0. It writes format 5.
 pub const FORMAT_5: &str = "34bbc988";
-/// The last release that writes format 6.
-pub const FORMAT_6: &str = "dba24d10";
-/// The last release that writes format 7.
-pub const FORMAT_7: &str = "cbb2ca90";
-/// The last release that writes format 8.
-pub const FORMAT_8: &str = "67466d66";
-/// The last release that writes format 9.
-pub const FORMAT_9: &str = "083dc2b9";
-/// The release before this one. It writes format 10.
-pub const PREVIOUS: &str = "c0be07fb";
+/// The release before this one: the second 0.2.0. It writes format 11.
+pub const PREVIOUS: &str = "0a1c6ae2";
 
 /// The script's exit code when the repository lacks the commit.
 const NO_SUCH_COMMIT: i32 = 3;

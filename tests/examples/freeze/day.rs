@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-use crate::BEGINS_S;
 use crate::visit::Visit;
+use crate::{BEGINS_S, product};
 
 /// What jun changes the password to.
 pub(crate) const NEW_PASSWORD: &str = "새 비밀번호 하나";
@@ -83,6 +83,9 @@ pub(crate) async fn morning(visit: &mut Visit, host: &FrozenHost, home: &Path, r
     }
     if visit.format >= 9 {
         plaza(visit).await;
+    }
+    if visit.format >= 11 {
+        product::morning(visit, host, receiver).await;
     }
     if visit.format >= 10 {
         host.operate(&["shards", "3", "--timeout", "2m"]);
@@ -155,10 +158,13 @@ pub(crate) async fn evening(visit: &mut Visit, host: &FrozenHost, receiver: &str
     if visit.format >= 9 {
         plaza_at_night(visit).await;
     }
+    if visit.format >= 11 {
+        product::evening(visit, host, receiver).await;
+    }
 }
 
 /// Who asks for what, with which body.
-async fn steps<const N: usize>(visit: &Visit, steps: [(&str, &str, Value); N]) {
+pub(crate) async fn steps<const N: usize>(visit: &Visit, steps: [(&str, &str, Value); N]) {
     for (who, request, body) in steps {
         visit.done(who, request, body).await;
         // Much is carried to another shard in the background, such as a request for contact.

@@ -4,9 +4,10 @@
 //! deploy/with-env.sh cargo run -p madang-tests --example freeze -- COMMIT
 //! ```
 //!
-//! `day` is what people do, `reads` what they are shown afterwards, `visit` how both ask.
+//! `day` is what people do, `product` what a server and its bot do, `reads` what they are shown afterwards, `visit` how both ask.
 
 mod day;
+mod product;
 mod reads;
 mod visit;
 
@@ -48,6 +49,9 @@ async fn main() {
     if format >= 4 {
         host.allow_outsiders(home.path());
         host.set("MADANG_SAFETY__PRIVATE_HOSTS", "127.0.0.1");
+    }
+    if format >= 11 {
+        host.set("MADANG_LIMITS__LIVE_IDLE_MS", &product::LIVE_IDLE.as_millis().to_string());
     }
     let gone = PushService::that_says(410).await;
 

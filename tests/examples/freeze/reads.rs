@@ -10,7 +10,7 @@ use crate::visit::Visit;
 const PEOPLE: &str = "minji jun haru sol";
 
 /// From which format on, who asks, and for which paths.
-const READS: [(u64, &str, &str); 14] = [
+const READS: [(u64, &str, &str); 18] = [
     (1, PEOPLE, "/v1/me /v1/me/sessions /v1/me/unread /v1/me/mentions /v1/me/contacts /v1/me/blocks /v1/me/privacy
                  /v1/me/invitations /v1/rooms /v1/open-rooms /v1/open-rooms?search=über /v1/rooms/{yard}"),
     (1, "minji haru", "/v1/rooms/{yard}/messages?limit=100 /v1/rooms/{yard}/pins /v1/rooms/{yard}/receipts"),
@@ -39,6 +39,12 @@ const READS: [(u64, &str, &str); 14] = [
                            /v1/rooms/{notes}/messages"),
     (9, "minji", "/v1/default-rooms /v1/people /v1/rooms/{plaza}/members"),
     (9, "anybody", "{banner}"),
+    (11, "minji jun", "/v1/rooms/{order} /v1/rooms/{order}/messages?limit=100 /v1/rooms/{order}/members /v1/users/dami
+                       /v1/rooms/{desk}/messages?limit=100 /v1/rooms/{desk}/commands /v1/server-keys"),
+    (11, "minji", "/v1/rooms/{desk}/messages/{am-finished}/live /v1/rooms/{desk}/messages/{pm-stopped}/live
+                   /v1/rooms/{desk}/messages/{pm-abandoned}/live /v1/search?text=배송"),
+    (11, "shop revoked helper", "/v1/me/webhook"),
+    (11, "helper", "/v1/me /v1/rooms"),
 ];
 
 pub(crate) async fn all(visit: &Visit) -> Vec<Exchange> {

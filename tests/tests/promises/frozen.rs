@@ -202,6 +202,11 @@ async fn a_folder_of_format_10_shows_what_it_showed_and_goes_on() {
     opens_and_goes_on(10).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_of_format_11_shows_what_it_showed_and_goes_on() {
+    opens_and_goes_on(11).await;
+}
+
 async fn is_split_and_goes_on(format: u64) {
     let Some(Thawed { home, mut said, host }) = thaw(format) else { return };
     let data = home.path().join(KILLED);

@@ -1,4 +1,4 @@
-//! Promise: from every older format a cluster goes to this release node by node while people talk, and back again until it
+//! Promise: from every older release a cluster goes to this release node by node while people talk, and back again until it
 //! is told to write what the older release cannot read. Each of these releases has to be built first, so only
 //! `make test-release` runs this.
 
@@ -11,17 +11,15 @@ use madang_tests::cluster::WHOLE_WITHIN;
 use madang_tests::frozen::compare;
 use madang_tests::node::{NO_RATE_LIMITS, Node, binary, launch};
 use madang_tests::people::{LIMIT, Person};
-use madang_tests::release::{
-    FIRST, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6, FORMAT_7, FORMAT_8, FORMAT_9, Release,
-};
+use madang_tests::release::{FIRST, FORMAT_5, PREVIOUS, Release};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::upgrade::{assert_nothing_lost, chat_on, replace_a_node_and_add_one, roll};
+use crate::upgrade::{assert_nothing_lost, assert_versions, chat_on, replace_a_node_and_add_one, roll};
 
-/// Takes a cluster from an older release to the new one and back and forth while people talk. `format` is the newest that
-/// the older release reads.
-async fn goes_there_and_back(release: &str, format: u32) {
+/// Takes a cluster from an older release to the new one and back and forth while people talk. `version` is the name of
+/// the older release, `format` the newest that it reads.
+async fn goes_there_and_back(release: &str, version: &str, format: u32) {
     let Some(old) = Release::find(release) else { return };
     let (mut cluster, chat) = chat_on(&old).await;
 
@@ -35,6 +33,7 @@ async fn goes_there_and_back(release: &str, format: u32) {
         cluster.node_mut(node).start();
         cluster.wait_whole(WHOLE_WITHIN).await;
     }
+    assert_versions(&cluster, last, version, format).await;
     let refused = cluster.node(0).try_operate(&["upgrade", "--finish"]).unwrap_err();
     assert!(refused.contains(" waits for node"), "{refused}");
     cluster.node_mut(last).stop().await;
@@ -61,47 +60,17 @@ async fn goes_there_and_back(release: &str, format: u32) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_goes_to_the_new_release_and_back_and_forth_while_people_talk() {
-    goes_there_and_back(FIRST, 1).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_2_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_2, 2).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_3_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_3, 3).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_4_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_4, 4).await;
+    goes_there_and_back(FIRST, "0.1.0", 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_format_5_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_5, 5).await;
+    goes_there_and_back(FORMAT_5, "0.2.0", 5).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_6_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_6, 6).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_7_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_7, 7).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_8_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_8, 8).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_format_9_goes_there_and_back_too() {
-    goes_there_and_back(FORMAT_9, 9).await;
+async fn a_cluster_of_format_11_goes_there_and_back_too() {
+    goes_there_and_back(PREVIOUS, "0.2.0", 11).await;
 }
 
 /// Who asks for something, how, where (`R`: the room's id) and with what.

@@ -1,5 +1,5 @@
 //! Promise: a cluster goes from the release before to this one node by node while people talk, and back again. The same
-//! from older formats is in `older_releases.rs`.
+//! from older releases is in `older_releases.rs`.
 
 use std::path::Path;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use madang_tests::checker;
 use madang_tests::cluster::{ClusterMember, Ground, TestCluster, WHOLE_WITHIN};
 use madang_tests::release::{PREVIOUS, Release};
 use madang_tests::workload::{Chat, Workload, read_back};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// After the last restart every send must be answered within this.
 const SETTLED_WITHIN: Duration = Duration::from_secs(30);
@@ -18,13 +18,32 @@ const SETTLED_WITHIN: Duration = Duration::from_secs(30);
 /// Restarts all nodes in turn, each by this program, while the chat goes on.
 pub(crate) async fn roll(cluster: &mut TestCluster, program: Option<&Path>, chat: &Workload) {
     for node in 0..cluster.len() {
-        let status = cluster.node_mut(node).stop().await;
-        assert!(status.success(), "node {} ended with {status}", node + 1);
-        chat.goes_on(20).await;
-        cluster.node_mut(node).run_by(program);
-        cluster.node_mut(node).start();
-        cluster.wait_whole(WHOLE_WITHIN).await;
-        chat.goes_on(50).await;
+        restart(cluster, node, program, chat).await;
+    }
+}
+
+async fn restart(cluster: &mut TestCluster, node: usize, program: Option<&Path>, chat: &Workload) {
+    let status = cluster.node_mut(node).stop().await;
+    assert!(status.success(), "node {} ended with {status}", node + 1);
+    chat.goes_on(20).await;
+    cluster.node_mut(node).run_by(program);
+    cluster.node_mut(node).start();
+    cluster.wait_whole(WHOLE_WITHIN).await;
+    chat.goes_on(50).await;
+}
+
+/// `madang status` shows that `upgraded` nodes run this release and the others an older one, whichever node it asks.
+pub(crate) async fn assert_versions(cluster: &TestCluster, upgraded: usize, version: &str, format: u32) {
+    let older = json!({ "version": version, "newest_format": format });
+    for node in 0..cluster.len() {
+        ask_until("the status shows the version of each node", WHOLE_WITHIN, async || {
+            let printed = tokio::task::block_in_place(|| cluster.node(node).output(&["status", "--json"]));
+            let Ok(status) = serde_json::from_str::<Value>(&printed) else { return false };
+            let releases = || status["releases"].as_object().unwrap().values();
+            releases().filter(|release| release["version"] == env!("CARGO_PKG_VERSION")).count() == upgraded
+                && releases().filter(|release| **release == older).count() == cluster.len() - upgraded
+        })
+        .await;
     }
 }
 
@@ -92,7 +111,10 @@ pub(crate) async fn replace_a_node_and_add_one(cluster: &mut TestCluster, chat: 
 async fn a_cluster_of_the_release_before_goes_to_this_one_and_back_and_forth_while_people_talk() {
     let Some(old) = Release::find(PREVIOUS) else { return };
     let (mut cluster, chat) = chat_on(&old).await;
-    roll(&mut cluster, None, &chat).await;
+    for node in 0..cluster.len() {
+        assert_versions(&cluster, node, "0.2.0", 11).await;
+        restart(&mut cluster, node, None, &chat).await;
+    }
     roll(&mut cluster, Some(&old.madang), &chat).await;
     roll(&mut cluster, None, &chat).await;
     cluster.node(0).operate(&["upgrade", "--finish"]);
