@@ -15,6 +15,8 @@ const node = (id, more = {}) => ({
   ...more,
 });
 
+const disk = (freeMib) => ({ free_bytes: freeMib * 2 ** 20, total_bytes: 100 * 2 ** 30 });
+
 function group(name, leader, more = {}) {
   const placed = name === 'meta' ? [] : [leader, (leader % 3) + 1, ((leader + 1) % 3) + 1];
   return {
@@ -35,12 +37,21 @@ export function well() {
   return {
     healthy: true,
     ailments: [],
+    warnings: [],
     cluster: '5eed5eed00112233',
     node: 1,
     version: 12,
     replication: 3,
     nodes: [node(1), node(2), node(3)],
     groups: [group('meta', 1), ...shards],
+    health: {
+      needed_nodes: [],
+      needed_zones: [],
+      disks: { 1: disk(51_200), 2: disk(48_000), 3: disk(50_100) },
+      clocks: { wrong: {} },
+      backup_age_ms: 5_400_000,
+      storage: { copying: {}, irreplaceable_nodes: [] },
+    },
   };
 }
 
@@ -63,7 +74,19 @@ export function moving() {
     behind: { 2: 0, 3: 40 },
     settled: false,
   });
-  return { ...report, healthy: false, ailments: ['…'] };
+  Object.assign(report.health, {
+    needed_nodes: [1, 2],
+    needed_zones: ['seoul-b', 'seoul-c'],
+    disks: { 1: disk(51_200), 2: disk(300), 4: disk(99_000) },
+    clocks: { wrong: { 2: -90_000 } },
+    storage: { copying: { 4: { missing: 1200 } }, irreplaceable_nodes: [] },
+  });
+  const ailments = [
+    'start or replace node 3: it cannot be reached at 10.0.0.3:7400',
+    'free space or enlarge the disk: the disk of node 2 is full, so that node counts as failed',
+    'restart it, or run `madang undrain 2`: node 2 is draining',
+  ];
+  return { ...report, healthy: false, ailments, warnings: ['the clock of node 2 is 90 s behind the others'] };
 }
 
 /** Only the node that answers is left. */
@@ -78,7 +101,7 @@ export function noQuorum() {
     behind: {},
     settled: false,
   }));
-  return { ...report, healthy: false, ailments: ['…'] };
+  return { ...report, healthy: false, ailments: ['start nodes 2, 3: they cannot be reached'] };
 }
 
 /** Two hot rooms, and one without details. */

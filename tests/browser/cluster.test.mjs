@@ -18,12 +18,18 @@ test('the page follows the cluster and changes its language', async () => {
   let report = well();
   const person = await shown(() => report, {});
   await person.page.getByText('All is well.').waitFor();
+  await person.page.getByText('Any one node may fail. Any one zone may fail. Last backup: 1 h 30 min ago.').waitFor();
+  report = { ...well(), warnings: ['the disk of node 1 is nearly full'] };
+  await person.page.getByText('the disk of node 1 is nearly full').waitFor();
+  assert.equal(await person.page.getByText('All is well.').count(), 0);
   report = moving();
-  await person.page.getByText('Node 3 cannot be reached at 10.0.0.3:7400.').waitFor();
+  for (const text of [...report.ailments, ...report.warnings, '300 of 102,400 MiB free', '1,200 to copy']) {
+    await person.page.getByText(text.replaceAll('`', '')).waitFor();
+  }
   await person.page.getByText('node 4 is 1,834 entries behind').waitFor();
   assert.equal(await person.page.locator('[data-node="3"]').getAttribute('data-condition'), 'away');
   await person.useLanguage('ko');
-  await person.page.getByText('노드 3에 연결할 수 없어요').waitFor();
+  await person.page.getByText('멈추면 안 되는 노드: 1, 2.').waitFor();
   report = noQuorum();
   assert.equal(
     await until(
@@ -69,6 +75,8 @@ test('the page of a cluster shows the nodes that were killed', async () => {
     // A node that does not know the others yet reports that it is healthy on its own.
     await person.page.locator('.node-card[data-condition=up]').nth(2).waitFor({ timeout: 60_000 });
     await person.page.getByText('All is well.').waitFor({ timeout: 60_000 });
+    await person.page.getByText('Any one node may fail.').waitFor();
+    await person.page.getByText('MiB free').nth(2).waitFor();
     await person.shot('desktop-cluster-three');
     await nodes.kill(2);
     const dead = person.page.locator('.node-card[data-condition=away]');

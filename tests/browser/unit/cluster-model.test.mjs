@@ -23,14 +23,10 @@ test('a healthy cluster has no problems, moves or lag', () => {
 });
 
 test('a dead node, a move and a lagging learner are reported', () => {
-  const { ailments, moves, lag, nodes, groups } = present(moving());
+  const { moves, lag, nodes, groups } = present(moving());
   assert.deepEqual(
     nodes.map(({ condition }) => condition),
     ['up', 'draining', 'away', 'up'],
-  );
-  assert.deepEqual(
-    ailments.map(({ key }) => key),
-    ['cluster.nodeState', 'cluster.nodeAway', 'cluster.unsettled', 'cluster.unsettled'],
   );
   assert.deepEqual(moves[0], {
     meta: false,
@@ -54,14 +50,25 @@ test('entries in flight are not lag', () => {
 });
 
 test('without a quorum no group has a leader', () => {
-  const { ailments, groups } = present(noQuorum());
-  assert.equal(ailments.filter(({ key }) => key === 'cluster.noLeader').length, groups.length);
+  const { summary, groups } = present(noQuorum());
+  assert.equal(summary[0].key, 'cluster.spareNone');
   assert.ok(groups.every(({ leader }) => leader === null));
 });
 
-test("unknown problems show the server's text", () => {
-  const report = { ...well(), healthy: false, ailments: ['the moon is full'] };
-  assert.deepEqual(present(report).ailments, [{ text: 'the moon is full' }]);
+test('every ailment and warning of the node is shown, whatever else is wrong', () => {
+  const report = moving();
+  const { ailments, warnings, nodes } = present(report);
+  assert.deepEqual([ailments, warnings], [report.ailments, report.warnings]);
+  assert.deepEqual([nodes[1].disk.free, nodes[1].clockAheadSeconds, nodes[3].filesMissing], [300, -90, 1200]);
+});
+
+test('no node is said to be spare if its replicas would not fit on the others', () => {
+  const report = well();
+  report.health.storage.irreplaceable_nodes = [2];
+  assert.deepEqual(
+    present(report).summary.map(({ key }) => key),
+    ['cluster.irreplaceable', 'cluster.backup'],
+  );
 });
 
 test('in a large cluster a tile shows only the nodes of its group', () => {

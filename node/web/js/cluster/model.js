@@ -1,5 +1,5 @@
 // Turns the answers of `GET /v1/cluster` and `GET /v1/cluster/rooms` into what the page shows. Pure: texts are i18n
-// keys.
+// keys, except for ailments and warnings, which are the sentences of `madang status`.
 
 const META = 'meta';
 /** This many entries are always in flight, so they do not count as lag. */
@@ -7,14 +7,14 @@ const ON_THEIR_WAY_MAX = 16;
 /** In clusters with more nodes than this, a tile shows only the nodes that belong to its group. */
 const NODES_IN_ROW_MAX = 7;
 
-/** Returns `{ healthy, ailments, nodes, groups, moves, lag }`, ready to be drawn. */
+/** Returns `{ healthy, ailments, warnings, summary, nodes, groups, moves, lag }`, ready to be drawn. */
 export function present(report) {
-  const ailments = [...report.nodes.flatMap(nodeAilments), ...report.groups.flatMap(groupAilments)];
   return {
     healthy: report.healthy,
-    // Problems that this version does not know have only the server's text.
-    ailments: report.healthy ? [] : ailments.length > 0 ? ailments : report.ailments.map((text) => ({ text })),
-    nodes: report.nodes.map((node) => ({ ...node, condition: condition(node), here: node.node === report.node })),
+    ailments: report.ailments,
+    warnings: report.warnings ?? [],
+    summary: report.health ? [...spare(report), backup(report.health)] : [],
+    nodes: report.nodes.map((node) => presentNode(node, report)),
     groups: report.groups.map((group) => presentGroup(group, report.nodes)),
     moves: report.groups.filter((group) => group.leader !== null && !group.settled).map(presentMove),
     lag: largestLag(report.groups),
@@ -28,14 +28,37 @@ const condition = (node) => (node.reachable ? node.state : 'away');
 
 const nameOf = (group) => ({ meta: group.group === META, shard: group.group });
 
-function nodeAilments({ node, state, reachable, peer }) {
-  if (!reachable) return [{ key: 'cluster.nodeAway', values: { node, peer } }];
-  return state === 'up' ? [] : [{ key: 'cluster.nodeState', values: { node }, state }];
+function presentNode(node, { node: asked, health }) {
+  const disk = health?.disks[node.node];
+  const aheadMs = health?.clocks.wrong[node.node];
+  return {
+    ...node,
+    condition: condition(node),
+    here: node.node === asked,
+    disk: disk && { free: mebibytes(disk.free_bytes), total: mebibytes(disk.total_bytes) },
+    filesMissing: health?.storage?.copying[node.node]?.missing,
+    clockAheadSeconds: aheadMs && Math.round(aheadMs / 1000),
+  };
 }
 
-function groupAilments(group) {
-  if (group.leader === null) return [{ key: 'cluster.noLeader', group: nameOf(group) }];
-  return group.settled ? [] : [{ key: 'cluster.unsettled', group: nameOf(group) }];
+const mebibytes = (bytes) => Math.floor(bytes / 2 ** 20);
+
+/** Which nodes and zones may fail. */
+function spare({ groups, health: { needed_nodes: nodes, needed_zones: zones, storage } }) {
+  if (groups.some(({ leader }) => leader === null)) return [{ key: 'cluster.spareNone' }];
+  const naming = (key, all) => (all?.length > 0 ? { key, values: { all: all.join(', ') } } : null);
+  const cramped = naming('cluster.irreplaceable', storage?.irreplaceable_nodes);
+  const anyZone = zones && !cramped && { key: 'cluster.spareZone' };
+  return [
+    naming('cluster.neededNodes', nodes) ?? cramped ?? { key: 'cluster.spareNode' },
+    naming('cluster.neededZones', zones) ?? anyZone,
+  ].filter(Boolean);
+}
+
+function backup({ backup_age_ms: ageMs }) {
+  if (ageMs === null) return { key: 'cluster.noBackup' };
+  const minutes = Math.floor(ageMs / 60_000);
+  return { key: 'cluster.backup', values: { hours: Math.floor(minutes / 60), minutes: minutes % 60 } };
 }
 
 function presentGroup(group, nodes) {

@@ -1,10 +1,10 @@
-// A node as a card: number, condition, addresses, and how many groups it leads.
+// A node as a card: number, condition, addresses, disk, and how many groups it leads.
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
 
 export function nodeCard(node) {
-  const { condition, http, peer, zone, leads, votes, here, weight } = node;
+  const { condition, http, peer, zone, leads, votes, here, weight, disk, filesMissing, clockAheadSeconds } = node;
   const rows = [
     [
       t('cluster.clientsAt'),
@@ -18,6 +18,12 @@ export function nodeCard(node) {
     [t('cluster.nodesAt'), peer],
     [t('cluster.zone'), zone],
     [t('cluster.weight'), weight !== 100 && String(weight)],
+    [
+      t('cluster.disk'),
+      disk && t('cluster.diskFree', { free: disk.free.toLocaleString(), total: disk.total.toLocaleString() }),
+    ],
+    [t('cluster.files'), filesMissing && t('cluster.filesMissing', { count: filesMissing.toLocaleString() })],
+    [t('cluster.clock'), clockAheadSeconds && t('cluster.clockOff', { seconds: Math.abs(clockAheadSeconds) })],
   ];
   return h(
     'li',

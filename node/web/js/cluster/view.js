@@ -11,6 +11,7 @@ import { groupName, numbers } from './text.js';
 
 export function clusterView({ setLanguage, useSecret }) {
   const status = h('section', { class: 'verdict', role: 'status', 'aria-live': 'polite' });
+  const summary = h('p', { class: 'facts' });
   const facts = h('p', { class: 'facts' });
   const nodes = keyedList('ul', 'nodes', (node) => node.node, nodeCard);
   const groups = keyedList('ul', 'groups', (group) => group.shard, groupTile);
@@ -40,7 +41,7 @@ export function clusterView({ setLanguage, useSecret }) {
   const el = h(
     'main',
     { class: 'cluster' },
-    h('div', { class: 'cluster-page' }, head, status, secret.el, facts, board),
+    h('div', { class: 'cluster-page' }, head, status, secret.el, summary, facts, board),
   );
   let shownStatus = null;
 
@@ -55,9 +56,11 @@ export function clusterView({ setLanguage, useSecret }) {
   function update({ shown, report, closed, lost }) {
     secret.update(closed);
     board.hidden = facts.hidden = !shown;
+    summary.textContent = shown?.summary.map(({ key, values }) => t(key, values)).join(' ') ?? '';
+    summary.hidden = summary.textContent === '';
     if (closed) setStatus('closed', [headline('alert', t('cluster.closed'))]);
     else if (lost) setStatus('lost', [headline('alert', t('cluster.lost'))]);
-    else setStatus(shown.healthy ? 'well' : 'unwell', statusOf(shown));
+    else setStatus(shown.healthy && shown.warnings.length === 0 ? 'well' : 'unwell', statusOf(shown));
     if (!shown) return;
     facts.textContent = t('cluster.facts', {
       cluster: report.cluster.slice(0, 8),
@@ -93,14 +96,19 @@ export function clusterView({ setLanguage, useSecret }) {
 
 const headline = (name, text) => h('p', { class: 'headline' }, icon(name), text);
 
-function statusOf({ healthy, ailments }) {
-  if (healthy) return [headline('check', t('cluster.well'))];
-  const rows = ailments.map(({ key, values, state, group, text }) =>
-    h('li', {}, text ?? t(key, { ...values, state: state && t(`state.${state}`), group: group && groupName(group) })),
-  );
+function statusOf({ ailments, warnings }) {
+  const all = [...sentences('cluster.unwell', ailments), ...sentences('cluster.warnings', warnings)];
+  return all.length > 0 ? all : [headline('check', t('cluster.well'))];
+}
+
+/** The node writes these sentences in English. */
+function sentences(heading, texts) {
+  if (texts.length === 0) return [];
+  const withCode = (text) => text.split('`').map((part, at) => (at % 2 === 1 ? h('code', {}, part) : part));
+  const rows = texts.map((text) => h('li', {}, withCode(text)));
   return [
-    headline('alert', t('cluster.unwell', { n: rows.length })),
-    h('ul', { class: 'ailments', tabindex: 0 }, rows),
+    headline('alert', t(heading, { n: rows.length })),
+    h('ul', { class: 'ailments', lang: 'en', tabindex: 0 }, rows),
   ];
 }
 
