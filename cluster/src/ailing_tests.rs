@@ -110,7 +110,7 @@ async fn a_node_with_an_old_copy_of_meta_does_not_call_the_cluster_well() {
     // A change of META that comes meanwhile brings a new copy.
     ask_until("it says so", LIMIT, async || {
         meta.replace(MetaRow { version: 1, ..MetaRow::clone(&meta.now()) });
-        ailments().await == ["node 1 is behind"]
+        ailments().await == ["ask again, or ask another node: node 1 is behind"]
     })
     .await;
     cluster.tune(None, Tunables { moves_at_once: 7, ..Tunables::default() }).await.unwrap().unwrap();

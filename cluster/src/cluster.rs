@@ -37,6 +37,7 @@ use crate::options::ClusterOptions;
 use crate::peers::clocks::ClockReport;
 use crate::peers::feed_request::FeedTopic;
 use crate::peers::group_statuses;
+use crate::peers::holdings::{self, FileReporter};
 use crate::peers::message::{ClientLoad, FormatView};
 use crate::peers::overview::Overview;
 use crate::peers::service::{PeerService, ServiceId};
@@ -391,14 +392,22 @@ impl Cluster {
         overview(&self.parts).boxed()
     }
 
-    /// Whether this node votes wherever it should, and has caught up there. Errors: what is still missing.
+    /// Whether this node votes wherever it should, has caught up there and has the files. Errors: what is still missing.
     pub fn check_in_place(&self) -> BoxFuture<'_, Result<(), String>> {
         let (router, me) = (&self.parts.router, self.node_id());
         async move {
             let told = group_statuses::of_all_nodes(&router.peers, &router.groups, me).await;
-            Standing::new(MetaRow::clone(&router.meta.now()), &told).check_in_place(me)
+            let own = holdings::of_this_node(&router.peers, &router.groups).await;
+            let (holdings, full) =
+                (own.map(|own| (me, own)).into_iter().collect(), router.peers.disks().full());
+            Standing::new(MetaRow::clone(&router.meta.now()), &told, holdings, full).check_in_place(me)
         }
         .boxed()
+    }
+
+    /// Registers what reports this node's uploaded files, once. See [`ClusterOptions::reports_files`].
+    pub fn report_files_by(&self, reporter: FileReporter) {
+        let _ = self.parts.router.peers.file_reporter.set(reporter);
     }
 
     /// What the cluster lacks, if this node leads META.

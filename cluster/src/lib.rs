@@ -59,7 +59,8 @@ pub use peers::clocks::{ClockReport, ClocksBefore, ExpiryCount, RetentionPause};
 pub use peers::feed_request::FeedTopic;
 #[doc(hidden)]
 pub use peers::fuzz::peer_messages;
-pub use peers::health::{ClusterHealth, RelayedLink};
+pub use peers::health::{ClusterHealth, FileCopying, RelayedLink, StorageHealth};
+pub use peers::holdings::{FileCount, FileReporter, NodeFiles, ShardFiles};
 pub use peers::message::{ClientLoad, FormatView};
 pub use peers::overview::{GroupView, NodeView, Overview};
 pub use peers::release::NodeRelease;

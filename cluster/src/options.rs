@@ -47,6 +47,8 @@ pub struct ClusterOptions {
     pub disk_check: DiskCheckOptions,
     /// How long it takes to compare all replicas of this node with the others, in milliseconds; 0: never.
     pub compare_every_ms: u64,
+    /// Whether [`crate::Cluster::report_files_by`] will be called. Until then the node counts as lacking its files.
+    pub reports_files: bool,
     /// The options of each raft group.
     pub raft: RaftOptions,
     /// How this node finds the others, and what it reports about itself.
@@ -165,6 +167,7 @@ impl Default for ClusterOptions {
             checkpoint_log_bytes: 64 << 20,
             disk_check: DiskCheckOptions::default(),
             compare_every_ms: 60_000,
+            reports_files: false,
             raft: RaftOptions::default(),
             peers: PeerOptions::default(),
             fault_switch: FaultSwitch::None,

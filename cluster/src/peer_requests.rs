@@ -27,7 +27,7 @@ use crate::peers::message::{
 use crate::peers::raft_transport::{RaftEnvelope, open_envelope};
 use crate::peers::settings::PeerSettings;
 use crate::peers::settings_exchange::learn;
-use crate::peers::{disks, group_statuses, quiet_heartbeats, shard_usage};
+use crate::peers::{disks, group_statuses, holdings, quiet_heartbeats, shard_usage};
 use crate::placement::controller::{give_up, may_renew};
 use crate::remote_reads::feed_confirmation::leased;
 use crate::remote_reads::read_barrier::current_here;
@@ -190,6 +190,7 @@ fn cluster(parts: Arc<NodeParts>, from: u64, payload: Bytes) -> BoxFuture<'stati
 }
 
 async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Result<PeerAnswer, ClusterError> {
+    let (peers, groups) = (&parts.router.peers, &parts.router.groups);
     match request {
         PeerRequest::Propose { .. } => Err(not_here(Leader::Unknown)),
         PeerRequest::Read { group, query } => serve_current(&parts.reads, group, query).await,
@@ -208,7 +209,7 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         }
         PeerRequest::Status => Ok(PeerAnswer::Status(group_statuses::of_this_node(&parts.router.groups))),
         PeerRequest::Heartbeats(all) => {
-            Ok(PeerAnswer::Heartbeats(quiet_heartbeats::answer(&parts.router.groups, all).await))
+            Ok(PeerAnswer::Heartbeats(quiet_heartbeats::answer(groups, all).await))
         }
         PeerRequest::Change { group, change } => {
             parts.router.groups.get(group)?.here()?.group.change(change).await?;
@@ -234,9 +235,8 @@ async fn answer(parts: Arc<NodeParts>, from: u64, request: PeerRequest) -> Resul
         }
         PeerRequest::MayRenew => Ok(PeerAnswer::MayRenew(may_renew(&parts.router))),
         PeerRequest::Relays => Ok(PeerAnswer::Relays(parts.router.peers.links().relays())),
-        PeerRequest::ShardUsage => {
-            shard_usage::of_this_node(&parts.router.groups).await.map(PeerAnswer::ShardUsage)
-        }
+        PeerRequest::Holdings => Ok(PeerAnswer::Holdings(holdings::of_this_node(peers, groups).await)),
+        PeerRequest::ShardUsage => shard_usage::of_this_node(groups).await.map(PeerAnswer::ShardUsage),
         PeerRequest::Feed { group, watch } => {
             parts.feeds.answer_whole(&parts.router, (from, group), watch, FeedWait::News).await
         }

@@ -1,5 +1,6 @@
 //! The other nodes: requests to them, and what this node knows of their settings, load and raft groups.
 
+pub(crate) mod ailments;
 pub(crate) mod backup;
 pub(crate) mod client_load;
 pub(crate) mod clocks;
@@ -8,6 +9,7 @@ pub(crate) mod feed_request;
 pub(crate) mod fuzz;
 pub(crate) mod group_statuses;
 pub(crate) mod health;
+pub(crate) mod holdings;
 pub(crate) mod message;
 #[cfg(test)]
 mod message_tests;
@@ -24,7 +26,7 @@ pub(crate) mod shard_usage;
 pub(crate) mod wanted_topics;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use madang_link::{Lane, PeerLinks};
@@ -33,6 +35,7 @@ use tokio::sync::watch;
 use crate::error::ClusterError;
 use crate::replication::known_shards::KnownShards;
 use disks::NodeDisks;
+use holdings::FileReporter;
 use message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, decode_with_shards, encode,
     encode_with_shards, number,
@@ -48,6 +51,8 @@ pub(crate) struct Peers {
     linked: watch::Sender<BTreeSet<u64>>,
     settings: Arc<PeerLimits>,
     disks: NodeDisks,
+    /// What this node reports to the others about its uploaded files.
+    pub(crate) file_reporter: OnceLock<FileReporter>,
     shards: KnownShards,
     /// How long a node may take to answer.
     timeout: Duration,
@@ -65,6 +70,7 @@ impl Peers {
             linked: watch::Sender::default(),
             settings,
             disks: NodeDisks::default(),
+            file_reporter: OnceLock::new(),
             shards,
             timeout,
         }

@@ -22,7 +22,12 @@ groups:
         expr: max(madang_nodes_needed) > 0 and max(madang_nodes) > 1
         for: 15m
         labels: { severity: warning }
-        annotations: { summary: "the cluster stops if one of {{ $value }} nodes fails" }
+        annotations: { summary: "the cluster stops or loses files if one of {{ $value }} nodes fails" }
+      - alert: MadangNoRoomToTakeOver
+        expr: max(madang_nodes_irreplaceable) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations: { summary: "the replicas of {{ $value }} nodes would not fit on the others" }
       - alert: MadangNoZoneToSpare
         expr: max(madang_zones_needed) > 0
         for: 1h

@@ -91,8 +91,8 @@ impl DataDisk {
         self.level() >= SpaceLevel::NoUploads
     }
 
-    /// How many bytes uploaded files must leave free.
-    pub(crate) fn kept_free_of_uploads(&self) -> u64 {
+    /// How many bytes uploaded files and new replicas must leave free.
+    pub fn kept_free_of_uploads(&self) -> u64 {
         self.limits().map_or(0, |limits| limits.uploads_bytes)
     }
 

@@ -13,7 +13,7 @@
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
 //! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `uploads`,
-//! `complete`, `pictures`, `copies`, `reading`, `named_files`, `keeper`, `peer_requests`, `for_backups`;
+//! `complete`, `pictures`, `copies`, `reading`, `named_files`, `missing`, `keeper`, `peer_requests`, `for_backups`;
 //! `bucket`,
 //! `unnamed_objects`, `bucket_keeper`.
 
@@ -25,6 +25,7 @@ mod error;
 mod farewell;
 mod for_backups;
 mod keeper;
+mod missing;
 mod named_files;
 mod nodes;
 mod peer_requests;
@@ -35,19 +36,18 @@ mod unnamed_objects;
 mod uploads;
 mod wire;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use madang_cluster::{Cluster, ServiceId};
-use madang_model::row::FileHash;
+use madang_cluster::{Cluster, FileCount, NodeFiles, ServiceId};
 use madang_storage::FileStore;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 
 use bucket::FilesInBucket;
+use missing::MissingFiles;
 use threads::FileThreads;
 
 pub use bucket::FileBucket;
@@ -92,20 +92,6 @@ struct FilesShared {
     counters: FileCounters,
 }
 
-/// What a comparison of files and rows has found.
-#[derive(Debug, Default)]
-struct MissingFiles {
-    /// The version of META at its beginning; 0: there was none yet, or the rows were stale.
-    version: u64,
-    files: BTreeSet<FileHash>,
-}
-
-impl MissingFiles {
-    fn files(&self) -> Vec<FileHash> {
-        self.files.iter().copied().collect()
-    }
-}
-
 /// Counters since the start.
 #[derive(Debug, Default)]
 struct FileCounters {
@@ -114,7 +100,6 @@ struct FileCounters {
     read_bytes: AtomicU64,
     copied: AtomicU64,
     removed: AtomicU64,
-    missing: AtomicU64,
     put: AtomicU64,
     bucket_failures: AtomicU64,
     waiting: AtomicU64,
@@ -135,6 +120,8 @@ pub struct FileMetrics {
     pub removed: u64,
     /// Files that this node should have and lacks now.
     pub missing: u64,
+    /// Shards of this node whose files are not in that number yet.
+    pub uncounted_shards: u64,
     /// Files that this node has put into the bucket.
     pub put: u64,
     /// Requests to the store of the bucket that failed after all tries.
@@ -170,6 +157,10 @@ impl ClusterFiles {
         cluster.serve(ServiceId::FAREWELL, Arc::new(farewell::Farewell(Arc::downgrade(&shared))));
         let for_backups = for_backups::FilesForBackups(Arc::downgrade(&shared));
         cluster.serve(ServiceId::STORED_FILES, Arc::new(for_backups));
+        let files = Arc::downgrade(&shared);
+        cluster.report_files_by(Box::new(move || {
+            files.upgrade().map_or_else(|| NodeFiles::OnDisk(FileCount::default()), |files| files.report())
+        }));
         // These end by themselves once nobody else uses the files.
         let supervisor = cluster.supervisor();
         if shared.bucket.is_some() {
@@ -185,13 +176,17 @@ impl ClusterFiles {
     pub fn metrics(&self) -> FileMetrics {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         let counters = &self.0.counters;
+        let held =
+            if self.0.bucket.is_some() { Vec::new() } else { self.0.held_shards(self.0.cluster.slots()) };
+        let missing = self.0.missing.lock();
         FileMetrics {
             uploaded: read(&counters.uploaded),
             uploaded_bytes: read(&counters.uploaded_bytes),
             read_bytes: read(&counters.read_bytes),
             copied: read(&counters.copied),
             removed: read(&counters.removed),
-            missing: read(&counters.missing),
+            missing: missing.hashes().len() as u64,
+            uncounted_shards: held.into_iter().filter(|shard| !missing.has_counted(*shard)).count() as u64,
             put: read(&counters.put),
             bucket_failures: read(&counters.bucket_failures),
             waiting: read(&counters.waiting),
@@ -200,6 +195,13 @@ impl ClusterFiles {
 }
 
 impl FilesShared {
+    fn report(&self) -> NodeFiles {
+        match self.bucket {
+            Some(_) => NodeFiles::InStore { waiting: self.counters.waiting.load(Ordering::Relaxed) },
+            None => NodeFiles::OnDisk(self.missing.lock().report()),
+        }
+    }
+
     /// Runs a call of the file store that takes little time.
     async fn blocking<T: Send + 'static>(
         &self,

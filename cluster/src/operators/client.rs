@@ -44,9 +44,10 @@ impl Operator {
 
     /// The state of the cluster.
     pub async fn overview(&self) -> Result<Overview, ClusterError> {
-        let mut answer = self.ask(&OperatorRequest::OverviewWithGrowth).await?;
+        let mut answer = self.ask(&OperatorRequest::NamedOverview).await?;
         // Older releases do not know the newer requests.
         for older in [
+            OperatorRequest::OverviewWithGrowth,
             OperatorRequest::OverviewWithRelays,
             OperatorRequest::OverviewWithHealth,
             OperatorRequest::Overview,
@@ -57,6 +58,7 @@ impl Operator {
         }
         match answer {
             OperatorAnswer::Overview(overview) => Ok(*overview),
+            OperatorAnswer::NamedOverview(named) => decode(&named),
             other => Err(misfit(other)),
         }
     }

@@ -12,6 +12,7 @@ use tokio::time::timeout;
 use crate::node_parts::NodeParts;
 use crate::peers::group_statuses::{self, ANSWERED_WITHIN};
 use crate::peers::health::{ClusterHealth, RelayedLink};
+use crate::peers::holdings;
 use crate::peers::message::{GroupStatus, PeerAnswer, PeerRequest};
 use crate::peers::overview::{GroupView, NodeView, Overview};
 use crate::placement::controller::{Standing, spent_renewals, targets};
@@ -26,12 +27,14 @@ const CAUGHT_UP_WITHIN: Duration = Duration::from_secs(1);
 pub(crate) async fn overview(parts: &NodeParts) -> Overview {
     let router = &parts.router;
     let statuses = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node);
-    let (told, relayed_links) = tokio::join!(statuses, relayed_links(router));
+    let holdings = holdings::of_all_nodes(&router.peers, &router.groups, router.identity.node);
+    let (told, holdings, relayed_links) = tokio::join!(statuses, holdings, relayed_links(router));
     let is_behind = timeout(CAUGHT_UP_WITHIN, catch_up(router, &told)).await.is_err();
     let row = router.meta.now();
     let reachable: BTreeSet<u64> = told.keys().copied().collect();
     let wanted = targets(&row);
-    let health = health(parts, &Standing::new(MetaRow::clone(&row), &told), relayed_links).await;
+    let standing = Standing::new(MetaRow::clone(&row), &told, holdings, router.peers.disks().full());
+    let health = health(parts, &standing, relayed_links).await;
     let view = |handle: &GroupHandle| {
         let group = handle.id().0;
         group_view(group, &told, row.placed(group), &wanted)
@@ -83,9 +86,12 @@ async fn health(parts: &NodeParts, standing: &Standing, relayed_links: Vec<Relay
     let router = &parts.router;
     let seeds = router.groups.options().peers.seeds.len() as u64;
     let missing_seeds = missing_seeds(router);
+    let copy = standing.clone();
+    let spare = madang_system::blocking(move || copy.spare()).await.unwrap_or_else(|_| standing.spare());
     ClusterHealth {
-        needed_nodes: standing.needed_nodes(),
-        needed_zones: standing.needed_zones(),
+        storage: Some(standing.storage_health(&spare)),
+        needed_nodes: spare.needed_nodes,
+        needed_zones: spare.needed_zones,
         awaits_seeds: !missing_seeds.is_empty() && router.meta.now().next_node <= seeds,
         missing_seeds,
         unrenewed: spent_renewals(router, standing).await,

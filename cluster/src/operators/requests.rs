@@ -13,7 +13,7 @@ use crate::backup::begin;
 use crate::error::ClusterError;
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
-use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest};
+use crate::peers::message::{ClusterView, OperatorAnswer, OperatorRequest, encode_named};
 use crate::peers::overview::Overview;
 use crate::peers::release::NodeRelease;
 use crate::peers::service::ServiceId;
@@ -56,20 +56,13 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
             None => decided(parts.router.propose_meta(op).await),
         },
         OperatorRequest::Meta(_) => OperatorAnswer::Failed("only nodes may ask that".to_owned()),
-        OperatorRequest::Overview => {
-            OperatorAnswer::Overview(Box::new(Overview { health: None, ..without_growth(parts).await }))
+        OperatorRequest::Overview
+        | OperatorRequest::OverviewWithHealth
+        | OperatorRequest::OverviewWithRelays
+        | OperatorRequest::OverviewWithGrowth => for_older_program(overview(parts).await, &request),
+        OperatorRequest::NamedOverview => {
+            encode_named(&overview(parts).await).map_or_else(failed, OperatorAnswer::NamedOverview)
         }
-        OperatorRequest::OverviewWithHealth => {
-            let mut overview = without_growth(parts).await;
-            if let Some(health) = &mut overview.health {
-                health.relayed_links.clear();
-            }
-            OperatorAnswer::Overview(Box::new(overview))
-        }
-        OperatorRequest::OverviewWithRelays => {
-            OperatorAnswer::Overview(Box::new(without_growth(parts).await))
-        }
-        OperatorRequest::OverviewWithGrowth => OperatorAnswer::Overview(Box::new(overview(parts).await)),
         OperatorRequest::ShardUsage => {
             let usage = shard_usage::of_all_nodes(&parts.router.peers, &parts.router.groups).await;
             usage.map_or_else(failed, OperatorAnswer::ShardUsage)
@@ -107,8 +100,18 @@ fn is_from_node(request: &OperatorRequest) -> bool {
     matches!(request, Who | Join { .. } | CheckFolder { .. } | CheckRemoved { .. } | FormatHere)
 }
 
-async fn without_growth(parts: &NodeParts) -> Overview {
-    Overview { growth: None, ..overview(parts).await }
+/// The overview without the fields that the program which sent `request` cannot read.
+fn for_older_program(mut overview: Overview, request: &OperatorRequest) -> OperatorAnswer {
+    use OperatorRequest::{OverviewWithGrowth, OverviewWithHealth};
+    overview.growth.take_if(|_| *request != OverviewWithGrowth);
+    overview.health.take_if(|_| *request == OperatorRequest::Overview);
+    if let Some(health) = &mut overview.health {
+        health.storage = None;
+        if *request == OverviewWithHealth {
+            health.relayed_links.clear();
+        }
+    }
+    OperatorAnswer::Overview(Box::new(overview))
 }
 
 fn checked(refusal: Option<MetaRefusal>) -> OperatorAnswer {

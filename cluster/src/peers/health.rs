@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use madang_model::disk_space::{DiskSpace, DiskState};
 use serde::{Deserialize, Serialize};
 
+use super::ailments::{groups_in_words, nodes_in_words, room_in_words};
 use super::clocks::ClockReport;
 
 /// A backup is overdue after this time.
@@ -13,9 +14,9 @@ const BACKUP_AGE_MS_MAX: u64 = 2 * 86_400_000;
 /// What the state of nodes and groups does not show at first sight.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterHealth {
-    /// The running nodes whose failure would stop a group.
+    /// The running nodes whose failure would stop a group or lose files.
     pub needed_nodes: Vec<u64>,
-    /// The zones whose failure would stop a group; `None`: the nodes are not in several zones.
+    /// The same for zones; `None`: the nodes are not in several zones.
     pub needed_zones: Option<Vec<String>>,
     /// The seeds of the node that was asked which are no nodes of the cluster.
     pub missing_seeds: Vec<String>,
@@ -32,6 +33,35 @@ pub struct ClusterHealth {
     /// The links between nodes that do not reach each other.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub relayed_links: Vec<RelayedLink>,
+    /// `None`: the node or the program that asks is of an older release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<StorageHealth>,
+}
+
+/// Whether the nodes have their uploaded files, and room for their replicas.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StorageHealth {
+    /// The running nodes that are not known to have all files of their shards.
+    pub copying: BTreeMap<u64, FileCopying>,
+    /// How many files are on no running node.
+    pub unfound_files: u64,
+    /// The raft groups of which a replica is not placed, because it does not fit.
+    pub groups_without_room: BTreeSet<u16>,
+    /// By node: how much more room it needs for them.
+    pub lacking_bytes: BTreeMap<u64, u64>,
+    /// The running nodes whose replicas would not fit on the others.
+    pub irreplaceable_nodes: Vec<u64>,
+    /// By node: the most room that it would lack after one of these has failed.
+    pub lacking_after_failure_bytes: BTreeMap<u64, u64>,
+}
+
+/// How far a node is with the files of its shards.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileCopying {
+    /// How many it is known to lack; 0: it is still counting.
+    pub missing: u64,
+    /// Whether one of them did not fit on its disk.
+    pub is_out_of_room: bool,
 }
 
 /// A link that runs through a third node.
@@ -44,28 +74,30 @@ pub struct RelayedLink {
 }
 
 impl ClusterHealth {
-    /// What is wrong, in words.
+    /// What is wrong, in words, the remedy first.
     pub(super) fn ailments(&self) -> Vec<String> {
         let mut found = Vec::new();
         if self.awaits_seeds {
             let seeds = self.missing_seeds.join(", ");
             found.push(format!(
-                "the seeds {seeds} have not joined: start them, or take them out of peer.seeds"
+                "start the seeds {seeds}, or take them out of peer.seeds: they have not joined"
             ));
         }
         found.extend(self.relayed_links.iter().map(|RelayedLink { nodes: [one, other], relay }| {
             format!(
-                "nodes {one} and {other} do not reach each other and talk through node {relay}: repair the network \
-                 between them"
+                "repair the network: nodes {one} and {other} do not reach each other and talk through node {relay}"
             )
         }));
         found.extend(self.disks_that_are(DiskState::Full).map(|node| {
-            format!("the disk of node {node} is full: its shards take no messages until there is room")
+            format!(
+                "free space or enlarge the disk: the disk of node {node} is full, so that node counts as failed. \
+                 Messages are taken only where a majority has room"
+            )
         }));
         found.extend(self.unrenewed.iter().map(|node| {
             format!(
-                "node {node} is damaged again and is not renewed: its log says what was found. Replace its disk or its \
-                 machine; or remove the file `renewed` from its folder and restart it"
+                "replace the disk or the machine: node {node} is damaged again and is not renewed. Its log says what was \
+                 found. To renew it once more, remove the file `renewed` from its folder and restart it"
             )
         }));
         found
@@ -74,29 +106,81 @@ impl ClusterHealth {
     /// What needs an operator soon, but keeps no node from being restarted.
     pub(super) fn warnings(&self) -> Vec<String> {
         let mut found = Vec::new();
-        if let Some(zones) = self.needed_zones.as_ref().filter(|zones| !zones.is_empty()) {
+        // While single nodes are needed, their zones are too, however many there are.
+        let zones =
+            self.needed_zones.as_ref().filter(|zones| !zones.is_empty() && self.needed_nodes.is_empty());
+        if let Some(zones) = zones {
             let zones: Vec<String> = zones.iter().map(|zone| format!("`{zone}`")).collect();
             found.push(format!(
-                "the cluster stops if zone {} fails: it takes three zones to survive one",
+                "spread the nodes over three zones: the cluster stops if zone {} fails",
                 zones.join(" or ")
             ));
         }
         if !self.awaits_seeds && !self.missing_seeds.is_empty() {
             let seeds = self.missing_seeds.join(", ");
-            found.push(format!("the seeds {seeds} are no nodes of the cluster: change peer.seeds"));
+            found.push(format!("change peer.seeds: the seeds {seeds} are no nodes of the cluster"));
         }
         found.extend(
-            self.disks_that_are(DiskState::Low).map(|node| format!("the disk of node {node} is nearly full")),
+            self.disks_that_are(DiskState::Low).map(|node| {
+                format!("free space or enlarge the disk: the disk of node {node} is nearly full")
+            }),
         );
+        found.extend(self.storage.iter().flat_map(StorageHealth::warnings));
         found.extend(self.clocks.wrong_clocks());
         found.extend(self.clocks.pause.map(|pause| pause.to_string()));
         if self.backup_age_ms.is_some_and(|age_ms| age_ms > BACKUP_AGE_MS_MAX) {
-            found.push("the last complete backup is more than two days old: run `madang backup`".to_owned());
+            found.push("run `madang backup`: the last complete backup is more than two days old".to_owned());
         }
         found
     }
 
+    pub(super) fn is_full(&self, node: u64) -> bool {
+        self.disks_that_are(DiskState::Full).any(|full| full == node)
+    }
+
     fn disks_that_are(&self, state: DiskState) -> impl Iterator<Item = u64> {
         self.disks.iter().filter(move |(_, disk)| disk.state == state).map(|(node, _)| *node)
+    }
+}
+
+impl StorageHealth {
+    /// What is wrong, in words, the remedy first. Nodes whose disk is full have a line of their own.
+    pub(super) fn ailments(&self, is_full: impl Fn(u64) -> bool) -> Vec<String> {
+        let mut found = Vec::new();
+        let lacking: Vec<_> = self.lacking_bytes.iter().filter(|(node, _)| !is_full(**node)).collect();
+        if !lacking.is_empty() {
+            let groups: Vec<u16> = self.groups_without_room.iter().copied().collect();
+            found.push(format!(
+                "free {}, lower peer.weight there, or add a node: replicas of {} do not fit and are not placed",
+                room_in_words(lacking),
+                groups_in_words(&groups)
+            ));
+        }
+        for (node, copying) in
+            self.copying.iter().filter(|(node, copying)| copying.missing > 0 && !is_full(**node))
+        {
+            let remedy = if copying.is_out_of_room { "free space or enlarge the disk" } else { "wait" };
+            found.push(format!("{remedy}: node {node} has yet to copy {} uploaded files", copying.missing));
+        }
+        found
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        if self.unfound_files > 0 {
+            found.push(format!(
+                "copy `files/complete` from an old data folder into that of any node: {} uploaded files are on no \
+                 running node. If they are permanently lost, delete their messages",
+                self.unfound_files
+            ));
+        }
+        if !self.irreplaceable_nodes.is_empty() && self.lacking_bytes.is_empty() {
+            found.push(format!(
+                "free {}, or add a node: the others have no room to take over from {}",
+                room_in_words(&self.lacking_after_failure_bytes),
+                nodes_in_words(&self.irreplaceable_nodes)
+            ));
+        }
+        found
     }
 }

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
 use super::feed_request::{FeedWait, TopicChange};
+use super::holdings::NodeHoldings;
 use super::overview::Overview;
 use super::quiet_heartbeats::GroupHeartbeat;
 use super::release::NodeRelease;
@@ -114,6 +115,9 @@ pub(crate) enum PeerRequest {
     /// To any node: how large and how busy are the shards that you lead? Older releases refuse it.
     #[serde(rename = "155")]
     ShardUsage,
+    /// To any node from version 12 of the protocol on: what do you store, and how much more fits?
+    #[serde(rename = "220")]
+    Holdings,
 }
 
 /// The answer to a [`PeerRequest`]: the variant that belongs to the request, or a failure.
@@ -173,6 +177,8 @@ pub(crate) enum PeerAnswer {
     /// By shard.
     #[serde(rename = "155")]
     ShardUsage(BTreeMap<u16, ShardUsage>),
+    #[serde(rename = "220")]
+    Holdings(Option<NodeHoldings>),
 }
 
 /// A message to other nodes that has no answer.
@@ -278,6 +284,10 @@ pub(crate) enum OperatorRequest {
     /// The same with [`Overview::growth`], which older programs cannot read.
     #[serde(rename = "154")]
     OverviewWithGrowth,
+    /// The whole overview, with the names of its fields: a program skips those that it does not know, so further fields
+    /// need no further request.
+    #[serde(rename = "220")]
+    NamedOverview,
     /// How large and how busy are the shards?
     #[serde(rename = "155")]
     ShardUsage,
@@ -313,6 +323,9 @@ pub(crate) enum OperatorAnswer {
     /// The state of the cluster.
     #[serde(rename = "5")]
     Overview(Box<Overview>),
+    /// An [`Overview`], as [`encode_named`] writes it.
+    #[serde(rename = "220")]
+    NamedOverview(Bytes),
     /// The request failed, for this reason.
     #[serde(rename = "6")]
     Failed(String),
@@ -424,6 +437,12 @@ impl From<PeerFailure> for ClusterError {
 /// Encodes a message.
 pub(crate) fn encode<T: Serialize>(message: &T) -> Result<Bytes, ClusterError> {
     let bytes = rmp_serde::to_vec(message).map_err(|error| odd("cannot be written", &error))?;
+    Ok(bytes.into())
+}
+
+/// Encodes a message with the names of its fields. [`decode`] reads that too.
+pub(crate) fn encode_named<T: Serialize>(message: &T) -> Result<Bytes, ClusterError> {
+    let bytes = rmp_serde::to_vec_named(message).map_err(|error| odd("cannot be written", &error))?;
     Ok(bytes.into())
 }
 

@@ -13,6 +13,7 @@ use serde::de::DeserializeOwned;
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, EarlyTimes, ExpiryCount, RetentionPause};
 use super::feed_request::{FeedTopic, FeedWait, TopicChange};
 use super::health::{ClusterHealth, RelayedLink};
+use super::holdings::{FileCount, NodeFiles, NodeHoldings, ShardFiles};
 use super::message::{
     ClusterView, GroupStatus, OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode,
     encode,
@@ -124,6 +125,20 @@ fn a_view_names_renewed_nodes_only_if_there_are_some() {
     };
     check(&view, &format!("96{id}0203040580"));
     check(&ClusterView { renewed: [7].into(), ..view }, &format!("97{id}02030405809107"));
+}
+
+#[test]
+fn what_is_said_about_holdings_never_changes() {
+    check(&PeerRequest::Holdings, "a3323230");
+    check(&OperatorRequest::NamedOverview, "a3323230");
+    check(&OperatorAnswer::NamedOverview(vec![7].into()), "81a3323230c40107");
+    check(&NodeFiles::Unreported, "a131");
+    check(&NodeFiles::InStore { waiting: 2 }, "81a1339102");
+    let shards = [(1, ShardFiles { version: 2, bytes: 3, missing: 4, missing_bytes: 5, unfound: 6 })].into();
+    let count = FileCount { shards, searched: [7].into(), unneeded_bytes: 8, is_out_of_room: true };
+    let holdings =
+        NodeHoldings { room_bytes: Some(9), row_bytes: [(1, 10)].into(), files: NodeFiles::OnDisk(count) };
+    check(&PeerAnswer::Holdings(Some(holdings)), "81a3323230930981010a81a132948101950203040506910708c3");
 }
 
 #[test]

@@ -8,9 +8,6 @@ use serde::{Deserialize, Serialize};
 
 use super::health::ClusterHealth;
 
-/// From so many replicas on a group can spare one.
-const SPARING_REPLICAS: usize = 3;
-
 /// The state of the whole cluster, as one node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overview {
@@ -97,50 +94,6 @@ impl Overview {
         Some(format!("shards are being split: {done} of {} are there{pause}", growth.wanted))
     }
 
-    /// What is wrong, in words; empty: all nodes are up and reachable, every group has a leader, and there
-    /// are enough replicas, all where META wants them and up to date. Then any one node may be restarted.
-    pub fn ailments(&self) -> Vec<String> {
-        let mut found = Vec::new();
-        for node in &self.nodes {
-            if !node.reachable {
-                found.push(format!("node {} cannot be reached at {}", node.node, node.peer));
-            } else if node.state != NodeState::Up.to_string() {
-                found.push(format!("node {} is {}", node.node, node.state));
-            }
-        }
-        let nodes = self.nodes.len();
-        // A single node is its operator's choice: no replicas are missing.
-        if nodes > 1 && nodes < usize::from(self.replication) {
-            found.push(format!(
-                "{nodes} of {} replicas: add nodes, so that a dead one costs nothing",
-                self.replication
-            ));
-        }
-        found.extend(self.splitting());
-        for group in &self.groups {
-            let number = group.group.parse::<u16>();
-            let name = number.map_or_else(|_| group.group.clone(), |shard| format!("shard {shard}"));
-            if group.leader.is_none() {
-                found.push(format!("{name} has no leader"));
-            } else if !group.settled && group.placed.iter().copied().collect::<BTreeSet<_>>() == group.voters
-            {
-                found.push(format!("{name} settles on nodes {:?}", group.placed));
-            } else if !group.settled {
-                found.push(format!("{name} is moving: voters {:?}, wanted {:?}", group.voters, group.placed));
-            }
-        }
-        let Some(health) = &self.health else { return found };
-        let can_spare = nodes.min(usize::from(self.replication)) >= SPARING_REPLICAS;
-        if found.is_empty() && can_spare {
-            let needed = health.needed_nodes.iter();
-            found.extend(
-                needed.map(|node| format!("node {node} cannot be spared until others have caught up")),
-            );
-        }
-        found.extend(health.ailments());
-        found
-    }
-
     /// What needs an operator soon although the cluster is healthy, in words.
     pub fn warnings(&self) -> Vec<String> {
         self.health.iter().flat_map(ClusterHealth::warnings).chain(self.too_few_shards()).collect()
@@ -160,7 +113,7 @@ impl Overview {
             advised *= 2;
         }
         Some(format!(
-            "there are more nodes ({nodes}) than shards ({shards}), so some lead none: run `madang shards {advised}`"
+            "run `madang shards {advised}`: there are more nodes ({nodes}) than shards ({shards}), so some lead none"
         ))
     }
 }

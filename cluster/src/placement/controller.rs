@@ -1,5 +1,6 @@
 //! Moves replicas to where the ring wants them, by safe single steps, and spreads leaders over the nodes. Runs
-//! on every node and acts on META's leader. Reading order: `majority.rs` (can the groups spare a node? pure), `plan.rs`
+//! on every node and acts on META's leader. Reading order: `majority.rs` (can the groups spare a node? pure), `room.rs`
+//! (which replicas fit on their disks? pure), `failure_cost.rs` (all that a failure would cost; pure), `plan.rs`
 //! (what is the next step? pure), `absent_nodes.rs` (who is away for so long that others stand in for it? pure),
 //! `damaged_nodes.rs` (which node with damaged rows is renewed? pure), `splits.rs` (which shard is split next? pure),
 //! `run.rs` (asks all nodes how their groups stand,
@@ -7,9 +8,11 @@
 
 mod absent_nodes;
 mod damaged_nodes;
+mod failure_cost;
 pub(crate) mod give_up;
 mod majority;
 mod plan;
+mod room;
 mod run;
 mod splits;
 

@@ -121,6 +121,7 @@ pub(super) fn cluster(config: &Config, secret: Option<&SecretText>) -> Result<Cl
             election_max_ms: raft.election_max_ms,
             ..RaftOptions::default()
         },
+        reports_files: true,
         fault_switch: fault_switch(),
         ..ClusterOptions::default()
     })

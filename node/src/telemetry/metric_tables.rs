@@ -210,8 +210,13 @@ const SHORTFALLS: &[MetricRow<Shortfalls>] = &[
     gauge("replicas_missing", "Replicas of shards that are dead, far behind or not there yet", |all| {
         number(all.missing_replicas)
     }),
-    gauge("nodes_needed", "Nodes whose failure would stop a raft group", |all| number(all.needed_nodes)),
-    gauge("zones_needed", "Zones whose failure would stop a raft group", |all| number(all.needed_zones)),
+    gauge("nodes_needed", "Nodes whose failure would stop a raft group or lose files", |all| {
+        number(all.needed_nodes)
+    }),
+    gauge("zones_needed", "Zones whose failure would do so", |all| number(all.needed_zones)),
+    gauge("nodes_irreplaceable", "Nodes whose replicas would not fit on the others", |all| {
+        number(all.irreplaceable_nodes)
+    }),
 ];
 
 const CLOCKS: &[MetricRow<Cluster>] = &[
@@ -397,6 +402,7 @@ const FILES: &[MetricRow<FileMetrics>] = &[
     counter("files_copied", "Files fetched from other nodes", |files| files.copied),
     counter("files_removed", "Files removed because nothing refers to them", |files| files.removed),
     gauge("files_missing", "Files that this node should have and lacks", |files| files.missing),
+    gauge("files_uncounted_shards", "Shards whose files are not counted yet", |files| files.uncounted_shards),
     counter("files_put", "Files put into the S3-compatible store", |files| files.put),
     counter("files_store_failures", "Requests to that store that failed after all tries", |files| {
         files.bucket_failures

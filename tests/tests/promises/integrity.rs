@@ -100,7 +100,7 @@ async fn a_byte_that_changed_on_a_disk_is_found_and_healed_without_a_person_but_
     chat.goes_on(200).await;
     ask_until("the status still says so", WHOLE_WITHIN, says_so).await;
     assert_eq!(cluster.id_of(0, 1).await, Some(renewed));
-    let damaged = format!("node {renewed} is damaged\n");
+    let damaged = format!(" {renewed}  damaged ");
     // One status says nothing of it if the node has not answered in time.
     ask_until(&damaged, WHOLE_WITHIN, async || cluster.node(1).output(&["status"]).contains(&damaged)).await;
 

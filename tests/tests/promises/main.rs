@@ -38,6 +38,7 @@ mod replay;
 mod resume;
 mod retention;
 mod ring;
+mod spare;
 mod tls;
 mod traces;
 mod upgrade;

@@ -18,11 +18,11 @@ use crate::upgrade::assert_nothing_lost;
 
 const FILE: &[u8] = b"the only copy that is left";
 
-async fn status_of(node: &ClusterMember, path: &str) -> Option<u16> {
+pub(crate) async fn status_of(node: &ClusterMember, path: &str) -> Option<u16> {
     Some(reqwest::get(node.url() + path).await.ok()?.status().as_u16())
 }
 
-async fn wait_said(node: &ClusterMember, words: &str) {
+pub(crate) async fn wait_said(node: &ClusterMember, words: &str) {
     ask_until(words, WHOLE_WITHIN, async || node.output(&["status"]).contains(words)).await;
 }
 

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 /// Enough that it takes a while to copy them.
 const FILES: u8 = 120;
-const FILE_BYTES: usize = 3_000_000;
+pub(crate) const FILE_BYTES: usize = 3_000_000;
 
 /// Ends a chat and checks everything that anybody was told.
 async fn check(chat: Workload, cluster: &TestCluster) {
@@ -46,7 +46,7 @@ async fn nodes_with_certificates_chat_and_let_in_nobody_without() {
     let chat = Workload::begin(&cluster.urls(), "papers", Chat::default()).await;
     chat.goes_on(100).await;
     // An operator's program shows papers too.
-    cluster.node(1).operate(&["status"]);
+    cluster.node(1).operate(&["status", "--exit-when-healthy", "--timeout", "1m"]);
 
     // The same node with papers of somebody else: it knows the secret, and still nobody speaks to it.
     let elsewhere = tempfile::tempdir().unwrap();
@@ -103,7 +103,7 @@ async fn all_addresses_may_change_at_a_restart() {
 }
 
 /// Uploads a file, and sends it. Answers where it is read.
-async fn share(url: &str, person: &Person, room: &str, number: u8) -> String {
+pub(crate) async fn share(url: &str, person: &Person, room: &str, number: u8) -> String {
     let (http, messages) = (reqwest::Client::new(), format!("{url}/v1/rooms/{room}/messages"));
     let upload = http.post(format!("{url}/v1/rooms/{room}/files?name={number}.bin"));
     let told = upload.bearer_auth(&person.token).body(vec![number; FILE_BYTES]).send().await.unwrap();

@@ -78,29 +78,40 @@ impl FilesShared {
                 return Ok(());
             }
         }
-        self.fetch(stored, from).await
+        if self.fetch(stored, from).await? {
+            return Ok(());
+        }
+        Err(FilesError::Unavailable { why: "no node that can be reached has the file".to_owned() })
     }
 
-    /// Fetches a file from the first of these nodes that has it.
-    pub(super) async fn fetch(self: &Arc<Self>, stored: StoredFile, from: &[u64]) -> Result<(), FilesError> {
-        let me = self.cluster.node_id();
+    /// Fetches a file from the first of these nodes that has it; false: all have responded that they do not. Errors: the
+    /// last copy that broke off.
+    pub(super) async fn fetch(
+        self: &Arc<Self>,
+        stored: StoredFile,
+        from: &[u64],
+    ) -> Result<bool, FilesError> {
+        let (me, mut outcome) = (self.cluster.node_id(), Ok(false));
         // Never closed.
         let _place = self.copies.places.acquire().await;
-        self.blocking(move |store| Ok(store.check_space(stored.bytes)?)).await?;
         for node in from.iter().filter(|node| **node != me) {
+            self.blocking(move |store| Ok(store.check_space(stored.bytes)?)).await?;
             let copy = self.store.scratch().join(format!("{}.{:08x}", stored.hash, rand::random::<u32>()));
             let fetched = self.fetch_from(*node, stored, copy.clone()).await;
             let _ = self.blocking(move |_| Ok(std::fs::remove_file(&copy))).await;
             match fetched {
                 Ok(true) => {
                     self.counters.copied.fetch_add(1, Ordering::Relaxed);
-                    return Ok(());
+                    return Ok(true);
                 }
                 Ok(false) => {}
-                Err(error) => tracing::debug!(node, hash = %stored.hash, %error, "a copy broke off"),
+                Err(error) => {
+                    tracing::debug!(node, hash = %stored.hash, %error, "a copy broke off");
+                    outcome = Err(error);
+                }
             }
         }
-        Err(FilesError::Unavailable { why: "no node that can be reached has the file".to_owned() })
+        outcome
     }
 
     /// Copies a file from another node by way of `copied`; false: the node does not have it.

@@ -1,6 +1,8 @@
 //! Keeps this node's files in step with the rows that it holds: fetches what is missing, such as after a shard has
 //! moved here or the disk was replaced, and removes what neither a room nor a user names.
 //!
+//! Counting and copying run side by side, so the count follows the shards however long the copies take.
+//!
 //! A file is removed only after every look for an hour has found that no row names it and no other node lacks it: a
 //! row may be about to name it, or its shard has just moved away. A look counts only if all rows that it read were
 //! current, and all other nodes have compared their own files since the shards last moved.
@@ -11,13 +13,16 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use madang_cluster::Freshness;
+use madang_cluster::{ClusterError, Freshness, ShardReader};
 use madang_model::id::ShardId;
 use madang_model::row::{FileHash, StoredFile};
+use madang_rules::slots::SlotMap;
+use tokio::sync::Notify;
 
+use super::missing::CountedShard;
 use super::named_files::NamedFiles;
 use super::wire::{FileReply, FileRequest};
-use super::{FilesError, FilesShared, MissingFiles};
+use super::{FilesError, FilesShared};
 use crate::splits;
 
 /// How soon the files are compared with the rows again after a start or a change of the nodes. At first the
@@ -25,6 +30,8 @@ use crate::splits;
 const SOON: Duration = Duration::from_secs(1);
 /// How often they are compared later. The time doubles from one comparison to the next until then.
 const EVERY: Duration = Duration::from_secs(60);
+/// How often at least while a shard cannot be counted: the cluster is not healthy until it is.
+const UNCOUNTED_EVERY: Duration = Duration::from_secs(4);
 /// For how long a file or an upload must have been found unneeded until it is removed.
 pub const REMOVED_AFTER: Duration = Duration::from_secs(3600);
 /// Uploads to which nothing was added for so long are removed.
@@ -32,6 +39,21 @@ const UPLOAD_IDLE_MAX: Duration = Duration::from_secs(24 * 3600);
 
 /// Runs until nobody else uses the files.
 pub(super) async fn run(files: Weak<FilesShared>) {
+    let counted = Notify::new();
+    let copy = async {
+        loop {
+            counted.notified().await;
+            let Some(shared) = files.upgrade() else { return };
+            shared.fetch_missing().await;
+        }
+    };
+    tokio::select! {
+        () = count_always(&files, &counted) => {}
+        () = copy => {}
+    }
+}
+
+async fn count_always(files: &Weak<FilesShared>, counted: &Notify) {
     let mut wait = SOON;
     loop {
         let Some(shared) = files.upgrade() else { return };
@@ -39,10 +61,12 @@ pub(super) async fn run(files: Weak<FilesShared>) {
         let (mut meta, mut peers) = (shared.cluster.meta(), shared.cluster.peers());
         meta.mark_unchanged();
         peers.mark_unchanged();
-        if let Err(error) = shared.round().await {
+        if let Err(error) = shared.round(counted).await {
             tracing::debug!(%error, "the files of this node are compared later");
         }
+        let wait_max = if shared.missing.lock().version == 0 { UNCOUNTED_EVERY } else { EVERY };
         drop(shared);
+        tokio::time::sleep(SOON).await;
         // A shard may have moved here, or a node that has a missing file is back.
         let changed = async {
             tokio::select! {
@@ -50,47 +74,71 @@ pub(super) async fn run(files: Weak<FilesShared>) {
                 _ = peers.changed() => {}
             }
         };
-        let is_quiet = tokio::time::timeout(wait, changed).await.is_err();
-        wait = if is_quiet { EVERY.min(wait * 2) } else { SOON };
-        tokio::time::sleep(SOON).await;
+        let is_quiet = tokio::time::timeout(wait.min(wait_max), changed).await.is_err();
+        wait = if is_quiet { wait_max.min(wait * 2) } else { SOON };
     }
 }
 
 impl FilesShared {
-    async fn round(self: &Arc<Self>) -> Result<(), FilesError> {
-        let read_at = Instant::now();
-        let meta = Arc::clone(&self.cluster.meta().borrow());
-        let (mut needed, mut missing, mut is_current) = (HashSet::new(), Vec::new(), true);
+    /// The shards whose files this node should have. A replica may not be open yet; its rows are read on another node then.
+    pub(super) fn held_shards(&self, slots: SlotMap) -> Vec<ShardId> {
+        let (meta, me) = (Arc::clone(&self.cluster.meta().borrow()), self.cluster.node_id());
+        let is_held =
+            |shard: &ShardId| self.cluster.holds(*shard) || splits::holders(&meta, *shard).contains(&me);
+        slots.all().filter(is_held).collect()
+    }
+
+    async fn round(self: &Arc<Self>, counted: &Notify) -> Result<(), FilesError> {
+        let (read_at, version) = (Instant::now(), self.cluster.meta().borrow().version);
         let slots = self.cluster.slots();
-        // A replica may not be open yet. The rows are read on another node then.
-        let is_held = |shard: &ShardId| {
-            self.cluster.holds(*shard) || splits::holders(&meta, *shard).contains(&self.cluster.node_id())
-        };
-        let held: Vec<ShardId> = slots.all().filter(is_held).collect();
+        let held = self.held_shards(slots);
         // All at once, so that their barriers share messages.
         let readers = join_all(held.iter().map(|shard| self.cluster.reader(*shard))).await;
+        let (mut needed, mut counts) = (HashSet::new(), Vec::new());
         for (shard, reader) in held.into_iter().zip(readers) {
-            let (reader, holders) = (reader?, splits::holders(&meta, shard));
-            is_current &= reader.freshness() == Freshness::Current;
-            let mut named = NamedFiles::new(reader, slots, self.cluster.format_version());
-            while let Some(stored) = named.next().await? {
-                if stored.is_empty() {
-                    continue;
-                }
-                needed.extend(stored.iter().map(|stored| short(&stored.hash)));
-                let lacking = self.blocking(move |store| {
-                    Ok(stored.into_iter().filter(|stored| !store.has(&stored.hash)).collect::<Vec<_>>())
-                });
-                missing.extend(lacking.await?.into_iter().map(|stored| (stored, holders.clone())));
-            }
+            let count = self.count(reader, (slots, version), &mut needed).await;
+            let count =
+                count.inspect_err(|error| tracing::debug!(%shard, %error, "its files are counted later"));
+            counts.push((shard, count.ok()));
         }
-        let lacked = missing.iter().map(|(stored, _)| stored.hash).collect();
-        let version = if is_current { meta.version } else { 0 };
-        *self.missing.lock() = MissingFiles { version, files: lacked };
-        self.count_missing();
-        self.fetch_missing(missing).await;
+        let is_current = {
+            let mut missing = self.missing.lock();
+            missing.on_count(version, counts);
+            // Some of them may be needed now.
+            missing.unneeded_bytes = 0;
+            missing.version > 0
+        };
+        counted.notify_one();
         self.remove_old_uploads().await?;
         if is_current { self.remove_unneeded(needed, read_at).await } else { Ok(()) }
+    }
+
+    /// Compares the files that a shard names with the disk, and adds them to `needed`.
+    async fn count(
+        &self,
+        reader: Result<ShardReader, ClusterError>,
+        (slots, version): (SlotMap, u64),
+        needed: &mut HashSet<u64>,
+    ) -> Result<CountedShard, FilesError> {
+        let reader = reader?;
+        let version = if reader.freshness() == Freshness::Current { version } else { 0 };
+        let mut count = CountedShard { version, ..CountedShard::default() };
+        let mut named = NamedFiles::new(reader, slots, self.cluster.format_version());
+        // Many rows may name one file.
+        let mut seen = HashSet::new();
+        while let Some(mut stored) = named.next().await? {
+            stored.retain(|stored| seen.insert(stored.hash));
+            if stored.is_empty() {
+                continue;
+            }
+            needed.extend(stored.iter().map(|stored| short(&stored.hash)));
+            count.bytes += stored.iter().map(|stored| stored.bytes).sum::<u64>();
+            let lacking = self.blocking(move |store| {
+                Ok(stored.into_iter().filter(|stored| !store.has(&stored.hash)).collect::<Vec<_>>())
+            });
+            count.lacked.extend(lacking.await?.into_iter().map(|stored| (stored.hash, stored.bytes)));
+        }
+        Ok(count)
     }
 
     /// Removes uploads that nobody continues.
@@ -98,19 +146,42 @@ impl FilesShared {
         self.blocking(|store| Ok(store.remove_old_uploads(UPLOAD_IDLE_MAX, REMOVED_AFTER)?)).await
     }
 
-    async fn fetch_missing(self: &Arc<Self>, missing: Vec<(StoredFile, Vec<u64>)>) {
-        for (stored, holders) in missing {
-            if let Err(error) = self.fetch(stored, &self.and_all_others(holders)).await {
-                tracing::debug!(hash = %stored.hash, %error, "a file is still missing");
+    /// Tries once to get each missing file from the nodes that can be reached.
+    async fn fetch_missing(self: &Arc<Self>) {
+        let mut nodes = self.cluster.peers().borrow().clone();
+        nodes.insert(self.cluster.node_id());
+        let wanted = self.missing.lock().begin_search(nodes.clone());
+        let mut is_out_of_room = false;
+        for (stored, shard) in wanted {
+            // Its shard may have moved on, or its message was deleted.
+            if !self.missing.lock().lacks(shard, &stored.hash) {
                 continue;
             }
-            self.missing.lock().files.remove(&stored.hash);
-            self.count_missing();
+            let holders = self.holders_of(shard).0;
+            let mut from: Vec<u64> = nodes.iter().copied().collect();
+            from.sort_by_key(|node| holders.iter().position(|holder| holder == node).unwrap_or(usize::MAX));
+            match self.fetch_if_missing(stored, &from).await {
+                Ok(true) => self.missing.lock().on_stored(&stored.hash),
+                Ok(false) => {
+                    tracing::debug!(hash = %stored.hash, "no node that can be reached has a missing file");
+                    self.missing.lock().on_unfound(stored.hash);
+                }
+                Err(error) => {
+                    tracing::debug!(hash = %stored.hash, %error, "a file is still missing");
+                    is_out_of_room |= matches!(error, FilesError::Full { .. });
+                }
+            }
         }
+        self.missing.lock().is_out_of_room = is_out_of_room;
     }
 
-    fn count_missing(&self) {
-        self.counters.missing.store(self.missing.lock().files.len() as u64, Ordering::Relaxed);
+    async fn fetch_if_missing(
+        self: &Arc<Self>,
+        stored: StoredFile,
+        from: &[u64],
+    ) -> Result<bool, FilesError> {
+        // It may have arrived while it was counted.
+        Ok(self.blocking(move |store| Ok(store.has(&stored.hash))).await? || self.fetch(stored, from).await?)
     }
 
     /// Removes files that no row of this node named at `read_at`, and no other node lacks.
@@ -119,20 +190,23 @@ impl FilesShared {
         needed: HashSet<u64>,
         read_at: Instant,
     ) -> Result<(), FilesError> {
+        let unneeded = self.blocking(move |store| {
+            let mut unneeded = Vec::new();
+            for folder in 0..=u8::MAX {
+                let files = store.list(folder)?.into_iter().map(|file| file.stored);
+                unneeded.extend(files.filter(|stored| !needed.contains(&short(&stored.hash))));
+            }
+            Ok(unneeded)
+        });
+        let unneeded: Vec<StoredFile> = unneeded.await?;
+        self.missing.lock().unneeded_bytes = unneeded.iter().map(|stored| stored.bytes).sum();
         let meta = Arc::clone(&self.cluster.meta().borrow());
         let others: Vec<u64> = meta.peers_of(self.cluster.node_id()).map(|(node, _)| node).collect();
         let replies = self.ask_all(&others, &FileRequest::Compared).await;
         let Some(lacked) = lacked_elsewhere(replies, meta.version) else { return Ok(()) };
-        let after = self.removed_after;
-        let removed = self.blocking(move |store| {
-            let mut unneeded = Vec::new();
-            for folder in 0..=u8::MAX {
-                let hashes = store.list(folder)?.into_iter().map(|file| file.stored.hash);
-                unneeded
-                    .extend(hashes.filter(|hash| !needed.contains(&short(hash)) && !lacked.contains(hash)));
-            }
-            Ok(store.remove_unneeded(&unneeded, read_at, after)?)
-        });
+        let unneeded = unneeded.into_iter().map(|stored| stored.hash).filter(|hash| !lacked.contains(hash));
+        let (unneeded, after): (Vec<FileHash>, _) = (unneeded.collect(), self.removed_after);
+        let removed = self.blocking(move |store| Ok(store.remove_unneeded(&unneeded, read_at, after)?));
         self.counters.removed.fetch_add(removed.await?, Ordering::Relaxed);
         Ok(())
     }

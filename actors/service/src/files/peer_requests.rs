@@ -76,10 +76,15 @@ impl FilesShared {
             FileRequest::Read { hash, at } => {
                 Ok(FileReply::Part(self.read_here(StoredFile { hash, bytes: 0 }, at).await?))
             }
-            FileRequest::Missing => Ok(FileReply::Missing(self.missing.lock().files())),
+            FileRequest::Missing => {
+                Ok(FileReply::Missing(self.missing.lock().hashes().into_iter().collect()))
+            }
             FileRequest::Compared => {
                 let missing = self.missing.lock();
-                Ok(FileReply::Compared { version: missing.version, missing: missing.files() })
+                Ok(FileReply::Compared {
+                    version: missing.version,
+                    missing: missing.hashes().into_iter().collect(),
+                })
             }
         }
     }

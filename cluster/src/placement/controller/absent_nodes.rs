@@ -66,9 +66,4 @@ impl Absences {
         };
         meta.alive().filter_map(step).collect()
     }
-
-    /// Clears the waiting times, because another node leads META now.
-    pub(crate) fn forget(&mut self) {
-        self.0.clear();
-    }
 }

@@ -119,7 +119,12 @@ mod tests {
             |meta: &MetaRow, reachable: &[u64], reports: &BTreeMap<u16, LeaderReport>, damaged: &[u64]| {
                 let (reachable, damaged) =
                     (reachable.iter().copied().collect(), damaged.iter().copied().collect());
-                let standing = Standing { meta: meta.clone(), reachable, damaged, reports: reports.clone() };
+                let standing = Standing {
+                    reachable,
+                    damaged,
+                    reports: reports.clone(),
+                    ..Standing::new(meta.clone(), &BTreeMap::new(), BTreeMap::new(), Vec::new())
+                };
                 assert_eq!(renewal(&standing, &standing.damaged), None, "not twice in a row");
                 match renewal(&standing, &BTreeSet::new()) {
                     Some(PlacementStep::Renew { node }) => Some(node),
@@ -158,7 +163,7 @@ mod tests {
             let seen = leading_nothing(&three, &damaged.iter().copied().collect());
             let mut reports = reports(&[1, 2, 3]);
             reports.values_mut().for_each(|report| report.leader = leader);
-            let steps = plan(&seen, &[1, 2, 3].into(), &reports).into_iter();
+            let steps = plan(&seen, &[1, 2, 3].into(), &reports, &BTreeSet::new()).into_iter();
             let to = steps.filter_map(|step| match step {
                 PlacementStep::TransferLeadership { group, to, .. } => Some((group, to)),
                 _ => None,

@@ -1,4 +1,5 @@
-//! Removes a node, or lets a newcomer replace the node at its address, unless a group needs that node for its majority.
+//! Removes a node, or lets a newcomer replace the node at its address, unless a group needs that node for its majority,
+//! or it runs and the others do not have its files or room for its replicas.
 //!
 //! META's leader decides, one request at a time and never during a change of voters: two requests that are each safe may
 //! lose a group together.
@@ -9,11 +10,12 @@ use madang_rules::command::{MetaOp, Op, Outcome};
 use madang_rules::meta::{META_KEY, MetaRow};
 use tokio::time::Instant;
 
-use super::majority::{Standing, groups_in_words};
+use super::majority::Standing;
 use super::run::ControllerState;
 use crate::error::ClusterError;
-use crate::peers::group_statuses;
+use crate::peers::ailments::{groups_in_words, room_in_words};
 use crate::peers::message::{PeerAnswer, PeerRequest};
+use crate::peers::{group_statuses, holdings};
 use crate::replication::known_leader::Leader;
 use crate::router::ClusterRouter;
 
@@ -23,7 +25,7 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(250);
 const DECIDES_SINCE_PROTOCOL: u32 = 6;
 
 /// Proposes a `Remove` or a `Join`. Tries for `patience`, since groups elect leaders right after a node has died. Errors:
-/// `Unavailable` names the groups that need the node.
+/// `Unavailable` says what would be lost with the node.
 pub(crate) async fn propose(
     router: &ClusterRouter,
     controller: &ControllerState,
@@ -98,23 +100,42 @@ pub(super) fn applied_row(router: &ClusterRouter) -> Result<MetaRow, ClusterErro
 async fn check(router: &ClusterRouter, row: MetaRow, op: &MetaOp) -> Result<(), ClusterError> {
     // META itself refuses to give up its only node.
     let Some(node) = given_up(&row, op).filter(|_| row.alive().count() > 1) else { return Ok(()) };
-    let told = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node).await;
-    let groups = Standing::new(row, &told).groups_needing(&[node].into());
-    if groups.is_empty() {
-        return Ok(());
+    let (peers, groups, me) = (&router.peers, &router.groups, router.identity.node);
+    let (told, holdings) = tokio::join!(
+        group_statuses::of_all_nodes(peers, groups, me),
+        holdings::of_all_nodes(peers, groups, me)
+    );
+    match objection(&Standing::new(row, &told, holdings, peers.disks().full()), node, op) {
+        Some(why) => Err(ClusterError::Unavailable { why: format!("node {node} is not given up: {why}") }),
+        None => Ok(()),
     }
-    let advice = match op {
-        MetaOp::Join { .. } => "Start it with its old folder, or start the other nodes that are missing",
-        _ if told.contains_key(&node) => "It is alive: `madang leave` moves everything away first",
-        _ => "Start the other nodes that are missing",
-    };
-    let groups = groups_in_words(&groups);
-    Err(ClusterError::Unavailable {
-        why: format!(
-            "node {node} is not given up: without it {groups} would have no living majority. {advice}. If a majority \
-             is permanently lost, see `madang recover`"
-        ),
-    })
+}
+
+/// Why `op` must not give the node up.
+pub(super) fn objection(standing: &Standing, node: u64, op: &MetaOp) -> Option<String> {
+    const LEAVE: &str = "It is alive: `madang leave` moves everything away first";
+    let cost = standing.cost_of_losing(&[node].into());
+    if !cost.majorities.is_empty() {
+        let advice = match op {
+            MetaOp::Join { .. } => "Start it with its old folder, or start the other nodes that are missing",
+            _ if standing.reachable.contains(&node) => LEAVE,
+            _ => "Start the other nodes that are missing",
+        };
+        Some(format!(
+            "without it {} would have no living majority. {advice}. If a majority is permanently lost, see `madang \
+             recover`",
+            groups_in_words(&cost.majorities)
+        ))
+    } else if !cost.files.is_empty() {
+        Some(format!("no other node has all uploaded files of {} yet. {LEAVE}", groups_in_words(&cost.files)))
+    } else if cost.waiting_for_store > 0 {
+        Some(format!("{} of its files still have to be moved to the store. {LEAVE}", cost.waiting_for_store))
+    } else if !cost.lacking_bytes.is_empty() && !standing.full.contains(&node) {
+        let room = room_in_words(&cost.lacking_bytes);
+        Some(format!("its replicas would not fit on the others. Add a node first, or free {room}"))
+    } else {
+        None
+    }
 }
 
 /// The node that is gone after this command, and was not before.

@@ -1,7 +1,7 @@
 //! The one question before a voter is given up: does every group keep a living majority that has the data? Pure.
 //!
 //! The planner asks it for each change of voters, which covers nodes that leave and those for which others stand in. It
-//! is asked for all groups before a node is removed, replaced at its address or renewed, and for `madang status`.
+//! is asked for all groups before a node is renewed, and as a part of what a failure would cost (`failure_cost.rs`).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +10,8 @@ use madang_rules::meta::{MetaRow, NodeState};
 use madang_rules::replica_id::ReplicaId;
 
 use super::plan::{LeaderReport, wanted_voters};
+use crate::peers::ailments::groups_in_words;
+use crate::peers::holdings::NodeHoldings;
 use crate::peers::message::GroupStatus;
 
 /// Whether more than half of `voters` are living and lack at most `lag_max` entries of the group.
@@ -31,13 +33,22 @@ pub(crate) struct Standing {
     pub(super) reachable: BTreeSet<u64>,
     /// Those of them whose rows are damaged.
     pub(super) damaged: BTreeSet<u64>,
+    /// Those whose disk is full: they count as failed already.
+    pub(super) full: BTreeSet<u64>,
+    /// What the nodes store. One that has not reported in time is absent.
+    pub(super) holdings: BTreeMap<u64, NodeHoldings>,
     /// The groups that have a leader.
     pub(super) reports: BTreeMap<u16, LeaderReport>,
 }
 
 impl Standing {
     /// From what each node that answered has `told`.
-    pub(crate) fn new(meta: MetaRow, told: &BTreeMap<u64, Vec<GroupStatus>>) -> Self {
+    pub(crate) fn new(
+        meta: MetaRow,
+        told: &BTreeMap<u64, Vec<GroupStatus>>,
+        holdings: BTreeMap<u64, NodeHoldings>,
+        full: impl IntoIterator<Item = u64>,
+    ) -> Self {
         let living = || told.iter().filter(|(node, _)| meta.is_alive(**node));
         let reachable = living().map(|(node, _)| *node).collect();
         let damaged = living().filter(|(_, all)| all.iter().any(|status| status.damaged));
@@ -45,39 +56,23 @@ impl Standing {
         let statuses = living().flat_map(|(node, all)| all.iter().map(move |status| (*node, status)));
         let leading = statuses.filter(|(_, status)| status.leads);
         let reports = leading.map(|(node, status)| (status.group, report(&meta, node, status))).collect();
-        Self { meta, reachable, damaged, reports }
+        Self { meta, reachable, damaged, full: full.into_iter().collect(), holdings, reports }
     }
 
     /// The groups that would have no majority without `nodes`. That includes those of which it cannot be told, because
     /// they have no leader or are changing their voters.
     pub(crate) fn groups_needing(&self, nodes: &BTreeSet<u64>) -> Vec<u16> {
-        // A damaged node votes. That is enough to replace a dead node, after which it can be renewed, but not to give
-        // up a living one.
+        // A damaged node votes, and a full one does where it is needed. That is enough to replace a dead node, after which
+        // they can be repaired, but not to give up a living one.
         let spares_living = !nodes.is_disjoint(&self.reachable);
         let is_living = |node: u64| {
-            let is_doubted = spares_living && self.damaged.contains(&node);
+            let is_doubted = spares_living && (self.damaged.contains(&node) || self.full.contains(&node));
             self.reachable.contains(&node) && !nodes.contains(&node) && !is_doubted
         };
         let lag_max = self.meta.tunables.promote_lag_entries_max;
         let holds =
             |report: &LeaderReport| !report.joint && has_majority(report, &report.voters, lag_max, is_living);
         (0..=self.meta.shards).filter(|group| !self.reports.get(group).is_some_and(holds)).collect()
-    }
-
-    /// The nodes that answer and whose failure would stop a group.
-    pub(crate) fn needed_nodes(&self) -> Vec<u64> {
-        let nodes = self.reachable.iter().copied();
-        nodes.filter(|node| !self.groups_needing(&[*node].into()).is_empty()).collect()
-    }
-
-    /// The zones whose failure would stop a group; `None`: the nodes are not in several zones.
-    pub(crate) fn needed_zones(&self) -> Option<Vec<String>> {
-        let mut zones: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
-        for (node, row) in self.meta.alive() {
-            zones.entry(&row.zone).or_default().insert(node);
-        }
-        let needed = zones.iter().filter(|(_, nodes)| !self.groups_needing(nodes).is_empty());
-        (zones.len() > 1).then(|| needed.map(|(zone, _)| (*zone).to_owned()).collect())
     }
 
     /// How many replicas of shards are missing: dead, far behind, or not there yet. One node alone misses none.
@@ -91,8 +86,8 @@ impl Standing {
         self.meta.groups().map(|group| wanted.saturating_sub(self.reports.get(&group).map_or(0, there))).sum()
     }
 
-    /// Whether a node has taken its place: it votes wherever it should, has caught up there, and the node that it
-    /// replaces has lost its vote. Errors: what is still missing.
+    /// Whether a node has taken its place: it votes wherever it should, has caught up there and has the files, and
+    /// the node that it replaces has lost its vote. Errors: what is still missing.
     pub(crate) fn check_in_place(&self, node: u64) -> Result<(), String> {
         if let Some(state @ (NodeState::Joining | NodeState::Away)) = self.meta.state_of(node) {
             return Err(format!("this node is {state}"));
@@ -111,26 +106,15 @@ impl Standing {
             wanted.contains(&node) && !self.reports.get(group).is_some_and(|report| is_done(report, wanted))
         };
         let open: Vec<u16> = wanted.into_iter().filter(is_open).map(|(group, _)| group).collect();
-        if open.is_empty() {
-            return Ok(());
+        if !open.is_empty() {
+            return Err(format!("this node has yet to take its place in {}", groups_in_words(&open)));
         }
-        Err(format!("this node has yet to take its place in {}", groups_in_words(&open)))
+        match self.file_copying(node).map(|copying| copying.missing) {
+            None => Ok(()),
+            Some(0) => Err("this node has yet to count its uploaded files".to_owned()),
+            Some(missing) => Err(format!("this node has yet to copy {missing} uploaded files")),
+        }
     }
-}
-
-/// Names groups in a sentence: "META and shards 0, 3". Of many only the first are named.
-pub(crate) fn groups_in_words(groups: &[u16]) -> String {
-    const NAMED_MAX: usize = 16;
-    let shards: Vec<u16> = groups.iter().filter_map(|group| group.checked_sub(1)).collect();
-    let named: Vec<String> = shards.iter().take(NAMED_MAX).map(u16::to_string).collect();
-    let shards = match shards.len() {
-        0 => None,
-        1 => Some(format!("shard {}", named.join(""))),
-        2..=NAMED_MAX => Some(format!("shards {}", named.join(", "))),
-        all => Some(format!("shards {} and {} more", named.join(", "), all - NAMED_MAX)),
-    };
-    let meta = groups.contains(&0).then(|| "META".to_owned());
-    meta.into_iter().chain(shards).collect::<Vec<_>>().join(" and ")
 }
 
 /// A leader's report, with node ids in place of replica ids. A replica id that META does not know, because the node has

@@ -1,6 +1,7 @@
 //! Carries out the steps of the planner. Every node runs this task, but only META's leader acts. A step that
-//! fails is planned again in the next round, since no state is kept between rounds.
+//! fails is planned again in the next round, since no plan is kept between rounds.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
@@ -21,6 +22,7 @@ use super::plan::{PlacementStep, plan};
 use super::splits;
 use crate::error::ClusterError;
 use crate::peers::group_statuses;
+use crate::peers::holdings::{self, NodeHoldings};
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::peers::service::ServiceId;
 use crate::replication::raft::MembershipChange;
@@ -30,6 +32,10 @@ use crate::router::ClusterRouter;
 const LOOK_SOON: Duration = Duration::from_millis(100);
 /// The interval between rounds otherwise.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// How long the nodes' reports of what they store are used, unless a replica waits for a newer one.
+const HOLDINGS_VALID_FOR: Duration = Duration::from_secs(5);
+/// After it has computed the shortfalls, the controller waits so many times as long until it does so again.
+const SHORTFALLS_PAUSE_TIMES: u32 = 20;
 /// How long a node that leaves may take to ask the others what they lack.
 const FAREWELL_WITHIN: Duration = Duration::from_secs(10);
 /// What it answers if it may go.
@@ -49,15 +55,26 @@ pub(crate) struct ControllerState {
 pub struct Shortfalls {
     /// Replicas of shards that are dead, far behind, or not there yet.
     pub missing_replicas: usize,
-    /// Nodes whose failure would stop a group.
+    /// Nodes whose failure would stop a group or lose files.
     pub needed_nodes: usize,
-    /// Zones whose failure would stop a group, if there are several.
+    /// The same for zones, if there are several.
     pub needed_zones: usize,
+    /// Nodes whose replicas would not fit on the others.
+    pub irreplaceable_nodes: usize,
+}
+
+/// What the controller keeps between rounds, for as long as its node leads META.
+#[derive(Default)]
+struct ControllerMemory {
+    absences: Absences,
+    holdings: BTreeMap<u64, NodeHoldings>,
+    holdings_until: Option<Instant>,
+    shortfalls_until: Option<Instant>,
 }
 
 /// Runs rounds until the cluster stops.
 pub(crate) async fn run(router: Weak<ClusterRouter>, state: Arc<ControllerState>, stop: CancellationToken) {
-    let (mut wait, mut absences) = (LOOK_EVERY, Absences::default());
+    let (mut wait, mut memory) = (LOOK_EVERY, ControllerMemory::default());
     loop {
         tokio::select! {
             () = stop.cancelled() => return,
@@ -65,29 +82,57 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, state: Arc<ControllerState>
         }
         let Some(router) = router.upgrade() else { return };
         if !router.groups.leads_meta() {
-            absences.forget();
+            memory = ControllerMemory::default();
             *state.shortfalls.lock() = Shortfalls::default();
             wait = LOOK_EVERY;
             continue;
         }
-        wait = if look(&router, &state, &mut absences).await { LOOK_SOON } else { LOOK_EVERY };
+        wait = if look(&router, &state, &mut memory).await { LOOK_SOON } else { LOOK_EVERY };
     }
 }
 
-/// One round: reads the cluster's state, plans, and carries out the steps. Answers whether there were any.
-async fn look(router: &ClusterRouter, state: &ControllerState, absences: &mut Absences) -> bool {
-    let told = group_statuses::of_all_nodes(&router.peers, &router.groups, router.identity.node).await;
-    let standing = Standing::new(MetaRow::clone(&router.meta.now()), &told);
+/// Asks all nodes how their groups stand and, if that is due, what they store.
+async fn gather(router: &ClusterRouter, memory: &mut ControllerMemory) -> Standing {
+    let (peers, groups, me) = (&router.peers, &router.groups, router.identity.node);
+    let is_due = memory.holdings_until.is_none_or(|until| Instant::now() >= until)
+        || peers.linked().iter().any(|node| !memory.holdings.contains_key(node));
+    let (told, ()) = tokio::join!(group_statuses::of_all_nodes(peers, groups, me), async {
+        if is_due {
+            memory.holdings = holdings::of_all_nodes(peers, groups, me).await;
+            memory.holdings_until = Some(Instant::now() + HOLDINGS_VALID_FOR);
+        }
+    });
+    Standing::new(MetaRow::clone(&router.meta.now()), &told, memory.holdings.clone(), peers.disks().full())
+}
+
+/// Computes the shortfalls for the metrics, if that is due.
+async fn measure(standing: &Standing, state: &ControllerState, memory: &mut ControllerMemory) {
+    let began = Instant::now();
+    if memory.shortfalls_until.is_some_and(|until| began < until) {
+        return;
+    }
+    let (missing_replicas, standing) = (standing.missing_replicas(), standing.clone());
+    let Ok(spare) = madang_system::blocking(move || standing.spare()).await else { return };
     *state.shortfalls.lock() = Shortfalls {
-        missing_replicas: standing.missing_replicas(),
-        needed_nodes: standing.needed_nodes().len(),
-        needed_zones: standing.needed_zones().map_or(0, |zones| zones.len()),
+        missing_replicas,
+        needed_nodes: spare.needed_nodes.len(),
+        needed_zones: spare.needed_zones.map_or(0, |zones| zones.len()),
+        irreplaceable_nodes: spare.irreplaceable_nodes.len(),
     };
-    let Standing { meta: row, reachable, damaged, reports } = &standing;
+    memory.shortfalls_until = Some(Instant::now() + began.elapsed() * SHORTFALLS_PAUSE_TIMES);
+}
+
+/// One round: reads the cluster's state, plans, and carries out the steps. Answers whether there were any.
+async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut ControllerMemory) -> bool {
+    let standing = gather(router, memory).await;
+    let without_room = standing.shortage().waiting;
+    if !without_room.is_empty() {
+        memory.holdings_until = None;
+    }
+    let Standing { meta: row, reachable, damaged, full, reports, .. } = &standing;
     // A full node leads nothing and gets no replicas. If it stays full, it is replaced like one that stays away.
-    let full = router.peers.disks().full();
-    let mut steps = absences.on_look(row, &(reachable - &full), Instant::now());
-    steps.extend(plan(&leading_nothing(row, &(damaged | &full)), reachable, reports));
+    let mut steps = memory.absences.on_look(row, &(reachable - full), Instant::now());
+    steps.extend(plan(&leading_nothing(row, &(damaged | full)), reachable, reports, &without_room));
     steps.extend(renewal(&standing, &spent_renewals(router, &standing).await));
     let mut leaving: Vec<u64> = Vec::new();
     for step in &steps {
@@ -128,6 +173,7 @@ async fn look(router: &ClusterRouter, state: &ControllerState, absences: &mut Ab
             tracing::debug!(?step, %error, "a step was not taken; looking again");
         }
     }
+    measure(&standing, state, memory).await;
     busy
 }
 

@@ -75,7 +75,7 @@ pub(in crate::cli) enum ContactError {
         /// The reason given.
         why: String,
     },
-    /// The node has no place in a cluster yet, and says why.
+    /// The node says why it cannot answer yet, and `madang status` would not say more.
     #[error("{address} answers: {why}")]
     Waiting {
         /// The address.
@@ -161,7 +161,8 @@ impl OperatorContact {
     /// The state of the cluster. The nodes it lists are added to the addresses, to be tried if the others stop
     /// answering.
     pub(in crate::cli) async fn overview(&mut self) -> Result<Overview, ContactError> {
-        let overview = self.ask(async |node| node.overview().await).await?;
+        let overview = self.ask(async |node| node.overview().await.map_err(slow_as_unreachable)).await;
+        let overview = overview.map_err(without_advice)?;
         for node in overview.nodes.iter().filter(|node| !node.peer.is_empty()) {
             if !self.addresses.contains(&node.peer) {
                 self.addresses.push_back(node.peer.clone());
@@ -270,6 +271,21 @@ impl OperatorContact {
     }
 }
 
+/// For a request that changes nothing: after a node that is too slow, the next one is asked.
+fn slow_as_unreachable(error: ClusterError) -> ClusterError {
+    let ClusterError::Timeout { after_ms } = error else { return error };
+    let why = format!("no response within {} s", after_ms / 1_000);
+    ClusterError::Link(LinkError::Unreachable { address: String::new(), why })
+}
+
+/// For a failure of what `madang status` itself asks.
+fn without_advice(error: ContactError) -> ContactError {
+    match error {
+        ContactError::Unavailable { address, why } => ContactError::Waiting { address, why },
+        other => other,
+    }
+}
+
 fn refusal_text(refusal: AccountRefusal) -> String {
     match refusal {
         AccountRefusal::NoUser(user) => {
@@ -346,6 +362,16 @@ mod tests {
         for part in ["no node answers: 127.0.0.1:1 (", "; 127.0.0.1:2 (", "--node HOST:PORT"] {
             assert!(said.contains(part), "{said}");
         }
+    }
+
+    #[test]
+    fn a_status_that_fails_does_not_advise_itself() {
+        let slow = slow_as_unreachable(ClusterError::Timeout { after_ms: 10_000 });
+        assert!(
+            matches!(slow, ClusterError::Link(LinkError::Unreachable { why, .. }) if why.contains("10 s"))
+        );
+        let busy = failure("a:1".to_owned(), ClusterError::Unavailable { why: "busy".to_owned() });
+        assert_eq!(without_advice(busy).to_string(), "a:1 answers: busy");
     }
 
     #[test]

@@ -152,7 +152,14 @@ fn obstacles(step: NodeStep, overview: &Overview) -> String {
     let missing = overview.nodes.iter().filter(|node| !node.reachable);
     let missing = missing.map(|node| format!("; node {} cannot be reached", node.node));
     let is_paused = step == NodeStep::Leave && overview.tunables.moves_at_once == 0;
-    missing.chain(is_paused.then(|| "; `madang tune` has moves_at_once=0".to_owned())).collect()
+    let storage =
+        overview.health.iter().filter(|_| step == NodeStep::Leave).flat_map(|health| &health.storage);
+    let cramped = storage.flat_map(|storage| storage.lacking_bytes.keys());
+    let cramped = cramped.map(|node| format!("; node {node} has no room for more replicas"));
+    missing
+        .chain(cramped)
+        .chain(is_paused.then(|| "; `madang tune` has moves_at_once=0".to_owned()))
+        .collect()
 }
 
 fn left_to_move(node: &NodeView, overview: &Overview) -> String {

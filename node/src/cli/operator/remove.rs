@@ -37,6 +37,9 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
             args.id, node.peer
         ));
     }
+    if let Some(warning) = unfound_files(node, &overview) {
+        note(&warning);
+    }
     if !args.yes {
         if !std::io::stdin().is_terminal() {
             bail!(
@@ -57,6 +60,18 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
         args.id
     ))?;
     Ok(CommandEnd::Done)
+}
+
+/// A dead node is removed even if it may have the only copy of some files. Its folder keeps them.
+fn unfound_files(node: &NodeView, overview: &Overview) -> Option<String> {
+    let files = overview.health.as_ref()?.storage.as_ref()?.unfound_files;
+    (files > 0 && !node.reachable).then(|| {
+        format!(
+            "{files} uploaded files are on no running node. If the disk of node {} can still be read, copy its \
+             `files/complete` into the data folder of another node\n",
+            node.node
+        )
+    })
 }
 
 /// The confirmation question: it explains the consequences and the alternative.

@@ -1,6 +1,8 @@
 //! Tests that compare the operators' output with the expected text.
 
-use madang_cluster::{ClusterHealth, DiskSpace, DiskState, FormatView, GroupView, Overview};
+use madang_cluster::{
+    ClusterHealth, DiskSpace, DiskState, FileCopying, FormatView, GroupView, Overview, StorageHealth,
+};
 use madang_rules::meta::{ShardGrowth, Tunables};
 
 use super::rooms::{RoomFilter, select_rooms, text};
@@ -38,13 +40,15 @@ fn more_shards_are_advised_while_a_node_can_lead_none_and_then_their_splits_are_
     let mut overview = example::three_nodes();
     let text = status_text::status(&overview);
     assert!(
-        text.ends_with("more nodes (3) than shards (2), so some lead none: run `madang shards 8`\n"),
+        text.ends_with(
+            "- run `madang shards 8`: there are more nodes (3) than shards (2), so some lead none\n"
+        ),
         "{text}"
     );
     assert!(overview.ailments().is_empty());
     overview.growth = Some(ShardGrowth { first: 2, wanted: 8, is_splitting: false });
     let text = status_text::status(&overview);
-    assert!(text.ends_with("Not well:\n  - shards are being split: 2 of 8 are there\n"), "{text}");
+    assert!(text.ends_with("Not well:\n  - wait: shards are being split: 2 of 8 are there\n"), "{text}");
 }
 
 #[test]
@@ -70,7 +74,9 @@ moving  shard 0 from nodes 1,2,3 to 1,2,4 (node 4 is 1200 entries behind)
 lag     at most 1200 entries (shard 0 on node 4)
 
 Not well:
-  - node 3 cannot be reached at 10.0.0.3:7400
+  - start or replace node 3: it cannot be reached at 10.0.0.3:7400
+  - wait for an election: there is no leader in shard 1
+  - wait: replicas of shard 0 have yet to move
 ";
     assert!(text.contains(expected), "{text}");
     assert!(text.contains("    3  up     NO  "), "{text}");
@@ -90,7 +96,7 @@ fn zones_that_protect_nothing_are_not_called_well_and_hold_up_no_restart() {
     );
     let needed_zones = Some(vec!["east".to_owned()]);
     let (text, is_healthy) = with_health(ClusterHealth { needed_zones, ..ClusterHealth::default() });
-    assert!(text.ends_with("stops if zone `east` fails: it takes three zones to survive one\n"), "{text}");
+    assert!(text.ends_with("over three zones: the cluster stops if zone `east` fails\n"), "{text}");
     assert!(is_healthy && !text.contains("All is well"), "{text}");
 }
 
@@ -99,6 +105,72 @@ fn a_cluster_is_not_healthy_while_a_node_cannot_be_spared() {
     let (text, is_healthy) =
         with_health(ClusterHealth { needed_nodes: vec![1, 2], ..ClusterHealth::default() });
     assert!(!is_healthy && text.contains("these nodes must not fail: 1,2"), "{text}");
+}
+
+#[test]
+fn a_missing_majority_is_one_line_with_the_remedy_first() {
+    let health = ClusterHealth { needed_nodes: vec![1], ..ClusterHealth::default() };
+    let mut overview = Overview { health: Some(health), ..well() };
+    overview.nodes[1..].iter_mut().for_each(|node| node.reachable = false);
+    overview.groups.iter_mut().for_each(|group| (group.leader, group.settled) = (None, false));
+    let [line] = &overview.ailments()[..] else { panic!("{:?}", overview.ailments()) };
+    let begins = "start nodes 2, 3: they cannot be reached at 10.0.0.2:7400, 10.0.0.3:7400, so there is no majority in \
+                  META and shards 0, 1, 2. If they are permanently lost, `madang recover`";
+    assert!(line.starts_with(begins), "{line}");
+    let text = status_text::status(&overview);
+    assert!(text.contains("spare   none: ") && !text.contains("must not fail"), "{text}");
+}
+
+#[test]
+fn shards_that_wait_to_move_share_one_line() {
+    let mut overview = well();
+    overview.groups[1..].iter_mut().for_each(|group| group.settled = false);
+    overview.tunables.moves_at_once = 0;
+    let expected = "run `madang tune moves_at_once=4`: replicas of shards 0, 1, 2 have yet to move";
+    assert_eq!(overview.ailments(), [expected]);
+    assert!(status_text::status(&overview).contains("moving  shards that have not begun to move: 3\n"));
+}
+
+#[test]
+fn files_and_room_are_named_with_their_remedies() {
+    let copying = |missing, is_out_of_room| StorageHealth {
+        copying: [(2, FileCopying { missing, is_out_of_room })].into(),
+        ..StorageHealth::default()
+    };
+    let unplaced = StorageHealth {
+        groups_without_room: [1, 3].into(),
+        lacking_bytes: [(3, 5 << 20)].into(),
+        ..StorageHealth::default()
+    };
+    let cramped = StorageHealth {
+        irreplaceable_nodes: vec![1, 2],
+        lacking_after_failure_bytes: [(3, 7 << 20)].into(),
+        ..StorageHealth::default()
+    };
+    for (storage, words, is_healthy) in [
+        (copying(0, false), "- wait: uploaded files are being counted on node 2\n", false),
+        (copying(9, false), "- wait: node 2 has yet to copy 9 uploaded files\n", false),
+        (copying(9, true), "- free space or enlarge the disk: node 2 has yet to copy 9", false),
+        (
+            unplaced,
+            "- free 5 MiB on node 3, lower peer.weight there, or add a node: replicas of shards 0, 2",
+            false,
+        ),
+        (
+            cramped.clone(),
+            "- free 7 MiB on node 3, or add a node: the others have no room to take over",
+            true,
+        ),
+        (cramped, "spare   these nodes may restart, but no others have room for their replicas: 1,2\n", true),
+        (
+            StorageHealth { unfound_files: 4, ..StorageHealth::default() },
+            "4 uploaded files are on no running",
+            true,
+        ),
+    ] {
+        let (text, found) = with_health(ClusterHealth { storage: Some(storage), ..ClusterHealth::default() });
+        assert!(text.contains(words) && found == is_healthy && !text.contains("All is well"), "{text}");
+    }
 }
 
 #[test]

@@ -21,7 +21,7 @@ pub(super) fn status(overview: &Overview) -> String {
     text.push_str(&nodes(overview));
     text.push('\n');
     let lines = [("shards", shards(overview)), ("moving", moving(overview)), ("lag", lag(overview))];
-    let health = overview.health.iter().flat_map(health_lines);
+    let health = overview.health.iter().flat_map(|health| health_lines(overview, health));
     for (name, value) in lines.into_iter().chain(health) {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{name:7} {value}");
@@ -71,7 +71,10 @@ fn shards(overview: &Overview) -> String {
 
 /// The groups whose voters are about to change.
 fn moving(overview: &Overview) -> String {
-    let moves: Vec<String> = overview.groups.iter().filter(|group| is_moving(group)).map(a_move).collect();
+    let mut moves: Vec<String> =
+        overview.groups.iter().filter(|group| is_moving(group)).filter_map(a_move).collect();
+    let waiting = overview.groups.iter().filter(|group| is_moving(group)).count() - moves.len();
+    moves.extend((waiting > 0).then(|| format!("shards that have not begun to move: {waiting}")));
     if moves.is_empty() { "nothing".to_owned() } else { moves.join("\n        ") }
 }
 
@@ -79,13 +82,14 @@ fn is_moving(group: &GroupView) -> bool {
     group.leader.is_some() && !group.settled
 }
 
-fn a_move(group: &GroupView) -> String {
+/// `None`: META has placed no new replica of it yet.
+fn a_move(group: &GroupView) -> Option<String> {
     let placed: BTreeSet<u64> = group.placed.iter().copied().collect();
     let (name, voters) = (group_name(group), join_ids(&group.voters));
     let mut text = if group.group == META {
         format!("{name} from nodes {voters}")
     } else if group.voters == placed {
-        format!("{name} settles on nodes {voters}")
+        return None;
     } else {
         format!("{name} from nodes {voters} to {}", join_ids(&placed))
     };
@@ -97,7 +101,7 @@ fn a_move(group: &GroupView) -> String {
     if !coming.is_empty() {
         let _ = write!(text, " ({})", coming.join(", "));
     }
-    text
+    Some(text)
 }
 
 /// The replica that is furthest behind.
@@ -114,16 +118,30 @@ fn lag(overview: &Overview) -> String {
     }
 }
 
-fn health_lines(health: &ClusterHealth) -> Vec<(&'static str, String)> {
-    let nodes = match health.needed_nodes.as_slice() {
-        [] => "any one node may fail".to_owned(),
-        nodes => format!("these nodes must not fail: {}", join_ids(nodes)),
+/// Which nodes and zones may fail.
+fn spare(overview: &Overview, health: &ClusterHealth) -> String {
+    if overview.groups.iter().any(|group| group.leader.is_none()) {
+        return "none: not every group has a leader".to_owned();
+    }
+    let irreplaceable = health.storage.as_ref().map_or(&[][..], |storage| &storage.irreplaceable_nodes);
+    let nodes = match (health.needed_nodes.as_slice(), irreplaceable) {
+        ([], []) => "any one node may fail".to_owned(),
+        ([], nodes) => format!(
+            "these nodes may restart, but no others have room for their replicas: {}",
+            join_ids(nodes)
+        ),
+        (nodes, _) => format!("these nodes must not fail: {}", join_ids(nodes)),
     };
     let zones = match health.needed_zones.as_deref() {
         None => String::new(),
+        Some([]) if !irreplaceable.is_empty() => String::new(),
         Some([]) => "; any one zone may fail".to_owned(),
         Some(zones) => format!("; these zones must not fail: {}", zones.join(",")),
     };
+    nodes + &zones
+}
+
+fn health_lines(overview: &Overview, health: &ClusterHealth) -> Vec<(&'static str, String)> {
     let backup = health
         .backup_age_ms
         .map_or_else(|| "none known".to_owned(), |age_ms| format!("{} ago", time(age_ms)));
@@ -135,7 +153,7 @@ fn health_lines(health: &ClusterHealth) -> Vec<(&'static str, String)> {
         format!("node {node}: {} of {} MiB free", disk.free_bytes >> 20, disk.total_bytes >> 20)
     };
     let disks = health.disks.iter().map(disk).collect::<Vec<_>>().join("\n        ");
-    vec![("spare", nodes + &zones), ("disks", disks), ("clocks", clocks), ("backup", backup)]
+    vec![("spare", spare(overview, health)), ("disks", disks), ("clocks", clocks), ("backup", backup)]
 }
 
 fn ailments(overview: &Overview) -> String {
@@ -144,21 +162,6 @@ fn ailments(overview: &Overview) -> String {
         if !found.is_empty() {
             let _ = writeln!(text, "{heading}\n  - {}", found.join("\n  - "));
         }
-    }
-    let is_missing = |node: &u64| overview.nodes.iter().all(|view| view.node != *node || !view.reachable);
-    let is_lost = |group: &GroupView| {
-        let voters = if group.voters.is_empty() {
-            group.placed.iter().copied().collect()
-        } else {
-            group.voters.clone()
-        };
-        !voters.is_empty() && 2 * voters.iter().filter(|node| is_missing(node)).count() >= voters.len()
-    };
-    if overview.groups.iter().any(is_lost) {
-        text.push_str(
-            "A majority is missing: start these nodes. If they are permanently lost, `madang recover` begins a new\n\
-             cluster with what the others have: see \"The majority is gone\" in docs/operating/cluster.md.\n",
-        );
     }
     if text.is_empty() { "All is well.\n".to_owned() } else { text }
 }

@@ -102,7 +102,10 @@ async fn the_cluster_is_shown_on_its_own_machine() {
         let answer = fixture.ask_from(from, asked(host)).await;
         let body = answer.json();
         assert_eq!((answer.status, answer.header("cache-control")), (200, "no-store"));
-        assert_eq!((&body["healthy"], &body["ailments"]), (&json!(false), &json!(["node 1 is draining"])));
+        assert_eq!(
+            (&body["healthy"], &body["ailments"]),
+            (&json!(false), &json!(["restart it, or run `madang undrain 1`: node 1 is draining"]))
+        );
         assert_eq!((&body["cluster"], &body["nodes"][0]["http"]), (&json!("5eed"), &json!("10.0.0.1:7300")));
     }
     // From another machine; through a proxy on this one; with a host name that was made to resolve to this

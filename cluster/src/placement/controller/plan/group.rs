@@ -214,6 +214,7 @@ impl<'p> GroupPlan<'p> {
             return None;
         }
         let missing = self.target.iter().copied().filter(|node| !self.report.voters.contains(node));
-        missing.into_iter().find(|node| self.sight.serves(*node))
+        let fits = |node: u64| !self.sight.without_room.contains(&(self.report.group, node));
+        missing.into_iter().find(|node| self.sight.serves(*node) && fits(*node))
     }
 }

@@ -1,5 +1,6 @@
 //! The planner by script, and against a model of a cluster (`world.rs`) that checks every step.
 
+mod failure_cost;
 mod majority;
 mod world;
 
@@ -9,8 +10,17 @@ use madang_rules::command::MetaOp;
 use madang_rules::meta::{MetaRow, NodeState, Tunables};
 use proptest::prelude::*;
 
-use super::{LeaderReport, PlacementStep, plan, targets};
+use super::{LeaderReport, PlacementStep, targets};
 use world::{Demoted, ROUND_MS, SecondHalf, World};
+
+/// The plan while every replica fits.
+fn plan(
+    meta: &MetaRow,
+    reachable: &BTreeSet<u64>,
+    reports: &BTreeMap<u16, LeaderReport>,
+) -> Vec<PlacementStep> {
+    super::plan(meta, reachable, reports, &BTreeSet::new())
+}
 
 /// A cluster of nodes 1 to `nodes` with nothing left to do.
 fn settled(nodes: u64) -> World {
@@ -219,12 +229,12 @@ fn who_begins_to_decide_begins_to_wait() {
     let mut world = patient(4, 20);
     world.reachable.remove(&2);
     rounds(&mut world, 19);
-    world.absences.forget();
+    world.absences = Default::default();
     rounds(&mut world, 19);
     assert_eq!(world.meta().state_of(2), Some(NodeState::Up));
     rounds(&mut world, 2);
     assert_eq!(world.meta().state_of(2), Some(NodeState::Away));
-    world.absences.forget();
+    world.absences = Default::default();
     world.settle();
     assert_eq!(world.meta().state_of(2), Some(NodeState::Away), "what was decided stays");
 }

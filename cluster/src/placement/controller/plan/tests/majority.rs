@@ -23,7 +23,7 @@ fn of_three_nodes_with_a_dead_one_only_that_one_can_be_removed() {
     world.reachable.remove(&3);
     world.settle();
     assert!(!world.remove(1) && !world.remove(2));
-    assert_eq!(world.standing().needed_nodes(), [1, 2]);
+    assert_eq!(world.standing().spare().needed_nodes, [1, 2]);
     assert_eq!(world.standing().missing_replicas(), 8);
     assert!(world.remove(3));
 }
@@ -31,7 +31,7 @@ fn of_three_nodes_with_a_dead_one_only_that_one_can_be_removed() {
 #[test]
 fn of_two_living_nodes_the_second_is_not_removed_after_the_first() {
     let mut world = settled(3);
-    assert!(world.standing().needed_nodes().is_empty() && world.standing().missing_replicas() == 0);
+    assert!(world.standing().spare().needed_nodes.is_empty() && world.standing().missing_replicas() == 0);
     assert!(world.remove(3));
     assert!(!world.remove(2));
     world.settle();
@@ -64,7 +64,7 @@ fn the_next_disk_is_not_swapped_before_the_newcomer_has_taken_its_place() {
 fn a_damaged_node_helps_to_replace_a_dead_one_but_not_to_spare_a_living_one() {
     let mut standing = settled(3).standing();
     standing.damaged.insert(2);
-    assert_eq!(standing.needed_nodes(), [1, 3]);
+    assert_eq!(standing.spare().needed_nodes, [1, 3]);
     standing.reachable.remove(&3);
     standing.reports.values_mut().for_each(|report| report.leader = 1);
     assert!(standing.groups_needing(&[3].into()).is_empty());
@@ -73,13 +73,13 @@ fn a_damaged_node_helps_to_replace_a_dead_one_but_not_to_spare_a_living_one() {
 #[test]
 fn it_takes_three_zones_to_survive_one() {
     let mut standing = settled(4).standing();
-    assert_eq!(standing.needed_zones(), Some(Vec::new()));
+    assert_eq!(standing.spare().needed_zones, Some(Vec::new()));
     for (node, row) in &mut standing.meta.nodes {
         row.zone = if *node <= 2 { "east" } else { "west" }.to_owned();
     }
-    assert!(standing.needed_zones().is_some_and(|zones| !zones.is_empty()));
+    assert!(standing.spare().needed_zones.is_some_and(|zones| !zones.is_empty()));
     standing.meta.nodes.values_mut().for_each(|row| row.zone.clear());
-    assert_eq!(standing.needed_zones(), None);
+    assert_eq!(standing.spare().needed_zones, None);
 }
 
 #[derive(Debug, Clone, Copy)]

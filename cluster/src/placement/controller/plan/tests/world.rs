@@ -10,13 +10,16 @@ use madang_rules::meta::{META_KEY, MetaRow, NodeState, apply};
 use madang_rules::rows::{MemoryBase, RowSet};
 
 use super::super::{LeaderReport, META, PlacementStep, plan, targets};
+use crate::peers::holdings::NodeHoldings;
 use crate::placement::controller::absent_nodes::Absences;
-use crate::placement::controller::give_up::given_up;
+use crate::placement::controller::give_up::{given_up, objection};
 use crate::placement::controller::majority::Standing;
 
 /// How many entries a new copy is behind, and how many it receives in a round.
 const FRESH_LACKS: u64 = 1_000;
 const ARRIVES: u64 = 400;
+/// The size of the rows of each shard.
+pub(super) const SHARD_BYTES: u64 = 100 << 20;
 /// The duration of a round.
 pub(super) const ROUND_MS: u64 = 1_000;
 
@@ -77,6 +80,8 @@ pub(super) struct World {
     pub(super) absences: Absences,
     pub(super) reachable: BTreeSet<u64>,
     pub(super) groups: BTreeMap<u16, Raft>,
+    /// How much replicas may take on the disks of some nodes. The others have no limit.
+    pub(super) disk_bytes: BTreeMap<u64, u64>,
 }
 
 impl World {
@@ -91,7 +96,16 @@ impl World {
         let groups = (0..=shards).map(|group| (group, raft.clone())).collect();
         let (base, absences) = (MemoryBase::default(), Absences::default());
         let (second_half, now, reachable) = (SecondHalf::Follows, Instant::now(), [1].into());
-        let mut world = Self { base, demoted, second_half, now, absences, reachable, groups };
+        let mut world = Self {
+            base,
+            demoted,
+            second_half,
+            now,
+            absences,
+            reachable,
+            groups,
+            disk_bytes: BTreeMap::new(),
+        };
         world.run(MetaOp::Form { cluster_id: [1; 16], shards, replication: 3, node: new_node(1, 100) });
         world
     }
@@ -127,7 +141,16 @@ impl World {
     pub(super) fn standing(&self) -> Standing {
         let mut reports = self.reports();
         reports.retain(|_, report| self.reachable.contains(&report.leader));
-        Standing { meta: self.meta(), reachable: self.reachable.clone(), damaged: BTreeSet::new(), reports }
+        let holdings = self.reachable.iter().map(|&node| {
+            let held =
+                self.groups.iter().filter(|(group, raft)| **group != META && raft.voters.contains(&node));
+            let row_bytes: BTreeMap<u16, u64> = held.map(|(group, _)| (*group, SHARD_BYTES)).collect();
+            let room_bytes =
+                self.disk_bytes.get(&node).map(|bytes| bytes.saturating_sub(row_bytes.values().sum()));
+            (node, NodeHoldings { room_bytes, row_bytes, ..NodeHoldings::default() })
+        });
+        let nobody = Standing::new(self.meta(), &BTreeMap::new(), holdings.collect(), Vec::new());
+        Standing { reachable: self.reachable.clone(), reports, ..nobody }
     }
 
     /// An operator removes a node, dead or alive. Answers whether it is done.
@@ -151,7 +174,7 @@ impl World {
 
     fn give_up(&mut self, op: MetaOp) -> bool {
         let Some(node) = given_up(&self.meta(), &op) else { return false };
-        let is_done = self.standing().groups_needing(&[node].into()).is_empty() && self.ask(op).is_ok();
+        let is_done = objection(&self.standing(), node, &op).is_none() && self.ask(op).is_ok();
         if is_done {
             self.reachable.remove(&node);
         }
@@ -198,7 +221,7 @@ impl World {
     fn plan(&mut self) -> Vec<PlacementStep> {
         let meta = self.meta();
         let mut steps = self.absences.on_look(&meta, &self.reachable, self.now);
-        steps.extend(plan(&meta, &self.reachable, &self.reports()));
+        steps.extend(plan(&meta, &self.reachable, &self.reports(), &self.standing().shortage().waiting));
         steps
     }
 
