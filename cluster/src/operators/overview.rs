@@ -86,6 +86,7 @@ async fn health(parts: &NodeParts, standing: &Standing, relayed_links: Vec<Relay
     let router = &parts.router;
     let seeds = router.groups.options().peers.seeds.len() as u64;
     let missing_seeds = missing_seeds(router);
+    let other_clusters = parts.membership.other_clusters.lock().clone();
     let copy = standing.clone();
     let spare = madang_system::blocking(move || copy.spare()).await.unwrap_or_else(|_| standing.spare());
     ClusterHealth {
@@ -96,6 +97,7 @@ async fn health(parts: &NodeParts, standing: &Standing, relayed_links: Vec<Relay
         missing_seeds,
         unrenewed: spent_renewals(router, standing).await,
         relayed_links,
+        other_clusters,
         disks: router.peers.disks().all(),
         clocks: router.clock.report(),
         backup_age_ms: router

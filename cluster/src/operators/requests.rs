@@ -107,6 +107,7 @@ fn for_older_program(mut overview: Overview, request: &OperatorRequest) -> Opera
     overview.health.take_if(|_| *request == OperatorRequest::Overview);
     if let Some(health) = &mut overview.health {
         health.storage = None;
+        health.other_clusters.clear();
         if *request == OverviewWithHealth {
             health.relayed_links.clear();
         }

@@ -36,6 +36,9 @@ pub struct ClusterHealth {
     /// `None`: the node or the program that asks is of an older release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<StorageHealth>,
+    /// The addresses of seeds and members at which a node of another cluster answers. Only in a named overview.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub other_clusters: BTreeSet<String>,
 }
 
 /// Whether the nodes have their uploaded files, and room for their replicas.
@@ -77,6 +80,11 @@ impl ClusterHealth {
     /// What is wrong, in words, the remedy first.
     pub(super) fn ailments(&self) -> Vec<String> {
         let mut found = Vec::new();
+        found.extend(self.other_clusters.iter().map(|address| {
+            format!(
+                "stop the node at {address}, and start it with an empty folder: it belongs to another cluster"
+            )
+        }));
         if self.awaits_seeds {
             let seeds = self.missing_seeds.join(", ");
             found.push(format!(

@@ -251,7 +251,8 @@ async fn nodes_of_a_cluster_that_was_replaced_end_and_do_not_start_again() {
     let url = cluster.node(0).url();
     let others = async || counted([url.as_str()].into_iter(), "madang_other_cluster_nodes").await;
     ask_until("the metric counts it", LIMIT, async || others().await == Some(1)).await;
-    // STATUS
+    let (said, address) = (cluster.node(0).output(&["status"]), cluster.node(1).peer());
+    assert!(said.contains(&format!("stop the node at {address}")), "{said}");
     cluster.node_mut(1).kill();
     for old in [1, 2] {
         cluster.node(old).wipe();
