@@ -60,14 +60,22 @@ export interface Accounts {
   accounts: Array<Account>;
   /** Where the next page starts, if there is one. */
   next?: string;
+  /** Present and true while a shard cannot be read at all: its accounts are missing. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
 }
 
 /** A page of rooms, newest first. It may have fewer than `limit` although more follow. */
 export interface AllRooms {
   /** Where the next page starts, if there is one. */
   next?: string;
+  /** Present and true while a shard cannot be read at all: its rooms are missing. Then `stale` is true too. */
+  partial?: boolean;
   /** The rooms. */
   rooms: Array<SharedRoom>;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
 }
 
 /** The part is taken. It is durable only with the finish. */
@@ -84,6 +92,10 @@ export interface Audit {
   entries: Array<AuditEntry>;
   /** Where the next page starts, if there is one. */
   next?: string;
+  /** Present and true while a shard cannot be read at all: its entries are missing. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
 }
 
 /** An action of a moderator or a member of the staff. */
@@ -292,6 +304,10 @@ export interface Bans {
   bans: Array<BanInfo>;
   /** Where the next page starts, if there is one. */
   next: (string | null);
+  /** Present and true while a shard cannot be read at all: its users are shown by their ids. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
 }
 
 /** A blocked user. */
@@ -478,6 +494,10 @@ export interface Contacts {
   contacts: Array<Contact>;
   /** Where the next page starts, if there is one. */
   next?: string;
+  /** Present and true while a shard cannot be read at all: its users are shown by their ids. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
 }
 
 /** The content of a message that is more than text. */
@@ -1163,7 +1183,9 @@ export interface FollowedThread {
 export interface FollowedThreads {
   /** Where the next page starts, if there is one. */
   next: (string | null);
-  /** Present and true while this node cannot reach the leaders: the page may be outdated. */
+  /** Present and true while a shard cannot be read at all: its threads are missing. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
   /** The threads. */
   threads: Array<FollowedThread>;
@@ -1213,6 +1235,8 @@ export interface Inbox {
   entries: Array<Entry>;
   /** For the next page; absent: this is the last one. */
   next?: string;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
   /** How many entries are unread, on all pages. */
   unread: number;
 }
@@ -1247,6 +1271,10 @@ export interface Invitation {
 export interface Invitations {
   /** The invitations. */
   invitations: Array<Invitation>;
+  /** Present and true while a shard cannot be read at all: its rooms are missing. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
 }
 
 /** Which messages a room keeps. Others are removed permanently. */
@@ -1392,7 +1420,9 @@ export interface Members {
   members: Array<Member>;
   /** Where the next page starts, if there is one. */
   next: (string | null);
-  /** Present and true while this node cannot reach the leaders: the page is correct but may be outdated. */
+  /** Present and true while a shard cannot be read at all: its users are shown by their ids, and a search may miss them. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
 }
 
@@ -1402,7 +1432,9 @@ export interface MentionList {
   mentions: Array<Event>;
   /** Where the next page starts, if there is one. */
   next: (string | null);
-  /** Present and true while this node cannot reach the leaders: the page is correct but may be outdated. */
+  /** Present and true while a shard cannot be read at all: its messages are missing. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
 }
 
@@ -1651,7 +1683,7 @@ export interface Page {
   events: Array<Event>;
   /** Whether there are more events in the requested direction (for `around`: older ones). */
   more: boolean;
-  /** Present and true while this node cannot reach the leaders: the page is correct but may be outdated. */
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
 }
 
@@ -1659,6 +1691,10 @@ export interface Page {
 export interface People {
   /** Where the next page starts, if there is one. */
   next?: string;
+  /** Present and true while a shard cannot be read at all: its users are missing. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
   /** The users found. */
   users: Array<Person>;
 }
@@ -1763,6 +1799,10 @@ export interface Presence {
 
 /** The presence of users, in the order of the request. */
 export interface Presences {
+  /** Present and true while a shard cannot be read at all: its users are shown as offline. Then `stale` is true too. */
+  partial?: boolean;
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
+  stale?: boolean;
   /** The users. */
   users: Array<Presence>;
 }
@@ -2351,7 +2391,7 @@ export interface Room {
   room: string;
   /** Seconds between two messages of one member; 0: no slow mode. */
   slow_mode_s: number;
-  /** Present and true while this node cannot reach the leaders: the data is correct but may be outdated. */
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
   /** Its title, empty if it has none. */
   title: string;
@@ -2433,9 +2473,11 @@ export interface RoomReport {
 export interface Rooms {
   /** Where the next page starts, if there is one. */
   next: (string | null);
+  /** Present and true while a shard cannot be read at all: its rooms are missing. Then `stale` is true too. */
+  partial?: boolean;
   /** The rooms. */
   rooms: Array<Room>;
-  /** Present and true while this node cannot reach the leaders: the page is correct but may be outdated. */
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
 }
 
@@ -2465,9 +2507,11 @@ export interface SavedMessage {
 export interface SavedMessages {
   /** Where the next page starts, if there is one. */
   next: (string | null);
+  /** Present and true while a shard cannot be read at all: its messages are missing. Then `stale` is true too. */
+  partial?: boolean;
   /** The entries. */
   saved: Array<SavedMessage>;
-  /** Present and true while this node cannot reach the leaders: the page is correct but may be outdated. */
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
 }
 
@@ -2774,9 +2818,11 @@ export interface TunedSettings {
 export interface Unread {
   /** How many of them mention the user. */
   mentions: number;
+  /** Present and true while a shard cannot be read at all: its rooms are not counted. Then `stale` is true too. */
+  partial?: boolean;
   /** The number of rooms with unread messages. */
   rooms: number;
-  /** Present and true while this node cannot reach the leaders: the totals may be outdated. */
+  /** Present and true while a shard has no majority or this node is cut off: the response may be outdated. */
   stale?: boolean;
   /** The number of followed threads with unread replies; absent: none. */
   threads?: number;

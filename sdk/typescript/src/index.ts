@@ -16,7 +16,7 @@ export type { SendFailure } from './outbox/sender.js';
 export type { Delivered, OutboxStorage } from './outbox/storage.js';
 export { applyToMessage, type MessageEvent, withOwnVote } from './rooms/messages.js';
 export { countNotRead } from './rooms/not-read.js';
-export { applyToRoom, lastInRoom, type RoomList } from './rooms/room-list.js';
+export { applyToRoom, lastInRoom, mergeRoom, type RoomList, type RoomListStatus } from './rooms/room-list.js';
 export type { Skipped } from './rooms/room-logs.js';
 export type { Timeline, TimelineEvents } from './rooms/timeline.js';
 export { roomReadSeq } from './rooms/unread.js';

@@ -31,7 +31,7 @@ export class NodeCheck {
     this.#onBetter = onBetter;
   }
 
-  /** A command was answered. With `stale` the node says itself that it is cut off. */
+  /** A command was answered. With `stale` the node may be cut off, or a shard has failed for all nodes. */
   answered(answer: unknown): void {
     if ((answer as { stale?: boolean } | null | undefined)?.stale === true) this.#trouble(FAILURES_MAX);
     else this.#failures = 0;

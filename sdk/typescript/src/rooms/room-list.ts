@@ -6,13 +6,26 @@ import { afterMessage, withCounts } from './unread.js';
 
 type Changed = Extract<Event, { kind: 'changed' }>;
 
+/**
+ * - `current`: the server has confirmed all rooms
+ * - `stale`: the rooms that have `stale` may be outdated
+ * - `partial`: in addition, rooms may be missing
+ */
+export type RoomListStatus = 'current' | 'stale' | 'partial';
+
 export class RoomList {
   readonly #rooms = new Map<string, Room>();
   readonly #onChange: () => void;
   #me = '';
+  #status: RoomListStatus = 'partial';
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
+  }
+
+  /** It is `partial` until the list was read. The client reads it again until it is `current`. */
+  get status(): RoomListStatus {
+    return this.#status;
   }
 
   get(room: string): Room | undefined {
@@ -30,6 +43,14 @@ export class RoomList {
   start(me: string): void {
     this.#me = me;
     this.#rooms.clear();
+    this.setStatus('partial');
+  }
+
+  /** @internal */
+  setStatus(status: RoomListStatus): void {
+    if (status === this.#status) return;
+    this.#status = status;
+    this.#onChange();
   }
 
   /** @internal */
@@ -37,10 +58,16 @@ export class RoomList {
     const known = this.#rooms.get(room.room);
     if (known?.my && room.my && room.last_seq < known.last_seq) {
       // Events came while the answer was on its way. They say nothing of the user's own settings.
-      return this.#change(known, { my: withCounts(room.my, known.my) });
+      return this.#change(withStaleOf(room, known), { my: withCounts(room.my, known.my) });
     }
     this.#rooms.set(room.room, room);
     this.#onChange();
+  }
+
+  /** @internal */
+  markStale(id: string): void {
+    const room = this.#rooms.get(id);
+    if (room && !room.stale) this.#change(room, { stale: true });
   }
 
   /** @internal */
@@ -79,6 +106,25 @@ export class RoomList {
     this.#rooms.set(room.room, { ...room, ...fields });
     this.#onChange();
   }
+}
+
+/** The status of a list with these flags. */
+export const statusOf = ({ stale, partial }: { stale?: boolean; partial?: boolean }): RoomListStatus =>
+  partial ? 'partial' : stale ? 'stale' : 'current';
+
+/** The known room, which is stale if and only if the response is. */
+export function withStaleOf({ stale }: Room, { stale: _, ...known }: Room): Room {
+  return stale ? { ...known, stale } : known;
+}
+
+/**
+ * The room to keep when the server has sent one. A stale room replaces neither a known one with newer events, nor the
+ * peer's name with the id that is shown while the peer's shard is unavailable.
+ */
+export function mergeRoom(known: Room | undefined, room: Room): Room {
+  if (!room.stale || known === undefined) return room;
+  if (room.last_seq < known.last_seq) return withStaleOf(room, known);
+  return known.peer && room.peer?.display_name === known.peer.user ? { ...room, peer: known.peer } : room;
 }
 
 const standsInRoom = (event: Event) =>

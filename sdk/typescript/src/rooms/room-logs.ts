@@ -131,9 +131,13 @@ export class RoomLogs {
     for (const room of this.#logs.keys()) this.forget(room);
   }
 
-  /** All joined rooms have been told on a new connection: reads go on. What is shed the server tells again. */
-  connected(): void {
+  /** From now on an unknown room counts as one that the user has entered since. */
+  complete(): void {
     this.#isComplete = true;
+  }
+
+  /** The rooms were read on a new connection: reads go on. The server reports again which rooms are shed. */
+  connected(): void {
     for (const [room, log] of this.#logs) this.#readAfter(room, log, PUSH_LATE_MS * Math.random());
   }
 

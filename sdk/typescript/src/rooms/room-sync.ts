@@ -1,14 +1,15 @@
 // Keeps rooms, logs and timelines in step with the server: takes the pushes, and reads what is not pushed.
 
 import type { Connected, Event, OperationName, Operations, Pushes, ReadMark, Room } from '../api.js';
-import type { Call } from '../connection/calls.js';
+import type { Call, CallOptions } from '../connection/calls.js';
+import { Reread } from '../connection/reread.js';
 import { oncePerTurn } from '../emitter.js';
 import { asMadangError, MadangError, offline } from '../errors.js';
 import type { Delivered, OutboxStorage } from '../outbox/storage.js';
 import type { Streamed, StreamOptions } from '../stream.js';
 import { DeliveredWriter } from './delivered.js';
 import type { MessageEvent } from './messages.js';
-import { RoomList } from './room-list.js';
+import { mergeRoom, RoomList, statusOf } from './room-list.js';
 import { RoomLogs, type Skipped } from './room-logs.js';
 import { Timeline } from './timeline.js';
 import { roomReadSeq, UnreadCounter } from './unread.js';
@@ -22,7 +23,7 @@ export interface RoomSyncEvents {
   pressed: Extract<Event, { kind: 'pressed' }>;
   /** More events were missed than `catchUpMax`, or a backup has made the log shorter. */
   skipped: Skipped;
-  /** `client.rooms` changed. */
+  /** `client.rooms` changed, or its `status`. */
   rooms: RoomList;
 }
 
@@ -62,8 +63,13 @@ export class RoomSync {
   #blocked = new Set<string>();
   readonly #timelines = new Map<string, Timeline>();
   #me = '';
-  /** Whether the list of rooms is older than the cursor. */
+  /** Whether a room may be older than the cursor. Then even a resume that is `ok` does not bring all that is missing. */
   #outdated = true;
+  readonly #reread = new Reread(() => this.#readRooms({ once: true }));
+  /** Whether the client has been ready since its start or a `reset`. */
+  #wasReady = false;
+  /** For each list that is being read: the rooms that were added or removed meanwhile, which is newer than the list. */
+  readonly #overtaking = new Set<Map<string, 'added' | 'removed'>>();
   #connections = 0;
   /** Null if the storage does not keep how far rooms were delivered. */
   #writer: DeliveredWriter | null = null;
@@ -80,6 +86,7 @@ export class RoomSync {
       me: () => this.#me,
       isBlocked: (user) => this.#blocked.has(user),
       onCounts: (room, counts) => this.rooms.count(room, counts),
+      onStale: () => this.#suspectOutdated(),
     });
     this.#logs = new RoomLogs({
       read: (room, after) => options.call('history', { room, after, limit: options.historyPage() }),
@@ -107,9 +114,17 @@ export class RoomSync {
     // The cursor is of another cluster: nothing of what is known belongs to this one.
     if (resume === 'reset') this.#forget();
     if (resume !== 'ok') this.#outdated = true;
-    if (this.#outdated) await this.#readRooms();
-    // Another device may have read meanwhile. Where this fails, the next connection brings the numbers.
-    else await this.#counter.recountAll('if totals differ').catch(() => {});
+    // Events were missed, perhaps in a room that the first list lacked. It is better to deliver too much of it.
+    if (resume !== 'ok' && this.#wasReady) this.#logs.complete();
+    if (this.#outdated) {
+      // A backup may have made logs shorter, so that the right numbers would seem older.
+      this.#counter.forget();
+      await this.#readRooms();
+    } else {
+      // Another device may have read meanwhile. Where this fails, the next connection brings the numbers.
+      await this.#counter.recountAll('if totals differ').catch(() => {});
+    }
+    this.#wasReady = true;
     this.#readBlocks().catch(() => {});
     this.#logs.connected();
     // No resume repeats parts.
@@ -118,6 +133,7 @@ export class RoomSync {
   }
 
   disconnected(): void {
+    this.#reread.stop();
     this.#logs.disconnected();
     this.#counter.pause();
     this.#writer?.flush();
@@ -144,7 +160,7 @@ export class RoomSync {
   /** The answer to a command of this client. What it changes is pushed to the user's other devices only. */
   answered(operation: OperationName, request: object, answer: object): void {
     const room = 'room' in request ? String(request.room) : '';
-    if (ANSWERS_ROOM.has(operation)) this.#put(answer as Room);
+    if (ANSWERS_ROOM.has(operation)) this.#add(answer as Room);
     else if (operation === 'mark_read' || operation === 'mark_unread') this.#counter.marked(room, answer as ReadMark);
     else if (operation === 'leave' || operation === 'decline') this.#remove(room);
     else if (operation === 'vote') {
@@ -158,7 +174,7 @@ export class RoomSync {
     part: (part) => this.#timelines.get(part.room)?.hearPart(part),
     head: ({ room, last_seq }) => this.#logs.reaches(room, last_seq),
     shed: ({ room, level, spread_ms }) => this.#logs.spread(room, level === 'none' ? 0 : spread_ms),
-    room_added: (room) => this.#put(room),
+    room_added: (room) => this.#add(room),
     room_removed: ({ room }) => this.#remove(room),
     my_room: (preferences) => this.rooms.prefer(preferences),
     read: (mark) => this.#counter.marked(mark.room, mark),
@@ -188,7 +204,16 @@ export class RoomSync {
     if (event.kind === 'pressed') this.#options.emit('pressed', event);
   }
 
-  #put(room: Room): void {
+  /** A room that did not come in a list. */
+  #add(room: Room): void {
+    if (room.my === null) return;
+    for (const changes of this.#overtaking) changes.set(room.room, 'added');
+    this.#put(room);
+    if (room.stale) this.#suspectOutdated();
+  }
+
+  #put(sent: Room): void {
+    const room = mergeRoom(this.rooms.get(sent.room), sent);
     // One that the user only looks at from outside.
     if (room.my === null) return;
     this.rooms.put(room);
@@ -198,6 +223,7 @@ export class RoomSync {
   }
 
   #remove(room: string): void {
+    for (const changes of this.#overtaking) changes.set(room, 'removed');
     this.rooms.remove(room);
     this.#counter.forget(room);
     this.#logs.forget(room);
@@ -206,6 +232,7 @@ export class RoomSync {
 
   #forget(): void {
     this.#outdated = true;
+    this.#wasReady = false;
     this.#restored = {};
     this.#logs.clear();
     this.#counter.forget();
@@ -214,30 +241,49 @@ export class RoomSync {
     this.rooms.start(this.#me);
   }
 
-  async #readRooms(): Promise<void> {
+  #suspectOutdated(): void {
+    this.#outdated = true;
+    this.#reread.schedule();
+  }
+
+  async #readRooms(options?: CallOptions): Promise<void> {
     const connection = this.#connections;
-    const gone = new Set([...this.rooms.list().map(({ room }) => room), ...Object.keys(this.#restored)]);
-    // A backup may have made logs shorter, so that the right numbers would seem older.
-    this.#counter.forget();
-    let isStale = false;
-    let next: string | null | undefined;
-    do {
-      const page = await this.#options.call('rooms', { limit: ROOMS_PAGE, ...(next && { next }) });
-      isStale ||= page.stale === true;
-      for (const room of page.rooms) {
-        gone.delete(room.room);
-        if (!isStale) this.#confirm(room);
-        this.#put(room);
-      }
-      next = page.next;
-    } while (next);
+    const unlisted = new Set([...this.rooms.list().map(({ room }) => room), ...Object.keys(this.#restored)]);
+    const changes = new Map<string, 'added' | 'removed'>();
+    const flags = { stale: false, partial: false };
+    this.#overtaking.add(changes);
+    try {
+      let next: string | null | undefined;
+      do {
+        const page = await this.#options.call('rooms', { limit: ROOMS_PAGE, ...(next && { next }) }, options);
+        flags.stale ||= page.stale === true;
+        flags.partial ||= page.partial === true;
+        // An older server may mark only the page.
+        const marksRooms = !page.stale || page.partial || page.rooms.some(({ stale }) => stale);
+        for (const room of page.rooms) {
+          unlisted.delete(room.room);
+          if (changes.get(room.room) === 'removed') continue;
+          if (marksRooms && !room.stale) this.#confirm(room);
+          this.#put(room);
+        }
+        next = page.next;
+      } while (next);
+    } finally {
+      this.#overtaking.delete(changes);
+    }
     // Pages from before a break may be older than what came after it.
     if (connection !== this.#connections) throw offline();
-    // A node that is cut off may not know the newest rooms.
-    if (isStale) return;
-    this.#outdated = false;
-    this.#restored = {};
-    for (const room of gone) this.#remove(room);
+    for (const room of unlisted) {
+      if (changes.has(room)) continue;
+      // Only a current list shows that the user has left a room.
+      if (flags.stale) this.rooms.markStale(room);
+      else this.#remove(room);
+    }
+    this.#outdated = flags.stale;
+    if (!flags.stale) this.#restored = {};
+    if (!flags.partial) this.#logs.complete();
+    this.rooms.setStatus(statusOf(flags));
+    this.#reread.after(flags);
   }
 
   #confirm({ room, last_seq }: Room): void {

@@ -86,6 +86,8 @@ export interface UnreadCounterOptions {
   isBlocked(user: string): boolean;
   /** The current numbers of a room, after anything was heard of it. */
   onCounts(room: string, counts: ReadMark): void;
+  /** A response was stale or partial, so the list of rooms must be read again. */
+  onStale?(): void;
 }
 
 interface RoomCounter {
@@ -163,6 +165,8 @@ export class UnreadCounter {
     const { call } = this.#options;
     if (when === 'if totals differ') {
       const totals = await call('unread', {});
+      // Totals that lack a shard prove nothing, whether they differ or not.
+      if (totals.stale) return this.#options.onStale?.();
       const sum = (name: 'unread' | 'mentions') =>
         [...this.#rooms.values()].reduce((all, { counts }) => all + counts[name], 0);
       if (totals.unread === sum('unread') && totals.mentions === sum('mentions')) return;
@@ -172,6 +176,7 @@ export class UnreadCounter {
     while (left.size > 0 && next !== null) {
       const page = await call('rooms', { limit: ROOMS_PAGE, ...(next && { next }) });
       for (const room of page.rooms) if (left.delete(room.room) && this.#rooms.has(room.room)) this.loaded(room);
+      if (page.stale) this.#options.onStale?.();
       next = page.next ?? null;
     }
   }
@@ -201,6 +206,7 @@ export class UnreadCounter {
       try {
         const answer = await this.#options.call('room', { room: id }, { once: true });
         if (this.#rooms.get(id) === room) this.loaded(answer);
+        if (answer.stale) this.#options.onStale?.();
       } catch (thrown) {
         const { name, temporary } = asMadangError(thrown);
         if (temporary && name !== 'offline' && this.#rooms.get(id) === room) this.#recountSoon(id, room, RETRY_MS);

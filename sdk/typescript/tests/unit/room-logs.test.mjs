@@ -75,7 +75,7 @@ test('of a room that the user enters, all comes that was logged after the join',
   t.mock.timers.enable({ apis: ['setTimeout'] });
   for (const early of [[], [9]]) {
     const room = follow({ last: 9 });
-    room.logs.connected();
+    room.logs.complete();
     for (const seq of early) room.logs.hear(event(seq));
     await settle(t);
     assert.deepEqual(room.heard, []);
