@@ -18,6 +18,8 @@ const SDK = path.join(SOURCES, 'js/sdk.js');
 const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, LiveTexts, MadangError, withOwnVote } from './index.js';
 export { post, request } from './connection/http.js';
 export { reconnectDelayMs } from './connection/reconnect.js';
+export { Reread } from './connection/reread.js';
+export { mergeRoom, statusOf, withStaleOf } from './rooms/room-list.js';
 export { roomReadSeq, UnreadCounter, withCounts } from './rooms/unread.js';
 export { newId } from './new-id.js';`;
 /** Files in this folder have their content's hash in the name. The node and the worker rely on that. */

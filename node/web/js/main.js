@@ -156,6 +156,7 @@ function startSession(value, code = null) {
   joinCode = code ?? joinCode;
   ownToken = value;
   token.write(value);
+  app.sync.disconnected();
   app.sync.readMarks.stop();
   Object.assign(app, sessionServices());
   store.dispatch({ type: 'session_started' });

@@ -36,6 +36,8 @@ export const EMPTY = Object.freeze({
   /** Room id → room, as in the protocol. `nextRooms` is the cursor of the next page, undefined before the first one. */
   rooms: new Map(),
   nextRooms: undefined,
+  /** Whether the list is `current`, `stale` or `partial`, as in the SDK. */
+  roomsStatus: 'current',
   /** Direct room that the user has hidden → its newest message then. */
   hidden: new Map(),
   /** Room id → timeline (state/timeline.js). */
@@ -75,6 +77,8 @@ export const EMPTY = Object.freeze({
   /** Room id → invitation; user id → contact; ids of blocked users. */
   invitations: new Map(),
   contacts: new Map(),
+  /** Whether names of contacts could not be loaded. */
+  contactsPartial: false,
   blocks: new Set(),
   /** The messages of blocked users that the user has asked to see (state/blocked.js). */
   shownBlocked: new Set(),

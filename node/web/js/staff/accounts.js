@@ -15,7 +15,7 @@ export const userList = (app) =>
   searchedList({
     label: t('accounts.search'),
     none: t('contacts.nobody'),
-    load: (fields) => app.call('accounts', fields).then(({ accounts, next }) => ({ rows: accounts, next })),
+    load: (fields) => app.call('accounts', fields).then((page) => ({ ...page, rows: page.accounts })),
     row: (account) => userRow(app, account),
   });
 

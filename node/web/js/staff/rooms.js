@@ -18,7 +18,7 @@ export const roomList = (app) => [
   ...searchedList({
     label: t('allrooms.search'),
     none: t('allrooms.none'),
-    load: (fields) => app.call('all_rooms', fields).then(({ rooms, next }) => ({ rows: rooms, next })),
+    load: (fields) => app.call('all_rooms', fields).then((page) => ({ ...page, rows: page.rooms })),
     row: (room) => roomRow(app, room),
   }),
 ];

@@ -6,7 +6,7 @@ import { pagedList } from '../views/shared/paged-list.js';
 /** The search waits for a pause in typing, to stay below the server's rate limit. */
 const PAUSE_MS = 300;
 
-/** `load({ search?, next? })` returns `{ rows, next }`, and `row(value)` draws a row. */
+/** `load({ search?, next? })` returns `{ rows, next, partial }`, and `row(value)` draws a row. */
 export function searchedList({ label, none, load, row }) {
   const results = h('div', {});
   let shown = null;

@@ -10,9 +10,12 @@ const without = (map, key) => {
 };
 
 export const contacts = {
-  invitations_loaded: (state, { invitations }) => ({
+  invitations_loaded: (state, { invitations, stale }) => ({
     ...state,
-    invitations: new Map(invitations.map(({ room, by, at_ms }) => [room.room, { by, at_ms }])),
+    invitations: new Map([
+      ...(stale ? state.invitations : []),
+      ...invitations.map(({ room, by, at_ms }) => [room.room, { by, at_ms }]),
+    ]),
   }),
 
   /** An invitation is answered, maybe on another device. */
@@ -20,10 +23,11 @@ export const contacts = {
     room.my?.state === 'invited' ? state : { ...state, invitations: without(state.invitations, room.room) },
   room_removed: (state, { room }) => ({ ...state, invitations: without(state.invitations, room) }),
 
-  contacts_loaded(state, { contacts, first }) {
+  contacts_loaded(state, { contacts, first, partial = false }) {
     const all = first ? new Map() : new Map(state.contacts);
     for (const { user, state: what, at_ms } of contacts) all.set(user, { state: what, at_ms });
-    return { ...state, ...withProfiles(state, contacts), contacts: all };
+    const contactsPartial = partial || (!first && state.contactsPartial);
+    return { ...state, ...withProfiles(state, contacts, { partial }), contacts: all, contactsPartial };
   },
 
   contact_heard(state, { user, state: what, at_ms }) {

@@ -6,14 +6,15 @@ import { SYSTEM, withProfiles } from './profiles.js';
 import { sortedRooms } from './rooms.js';
 
 export const people = {
-  names_loaded: (state, { profiles }) => ({ ...state, ...withProfiles(state, profiles) }),
+  names_loaded: (state, { profiles, partial }) => ({ ...state, ...withProfiles(state, profiles, { partial }) }),
 
-  members_loaded(state, { room, members, next, first }) {
-    const list = first ? members : [...(state.members.get(room)?.list ?? []), ...members];
+  members_loaded(state, { room, members, next, first, partial = false }) {
+    const before = first ? undefined : state.members.get(room);
+    const list = [...(before?.list ?? []), ...members];
     return {
       ...state,
-      ...withProfiles(state, members),
-      members: new Map(state.members).set(room, { list, next }),
+      ...withProfiles(state, members, { partial }),
+      members: new Map(state.members).set(room, { list, next, partial: partial || before?.partial === true }),
     };
   },
 };

@@ -19,8 +19,9 @@ export const authorName = ({ names }, { user, webhook }) =>
 /**
  * The names, pictures and bots of a state with those in `profiles`. They change together, so whoever draws again when
  * `names` is another map also shows the others. `restoredNames` keeps the users whose profile is still an old one.
+ * In a `partial` response, an id in place of a name means that the profile could not be read.
  */
-export function withProfiles(state, profiles) {
+export function withProfiles(state, profiles, { partial = false } = {}) {
   const [names, pictures, bots, restoredNames] = [
     new Map(state.names),
     new Map(state.pictures),
@@ -28,6 +29,7 @@ export function withProfiles(state, profiles) {
     new Set(state.restoredNames),
   ];
   for (const profile of profiles) {
+    if (partial && profile.display_name === profile.user) continue;
     names.set(profile.user, nameOf(profile));
     restoredNames.delete(profile.user);
     if (profile.bot) bots.add(profile.user);

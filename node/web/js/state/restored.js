@@ -53,14 +53,14 @@ export const restored = {
 
   /**
    * From now on the state is the server's. Rooms in which nothing has happened since are complete. Of the others, the
-   * open one stays until its first page arrives.
+   * open one stays until its first page arrives, and so do those that a partial list lacks.
    */
-  rooms_loaded(state, { first, rooms }) {
+  rooms_loaded(state, { first, rooms, partial }) {
     if (!first || state.savedAt_ms === null) return state;
     const ends = new Map(rooms.map(({ room, last_seq }) => [room, last_seq]));
     const timelines = [...state.timelines]
       .map(([room, known]) => [room, { ...known, restored: known.restored && known.through !== ends.get(room) }])
-      .filter(([room, { restored }]) => !restored || room === state.open);
+      .filter(([room, { restored }]) => !restored || room === state.open || (partial && !ends.has(room)));
     return { ...state, timelines: new Map(timelines), savedAt_ms: null };
   },
 

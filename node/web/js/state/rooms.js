@@ -1,25 +1,55 @@
 // The room list: each room as the server last sent it, with later events applied.
 
 import { t } from '../i18n/index.js';
-import { applyToRoom, withCounts } from '../sdk.js';
+import { applyToRoom, mergeRoom, statusOf, withCounts, withStaleOf } from '../sdk.js';
 import { withProfiles } from './profiles.js';
 
 const changed = (state, id, room) => ({ ...state, rooms: new Map(state.rooms).set(id, room) });
 
+/** The profiles of the peers in these rooms. A stale room may show its peer by the id. */
+function withPeers(state, loaded) {
+  const peers = loaded.flatMap(({ peer }) => peer ?? []);
+  return { ...state, ...withProfiles(state, peers, { partial: loaded.some(({ stale }) => stale) }) };
+}
+
+/**
+ * The known rooms that stay when the first page replaces the list. Others the user may have left meanwhile, but only a
+ * current list shows that.
+ */
+function keptRooms(state, { next, stale, before = state.rooms }) {
+  const isAdded = (id) => !before.has(id);
+  const kept = [...state.rooms].filter(([id]) => stale || id === state.open || isAdded(id));
+  // Nothing is known of the rooms on later pages, or of one that the user looks at from outside.
+  const isMissing = (id, room) => stale && !next && room.my && !isAdded(id);
+  return kept.map(([id, room]) => [id, isMissing(id, room) ? { ...room, stale: true } : room]);
+}
+
 export const rooms = {
-  rooms_loaded(state, { rooms: loaded, next, first }) {
-    // The first page after a reconnect replaces the list, because the user may have left rooms meanwhile.
-    const all = first ? new Map() : new Map(state.rooms);
-    for (const room of loaded) all.set(room.room, room);
-    if (first && state.open !== null && !all.has(state.open) && state.rooms.has(state.open))
-      all.set(state.open, state.rooms.get(state.open));
-    const peers = loaded.flatMap(({ peer }) => peer ?? []);
-    return { ...state, rooms: all, nextRooms: next, ...withProfiles(state, peers) };
+  /** `before` are the rooms when a repeated read began. What was pushed since then is newer than its response. */
+  rooms_loaded(state, input) {
+    const { rooms: loaded, next, first, before } = input;
+    const all = new Map(first ? [] : state.rooms);
+    for (const room of loaded) {
+      const known = state.rooms.get(room.room);
+      if (known === undefined && before?.has(room.room)) continue;
+      const isOvertaken = before && known !== before.get(room.room) && known.last_seq > room.last_seq;
+      all.set(room.room, isOvertaken ? withStaleOf(room, known) : mergeRoom(known, room));
+    }
+    if (first) for (const [id, room] of keptRooms(state, input)) if (!all.has(id)) all.set(id, room);
+    const isWorse = input.partial || state.roomsStatus === 'current';
+    const roomsStatus = first || isWorse ? statusOf(input) : state.roomsStatus;
+    return withPeers({ ...state, rooms: all, nextRooms: next, roomsStatus }, loaded);
   },
 
   room_loaded(state, { room }) {
-    const next = changed(state, room.room, room);
-    return room.peer ? { ...next, ...withProfiles(state, [room.peer]) } : next;
+    const next = changed(state, room.room, mergeRoom(state.rooms.get(room.room), room));
+    return room.peer ? withPeers(next, [room]) : next;
+  },
+
+  /** Its history was stale, or could not be read. */
+  room_found_stale(state, { room: id }) {
+    const room = state.rooms.get(id);
+    return room && !room.stale ? changed(state, id, { ...room, stale: true }) : state;
   },
 
   room_removed(state, { room }) {
@@ -89,6 +119,17 @@ export const unreadInRoom = (my) => (my?.unread ?? 0) - (my?.unread_in_threads ?
  */
 export const unreadForUser = ({ kind, my }) =>
   kind === 'direct' ? (my?.unread ?? 0) : Math.max(unreadInRoom(my), my?.mentions ?? 0);
+
+/** Whether the server has confirmed that the user is in no room. */
+export const hasNoRooms = (state) =>
+  state.nextRooms !== undefined && state.roomsStatus === 'current' && state.rooms.size === 0;
+
+/** Whether a room may be outdated, or is not known since its shard may be unavailable. */
+export function isRoomStale(state, id) {
+  // The connection status covers what the browser kept from earlier.
+  if (state.savedAt_ms !== null) return false;
+  return state.rooms.has(id) ? state.rooms.get(id).stale === true : state.roomsStatus === 'partial';
+}
 
 /** Sorts rooms: invitations first, then pinned rooms, then by newest activity. */
 export function sortedRooms(state) {

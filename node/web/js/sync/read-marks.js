@@ -14,9 +14,9 @@ const markerOf = (my, place) => (place === null ? roomReadSeq(my) : followedThre
 
 /**
  * `isOutdated()` is true while the state is older than the connection, after a reconnect. `sees(part)` tells whether
- * somebody sees the open 'room' or 'thread' now.
+ * somebody sees the open 'room' or 'thread' now. `onStale()` reports that counts may be outdated.
  */
-export function createReadMarks(store, call, { isOutdated, sees }) {
+export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
   /** Room id → the last message that was seen, until it is reported. */
   const pending = new Map();
   /** Of the open room: place → the last message in view, and the last that was reported. */
@@ -33,6 +33,7 @@ export function createReadMarks(store, call, { isOutdated, sees }) {
     call,
     me: () => store.state.me?.user,
     isBlocked: (user) => store.state.blocks.has(user),
+    onStale,
     onCounts(room, counts) {
       if (room === open && known.has(room)) holdWhatWentBack(known.get(room), counts);
       known.set(room, counts);
@@ -43,12 +44,18 @@ export function createReadMarks(store, call, { isOutdated, sees }) {
   const unsubscribe = store.subscribe((state, input) => {
     if (state.open !== open) [open, inView, reported, held] = [state.open, new Map(), new Map(), new Set()];
     if (input.type === 'thread_opened' || input.type === 'thread_closed') forgetThreads();
-    if (input.type === 'room_loaded') counter.loaded(input.room);
-    if (input.type === 'rooms_loaded') for (const room of input.rooms) counter.loaded(room);
+    if (input.type === 'room_loaded') loaded(input.room);
+    if (input.type === 'rooms_loaded') input.rooms.forEach(loaded);
     if (input.type === 'room_removed') counter.forget(input.room);
     if (input.type === 'connection_lost') counter.pause();
     if (state.blocks !== blocks) blocksChanged(state.blocks);
   });
+
+  /** The state may have kept a newer room than a stale one. */
+  function loaded(room) {
+    const kept = store.state.rooms.get(room.room);
+    if (kept !== undefined) counter.loaded(room.stale ? kept : room);
+  }
 
   /** Each session has its own read marks. */
   function stop() {

@@ -1,6 +1,6 @@
 // Keeps the state in step with the server: loads rooms, history, members and names, and handles what the server pushes.
 
-import { lastInRoom, reconnectDelayMs } from '../sdk.js';
+import { lastInRoom, Reread, reconnectDelayMs } from '../sdk.js';
 import { isOnlyInThread } from '../state/thread.js';
 import { isBehind, lacksFirstPage, PAGE, WINDOW } from '../state/timeline.js';
 import { firstPage } from './first-page.js';
@@ -31,13 +31,22 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   /** Rooms outside the loaded list in which something happened before the page could ask for them. */
   const missedRooms = new Set();
 
-  const readMarks = createReadMarks(store, call, { isOutdated: () => outdated, sees });
+  /** What was stale or partial is read again until it is current. */
+  const rereads = {
+    rooms: new Reread(rereadRooms),
+    relations: new Reread(loadRelations),
+    members: new Reread(async () => store.state.open !== null && loadMembers(store.state.open)),
+  };
+
+  const onStale = () => rereads.rooms.schedule();
+  const readMarks = createReadMarks(store, call, { isOutdated: () => outdated, sees, onStale });
   const requestName = createNameLoader(store, call);
   const savedMarks = createSavedMarks(store, call);
   const receipts = createReceipts(store, call, requestName);
 
   /** The connection is lost. The next one reports again which rooms are shed. */
   function disconnected() {
+    for (const reread of Object.values(rereads)) reread.stop();
     spreads.clear();
     postponed.clear();
     receipts.disconnected();
@@ -74,11 +83,31 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     loadRelations().catch(ignore);
   }
 
+  /** Also loads what has happened in rooms that are back: the cursor may have passed it. */
+  async function rereadRooms() {
+    const before = store.state.rooms;
+    await loadRooms(true, before);
+    const { open, rooms, roomsStatus, timelines } = store.state;
+    const isBack = (room) => rooms.has(room) && !rooms.get(room).stale && before.get(room)?.stale;
+    for (const room of timelines.keys()) if (!rooms.get(room)?.stale) void fillGap(room);
+    if (isBack(open)) void openRoom(open);
+    // It is not on the first page.
+    else if (roomsStatus === 'current' && rooms.get(open)?.stale) void openRoom(open, true);
+  }
+
+  /** The next read of the list confirms it, or takes it back. */
+  function foundStale(room) {
+    if (!store.state.rooms.get(room)?.my) return;
+    store.dispatch({ type: 'room_found_stale', room });
+    onStale();
+  }
+
   /** Loads invitations, blocks, and the first page of contacts. */
   async function loadRelations() {
     const [waiting, known] = await Promise.all([call('invitations'), call('contacts', { limit: 200 }), loadBlocks()]);
     store.dispatch({ type: 'invitations_loaded', ...waiting });
     store.dispatch({ type: 'contacts_loaded', first: true, ...known });
+    rereads.relations.after({ stale: waiting.stale || known.stale });
     for (const { by } of waiting.invitations) requestName(by);
     const users = known.contacts
       .filter((contact) => contact.state === 'contact')
@@ -101,7 +130,9 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   /** After a resume all events are there. Only presence and the read marks of other devices are missing. */
   function catchUp() {
-    const { open, timelines } = store.state;
+    const { open, rooms, roomsStatus, timelines } = store.state;
+    // A resume does not bring what a stale list has lacked.
+    if (roomsStatus !== 'current' || [...rooms.values()].some(({ stale }) => stale)) onStale();
     if (open !== null) void openRoom(open);
     for (const room of timelines.keys()) void fillGap(room);
     for (const room of missedRooms) loadRoom(room).catch(ignore);
@@ -116,14 +147,17 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     for (const { room } of direct.slice(0, PEERS_LOADED)) loadMembers(room).catch(ignore);
   }
 
-  async function loadRooms(first) {
+  async function loadRooms(first, before) {
     const next = first ? {} : { next: store.state.nextRooms };
     const answer = await call('rooms', { limit: ROOMS_PAGE, ...next });
-    store.dispatch({ type: 'rooms_loaded', first, ...answer });
+    store.dispatch({ type: 'rooms_loaded', first, before, ...answer });
+    if (first || answer.stale) rereads.rooms.after(answer);
   }
 
   async function loadRoom(room) {
-    store.dispatch({ type: 'room_loaded', room: await call('room', { room }) });
+    const answer = await call('room', { room });
+    store.dispatch({ type: 'room_loaded', room: answer });
+    if (answer.stale) foundStale(room);
   }
 
   /** Missed events arrive before the page may send commands. */
@@ -150,7 +184,17 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     }
   }
 
-  const history = (room, where) => historyPastVotes(call, { room, limit: PAGE, ...where });
+  async function history(room, where) {
+    try {
+      const page = await historyPastVotes(call, { room, limit: PAGE, ...where });
+      if (page.stale) foundStale(room);
+      return page;
+    } catch (error) {
+      if (error.name === 'unavailable') foundStale(room);
+      throw error;
+    }
+  }
+
   const failed = (room) => store.dispatch({ type: 'page_failed', room });
 
   /** Loads the first page of a room: around the read mark, or the newest one if the user asked for it. */
@@ -265,6 +309,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     const next = more ? { next: store.state.members.get(room)?.next } : {};
     const answer = await call('members', { room, limit: MEMBERS_PAGE, ...next });
     store.dispatch({ type: 'members_loaded', room, first: !more, ...answer });
+    if (room === store.state.open && (!more || answer.stale)) rereads.members.after(answer);
   }
 
   /** A membership changed. Loads the room and its members again, once for a burst of changes. */
@@ -287,11 +332,14 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
       readMarks.counter.heard(event);
       if (!store.state.rooms.has(event.room)) loadMissedRoom(event.room);
       else if ((MEMBERSHIP.has(event.kind) && concernsUser(event)) || leavesGap(event)) refreshSoon(event.room);
+      // Its shard takes writes again.
+      else if (event.room === store.state.open && store.state.rooms.get(event.room).stale) refreshSoon(event.room);
       if (isBehind(store.state, event.room)) fillGapSoon(event.room);
       activity.acknowledge(event);
     },
     room_added(room) {
       store.dispatch({ type: 'room_loaded', room });
+      if (room.stale) foundStale(room.room);
       if (store.state.open === room.room) void openRoom(room.room);
       if (room.my?.state === 'invited' && store.state.connection.state === 'online') loadRelations().catch(ignore);
     },

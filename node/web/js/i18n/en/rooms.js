@@ -5,6 +5,7 @@ export default {
   'rooms.new': 'New room',
   'rooms.browse': 'Open rooms',
   'rooms.more': 'Show more',
+  'rooms.stale': 'Some rooms can’t be reached or may be out of date. We keep trying.',
   'rooms.none': 'No rooms yet.',
   'rooms.invited': 'Invited',
   'rooms.unread': { one: '{n} unread message', other: '{n} unread messages' },
@@ -30,6 +31,7 @@ export default {
 
   'room.label': 'Conversation',
   'room.pick': 'Choose a room to start chatting.',
+  'room.stale': 'This room can’t be reached or may be out of date. We keep trying.',
   'room.loading': 'Loading…',
   'room.untitled': 'Untitled room',
   'room.you': 'You',

@@ -24,6 +24,8 @@ export default {
   'list.newest': 'Newest',
   'list.page': 'Page {n}',
   'list.none': 'Nothing here yet.',
+  'list.partial': 'Part of this list can’t be loaded right now.',
+  'list.reload': 'Reload',
 
   'day.today': 'Today',
   'day.yesterday': 'Yesterday',

@@ -44,6 +44,7 @@ export default {
   'switcher.hint': 'Name of a room or person',
   'unread.next': 'Next unread room',
   'unread.title': 'Unread messages',
+  'unread.partial': 'Some rooms can’t be reached right now and stay unread.',
   'unread.none': 'No other room has unread messages.',
   'unread.readAll': 'Mark all as read',
   'unread.readAllText': 'All messages in all your rooms and threads will count as read.',

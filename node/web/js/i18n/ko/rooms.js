@@ -5,6 +5,7 @@ export default {
   'rooms.new': '새 대화방',
   'rooms.browse': '열린 대화방',
   'rooms.more': '더 보기',
+  'rooms.stale': '일부 대화방에 연결할 수 없거나 최신 내용이 아닐 수 있어요. 계속 시도하고 있어요.',
   'rooms.none': '아직 대화방이 없어요.',
   'rooms.invited': '초대됨',
   'rooms.unread': '읽지 않은 메시지 {n}개',
@@ -30,6 +31,7 @@ export default {
 
   'room.label': '대화',
   'room.pick': '대화방을 골라 이야기를 시작하세요.',
+  'room.stale': '이 대화방에 연결할 수 없거나 최신 내용이 아닐 수 있어요. 계속 시도하고 있어요.',
   'room.loading': '불러오는 중…',
   'room.untitled': '이름 없는 대화방',
   'room.you': '나',

@@ -24,6 +24,8 @@ export default {
   'list.newest': '최신 기록으로',
   'list.page': '{n}쪽',
   'list.none': '아무것도 없어요.',
+  'list.partial': '목록의 일부를 지금 불러올 수 없어요.',
+  'list.reload': '다시 불러오기',
 
   'day.today': '오늘',
   'day.yesterday': '어제',

@@ -44,6 +44,7 @@ export default {
   'switcher.hint': '대화방이나 사람 이름',
   'unread.next': '안 읽은 다음 방',
   'unread.title': '안 읽은 메시지',
+  'unread.partial': '지금 연결할 수 없는 대화방은 읽음으로 표시하지 못했어요.',
   'unread.none': '안 읽은 메시지가 있는 다른 방이 없어요.',
   'unread.readAll': '모두 읽음으로 표시',
   'unread.readAllText': '모든 방과 스레드의 메시지를 읽은 것으로 표시해요.',

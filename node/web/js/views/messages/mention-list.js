@@ -54,7 +54,7 @@ export function mentionList(app, room, key, input) {
     const members = pages.flatMap((page) => page.members).filter((member) => !found.has(member.user));
     if (members.length === 0) return;
     for (const member of members) found.set(member.user, member);
-    app.store.dispatch({ type: 'names_loaded', profiles: members });
+    app.store.dispatch({ type: 'names_loaded', profiles: members, partial: pages.some(({ partial }) => partial) });
     if (typed?.name === name && dismissed === null) draw();
   }
 

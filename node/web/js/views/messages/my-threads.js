@@ -26,7 +26,7 @@ export function threadsPanel(app) {
     );
     for (const room of unknown) await app.sync.loadRoom(room).catch(() => {});
     if (next === null) listed.clear();
-    return { rows: page.threads.filter((thread) => !listed.has(keyOf(thread))), next: page.next };
+    return { ...page, rows: page.threads.filter((thread) => !listed.has(keyOf(thread))) };
   }
 
   openPanel(t('threads.title'), (leave) => {

@@ -57,20 +57,18 @@ async function loadPage(app, next) {
   // Rooms outside the loaded list need a name too, and so do the authors.
   const messages = page.saved.flatMap(({ message }) => message ?? []);
   const rooms = new Set(messages.map(({ room }) => room).filter((room) => !store.state.rooms.has(room)));
-  await Promise.all([
-    ...[...rooms].map((room) => app.sync.loadRoom(room).catch(() => {})),
-    loadAuthors(app, messages).catch(() => {}),
-  ]);
+  await Promise.all([...[...rooms].map((room) => app.sync.loadRoom(room).catch(() => {})), loadAuthors(app, messages)]);
   // The list may change, and a message go, while its page is on the way.
   if (store.state.saved !== asked) return loadPage(app, next);
   const rows = page.saved.map((entry) => (isRemoved(store.state, entry) ? { ...entry, message: undefined } : entry));
-  return { rows, next: page.next };
+  return { ...page, rows };
 }
 
 async function loadAuthors({ store, call }, messages) {
   const users = new Set(messages.map(({ user }) => user).filter((user) => !store.state.names.has(user)));
   users.delete(SYSTEM);
-  const profiles = await Promise.all([...users].map((user) => call('profile', { user })));
+  const outcomes = await Promise.allSettled([...users].map((user) => call('profile', { user })));
+  const profiles = outcomes.flatMap(({ value }) => value ?? []);
   if (profiles.length > 0) store.dispatch({ type: 'names_loaded', profiles });
 }
 

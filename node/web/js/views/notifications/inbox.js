@@ -92,7 +92,7 @@ function mentionList(app, leave) {
     async load(next) {
       const page = await app.call('mentions', { ...(next && { next }) });
       await loadNames(app, page.mentions);
-      return { rows: page.mentions, next: page.next };
+      return { ...page, rows: page.mentions };
     },
     row: (event) => h('li', {}, messageLink(app, event, leave, h('small', {}, roomTitle(app.store.state, event.room)))),
     none: t('mentions.none'),

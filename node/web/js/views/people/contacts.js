@@ -5,6 +5,7 @@ import { t } from '../../i18n/index.js';
 import { contactLists } from '../../state/contacts.js';
 import { presenceOf } from '../../state/presence.js';
 import { openDialog } from '../shared/dialog.js';
+import { partialNote } from '../shared/partial-note.js';
 import { personActions } from './person-actions.js';
 import { personAvatar } from './person-avatar.js';
 import { personButton } from './person-card.js';
@@ -14,6 +15,7 @@ export function contactsDialog(app) {
   openDialog(t('contacts.title'), (close) => {
     const lists = h('div', { class: 'contact-lists' });
     const search = userSearch(app, (user) => contactButtons(app, user, close));
+    const partial = partialNote();
     let drawn = {};
 
     function draw(state) {
@@ -30,6 +32,7 @@ export function contactsDialog(app) {
       const focused = document.activeElement;
       const user = focused?.closest('li[data-user]')?.dataset.user;
       search.redraw();
+      partial.show(state.contactsPartial);
       lists.replaceChildren(...sections(app, state, close));
       // A redraw may replace or remove the focused button. Then another button of the same user gets the focus.
       if (focused?.dataset.focus && !focused.isConnected)
@@ -44,7 +47,7 @@ export function contactsDialog(app) {
     const stop = app.store.onPaint(draw);
     draw(app.store.state);
     readAll(app).catch(() => {});
-    return [search.el, lists];
+    return [search.el, partial.el, lists];
   });
 }
 

@@ -47,7 +47,7 @@ async function load(app, next) {
   try {
     const page = await app.call('people', { ...(next && { next }) });
     app.store.dispatch({ type: 'names_loaded', profiles: page.users });
-    return { rows: page.users, next: page.next };
+    return { ...page, rows: page.users };
   } catch (error) {
     throw WITHOUT_LIST.includes(error.name) ? new Error(t('directory.off')) : error;
   }

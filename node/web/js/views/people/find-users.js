@@ -10,15 +10,19 @@ export function findKnown(people, typed) {
   return matching(people, typed, namesOf);
 }
 
-/** Asks the server. `search(prefix)` resolves with `[{ user, display_name }]`. */
-export async function findOnServer(app, typed, search = (prefix) => everybody(app, prefix)) {
-  const [whole = [], open = []] = await Promise.all(serverPrefixes(typed).map(search));
-  app.store.dispatch({ type: 'names_loaded', profiles: [...whole, ...open] });
+/** Asks the server, and returns `{ people, partial }`. `search(prefix)` resolves like the operation `find_users`. */
+export async function findOnServer(app, typed, search = (prefix) => app.call('find_users', { prefix })) {
+  const pages = await Promise.all(serverPrefixes(typed).map(search));
+  const [whole = [], open = []] = pages.map(({ users }) => users);
+  const partial = pages.some((page) => page.partial);
+  app.store.dispatch({ type: 'names_loaded', profiles: [...whole, ...open], partial });
   const people = (list) => list.map(({ user, display_name }) => ({ user, name: display_name }));
-  return withoutRepeats([...people(whole), ...matching(people(open), typed, namesOf)]);
+  return { people: withoutRepeats([...people(whole), ...matching(people(open), typed, namesOf)]), partial };
 }
 
-const everybody = (app, prefix) => app.call('find_users', { prefix }).then(({ users }) => users);
+/** The same for suggestions, which show no error. */
+export const suggestedByServer = (app, typed, search) =>
+  findOnServer(app, typed, search).catch(() => ({ people: [], partial: false }));
 
 export const withoutRepeats = (people) =>
   [...new Map(people.toReversed().map((each) => [each.user, each])).values()].toReversed();

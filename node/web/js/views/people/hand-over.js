@@ -20,7 +20,8 @@ export function handOverDialog(app, room) {
     [...knownMembers(state, room)]
       .filter(([user]) => user !== state.me?.user)
       .map(([user, name]) => ({ user, name, isClose: true }));
-  const search = (prefix) => app.call('members', { room, search: prefix }).then(({ members }) => members);
+  const search = (prefix) =>
+    app.call('members', { room, search: prefix }).then((page) => ({ ...page, users: page.members }));
   openDialog(t('people.handOver'), (close) => {
     const whom = peoplePicker(app, {
       name: 'user',

@@ -16,6 +16,7 @@ import { roomPreferencesDialog } from '../rooms/room-preferences.js';
 import { hasSettings, settingsDialog } from '../rooms/room-settings.js';
 import { listenersDialog } from '../rooms/webhooks.js';
 import { actionButton } from '../shared/form.js';
+import { partialNote } from '../shared/partial-note.js';
 import { toast } from '../shared/toast.js';
 import { confirmHandOver, handOverDialog } from './hand-over.js';
 import { personAvatar } from './person-avatar.js';
@@ -24,13 +25,14 @@ import { personDialog } from './person-card.js';
 export function peopleView(app, id, close) {
   const about = h('div', { class: 'about' });
   const lists = h('div', { class: 'people-lists' });
+  const partial = partialNote();
   const foot = h('div', { class: 'people-foot' });
   const closeButton = iconButton('close', t('action.close'), close);
   const el = h(
     'aside',
     { class: 'people', 'aria-label': t('people.title') },
     h('header', { class: 'panel-head' }, h('h2', {}, t('people.title')), closeButton),
-    h('div', { class: 'people-scroll' }, about, lists, foot),
+    h('div', { class: 'people-scroll' }, about, partial.el, lists, foot),
   );
   let drawn = {};
   let expanded = null;
@@ -47,6 +49,7 @@ export function peopleView(app, id, close) {
     drawn = parts;
     const focus = el.contains(document.activeElement) ? focusOf(document.activeElement) : undefined;
     about.replaceChildren(...aboutSection(app, parts.room));
+    partial.show(parts.members?.partial);
     lists.replaceChildren(...memberLists(state, parts.room));
     foot.replaceChildren(...leaveSection(app, parts.room));
     if (focus) el.querySelector(`[data-focus="${CSS.escape(focus)}"]`)?.focus();

@@ -5,7 +5,7 @@ import { t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
 import { isUserId, userId } from '../accounts/account-rules.js';
 import { suggestions } from '../shared/suggestions.js';
-import { findKnown, findOnServer, withoutRepeats } from './find-users.js';
+import { findKnown, suggestedByServer, withoutRepeats } from './find-users.js';
 import { personAvatar } from './person-avatar.js';
 
 const PAUSE_MS = 250;
@@ -76,7 +76,7 @@ export function peoplePicker(app, options) {
   async function search() {
     const text = typed();
     // An error shows when the form is submitted.
-    const people = await findOnServer(app, text, from.search).catch(() => []);
+    const { people } = await suggestedByServer(app, text, from.search);
     if (typed() !== text || !input.isConnected) return;
     found = people;
     draw();
@@ -152,7 +152,7 @@ export function peoplePicker(app, options) {
     const text = typed();
     if (text !== '') {
       clearTimeout(timer);
-      found = await findOnServer(app, text, from.search).catch(() => []);
+      found = (await suggestedByServer(app, text, from.search)).people;
     }
     const wrong = text !== '' ? await addTyped(text) : required && chosen.length === 0 ? t('people.choose') : '';
     draw();

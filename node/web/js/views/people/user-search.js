@@ -3,6 +3,7 @@
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
+import { partialNote } from '../shared/partial-note.js';
 import { findKnown, findOnServer, withoutRepeats } from './find-users.js';
 import { personAvatar } from './person-avatar.js';
 
@@ -25,6 +26,7 @@ export function userSearch(app, buttons) {
   });
   const list = h('ul', { class: 'paged search-results' });
   const note = h('p', { class: 'hint', role: 'status' });
+  const partial = partialNote({ retry: find });
   let timer = 0;
   let wanted = '';
   let found = [];
@@ -39,16 +41,17 @@ export function userSearch(app, buttons) {
     wanted = text;
     if (text === '') return show([], '');
     try {
-      const others = await findOnServer(app, text);
+      const { people: others, partial: isPartial } = await findOnServer(app, text);
       if (wanted !== text) return;
       const people = withoutRepeats([...findKnown(knownPeople(app.store.state), text), ...others]);
-      show(people.slice(0, SHOWN_MAX), people.length === 0 ? t('contacts.nobody') : '');
+      show(people.slice(0, SHOWN_MAX), people.length === 0 && !isPartial ? t('contacts.nobody') : '', isPartial);
     } catch (error) {
       if (wanted === text) show([], errorText(error));
     }
   }
 
-  function show(users, text) {
+  function show(users, text, isPartial = false) {
+    partial.show(isPartial);
     note.textContent = text;
     found = users;
     redraw();
@@ -70,5 +73,5 @@ export function userSearch(app, buttons) {
     );
   }
 
-  return { el: h('section', {}, input, note, list), input, redraw };
+  return { el: h('section', {}, input, partial.el, note, list), input, redraw };
 }

@@ -20,8 +20,7 @@ const SPANS = [
 
 export function bansSection(app, room) {
   const list = pagedList({
-    load: (next) =>
-      app.call('bans', { room, ...(next && { next }) }).then((page) => ({ rows: page.bans, next: page.next })),
+    load: (next) => app.call('bans', { room, ...(next && { next }) }).then((page) => ({ ...page, rows: page.bans })),
     row: ({ user, display_name, until_ms, reason }, reload) =>
       h(
         'li',

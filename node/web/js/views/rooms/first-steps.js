@@ -3,11 +3,10 @@
 import { h, logo } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { may } from '../../state/permissions.js';
+import { hasNoRooms } from '../../state/rooms.js';
 import { inviteDialog } from './invite.js';
 import { newRoomDialog } from './new-room.js';
 import { browseDialog } from './open-rooms.js';
-
-const hasNoRooms = (state) => state.nextRooms !== undefined && state.rooms.size === 0;
 
 /** The way to a first room, while the user has none. */
 export function firstStepsView(app) {

@@ -4,6 +4,7 @@ import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { openDialog } from '../shared/dialog.js';
 import { actionButton } from '../shared/form.js';
+import { partialNote } from '../shared/partial-note.js';
 import { toast } from '../shared/toast.js';
 import { joinLinkDialog } from './join-link.js';
 import { roomAvatar } from './room-avatar.js';
@@ -20,13 +21,17 @@ export function browseDialog(app) {
     });
     const list = h('ul', { class: 'open-rooms' });
     const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
-    const more = actionButton(t('rooms.more'), load, { class: 'quiet', hidden: true }, toast);
-    const rooms = [];
+    const more = actionButton(t('rooms.more'), () => load(next), { class: 'quiet', hidden: true }, toast);
+    const partial = partialNote({ retry: reload });
+    let rooms = [];
     let next;
+    let isPartial = false;
 
-    async function load() {
-      const answer = await app.call('open_rooms', { limit: 100, ...(next && { next }) });
-      rooms.push(...answer.rooms);
+    async function load(from) {
+      const answer = await app.call('open_rooms', { limit: 100, ...(from && { next: from }) });
+      rooms = [...(from ? rooms : []), ...answer.rooms];
+      isPartial = answer.partial === true || (isPartial && from !== null);
+      partial.show(isPartial);
       next = answer.next;
       more.hidden = !next;
       draw();
@@ -35,13 +40,17 @@ export function browseDialog(app) {
     function draw() {
       const words = filter.value.trim().toLowerCase();
       const found = rooms.filter((room) => `${room.title ?? ''}\n${room.topic ?? ''}`.toLowerCase().includes(words));
-      note.textContent = found.length === 0 ? t('browse.none') : '';
+      note.textContent = found.length === 0 && !isPartial ? t('browse.none') : '';
       list.replaceChildren(...found.map((room) => openRoomRow(app, room, close)));
     }
 
-    load().catch((error) => {
-      note.textContent = errorText(error);
-    });
+    function reload() {
+      load(null).catch((error) => {
+        note.textContent = errorText(error);
+      });
+    }
+
+    reload();
     const byLink = h(
       'button',
       {
@@ -54,7 +63,7 @@ export function browseDialog(app) {
       },
       t('links.join'),
     );
-    return [filter, note, list, more, byLink];
+    return [filter, partial.el, note, list, more, byLink];
   });
 }
 

@@ -6,13 +6,14 @@ import { lastInRoom } from '../../sdk.js';
 import { inviterOf, requestsWaiting } from '../../state/contacts.js';
 import { presenceOf } from '../../state/presence.js';
 import { authorName } from '../../state/profiles.js';
-import { isSelfChat, mutedUntil, roomName, unreadForUser } from '../../state/rooms.js';
+import { hasNoRooms, isSelfChat, mutedUntil, roomName, unreadForUser } from '../../state/rooms.js';
 import { accountDialog } from '../accounts/account.js';
 import { previewText } from '../messages/message-content.js';
 import { askView } from '../notifications/ask.js';
 import { pausedView } from '../notifications/pause.js';
 import { contactsDialog } from '../people/contacts.js';
 import { typingText } from '../people/typing.js';
+import { partialNote } from '../shared/partial-note.js';
 import { firstStepsView } from './first-steps.js';
 import { newRoomDialog } from './new-room.js';
 import { browseDialog } from './open-rooms.js';
@@ -53,7 +54,19 @@ export function roomListView(app) {
   );
   const steps = firstStepsView(app);
   const none = h('div', { class: 'no-rooms', hidden: true }, h('p', {}, t('rooms.none')), steps.el);
-  const el = h('div', { class: 'rooms-scroll' }, shortcuts.el, paused.el, ...filter.el, items, none, more, ask.el);
+  const stale = partialNote({ text: t('rooms.stale') });
+  const el = h(
+    'div',
+    { class: 'rooms-scroll' },
+    shortcuts.el,
+    paused.el,
+    stale.el,
+    ...filter.el,
+    items,
+    none,
+    more,
+    ask.el,
+  );
   let drawn = {};
   let rows = new Map();
 
@@ -63,6 +76,9 @@ export function roomListView(app) {
     ask.update(state);
     paused.update(state);
     steps.update(state);
+    // Without a connection its status says more.
+    stale.show(state.roomsStatus !== 'current' && state.connection.state === 'online');
+    none.hidden = !hasNoRooms(state);
     const { rooms, hidden, open, presence, names, nextRooms, me, invitations, typing } = state;
     if (
       drawn.rooms === rooms &&
@@ -79,7 +95,6 @@ export function roomListView(app) {
       return;
     drawn = { drafts: state.drafts, rooms, hidden, open, presence, names, nextRooms, me, invitations, typing };
     more.hidden = !nextRooms;
-    none.hidden = nextRooms === undefined || rooms.size > 0;
     const next = new Map();
     for (const room of filter.rooms(state)) next.set(room.room, row(state, room));
     rows = next;

@@ -4,7 +4,7 @@ import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
-import { isSelfChat, roomName } from '../../state/rooms.js';
+import { isRoomStale, isSelfChat, roomName } from '../../state/rooms.js';
 import { dropZone, pastedFiles } from '../files/drop-zone.js';
 import { composerView } from '../messages/composer.js';
 import { pinsPanel } from '../messages/pinned-messages.js';
@@ -16,6 +16,7 @@ import { typingView } from '../people/typing.js';
 import { searchPanel } from '../search/search.js';
 import { actionButton } from '../shared/form.js';
 import { closePanel, panelTitle } from '../shared/panel.js';
+import { partialNote } from '../shared/partial-note.js';
 import { PHONE, THREE_COLUMNS } from '../shared/screen.js';
 import { toast } from '../shared/toast.js';
 import { aloneView } from './first-steps.js';
@@ -53,7 +54,8 @@ export function roomView(app, id) {
   const alone = aloneView(app, id);
   const people = peopleView(app, id, () => togglePeople());
   const body = h('div', { class: 'room-body' });
-  const column = h('div', { class: 'room-column' }, head, body);
+  const stale = partialNote({ text: t('room.stale') });
+  const column = h('div', { class: 'room-column' }, head, stale.el, body);
   const el = h(
     'section',
     { class: `room${THREE_COLUMNS.matches ? ' with-people' : ''}`, 'aria-label': t('room.label') },
@@ -158,6 +160,7 @@ export function roomView(app, id) {
 
   function update(state) {
     back.update(state);
+    stale.show(isRoomStale(state, id) && state.connection.state === 'online');
     const room = state.rooms.get(id);
     if (drawn.room !== room || drawn.names !== state.names || drawn.presence !== state.presence) drawHead(state, room);
     drawn = { room, names: state.names, presence: state.presence };

@@ -32,14 +32,19 @@ const readAllDialog = (app) =>
 /** It asks the server which rooms are unread, since the page may have only the first of them. */
 async function readAll(app) {
   const unread = [];
+  let isPartial = false;
   let next = null;
   do {
     const page = await app.call('rooms', { limit: 100, ...(next && { next }) });
     unread.push(...page.rooms.filter(({ my }) => my?.state === 'joined' && my.unread > 0));
+    isPartial ||= page.partial === true;
     next = page.next;
   } while (next);
+  // A room that may fail must not stop the others.
+  unread.sort((a, b) => Number(a.stale === true) - Number(b.stale === true));
   const read = app.sync.readMarks.markAllRead;
   for (let at = 0; at < unread.length; at += AT_ONCE) await Promise.all(unread.slice(at, at + AT_ONCE).map(read));
+  if (isPartial) toast(t('unread.partial'));
 }
 
 /** Handles the keys that `unreadActions` names, and those for the room before. */

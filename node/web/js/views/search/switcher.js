@@ -5,7 +5,7 @@ import { errorText, t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
 import { presenceOf } from '../../state/presence.js';
 import { isSelfChat, roomName, unreadForUser } from '../../state/rooms.js';
-import { findKnown, findOnServer, withoutRepeats } from '../people/find-users.js';
+import { findKnown, suggestedByServer, withoutRepeats } from '../people/find-users.js';
 import { personAvatar } from '../people/person-avatar.js';
 import { findRooms, loadAllRooms } from '../rooms/find-rooms.js';
 import { openDirectRoom } from '../rooms/new-room.js';
@@ -13,6 +13,7 @@ import { roomAvatar } from '../rooms/room-avatar.js';
 import { offersSelfChat } from '../rooms/self-chat.js';
 import { unreadActions } from '../rooms/unread-rooms.js';
 import { openDialog } from '../shared/dialog.js';
+import { partialNote } from '../shared/partial-note.js';
 import { suggestions } from '../shared/suggestions.js';
 import { toast } from '../shared/toast.js';
 
@@ -44,13 +45,14 @@ export function switcherDialog(app) {
           else openDirectRoom(app, item.user).catch((error) => toast(errorText(error)));
         },
       });
-      let found = [];
+      const partial = partialNote();
+      let found = { people: [], partial: false };
       let timer = 0;
 
       const typed = () => input.value.trim().replace(/^@/, '');
 
       function update() {
-        found = [];
+        found = { people: [], partial: false };
         draw();
         clearTimeout(timer);
         if (typed() !== '') timer = setTimeout(search, PAUSE_MS);
@@ -61,25 +63,28 @@ export function switcherDialog(app) {
         const { state } = app.store;
         const rooms = findRooms(state, typed()).filter((room) => room.room !== state.open);
         const peers = new Set([...state.rooms.values()].map((room) => room.peer?.user));
-        const people = typed() === '' ? [] : withoutRepeats([...findKnown(knownPeople(state), typed()), ...found]);
+        const people =
+          typed() === '' ? [] : withoutRepeats([...findKnown(knownPeople(state), typed()), ...found.people]);
         const lacksOwn = typed() !== '' && offersSelfChat(state, typed()) && !rooms.some(isSelfChat);
         const own = lacksOwn ? [{ user: state.me.user, name: t('self.title') }] : [];
         const others = people.filter(({ user }) => !peers.has(user) && user !== state.me?.user);
         const items = [...rooms, ...others, ...own].slice(0, SHOWN_MAX);
-        none.textContent = items.length === 0 ? t('contacts.nobody') : '';
+        const isPartial = found.partial || state.roomsStatus === 'partial';
+        partial.show(isPartial);
+        none.textContent = items.length === 0 && !isPartial ? t('contacts.nobody') : '';
         list.show(items);
       }
 
       async function search() {
         const text = typed();
-        const [people] = await Promise.all([findOnServer(app, text).catch(() => []), loadAllRooms(app)]);
+        const [answer] = await Promise.all([suggestedByServer(app, text), loadAllRooms(app)]);
         if (typed() !== text || !input.isConnected) return;
-        found = people;
+        found = answer;
         draw();
       }
 
       draw();
-      return [input, none, ...list.el, unreadActions(app, close)];
+      return [input, partial.el, none, ...list.el, unreadActions(app, close)];
     },
     'switcher',
   );

@@ -4,20 +4,21 @@ import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { actionButton } from './form.js';
 import { pressInView } from './in-view.js';
+import { partialNote } from './partial-note.js';
 import { toast } from './toast.js';
 
 /** The list keeps this many rows. What grows at the end is cut at the start. */
 const ROWS_MAX = 1_000;
 
 /**
- * A list that grows. `load(next)` returns `{ rows, next }`, and `row(value, reload)` draws a row. `reload()` starts
- * again, `drop(isGone)` takes the rows of some values out. With `scrolls` the next page comes by itself when the user
- * nears the end.
+ * A list that grows. `load(next)` returns `{ rows, next, partial }`, and `row(value, reload)` draws a row. `reload()`
+ * starts again, `drop(isGone)` takes the rows of some values out. With `scrolls` the next page comes by itself when the
+ * user nears the end.
  */
 export function pagedList({ load, row, none, scrolls = false }) {
   const more = actionButton(t('rooms.more'), () => read(), { class: 'quiet', hidden: true }, toast);
   const look = scrolls ? pressInView(more) : () => {};
-  const { list, note, reload, read, drop } = pages({
+  const { partial, list, note, reload, read, drop } = pages({
     load,
     row,
     none,
@@ -28,7 +29,7 @@ export function pagedList({ load, row, none, scrolls = false }) {
     },
   });
   void reload();
-  return { el: h('div', {}, list, note, more), reload, drop };
+  return { el: h('div', {}, partial.el, list, note, more), reload, drop };
 }
 
 /** A list that shows a single page at a time. */
@@ -38,7 +39,7 @@ export function pager({ load, row, none }) {
   const turn = (name, action) => actionButton(t(`list.${name}`), action, { hidden: true, data: { do: name } }, toast);
   const newest = turn('newest', () => reload());
   const older = turn('older', () => read());
-  const { list, note, reload, read } = pages({ load, row, none, keep: false, after: turned });
+  const { partial, list, note, reload, read } = pages({ load, row, none, keep: false, after: turned });
 
   function turned(next, first) {
     page = first ? 1 : page + 1;
@@ -54,7 +55,14 @@ export function pager({ load, row, none }) {
 
   void reload();
   return {
-    el: h('div', { class: 'pager' }, list, note, h('div', { class: 'pager-buttons' }, newest, where, older)),
+    el: h(
+      'div',
+      { class: 'pager' },
+      partial.el,
+      list,
+      note,
+      h('div', { class: 'pager-buttons' }, newest, where, older),
+    ),
     reload,
   };
 }
@@ -71,6 +79,8 @@ export function keepingFocus(list, redraw) {
 function pages({ load, row, none = t('list.none'), keep, after }) {
   const list = h('ul', { class: 'paged' });
   const note = h('p', { class: 'hint', role: 'status' }, t('room.loading'));
+  const partial = partialNote({ retry: reload });
+  let isPartial = false;
   /** Row → its value. */
   const values = new WeakMap();
   let next = null;
@@ -84,7 +94,7 @@ function pages({ load, row, none = t('list.none'), keep, after }) {
   }
 
   function sayIfEmpty() {
-    note.textContent = list.childElementCount === 0 && next === null ? none : '';
+    note.textContent = list.childElementCount === 0 && next === null && !isPartial ? none : '';
   }
 
   function drop(isGone) {
@@ -107,6 +117,8 @@ function pages({ load, row, none = t('list.none'), keep, after }) {
     else list.append(...rows);
     while (list.childElementCount > ROWS_MAX) list.firstElementChild.remove();
     next = page.next ?? null;
+    isPartial = page.partial === true || (isPartial && keep && !first);
+    partial.show(isPartial);
     sayIfEmpty();
     after(next, first);
   }
@@ -119,5 +131,5 @@ function pages({ load, row, none = t('list.none'), keep, after }) {
     }
   }
 
-  return { list, note, read, reload, drop };
+  return { partial, list, note, read, reload, drop };
 }

@@ -15,9 +15,7 @@ export const auditDialog = (app) => openDialog(t('audit.title'), () => auditLog(
 export const auditLog = (app, actionFor = () => false) =>
   pager({
     load: (next) =>
-      app
-        .call('audit', { limit: PAGE, ...(next && { next }) })
-        .then((page) => ({ rows: page.entries, next: page.next })),
+      app.call('audit', { limit: PAGE, ...(next && { next }) }).then((page) => ({ ...page, rows: page.entries })),
     row: (entry) =>
       h(
         'li',
