@@ -141,6 +141,11 @@ pub trait ClusterPort: Proposer + PeerNodes {
     /// Reads what has been applied so far: at least what the shard's feed has shown on this node.
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError>;
 
+    /// See [`Cluster::lacks_majority`].
+    fn lacks_majority(&self, _shard: ShardId) -> BoxFuture<'_, bool> {
+        Box::pin(std::future::ready(false))
+    }
+
     /// The current values of the settings that can be changed while the cluster runs.
     fn tuned(&self) -> Tunables;
 
@@ -338,6 +343,10 @@ impl ClusterPort for Cluster {
 
     fn reader_now(&self, shard: ShardId) -> Result<Arc<dyn ShardLog>, ClusterError> {
         Ok(Arc::new(Self::reader_now(self, shard)?))
+    }
+
+    fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {
+        Self::lacks_majority(self, shard)
     }
 
     fn tuned(&self) -> Tunables {

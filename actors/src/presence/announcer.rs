@@ -96,7 +96,7 @@ impl Announcer {
         let (rooms, circle) = match self.whom_to_tell(core, &user).await {
             Ok(found) => found,
             Err(error) => {
-                tracing::warn!(%error, "cannot tell yet who came or went");
+                tracing::debug!(%error, "cannot tell yet who came or went");
                 return Err(FailedNotice { user, shown });
             }
         };
@@ -124,7 +124,7 @@ impl Announcer {
             Ok::<_, ClusterError>(is_shared.then_some(is_blocked))
         };
         let is_blocked = shared.await.inspect_err(|error| {
-            tracing::warn!(%error, "cannot tell yet somebody who is blocked, or no longer");
+            tracing::debug!(%error, "cannot tell yet somebody who is blocked, or no longer");
         })?;
         if let Some(is_blocked) = is_blocked {
             let shown = if is_blocked { VisiblePresence::hidden() } else { core.announced(user) };
@@ -166,7 +166,12 @@ impl Announcer {
             self.audiences.is_heard(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
         };
         for (room, _) in rooms.into_iter().rev().filter(|(room, _)| told_of(room)) {
-            let head = core.cluster.reader_now(slots.of_room(&room))?.head(&room).await?;
+            let shard = slots.of_room(&room);
+            let head = match core.cluster.reader_now(shard)?.head(&room).await {
+                // The user's other rooms and contacts must not wait for it.
+                Err(_) if core.cluster.lacks_majority(shard).await => None,
+                head => head?,
+            };
             let is_told = |head: RoomHead| {
                 head.joined <= core.options.room_members_max && head.features.has(Feature::Presence)
             };
