@@ -3,6 +3,7 @@
 use std::future::ready;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering::SeqCst;
+use std::time::Duration;
 
 use madang_cluster::{GroupView, Operator, Overview};
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -132,6 +133,11 @@ impl SimCluster {
     pub(crate) fn cut_link(self, one: &'static Machine, other: &'static Machine) {
         count_fault("CutLink", format_args!("{one} and {other}"));
         break_links(self.world, vec![(one, other)], LinkFault::Holds);
+    }
+
+    /// Delays what a node sends to the others and receives from them, until [`Self::heal`].
+    pub(crate) fn delay_links(self, node: &'static Machine, up_to: Duration) {
+        self.isolate_by(&[node], LinkFault::DelaysUpTo(up_to));
     }
 
     fn isolate_by(self, inside: &[&'static Machine], how: LinkFault) {

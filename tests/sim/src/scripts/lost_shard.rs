@@ -1,21 +1,22 @@
-//! Promise: a shard that fails costs only its part, and a replica that falls behind costs nothing.
+//! Promise: a shard that fails costs only its part, and a replica that moves away costs nothing.
 
-use std::sync::atomic::Ordering::SeqCst;
+use std::cell::Cell;
 
-use madang_loadtest::client::{ClientConnection, ClientEventKind, Pushes, ServerPush};
+use futures_util::future::join_all;
+use madang_loadtest::client::ServerPush;
 use madang_model::id::ShardId;
 use madang_test_support::ask_until;
-use madang_tests::people::{LIMIT, Person};
+use madang_tests::people::Person;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::machine::Machine;
-use crate::script::{Script, SimCluster, get, post, say, secs};
+use crate::script::{Script, SimCluster, get, millis, post, say, secs};
 
 scripts![
     a_shard_without_a_majority_is_listed_as_stale_and_the_other_rooms_go_on,
     a_shard_without_any_replica_is_left_out_and_each_list_says_so,
-    a_node_whose_replica_falls_behind_reads_elsewhere_and_closes_no_connection,
+    a_node_that_loses_replicas_during_reads_reads_elsewhere,
 ];
 
 /// Minji's account is in a shard that stays, and so are those of her rooms but one.
@@ -94,6 +95,20 @@ impl Yard {
         }
     }
 
+    /// Minji sees Jun come online, although one of their rooms is in the lost shard.
+    async fn assert_presence_is_pushed_at(&self, node: &Machine) {
+        let (_connection, mut feed) = self.minji.listen(&node.url()).await;
+        let _online = self.jun.listen(&node.url()).await;
+        loop {
+            let pushed =
+                timeout(secs(5), feed.next()).await.expect("a push").expect("a connection that stays");
+            if matches!(pushed.1, ServerPush::Other(name, body) if name == "presence" && body["user"] == *self.jun.user)
+            {
+                return;
+            }
+        }
+    }
+
     /// Jun mentions Ara, and then Minji, who is notified although Ara cannot be. Returns the `seq` of the first message.
     async fn assert_others_are_notified(&self, url: &str) -> Value {
         let mut seqs = Vec::new();
@@ -126,6 +141,9 @@ impl Yard {
 
     /// Starts the nodes again. Then Ara is notified of what she has missed, and nothing is marked any more.
     async fn assert_all_returns(&self, cluster: SimCluster, killed: &[&'static Machine]) {
+        let holders = cluster.voters_of(cluster.shard_of_room(&self.lost_room));
+        let without_replica = cluster.running().into_iter().find(|node| !holders.contains(node));
+        self.assert_presence_is_pushed_at(without_replica.expect("a node without the shard")).await;
         let url = cluster.any().url();
         let missed_seq = self.assert_others_are_notified(&url).await;
         killed.iter().for_each(|node| cluster.start(node));
@@ -215,33 +233,43 @@ fn a_shard_without_any_replica_is_left_out_and_each_list_says_so() -> Script {
     })
 }
 
-/// Its replica gets no entries for a while, as one that has just been taken out of its group.
-fn a_node_whose_replica_falls_behind_reads_elsewhere_and_closes_no_connection() -> Script {
-    Script::nodes(4).shards(4).run(async |cluster| {
-        let votes = |node: &'static Machine, shard: ShardId| cluster.voters_of(shard).contains(&node);
-        let lacks_shard = |node: &&'static Machine| cluster.slots().all().any(|shard| !votes(node, shard));
-        let slow = cluster.running().into_iter().find(lacks_shard).expect("a node without one of the shards");
-        let follows = |shard| votes(slow, shard) && !slow.cluster().unwrap().leads(shard);
-        let minji = cluster.person_in("minji", |shard| !votes(slow, shard)).await;
-        let jun = cluster.person_in("jun", |shard| !votes(slow, shard)).await;
-        let room = cluster.room_in(&[&jun], follows).await;
-        let leader = cluster.leader_of_room(&room).await.url();
-        let connected = ClientConnection::connect(&slow.url(), &minji.token, Pushes::Kept { max: 100 }, LIMIT).await;
-        let (_connection, mut feed, _) = connected.expect("a connection");
-
-        slow.disk_ms_max.store(3_600_000, SeqCst);
-        say(&jun, &leader, &room, "before").await;
-        sleep(secs(1)).await;
-        minji.join(&leader, &room).await;
-        let seq = say(&jun, &leader, &room, "behind").await;
-        let page = get(&jun, &slow.url(), &format!("/v1/rooms/{room}/messages")).await.expect("a page");
-        let newest = page["events"].as_array().unwrap().last().unwrap();
-        assert_eq!((&page["stale"], &newest["seq"]), (&Value::Null, &json!(seq)));
-        loop {
-            let pushed = timeout(LIMIT, feed.next()).await.expect("a push").expect("a connection that stays");
-            if matches!(pushed.1, ServerPush::Event(event) if matches!(event.kind, ClientEventKind::Message { .. })) {
-                break;
-            }
+/// The node's links are slow, so it is taken out of groups before it has their last entries.
+fn a_node_that_loses_replicas_during_reads_reads_elsewhere() -> Script {
+    Script::nodes(3).shards(6).spares(3).run(async |cluster| {
+        let ([minji], [first, _, slow]) = (cluster.people(["minji"]).await, cluster.nodes());
+        let mut rooms = Vec::new();
+        for shard in cluster.slots().all() {
+            rooms.push(cluster.room_in(&[&minji], |other| other == shard).await);
         }
+        cluster.tune(&[("moves_at_once", 8)]).await;
+        cluster.delay_links(slow, millis(250));
+        let (is_over, minji) = (&Cell::new(false), &minji);
+        let talk = rooms.iter().map(async |room| {
+            for number in (0..).take_while(|_| !is_over.get()) {
+                say(minji, &first.url(), room, &format!("m{number}")).await;
+                sleep(millis(100)).await;
+            }
+        });
+        let read = rooms.iter().cycle().take(3 * rooms.len()).map(async |room| {
+            while !is_over.get() {
+                let read = get(minji, &slow.url(), &format!("/v1/rooms/{room}")).await;
+                assert_eq!(
+                    read.expect("the room")["stale"],
+                    Value::Null,
+                    "in shard {}",
+                    cluster.shard_of_room(room)
+                );
+            }
+        });
+        let grow = async {
+            (0..3).for_each(|_| _ = cluster.add_node());
+            cluster.wait_until_whole().await;
+            is_over.set(true);
+        };
+        tokio::join!(join_all(talk), join_all(read), grow);
+        assert!(
+            cluster.slots().all().any(|shard| !cluster.voters_of(shard).contains(&slow)),
+            "it has lost none"
+        );
     })
 }
