@@ -21,7 +21,7 @@ const CRATES: [&str; 20] = [
     "storage",
     "cluster",
     "actors",
-    "actors/service",
+    "node/service",
     "node",
     "loadtest",
     "tests",
@@ -99,11 +99,11 @@ const SAME_IN_TWO_LAYERS: [&str; 21] = [
 /// How often a file may spawn a task or a thread that the `TaskSupervisor` does not know.
 const UNSUPERVISED: &[(&str, usize)] = &[
     // They end with one request, timer, batch or connection.
-    ("actors/service/src/files.rs", 1),
-    ("actors/service/src/files/copies.rs", 1),
-    ("actors/service/src/files/threads.rs", 2),
-    ("actors/service/src/notifications/queue.rs", 1),
-    ("actors/service/src/service/accounts/last_seen.rs", 1),
+    ("node/service/src/files.rs", 1),
+    ("node/service/src/files/copies.rs", 1),
+    ("node/service/src/files/threads.rs", 2),
+    ("node/service/src/notifications/queue.rs", 1),
+    ("node/service/src/service/accounts/last_seen.rs", 1),
     ("actors/src/audience/actor.rs", 3),
     ("actors/src/presence/homes.rs", 1),
     ("actors/src/room/actor.rs", 3),

@@ -201,7 +201,7 @@ test('the plain text has nothing of a spoiler, and the server hides at least as 
   fc.assert(
     fc.property(textOf([...PARTS, ...Array(6).fill('||')]), (text) => {
       const shownAt = new Set(leavesOf(parseMarkdown(text)).map(({ at }) => at));
-      // As `without_spoilers` in actors/service/src/notifications/text.rs.
+      // As `without_spoilers` in node/service/src/notifications/text.rs.
       const { index, 0: onServer = '' } = /\|\|(?=\S)[\s\S]*\S\|\|/.exec(text) ?? {};
       for (const spoiler of nodesOf(parseMarkdown(text)).filter(({ type }) => type === 'spoiler')) {
         spoilers++;
