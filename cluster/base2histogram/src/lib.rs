@@ -28,7 +28,6 @@ impl<T> Histogram<T> {
 }
 
 /// Percentiles of a histogram.
-#[expect(missing_docs, reason = "the names say it: `p99_9` is the 99.9th percentile")]
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct PercentileStats {
     pub samples: u64,

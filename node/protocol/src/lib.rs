@@ -6,6 +6,9 @@
 //!
 //! This crate neither decides anything about rooms and users nor handles sockets.
 
+// The comments of this crate are the descriptions in the API reference.
+#![warn(missing_docs)]
+
 pub mod accounts;
 pub mod bots;
 pub mod custom;
