@@ -47,15 +47,26 @@ pub fn flip_bit(data_dir: &Path) -> Option<String> {
     Some(format!("bit 4 of byte {middle} of {}", path.display()))
 }
 
-/// Changes a byte of the rows on the disk; the node may run. Answers where, or `None` while there are no rows there.
+/// Changes a byte of the rows in each of the larger files on the disk; the node may run. Returns where, or `None` while
+/// there are no rows there.
+///
+/// One file would not do: a node that stops during a compaction leaves its output, often the largest file, and the next
+/// start deletes that unread.
 pub fn rot_rows(data_dir: &Path) -> Option<String> {
+    // In a smaller file the first quarter may end behind the rows, in what helps to find them.
+    const LARGE_BYTES: u64 = 4 << 10;
     let files = fs::read_dir(data_dir.join("state")).ok()?.flatten().map(|entry| entry.path());
     let tables = files.filter(|path| path.extension().is_some_and(|end| end == "sst"));
-    let sized = tables.filter_map(|path| Some((path.metadata().ok()?.len(), path)));
-    let (length, path) = sized.max()?;
-    // The rows come first in the file, then what helps to find them.
-    let at = length / 4;
-    let file = fs::OpenOptions::new().read(true).write(true).open(&path).ok()?;
+    let sized: Vec<_> = tables.filter_map(|path| Some((path.metadata().ok()?.len(), path))).collect();
+    let least = LARGE_BYTES.min(sized.iter().max()?.0);
+    let large = sized.iter().filter(|(length, _)| *length >= least);
+    let places: Vec<_> = large.filter_map(|(length, path)| flip_bit_at(path, length / 4)).collect();
+    (!places.is_empty()).then(|| places.join(", "))
+}
+
+/// `None` if a compaction has deleted the file meanwhile.
+fn flip_bit_at(path: &Path, at: u64) -> Option<String> {
+    let file = fs::OpenOptions::new().read(true).write(true).open(path).ok()?;
     let mut byte = [0];
     file.read_exact_at(&mut byte, at).expect("the byte can be read");
     file.write_all_at(&[byte[0] ^ 0x10], at).expect("the byte can be written");
