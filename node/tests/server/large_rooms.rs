@@ -161,3 +161,44 @@ async fn the_whole_staff_is_read_however_large_it_is() {
     commit(&node, numbered("a").take(STAFF).map(appoint).collect()).await;
     assert_eq!(node.cluster().reader(shard).await.unwrap().all_staff().await.unwrap().len(), STAFF);
 }
+
+/// The field at `pointer` of each item of a list, page by page.
+async fn all_pages(client: &mut Client, list: &str, limit: usize, pointer: &str) -> Vec<Value> {
+    let (mut found, mut request) = (Vec::new(), json!({ "limit": limit }));
+    loop {
+        let page = client.ask(list, request.clone()).await;
+        found
+            .extend(page[list].as_array().unwrap().iter().map(|item| item.pointer(pointer).unwrap().clone()));
+        if page["next"].is_null() {
+            return found;
+        }
+        request["next"] = page["next"].clone();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_threads_and_the_mentions_of_everybody_come_from_all_rooms_of_a_user() {
+    let node = TestNode::start_with(|config| config.limits.requests_per_minute = 0).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut jun = node.newcomer("jun").await;
+    let mut rooms = Vec::new();
+    for _ in 0..110 {
+        let room = minji.create_room("open", &[]).await;
+        jun.ask("join", json!({ "room": room })).await;
+        let root = jun.send(&room, "root", "a question").await["seq"].clone();
+        let reply = json!({ "room": room, "cid": "reply", "text": "a reply", "thread": root });
+        minji.ask("send", reply).await;
+        let to_all = json!({ "room": room, "cid": "all", "text": "@all", "mentions": { "room": true } });
+        minji.ask("send", to_all).await;
+        rooms.push(json!(room));
+    }
+    rooms.sort_by_key(Value::to_string);
+
+    for (list, pointer) in [("threads", "/root/room"), ("mentions", "/room")] {
+        let listed = all_pages(&mut jun, list, 100, pointer).await;
+        assert_eq!(all_pages(&mut jun, list, 7, pointer).await, listed, "{list}");
+        let mut sorted = listed;
+        sorted.sort_by_key(Value::to_string);
+        assert_eq!(sorted, rooms, "{list}");
+    }
+}

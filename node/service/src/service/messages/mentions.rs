@@ -20,9 +20,6 @@ use crate::service::{Service, ServiceError, json_size};
 
 /// Rooms or messages that are read at the same time.
 const READS_AT_ONCE: usize = 32;
-/// Rooms whose mentions of everybody are listed at most: those with the latest activity among the rooms that
-/// have any.
-const CALL_ROOMS_MAX: usize = 50;
 /// Bytes of one room's mentions of everybody in a page. The rest follows on the next page.
 const CALL_BYTES_MAX: usize = 64 * 1024;
 
@@ -68,7 +65,7 @@ impl Service {
             Ok::<_, ServiceError>((number, event.flatten()))
         });
         let mut named: Vec<Named> = stream::iter(found).buffered(READS_AT_ONCE).try_collect().await?;
-        let mut calls = readers.calls_of_everybody(&caller.user, after.call).await?;
+        let mut calls = readers.calls_of_everybody(&caller.user, after.call, limit).await?;
         let blocked = readers.blocked_by(user).await?;
         calls.found.retain(|event| !blocked.contains(&event.row.user));
         for (_, event) in &mut named {
@@ -159,11 +156,12 @@ impl ShardReaders {
     }
 
     /// The mentions of everybody in the user's rooms since the user joined, newest first, starting behind
-    /// `after`.
+    /// `after`: at most `limit` of them.
     async fn calls_of_everybody(
         &self,
         user: &UserId,
         after: Option<EverybodyMentionKey>,
+        limit: usize,
     ) -> Result<EverybodyMentions, ServiceError> {
         let rooms = self.of_user(user).await?.user_rooms(user).await?;
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
@@ -181,15 +179,26 @@ impl ShardReaders {
             stream::iter(heads).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         let mut heads: Vec<_> = heads.into_iter().filter(|(_, _, seqs)| !seqs.is_empty()).collect();
         heads.sort_unstable_by_key(|head| std::cmp::Reverse((head.0, head.1)));
-        heads.truncate(CALL_ROOMS_MAX);
-        let calls = heads.into_iter().map(|(_, room, seqs)| self.calls_of_room(room, seqs, after));
-        let calls: Vec<EverybodyMentions> =
-            stream::iter(calls).buffer_unordered(READS_AT_ONCE).try_collect().await?;
+        let rooms = heads.into_iter().map(|(last_ms, room, seqs)| async move {
+            self.calls_of_room(room, seqs, after).await.map(|calls| (last_ms, calls))
+        });
+        let mut rooms = stream::iter(rooms).buffered(READS_AT_ONCE);
         // Down to the newest cut the mentions of all rooms are complete.
-        let cut = calls.iter().filter_map(|calls| calls.cut).max();
-        let mut found: Vec<_> = calls.into_iter().flat_map(|calls| calls.found).collect();
-        found.retain(|call| cut.is_none_or(|cut| key_of(call) >= cut) && mentions_everybody(call, user));
-        found.sort_unstable_by_key(|call| std::cmp::Reverse(key_of(call)));
+        let (mut found, mut cut) = (Vec::new(), None::<EverybodyMentionKey>);
+        while let Some((last_ms, calls)) = rooms.try_next().await? {
+            // This room and all further ones have been silent since before the cut.
+            if cut.is_some_and(|cut| last_ms < cut.at_ms) {
+                break;
+            }
+            cut = cut.max(calls.cut);
+            found.extend(calls.found.into_iter().filter(|call| mentions_everybody(call, user)));
+            found.sort_unstable_by_key(|call| std::cmp::Reverse(key_of(call)));
+            if found.len() > limit {
+                found.truncate(limit);
+                cut = cut.max(found.last().map(|call| key_of(call)));
+            }
+        }
+        found.retain(|call| cut.is_none_or(|cut| key_of(call) >= cut));
         Ok(EverybodyMentions { found, cut })
     }
 

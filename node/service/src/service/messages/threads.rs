@@ -1,6 +1,5 @@
 //! Lists the threads that a user follows, in all rooms.
 
-use std::cmp::Reverse;
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -12,9 +11,6 @@ use super::unread::{CountedRoom, MARKERS_SINCE_FORMAT, READS_AT_ONCE};
 use crate::service::caller::Caller;
 use crate::service::readers::{Completeness, ShardReaders};
 use crate::service::{Service, ServiceError, json_size, page_cursor};
-
-/// The threads of so many rooms are listed: first of those with unread ones, then of those with the latest activity.
-const ROOMS_MAX: usize = 100;
 
 /// A thread that a user follows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,10 +53,7 @@ impl Service {
         self.check_format(MARKERS_SINCE_FORMAT)?;
         let after = next.map(page_cursor::parse_listed).transpose()?;
         let readers = &self.readers();
-        let mut rooms = readers.counted_rooms(&caller.user, |row| !row.markers.threads.is_empty()).await?;
-        let has_unread = |room: &CountedRoom| room.counts.threads.iter().any(|thread| thread.unread > 0);
-        rooms.sort_by_key(|room| Reverse((has_unread(room), room.last_event_ms, room.room)));
-        rooms.truncate(ROOMS_MAX);
+        let rooms = readers.counted_rooms(&caller.user, |row| !row.markers.threads.is_empty()).await?;
         let listed = rooms.into_iter().map(|room| readers.listed_threads(room));
         let listed: Vec<_> = stream::iter(listed).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         let mut listed: Vec<ListedThread> = listed.into_iter().flatten().collect();

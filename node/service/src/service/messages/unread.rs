@@ -52,7 +52,6 @@ pub struct UnreadTotals {
 /// A joined room, and what is unread there.
 pub(super) struct CountedRoom {
     pub(super) room: RoomId,
-    pub(super) last_event_ms: u64,
     pub(super) counts: UnreadCounts,
 }
 
@@ -113,7 +112,7 @@ impl ShardReaders {
             return Ok(None);
         }
         let counts = self.count_unread(user, &room, &head, &row).await?;
-        Ok(Some(CountedRoom { room, last_event_ms: head.last_event_ms, counts }))
+        Ok(Some(CountedRoom { room, counts }))
     }
 
     /// What is unread for the member with this row, as of the room's row.
