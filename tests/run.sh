@@ -13,7 +13,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 
 # Rust tests in modules of these names belong to `release`. The load tester has unit tests in a module `replay` too.
-release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs::
+release_modules=(older_releases:: package:: with_pebble:: with_seaweedfs:: further_seeds::
   load_test::further_runs:: replay::a_replay_ live_cost:: container::)
 
 work=$(mktemp -d)

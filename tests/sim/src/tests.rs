@@ -1,4 +1,4 @@
-//! What `make test` runs: the scripts, the kept seeds, and the tests of the simulator itself.
+//! The tests: the scripts, the kept seeds, and those of the simulator itself.
 
 use std::process::ExitCode;
 
@@ -37,10 +37,8 @@ pub(crate) fn run() -> ExitCode {
 }
 
 fn all() -> Vec<Trial> {
-    let kept = KEPT_SEEDS.lines().filter(|line| !line.starts_with('#')).map(|line| {
-        line.split(' ').next().and_then(|seed| seed.parse().ok()).expect("a seed, then why it is kept")
-    });
-    let kept = kept.map(|seed| (format!("kept_seed_{seed}"), SeedRun { seed, ..SeedRun::default() }));
+    let (everyday, further) = KEPT_SEEDS.split_once("\n\n").expect("two lists of seeds");
+    let kept = kept_seeds(everyday, "").chain(kept_seeds(further, "further_seeds::"));
     let scripts = scripts::all().enumerate().map(|(position, (name, _))| {
         (name.to_owned(), SeedRun { seed: SCRIPT_SEED, script: Some(position), ..SeedRun::default() })
     });
@@ -50,6 +48,15 @@ fn all() -> Vec<Trial> {
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
     trials
+}
+
+/// `module` begins the names of their tests.
+fn kept_seeds(list: &str, module: &str) -> impl Iterator<Item = (String, SeedRun)> {
+    list.lines().filter(|line| !line.starts_with('#')).map(move |line| {
+        let seed = line.split(' ').next().and_then(|seed| seed.parse().ok());
+        let seed = seed.expect("a seed, then why it is kept");
+        (format!("{module}kept_seed_{seed}"), SeedRun { seed, ..SeedRun::default() })
+    })
 }
 
 fn passes(run: SeedRun) -> Result<(), Failed> {
