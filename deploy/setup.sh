@@ -80,8 +80,8 @@ nextest() {
 for_tests() {
   build
   nextest
-  install chromium fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps python3 python3-venv strace xz-utils \
-    libfaketime curl jq openssl
+  install chromium chromium-headless-shell fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps python3 \
+    python3-venv strace xz-utils libfaketime curl jq openssl
   node_packages tests/generated
   python_generator
 }

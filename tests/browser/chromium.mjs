@@ -6,6 +6,8 @@ import { record } from './failures.mjs';
 import { needs } from './skip.mjs';
 
 const { CHROMIUM = '/usr/bin/chromium', MADANG_PAGE, MADANG_TRACE } = process.env;
+/** The same engine without the windows of a browser. The tests need a quarter less processor time with it. */
+const SHELL = `${CHROMIUM}-headless-shell`;
 
 const DISABLE = '--disable-features=';
 const DISABLED_FEATURES = [
@@ -46,7 +48,7 @@ const TRACE = { snapshots: MADANG_TRACE === 'full', screenshots: MADANG_TRACE ==
 
 /** `more` are further flags. */
 export async function launch(more = []) {
-  const browser = await (await playwright()).launch(optionsWith(more));
+  const browser = await (await playwright()).launch(optionsWith(more, existsSync(SHELL) ? SHELL : CHROMIUM));
   const newContext = browser.newContext.bind(browser);
   // `browser.newPage` calls it too.
   browser.newContext = async (options) => traced(await newContext(options));
@@ -65,10 +67,10 @@ async function playwright() {
 }
 
 /** Features that `more` disables join the others, in the last flag. */
-function optionsWith(more) {
+function optionsWith(more, executablePath = CHROMIUM) {
   const disabled = more.filter((flag) => flag.startsWith(DISABLE)).map((flag) => flag.slice(DISABLE.length));
   const args = [...FLAGS, ...more, DISABLE + [...DISABLED_FEATURES, ...disabled].join(',')];
-  return { executablePath: CHROMIUM, headless: true, args };
+  return { executablePath, headless: true, args };
 }
 
 let contexts = 0;
