@@ -192,6 +192,10 @@ fn a_shard_without_a_majority_is_listed_as_stale_and_the_other_rooms_go_on() -> 
                 get(&yard.ara, &node.url(), "/v1/rooms").await.expect_err("her session may have ended");
             assert!(refused.is("unavailable"), "{refused}");
         }
+        for _ in 0..40 {
+            let (url, group) = (cluster.any().url(), json!({ "kind": "group", "title": "new" }));
+            post(&yard.jun, &url, "/v1/rooms", group).await.expect("a room in a shard that works");
+        }
         yard.assert_all_returns(cluster, &killed).await;
     })
 }

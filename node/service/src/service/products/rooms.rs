@@ -7,7 +7,7 @@ use madang_rules::command::{Refusal, RoomOp, ServerRoomOp};
 use madang_rules::room::keyed_room;
 
 use crate::service::caller::Caller;
-use crate::service::{RoomDetails, Service, ServiceError, fresh_id};
+use crate::service::{RoomDetails, Service, ServiceError};
 use crate::standing;
 
 /// Rooms that one key can name, one after the other. Each that was deleted costs a read whenever the key is asked for.
@@ -41,7 +41,7 @@ impl Service {
     pub async fn server_room(&self, caller: &Caller, new: NewServerRoom) -> Result<RoomView, ServiceError> {
         let key = self.key_name(caller, BotScope::Rooms).await?;
         let Some(room_key) = &new.key else {
-            let room = RoomId(fresh_id(self.now_ms()));
+            let room = self.new_room_id().await;
             self.create_server_room(&key, room, &new).await?;
             return self.readers().room_for_server(&room).await;
         };

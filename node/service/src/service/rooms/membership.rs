@@ -48,8 +48,8 @@ impl Service {
                 let room = direct_room(&caller.user, &with);
                 (room, RoomKind::Direct, RoomDetails { members: vec![with], ..RoomDetails::default() })
             }
-            NewRoom::Group(described) => (RoomId(fresh_id(self.now_ms())), RoomKind::Group, described),
-            NewRoom::Open(described) => (RoomId(fresh_id(self.now_ms())), RoomKind::Open, described),
+            NewRoom::Group(described) => (self.new_room_id().await, RoomKind::Group, described),
+            NewRoom::Open(described) => (self.new_room_id().await, RoomKind::Open, described),
         };
         let people = [std::slice::from_ref(&caller.user), &described.members].concat();
         let readers = self.readers();
@@ -72,6 +72,18 @@ impl Service {
         self.change_room(room, &caller.user, create).await?;
         self.wait_for_bots(&readers, room, &invited).await;
         self.readers().room(&caller.user, &room).await
+    }
+
+    /// An id for a new room. It avoids the shards that are known to have no majority, unless nearly all are such.
+    pub(crate) async fn new_room_id(&self) -> RoomId {
+        const TRIES: usize = 32;
+        let (cluster, fresh) = (&self.0.cluster, || RoomId(fresh_id(self.now_ms())));
+        for room in std::iter::repeat_with(fresh).take(TRIES) {
+            if !cluster.lacks_majority(cluster.slots().of_room(&room)).await {
+                return room;
+            }
+        }
+        fresh()
     }
 
     /// The caller's chat with themselves. Its id follows from the user's, so all who ask get the same one.
