@@ -1,9 +1,11 @@
 //! Finds out when a node has taken its place after its start, for `/readyz?replicas`: only then may a rolling update
-//! stop the next one. The answer never goes back, so that the failure of another node takes no clients from this one.
+//! stop the next one. The failure of another node does not change the result, so it takes no clients from this one. A
+//! node whose own disk is full counts as failed, and stops a rolling update like a dead one.
 
 use std::time::Duration;
 
 use madang_cluster::Cluster;
+use madang_model::disk_space::{DiskSpace, DiskState};
 use tokio_util::sync::CancellationToken;
 
 use crate::telemetry::Readiness;
@@ -11,14 +13,17 @@ use crate::telemetry::Readiness;
 /// How often all nodes are asked.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Looks until the node is in place, or until `stop`.
+/// Checks until `stop`.
 pub(super) async fn run(cluster: Cluster, readiness: Readiness, stop: CancellationToken) {
     let look = async {
         while let Err(missing) = check(&cluster).await {
             readiness.set_missing_replicas(Some(missing));
             tokio::time::sleep(LOOK_EVERY).await;
         }
-        readiness.set_missing_replicas(None);
+        loop {
+            readiness.set_missing_replicas(check_disk(&cluster).err());
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
     };
     let _: Option<()> = stop.run_until_cancelled(look).await;
 }
@@ -30,4 +35,13 @@ async fn check(cluster: &Cluster) -> Result<(), String> {
         return Err("this node has yet to learn its place from META".to_owned());
     }
     cluster.check_in_place().await
+}
+
+/// Errors: this node's disk is full. If all are, the nodes stay ready, so that people can read and delete.
+fn check_disk(cluster: &Cluster) -> Result<(), String> {
+    let (disks, is_full) = (cluster.disks(), |disk: &DiskSpace| disk.state == DiskState::Full);
+    if disks.get(&cluster.node_id()).is_some_and(is_full) && !disks.values().all(is_full) {
+        return Err("the disk of this node is full: free space or enlarge it".to_owned());
+    }
+    Ok(())
 }

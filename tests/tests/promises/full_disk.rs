@@ -212,7 +212,13 @@ async fn a_full_node_takes_no_messages_serves_its_clients_and_catches_up_once_it
     })
     .await;
 
+    let lets_updates_go_on =
+        async |url: &str| reqwest::get(format!("{url}/readyz?replicas")).await.unwrap().status() == 200;
+    ask_until("the node stops rolling updates", LIMIT, async || !lets_updates_go_on(&urls[2]).await).await;
+    assert!(lets_updates_go_on(&urls[0]).await);
+
     cluster.node_mut(2).heal();
+    ask_until("rolling updates go on", WHOLE_WITHIN, async || lets_updates_go_on(&urls[2]).await).await;
     let id = cluster.id_of(2, 0).await;
     ask_until("the node leads shards again", WHOLE_WITHIN, async || {
         send_and_receive(&elsewhere, &here, &mut feed, &room, "while it catches up").await;
