@@ -32,7 +32,7 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(25);
 /// The longest time that [`ClusterRouter::settle`] and [`ClusterRouter::tune`] wait. What they wait for is durable anyway.
 const SETTLE_WITHIN: Duration = Duration::from_secs(2);
 /// The first format in which shards go on without the nodes whose disk is full.
-const WITHOUT_FULL_NODES_SINCE_FORMAT: u32 = 12;
+pub const WITHOUT_FULL_NODES_SINCE_FORMAT: u32 = 12;
 
 /// What is needed to reach any group: the groups on this node, the other nodes, META's state and the clock.
 pub(crate) struct ClusterRouter {

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use madang_cluster::{ClusterHealth, DiskSpace, FormatView, GroupView, Overview};
+use madang_cluster::{
+    ClusterHealth, DiskSpace, FormatView, GroupView, Overview, WITHOUT_FULL_NODES_SINCE_FORMAT,
+};
 use madang_protocol::rooms::role::RoomKind;
 
 use super::tables::nodes;
@@ -48,9 +50,14 @@ pub(super) fn format(format: &FormatView) -> String {
         ([], None) => "All nodes run the new release. It switches when told".to_owned(),
         (nodes, _) => format!("Nodes that run an older release: {}. It switches after them", join_ids(nodes)),
     };
+    let full_disks = if *version < WITHOUT_FULL_NODES_SINCE_FORMAT {
+        "Until it has switched, one full disk stops the messages of all shards on that node.\n"
+    } else {
+        ""
+    };
     format!(
         "The cluster writes format {version}, so that nodes can go back to the release before; the newest is {newest}.\n\
-         {waits}; `madang upgrade --finish` does it {when}, and closes the way back.\n"
+         {waits}; `madang upgrade --finish` does it {when}, and closes the way back.\n{full_disks}"
     )
 }
 
