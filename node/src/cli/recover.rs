@@ -210,7 +210,10 @@ fn report(
     let until =
         until.map(|at| format!(" after {}", at.strftime("%Y-%m-%d %H:%M:%S UTC"))).unwrap_or_default();
     let lines = [
-        (shards_that(shards, |shard| *shard == RecoveredShard::Whole), "nothing is missing".to_owned()),
+        (
+            shards_that(shards, |shard| *shard == RecoveredShard::Whole),
+            "nothing is missing, unless a folder is a copy from before its node stopped".to_owned(),
+        ),
         (
             shards_that(shards, |shard| matches!(shard, RecoveredShard::Until { .. })),
             format!("what only the other nodes stored{until} may be missing"),
@@ -238,6 +241,9 @@ fn report(
     for (repair, count) in repairs {
         let _ = writeln!(text, "  {}: {count}", repaired(*repair));
     }
+    if !repairs.is_empty() || shards.iter().any(|shard| *shard != RecoveredShard::Whole) {
+        text += "The newest bans, blocks, removals from rooms and deletions of accounts may be undone: repeat them.\n";
+    }
     text + "Start this node, then those that join it, with empty folders. Everybody has to log in again.\n"
 }
 
@@ -257,12 +263,13 @@ mod tests {
         ];
         let text = report(&shards, &[(Repair::Contact, 3)].into(), (7, 2), Path::new("new"));
         let expected = "\
-  shard 0: nothing is missing
+  shard 0: nothing is missing, unless a folder is a copy from before its node stopped
   shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
   shard 4: lost, with all rooms and accounts. Give new backups a new folder
   uploaded files: 2 of 7 are missing
 Changed, so that shards of different ages agree:
   contacts: 3
+The newest bans, blocks, removals from rooms and deletions of accounts may be undone: repeat them.
 ";
         assert!(text.contains(expected), "{text}");
         let text = report(&[until(Some(5_000)), until(None)], &Repairs::new(), (0, 0), Path::new("new"));
