@@ -140,6 +140,9 @@ const UNSUPERVISED: &[(&str, usize)] = &[
 /// Past this many lines there are two concepts in a file.
 const LINES_MAX: usize = 500;
 
+/// Files that are one table. Like lists of tests, they may have any length.
+const TABLE_FILES: [&str; 1] = ["node/protocol/src/operation.rs"];
+
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_path_buf()
 }
@@ -337,7 +340,8 @@ fn files_hold_one_concept() {
             }
             for (path, text) in files(dir, ending) {
                 let lines = text.lines().count();
-                if lines > LINES_MAX {
+                let is_list = TABLE_FILES.contains(&path.as_str()) || (ending == ".rs" && is_test(&path));
+                if lines > LINES_MAX && !is_list {
                     broken.push(format!("{path} has {lines} lines, more than {LINES_MAX}"));
                 }
             }
