@@ -53,7 +53,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PinPage, ServiceError> {
-        let after = next.map(page_cursor::parse_entry).transpose()?;
+        let after = page_cursor::parse::<(u64, u64)>(next)?;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let reader = readers.of_room(&room).await?;
@@ -69,7 +69,7 @@ impl Service {
             .filter_map(|event| page.iter().find(|pin| pin.seq == event.seq).map(|pin| (event, pin.clone())))
             .collect();
         let more = start + shown.len() < pins.len();
-        let next = shown.last().filter(|_| more).map(|(_, pin)| page_cursor::entry_text(pin.at_ms, pin.seq));
+        let next = shown.last().filter(|_| more).map(|(_, pin)| page_cursor::text(&(pin.at_ms, pin.seq)));
         let events: Vec<_> = shown.iter().map(|(event, _)| Arc::clone(event)).collect();
         let mine = readers.my_reactions(&caller.user, &room, &events).await?;
         Ok(PinPage { pins: shown, mine, next })

@@ -16,7 +16,7 @@ use tokio::task::coop;
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{EverybodyMentionKey, MentionsCursor};
 use crate::service::readers::{Completeness, ShardReaders};
-use crate::service::{Service, ServiceError, json_size};
+use crate::service::{Service, ServiceError, json_size, page_cursor};
 
 /// Rooms or messages that are read at the same time.
 const READS_AT_ONCE: usize = 32;
@@ -55,7 +55,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<MentionPage, ServiceError> {
-        let after = next.map(MentionsCursor::parse).transpose()?.unwrap_or_default();
+        let after = page_cursor::parse::<MentionsCursor>(next)?.unwrap_or_default();
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let rows = reader.mentions(&caller.user, after.number, limit + 1).await?;
@@ -72,7 +72,11 @@ impl Service {
             event.take_if(|event| blocked.contains(&event.row.user));
         }
         let (events, next) = merge(named, calls, after, (limit, self.0.options.history_bytes_max));
-        Ok(MentionPage { events, next: next.map(MentionsCursor::text), completeness: readers.completeness() })
+        Ok(MentionPage {
+            events,
+            next: next.as_ref().map(page_cursor::text),
+            completeness: readers.completeness(),
+        })
     }
 }
 
@@ -286,7 +290,7 @@ mod tests {
                 prop_assert!(events.len() <= limit);
                 read.extend(events);
                 match next {
-                    Some(next) => after = MentionsCursor::parse(&next.text()).unwrap(),
+                    Some(next) => after = page_cursor::parse(Some(&page_cursor::text(&next))).unwrap().unwrap(),
                     None => break,
                 }
             }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use madang_cluster::DirectoryEntry;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, RoomLife};
 use madang_rules::event::RoomEvent;
@@ -31,7 +32,7 @@ impl Service {
         next: Option<&str>,
     ) -> Result<OwnMessagePage, ServiceError> {
         self.check_accounts_format()?;
-        let (mut after, from) = match next.map(page_cursor::parse_listed).transpose()? {
+        let (mut after, from) = match page_cursor::parse::<DirectoryEntry>(next)? {
             Some((cid, room)) => (Cid::parse(&cid).ok(), Some(room)),
             None => (None, None),
         };
@@ -105,5 +106,5 @@ impl ShardReaders {
 
 /// The position behind a send in a room, or before the first.
 fn cursor(room: &RoomId, behind: Option<&Cid>) -> String {
-    page_cursor::listed_text(&(behind.map(ToString::to_string).unwrap_or_default(), *room))
+    page_cursor::text(&(behind.map(ToString::to_string).unwrap_or_default(), *room))
 }

@@ -66,7 +66,7 @@ impl Service {
         next: Option<&str>,
     ) -> Result<VotePage, ServiceError> {
         self.check_format(POLLS_SINCE_FORMAT)?;
-        let after = next.map(page_cursor::parse_member).transpose()?;
+        let after = page_cursor::parse::<UserId>(next)?;
         let readers = self.readers();
         readers.joined(&caller.user, &at.room).await?;
         let reader = readers.of_room(&at.room).await?;
@@ -77,9 +77,7 @@ impl Service {
             return Ok(VotePage { votes, next: None });
         }
         let mut votes = reader.votes(&at.room, at.seq, after, limit + 1).await?;
-        let more = votes.len() > limit;
-        votes.truncate(limit);
-        let next = votes.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
+        let next = page_cursor::cut(&mut votes, limit, |(user, _)| user.clone());
         Ok(VotePage { votes, next })
     }
 

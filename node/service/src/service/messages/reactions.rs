@@ -71,7 +71,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<ReactionPage, ServiceError> {
-        let after = next.map(page_cursor::parse_reaction).transpose()?;
+        let after = page_cursor::parse::<(Emoji, UserId)>(next)?;
         // A longer emoji was never stored, so no cursor contains one.
         let after = after.filter(|(emoji, _)| emoji.as_str().len() <= self.emoji_bytes_max());
         let readers = self.readers();
@@ -98,10 +98,7 @@ impl Service {
                 found
             }
         };
-        let more = reactions.len() > limit;
-        reactions.truncate(limit);
-        let next =
-            reactions.last().filter(|_| more).map(|(emoji, user, _)| page_cursor::reaction_text(emoji, user));
+        let next = page_cursor::cut(&mut reactions, limit, |(emoji, user, _)| (emoji.clone(), user.clone()));
         let reactions =
             reactions.into_iter().map(|(emoji, user, at_ms)| (shown(&emoji), user, at_ms)).collect();
         Ok(ReactionPage { reactions, next })

@@ -67,7 +67,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<SearchResults, ServiceError> {
-        let before = next.map(page_cursor::parse_hit).transpose()?;
+        let before = page_cursor::parse::<MessageHit>(next)?;
         let SearchFor { words, room, from, has, after_ms, before_ms } = wanted;
         let readers = self.readers();
         let rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
@@ -92,7 +92,7 @@ impl Service {
             options: WordOptions::default(),
         };
         let MessageHits { hits, more, partial, .. } = self.hits_as_meant(&mut search).await?;
-        let next = hits.last().filter(|_| more).map(page_cursor::hit_text);
+        let next = hits.last().filter(|_| more).map(page_cursor::text);
         let words = matcher(&search)?;
         let (events, completeness) = self.found_events(caller, &hits).await?;
         let partial = partial || completeness.is_partial();

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_cluster::DirectoryEntry;
 use madang_model::id::RoomId;
 use madang_model::row::ThreadCounts;
 use madang_rules::event::RoomEvent;
@@ -51,7 +52,7 @@ impl Service {
         next: Option<&str>,
     ) -> Result<FollowedThreadViews, ServiceError> {
         self.check_format(MARKERS_SINCE_FORMAT)?;
-        let after = next.map(page_cursor::parse_listed).transpose()?;
+        let after = page_cursor::parse::<DirectoryEntry>(next)?;
         let readers = &self.readers();
         let rooms = readers.counted_rooms(&caller.user, |row| !row.markers.threads.is_empty()).await?;
         let listed = rooms.into_iter().map(|room| readers.listed_threads(room));
@@ -71,7 +72,7 @@ impl Service {
                 threads.push(FollowedThreadView { root, last, counts });
             }
             if taken >= limit || bytes >= self.0.options.history_bytes_max {
-                next = (taken < listed.len()).then(|| page_cursor::listed_text(&thread.key));
+                next = (taken < listed.len()).then(|| page_cursor::text(&thread.key));
                 break;
             }
         }

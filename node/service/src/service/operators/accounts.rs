@@ -46,7 +46,7 @@ impl Service {
     ) -> Result<PeopleList<AccountSummary>, ServiceError> {
         self.check_accounts_format()?;
         let limit = limit.clamp(1, PAGE_MAX);
-        let (search, after) = (self.folding().fold(search), next.map(page_cursor::parse_name).transpose()?);
+        let (search, after) = (self.folding().fold(search), page_cursor::parse::<Name>(next)?);
         let read = || async {
             let readers = self.readers();
             found(&readers, &search, after.clone(), limit).await.map(|found| (found, readers))
@@ -62,7 +62,7 @@ impl Service {
         let rows: Vec<Option<(UserId, UserRow)>> =
             stream::iter(rows).buffered(READS_AT_ONCE).try_collect().await?;
         let accounts = self.summaries(rows.into_iter().flatten().collect()).await?;
-        Ok(readers.page(accounts, next.as_ref().map(page_cursor::name_text)))
+        Ok(readers.page(accounts, next.as_ref().map(page_cursor::text)))
     }
 
     /// The same for a command line, whose page cannot say that accounts are missing.

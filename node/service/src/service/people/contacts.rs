@@ -96,7 +96,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<ContactView>, ServiceError> {
-        let after = next.map(page_cursor::parse_member).transpose()?;
+        let after = page_cursor::parse::<UserId>(next)?;
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let read = |after: Option<UserId>, limit| {
@@ -159,7 +159,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<BlockView>, ServiceError> {
-        let after = next.map(page_cursor::parse_member).transpose()?;
+        let after = page_cursor::parse::<UserId>(next)?;
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let read = |after: Option<UserId>, limit| {
@@ -294,13 +294,9 @@ async fn live<'a, R>(
         let last = rows.len() < ROWS_AT_ONCE;
         after = rows.last().map(|(user, _)| user.clone());
         found.extend(rows.into_iter().filter(|(_, row)| lives(row)));
-        if found.len() > limit {
-            found.truncate(limit);
-            let next = found.last().map(|(user, _)| page_cursor::member_text(user));
+        if last || found.len() > limit {
+            let next = page_cursor::cut(&mut found, limit, |(user, _)| user.clone());
             return Ok((found, next));
-        }
-        if last {
-            return Ok((found, None));
         }
     }
 }

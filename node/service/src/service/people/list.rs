@@ -31,7 +31,7 @@ impl Service {
             return Err(ServiceError::RefusedBecause { refusal: Refusal::FeatureOff, why });
         }
         self.check_accounts_format()?;
-        let (after, readers) = (next.map(page_cursor::parse_name).transpose()?, self.readers());
+        let (after, readers) = (page_cursor::parse::<Name>(next)?, self.readers());
         let names_max = limit * NAMES_PER_PERSON;
         let names = readers.names(NameIndex::Public, "", after.as_ref(), names_max).await?;
         let mut last = names.last().filter(|_| names.len() == names_max).cloned();
@@ -50,7 +50,7 @@ impl Service {
             items.push(person);
             last_listed = Some(name);
         }
-        Ok(readers.page(items, last.as_ref().map(page_cursor::name_text)))
+        Ok(readers.page(items, last.as_ref().map(page_cursor::text)))
     }
 }
 

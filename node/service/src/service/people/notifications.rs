@@ -98,7 +98,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<InboxView, ServiceError> {
-        let after = next.map(page_cursor::parse_entry).transpose()?;
+        let after = page_cursor::parse::<(u64, u64)>(next)?;
         let (mut entries, freshness) = self.entries_of(&caller.user).await?;
         let unread = unread(&entries);
         let place = |cause: &InboxCause| (cause.entry.at_ms, cause.entry.seq);
@@ -112,7 +112,7 @@ impl Service {
         };
         let entries: Vec<InboxCause> = entries.into_iter().take(limit).take_while(fits).collect();
         let last = entries.last().filter(|_| entries.len() < all);
-        let next = last.map(|cause| page_cursor::entry_text(cause.entry.at_ms, cause.entry.seq));
+        let next = last.map(|cause| page_cursor::text(&(cause.entry.at_ms, cause.entry.seq)));
         Ok(InboxView { unread, entries, next, freshness })
     }
 

@@ -66,17 +66,14 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<PersonView>, ServiceError> {
-        let (prefix, after) = (self.folding().fold(prefix), next.map(page_cursor::parse_name).transpose()?);
+        let (prefix, after) = (self.folding().fold(prefix), page_cursor::parse::<Name>(next)?);
         if prefix.is_empty() {
             let what = "field `prefix`: there is nothing to look for".to_owned();
             return Err(ServiceError::BadRequest { what });
         }
         let readers = self.readers();
-        // One more than `limit` shows whether there is a next page.
         let mut found = readers.names(NameIndex::Public, &prefix, after.as_ref(), limit + 1).await?;
-        let more = found.len() > limit;
-        found.truncate(limit);
-        let next = found.last().filter(|_| more).map(page_cursor::name_text);
+        let next = page_cursor::cut(&mut found, limit, Name::clone);
         let mut users: Vec<UserId> = Vec::with_capacity(found.len());
         for (_, user) in found {
             if !users.contains(&user) {

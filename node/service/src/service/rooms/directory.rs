@@ -17,7 +17,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<RoomViews, ServiceError> {
-        let after = next.map(page_cursor::parse_listed).transpose()?;
+        let after = page_cursor::parse::<DirectoryEntry>(next)?;
         let folding = self.folding();
         let prefix = search.map(|search| folding.sort_title(search)).unwrap_or_default();
         let readers = self.readers();
@@ -25,7 +25,7 @@ impl Service {
         let page = found.iter().take(limit).map(|(_, room)| *room).collect();
         let (rooms, taken) = self.views_of(&readers, &caller.user, page).await?;
         let last = taken.checked_sub(1).and_then(|last| found.get(last)).filter(|_| found.len() > taken);
-        let next = last.map(page_cursor::listed_text);
+        let next = last.map(page_cursor::text);
         Ok(RoomViews { rooms, next, completeness: readers.completeness() })
     }
 

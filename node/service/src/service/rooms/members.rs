@@ -53,14 +53,14 @@ impl Service {
             // An empty search finds nobody.
             Some(prefix) if prefix.is_empty() => (Vec::new(), None),
             Some(prefix) => {
-                let after = next.map(|next| page_cursor::parse_found(next, &prefix)).transpose()?;
+                let after = page_cursor::parse_found(next, &prefix)?;
                 let (rows, next) = if head.joined + head.invited <= LOOKED_AT_MAX as u64 {
                     readers.called(&room, &prefix, after, limit).await?
                 } else {
                     let shards = readers.shards().count();
                     self.walk(&readers, &room, Walk::new(prefix, after, limit, shards, BOUNDS)).await?
                 };
-                (rows, next.as_ref().map(page_cursor::found_text))
+                (rows, next.as_ref().map(page_cursor::text))
             }
         };
         let users: Vec<UserId> = rows.iter().map(|(user, _)| user.clone()).collect();
@@ -136,12 +136,9 @@ impl ShardReaders {
         limit: usize,
         next: Option<&str>,
     ) -> Result<(Vec<(UserId, MemberRow)>, Option<String>), ServiceError> {
-        let after = next.map(page_cursor::parse_member).transpose()?;
-        // One more than `limit` shows whether there is a next page.
+        let after = page_cursor::parse::<UserId>(next)?;
         let mut rows = self.of_room(room).await?.members(room, "", after.as_ref(), limit + 1).await?;
-        let more = rows.len() > limit;
-        rows.truncate(limit);
-        let next = rows.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
+        let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
         Ok((rows, next))
     }
 

@@ -139,13 +139,11 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<BanView>, ServiceError> {
-        let after = next.map(page_cursor::parse_member).transpose()?;
+        let after = page_cursor::parse::<UserId>(next)?;
         let readers = self.readers();
         readers.allowed(&caller.user, &room, RoomAction::SeeBans).await?;
         let mut rows = readers.of_room(&room).await?.bans(&room, after.as_ref(), limit + 1).await?;
-        let more = rows.len() > limit;
-        rows.truncate(limit);
-        let next = rows.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
+        let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
         let now_ms = self.now_ms();
         let holding = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
         let views = holding.map(|(user, row)| {

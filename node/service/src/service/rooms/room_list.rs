@@ -16,7 +16,7 @@ use crate::service::caller::Caller;
 use crate::service::page_cursor::RoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::list_order::READS_AT_ONCE;
-use crate::service::{RoomViews, Service, ServiceError, json_size};
+use crate::service::{RoomViews, Service, ServiceError, json_size, page_cursor};
 
 /// The first format in which a cursor has the time of the list's order. Nodes that know only format 1 refuse
 /// such a cursor.
@@ -34,7 +34,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<RoomViews, ServiceError> {
-        let after = next.map(RoomsCursor::parse).transpose()?;
+        let after = page_cursor::parse::<RoomsCursor>(next)?;
         let (readers, user, orders) = (self.readers(), &caller.user, &self.0.room_orders);
         let order = orders.order(&readers, user, after.and_then(|after| after.as_of_ms)).await?;
         let mut end = order.start(after.as_ref().map(|after| &after.behind));
@@ -53,7 +53,7 @@ impl Service {
             if dated {
                 orders.keep(&readers, user, &order);
             }
-            RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) }.text()
+            page_cursor::text(&RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) })
         });
         Ok(RoomViews { rooms, next, completeness: readers.completeness() })
     }

@@ -12,6 +12,7 @@ use madang_rules::command::{Authority, Op, Refusal, Reply, StaffOp, StaffRoomOp}
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;
+use crate::service::page_cursor::AuditCursor;
 use crate::service::{PeopleList, Service, ServiceError, json_size, page_cursor};
 use crate::splits;
 
@@ -143,7 +144,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<ReportView>, ServiceError> {
-        let after: Option<ReportPosition> = next.map(page_cursor::parse_place).transpose()?;
+        let after = page_cursor::parse::<ReportPosition>(next)?;
         self.check_staff(caller).await?;
         let readers = self.readers();
         let mut rows = readers.of_staff().await?.queue(state, after, limit + 1).await?;
@@ -151,9 +152,7 @@ impl Service {
         let bytes_max = self.0.options.history_bytes_max;
         let fitting =
             json_size::fitting(rows.iter().map(|(_, row)| json_size::report(row)), bytes_max).min(limit);
-        let more = rows.len() > fitting;
-        rows.truncate(fitting);
-        let next = rows.last().filter(|_| more).map(|(place, _)| page_cursor::place_text(*place));
+        let next = page_cursor::cut(&mut rows, fitting, |(position, _)| *position);
         let items = rows.into_iter().map(|((_, report), row)| ReportView { report, row }).collect();
         Ok(readers.page(items, next))
     }
@@ -210,7 +209,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<AuditView>, ServiceError> {
-        let before = next.map(page_cursor::AuditCursor::parse).transpose()?;
+        let before = page_cursor::parse::<AuditCursor>(next)?;
         self.check_staff(caller).await?;
         let readers = &self.readers();
         let of_shard = |shard: ShardId| async move {
@@ -220,10 +219,10 @@ impl Service {
         };
         let mut found: Vec<_> = readers.of_each_shard(of_shard).await?.into_iter().flatten().collect();
         found.sort_unstable_by_key(|(at_ms, shard, number, _)| std::cmp::Reverse((*at_ms, *shard, *number)));
-        let more = found.len() > limit;
-        found.truncate(limit);
-        let next = found.last().filter(|_| more).map(|(at_ms, shard, number, _)| {
-            page_cursor::AuditCursor { at_ms: *at_ms, shard: *shard, number: *number }.text()
+        let next = page_cursor::cut(&mut found, limit, |&(at_ms, shard, number, _)| AuditCursor {
+            at_ms,
+            shard,
+            number,
         });
         let items = found.into_iter().map(|(at_ms, _, _, row)| AuditView { at_ms, row }).collect();
         Ok(readers.page(items, next))
@@ -348,7 +347,7 @@ impl Service {
 }
 
 /// The position in a shard's audit log of the entries behind `cursor`.
-fn before_in(shard: ShardId, cursor: page_cursor::AuditCursor) -> AuditPosition {
+fn before_in(shard: ShardId, cursor: AuditCursor) -> AuditPosition {
     match shard.0.cmp(&cursor.shard) {
         std::cmp::Ordering::Equal => (cursor.at_ms, cursor.number),
         // Within one millisecond, the greater shard comes first.
@@ -414,7 +413,7 @@ mod tests {
 
     #[test]
     fn pages_of_the_audit_log_meet_without_gap_or_repeat() {
-        let cursor = page_cursor::AuditCursor { at_ms: 5, shard: 1, number: 7 };
+        let cursor = AuditCursor { at_ms: 5, shard: 1, number: 7 };
         assert_eq!(before_in(ShardId(1), cursor), (5, 7));
         assert_eq!(before_in(ShardId(0), cursor), (6, 0));
         assert_eq!(before_in(ShardId(2), cursor), (5, 0));

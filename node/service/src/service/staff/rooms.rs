@@ -11,6 +11,7 @@ use madang_model::row::{MemberRow, Role, RoomKind, RoomLife, RoomRow};
 use madang_rules::command::{Refusal, RoomOp, StaffRoomOp};
 
 use crate::service::caller::Caller;
+use crate::service::page_cursor::SharedRoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{PeopleList, Service, ServiceError, page_cursor};
@@ -55,7 +56,7 @@ impl Service {
     ) -> Result<PeopleList<SharedRoomView>, ServiceError> {
         self.check_accounts_format()?;
         let now_ms = self.now_ms();
-        let place = next.map(page_cursor::SharedRoomsCursor::parse).transpose()?;
+        let place = page_cursor::parse::<SharedRoomsCursor>(next)?;
         self.check_staff(caller).await?;
         let (folding, readers) = (self.folding(), self.readers());
         let search = folding.fold(search.unwrap_or_default());
@@ -73,7 +74,7 @@ impl Service {
         }
         let items = found.into_iter().map(|(room, row)| readers.with_owner(room, row));
         let items = stream::iter(items).buffered(OWNERS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(items, walk.place.map(|place| place.text())))
+        Ok(readers.page(items, walk.place.as_ref().map(page_cursor::text)))
     }
 
     /// One room with its members. Only for the staff.
@@ -143,7 +144,7 @@ impl ShardReaders {
 }
 
 /// The place in the list before the newest room.
-fn first(now_ms: u64) -> page_cursor::SharedRoomsCursor {
+fn first(now_ms: u64) -> SharedRoomsCursor {
     // Nodes stamp ids with the same clock, give or take what a request takes.
     const AHEAD_MS: u64 = 60_000;
     let [_, _, time @ ..] = now_ms.saturating_add(AHEAD_MS).to_be_bytes();
@@ -151,18 +152,18 @@ fn first(now_ms: u64) -> page_cursor::SharedRoomsCursor {
     for (to, from) in newest.iter_mut().zip(time) {
         *to = from;
     }
-    page_cursor::SharedRoomsCursor { newest: RoomId(newest), before: RoomId(newest) }
+    SharedRoomsCursor { newest: RoomId(newest), before: RoomId(newest) }
 }
 
 /// Walks through the rooms of all shards: from the newest id down to the least, then from the greatest id of imported
 /// rooms down to the newest.
 struct RoomWalk {
     /// Where it is; `None`: all rooms were seen.
-    place: Option<page_cursor::SharedRoomsCursor>,
+    place: Option<SharedRoomsCursor>,
 }
 
 impl RoomWalk {
-    fn new(place: page_cursor::SharedRoomsCursor) -> Self {
+    fn new(place: SharedRoomsCursor) -> Self {
         Self { place: Some(place) }
     }
 
@@ -175,7 +176,7 @@ impl RoomWalk {
     ) -> Vec<(RoomId, RoomRow)> {
         const LEAST: RoomId = RoomId([0; 16]);
         const GREATEST: RoomId = RoomId([0xff; 16]);
-        let Some(page_cursor::SharedRoomsCursor { newest, before }) = self.place else { return Vec::new() };
+        let Some(SharedRoomsCursor { newest, before }) = self.place else { return Vec::new() };
         let is_imported = before > newest;
         let end = if is_imported { newest } else { LEAST };
         // Further down, a shard may have rooms that it has not answered yet.
@@ -191,7 +192,7 @@ impl RoomWalk {
             None if is_imported => None,
             None => Some(GREATEST),
         };
-        self.place = before.map(|before| page_cursor::SharedRoomsCursor { newest, before });
+        self.place = before.map(|before| SharedRoomsCursor { newest, before });
         rooms
     }
 }
@@ -220,7 +221,7 @@ mod tests {
     fn every_room_comes_once_the_newest_first_and_imported_ones_last() {
         let shards: [&[u8]; 3] = [&[1, 2, 3, 4, 5, 6, 200], &[50, 90, 101, 180], &[]];
         for limit in 1..12 {
-            let start = page_cursor::SharedRoomsCursor { newest: id(NEWEST), before: id(NEWEST) };
+            let start = SharedRoomsCursor { newest: id(NEWEST), before: id(NEWEST) };
             let (mut walk, mut seen) = (RoomWalk::new(start), Vec::new());
             while let Some(place) = walk.place {
                 let answers = shards.iter().map(|shard| answer(shard, place.before, limit)).collect();

@@ -79,13 +79,11 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<PeopleList<SuspensionView>, ServiceError> {
-        let after = next.map(page_cursor::parse_member).transpose()?;
+        let after = page_cursor::parse::<UserId>(next)?;
         self.check_staff(caller).await?;
         let readers = self.readers();
         let mut rows = readers.of_staff().await?.suspensions(after, limit + 1).await?;
-        let more = rows.len() > limit;
-        rows.truncate(limit);
-        let next = rows.last().filter(|_| more).map(|(user, _)| page_cursor::member_text(user));
+        let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
         let now_ms = self.now_ms();
         let items = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
         Ok(readers.page(items.map(|(user, row)| SuspensionView { user, row }).collect(), next))
