@@ -288,6 +288,13 @@ pub struct Profile {
     pub custom: Option<Custom>,
 }
 
+/// The service returns `()` where the response is empty.
+impl From<()> for Empty {
+    fn from((): ()) -> Self {
+        Self {}
+    }
+}
+
 impl Check for Empty {}
 impl Check for Connect {}
 impl Check for RenewToken {}

@@ -24,6 +24,7 @@ pub mod web_previews;
 pub mod webhooks;
 
 pub mod operation;
+pub mod rows;
 
 pub mod error;
 pub mod push;

@@ -20,7 +20,7 @@ pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Respons
 /// | pace | which rate limit by user counts it: see [`Pace`] |
 /// | answer size | see [`AnswerSize`]; `Pages(50)`: 50 items if the client names no number |
 /// | words | `Shown`: other people see words of the request, so the content filter checks them. Else `Hidden` |
-/// | handler | the function in `node/src/operations` that carries it out |
+/// | handler | the method of `Service` that carries it out, or a function in `node/src/operations` if it needs parts of the node |
 #[macro_export]
 macro_rules! for_each_operation {
     ($make:ident) => {

@@ -23,6 +23,7 @@ mod own_webhooks;
 pub(crate) mod people;
 mod products;
 pub(crate) mod readers;
+pub mod responses;
 pub(crate) mod rooms;
 mod signing_keys;
 pub(crate) mod staff;

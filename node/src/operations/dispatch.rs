@@ -172,6 +172,20 @@ impl Operations {
     }
 }
 
+/// Most handlers in the table are methods of the service. This gives them their `self`.
+impl AsRef<Service> for Operations {
+    fn as_ref(&self) -> &Service {
+        &self.service
+    }
+}
+
+/// The other handlers need parts of the node.
+impl AsRef<Self> for Operations {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
 /// Checks the words of a request with the content filter, if other people will see them.
 macro_rules! check_words {
     (Shown, $operations:ident, $user:expr, $request:ident) => {
@@ -186,8 +200,9 @@ macro_rules! for_session {
         let operations = $operations.clone();
         async move {
             check_words!($words, operations, $caller.user, $request);
-            let done = $handler(&operations, &$caller, $request).await;
-            done.map(Response::$op).map_err(|error| errors::api_error(Operation::$op, &error))
+            let done = $handler(operations.as_ref(), &$caller, $request).await;
+            let response = done.map_err(|error| errors::api_error(Operation::$op, &error))?;
+            Ok(Response::$op(response.into()))
         }
         .boxed()
     }};
@@ -207,7 +222,7 @@ macro_rules! for_anybody {
         let operations = $operations.clone();
         async move {
             check_words!($words, operations, $request.user, $request);
-            let done = $handler(&operations, $request).await;
+            let done = $handler(operations.as_ref(), $request).await;
             done.map(Response::$op).map_err(|error| errors::api_error(Operation::$op, &error))
         }
         .boxed()

@@ -58,7 +58,7 @@ impl Check for Edit {
 }
 
 /// Identifies a message.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AtMessage {
     /// The room.

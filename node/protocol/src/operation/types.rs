@@ -17,7 +17,7 @@ use super::super::bots::commands::{OfferedCommands, OwnCommands};
 use super::super::bots::{BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken};
 use super::super::custom::Custom;
 use super::super::error::ApiError;
-use super::super::fields::Check;
+use super::super::fields::{Check, PageLimit};
 use super::super::files::{FileAddresses, GetFileAddresses};
 use super::super::json;
 use super::super::messages::annotations::{
@@ -347,6 +347,17 @@ macro_rules! define {
 }
 
 for_each_operation!(define);
+
+impl Operation {
+    /// The number of items on a page: the client's `limit`, or else the default in the table.
+    pub fn page_items<const MAX: u32>(self, limit: Option<PageLimit<MAX>>) -> usize {
+        let default = match self.answer_size() {
+            AnswerSize::Pages(items) => items,
+            AnswerSize::Small | AnswerSize::Large => 1,
+        };
+        usize::try_from(limit.map_or(default, PageLimit::get)).unwrap_or(usize::MAX)
+    }
+}
 
 /// Reads one request type and checks its fields against each other. `written`: the text of which `from` is a tree.
 fn read_fields<'de, T, D>(from: D, written: Option<&[u8]>) -> Result<T, ApiError>

@@ -15,16 +15,6 @@ pub enum RoomKind {
     Open,
 }
 
-impl From<madang_model::row::RoomKind> for RoomKind {
-    fn from(kind: madang_model::row::RoomKind) -> Self {
-        match kind {
-            madang_model::row::RoomKind::Direct => Self::Direct,
-            madang_model::row::RoomKind::Group => Self::Group,
-            madang_model::row::RoomKind::Open => Self::Open,
-        }
-    }
-}
-
 /// The role of a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]

@@ -161,6 +161,12 @@ impl ShardReaders {
         Completeness::from(self.freshness()).max(*self.noted.lock())
     }
 
+    /// The same as the fields `stale` and `partial` of a response.
+    pub(crate) fn stale_and_partial(&self) -> (bool, bool) {
+        let completeness = self.completeness();
+        (completeness.is_stale(), completeness.is_partial())
+    }
+
     /// Counts something that the readers themselves do not show.
     pub(super) fn note(&self, completeness: Completeness) {
         let mut noted = self.noted.lock();
