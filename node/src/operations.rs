@@ -18,7 +18,6 @@ mod invitations;
 mod live;
 mod message_content;
 mod messages;
-mod moderation;
 mod notifications;
 mod own_messages;
 mod own_webhook;

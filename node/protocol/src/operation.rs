@@ -92,7 +92,7 @@ macro_rules! for_each_operation {
                     (Session, Read, Commands, Large, Hidden, rooms::get);
                 /// Changes a room's title, topic, picture or settings.
                 SetRoom "set_room" [PATCH "/v1/rooms/{room}" 200] (SetRoom => Room)
-                    (Session, Rooms, Commands, Small, Shown, moderation::set_room);
+                    (Session, Rooms, Commands, Small, Shown, Service::set_room);
                 /// Joins an open room, or accepts an invitation.
                 Join "join" [POST "/v1/rooms/{room}/join" 200] (InRoom => Room)
                     (Session, Rooms, Commands, Small, Hidden, rooms::join);
@@ -104,10 +104,10 @@ macro_rules! for_each_operation {
                     (Session, Rooms, Requests, Small, Hidden, rooms::invite);
                 /// Removes a user from a room.
                 Kick "kick" [POST "/v1/rooms/{room}/kick" 200] (UserInRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::kick);
+                    (Session, Rooms, Commands, Small, Hidden, Service::kick);
                 /// Gives a member a role.
                 SetRole "set_role" [POST "/v1/rooms/{room}/role" 200] (SetRole => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::set_role);
+                    (Session, Rooms, Commands, Small, Hidden, Service::set_role);
                 /// The members of a room.
                 Members "members" [GET "/v1/rooms/{room}/members" 200] (MembersPage => Members)
                     (Session, Read, Commands, Pages(100), Hidden, rooms::members);
@@ -115,19 +115,19 @@ macro_rules! for_each_operation {
             "Keeping rooms" {
                 /// Bans a user from a room.
                 Ban "ban" [POST "/v1/rooms/{room}/bans" 200] (Ban => Empty)
-                    (Session, Rooms, Commands, Small, Shown, moderation::ban);
+                    (Session, Rooms, Commands, Small, Shown, Service::ban);
                 /// Lifts the ban of a user from a room.
                 Unban "unban" [DELETE "/v1/rooms/{room}/bans/{user}" 200] (UserInRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::unban);
+                    (Session, Rooms, Commands, Small, Hidden, Service::unban);
                 /// The users who are banned from a room.
                 Bans "bans" [GET "/v1/rooms/{room}/bans" 200] (BansPage => Bans)
-                    (Session, Rooms, Commands, Pages(100), Hidden, moderation::bans);
+                    (Session, Rooms, Commands, Pages(100), Hidden, Service::bans);
                 /// Mutes a member: the member can read but not send.
                 Mute "mute" [POST "/v1/rooms/{room}/mutes" 200] (Mute => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::mute);
+                    (Session, Rooms, Commands, Small, Hidden, Service::mute);
                 /// Ends the mute of a member.
                 Unmute "unmute" [DELETE "/v1/rooms/{room}/mutes/{user}" 200] (UserInRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::unmute);
+                    (Session, Rooms, Commands, Small, Hidden, Service::unmute);
                 /// Creates an invitation link to a room.
                 CreateLink "create_link" [POST "/v1/rooms/{room}/links" 201] (CreateLink => LinkInfo)
                     (Session, Rooms, Commands, Small, Hidden, rooms::create_link);
@@ -148,13 +148,13 @@ macro_rules! for_each_operation {
                     (Session, Rooms, Commands, Small, Hidden, rooms::join_link);
                 /// Archives a room: it becomes read-only.
                 Archive "archive" [POST "/v1/rooms/{room}/archive" 200] (InRoom => Room)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::archive);
+                    (Session, Rooms, Commands, Small, Hidden, Service::archive);
                 /// Takes a room out of the archive.
                 Unarchive "unarchive" [POST "/v1/rooms/{room}/unarchive" 200] (InRoom => Room)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::unarchive);
+                    (Session, Rooms, Commands, Small, Hidden, Service::unarchive);
                 /// Deletes a room for everybody.
                 DeleteRoom "delete_room" [DELETE "/v1/rooms/{room}" 200] (InRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, moderation::delete_room);
+                    (Session, Rooms, Commands, Small, Hidden, Service::delete_room);
                 /// Changes the caller's preferences for a room: notifications, and the pin in the list.
                 SetMyRoom "set_my_room" [PATCH "/v1/rooms/{room}/my" 200] (SetMyRoom => Room)
                     (Session, Read, Commands, Small, Hidden, rooms::set_my_room);

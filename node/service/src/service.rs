@@ -103,7 +103,7 @@ pub use rooms::invitations::InvitationView;
 pub use rooms::links::{LinkCardView, LinkPreview, LinkView};
 pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
 pub use rooms::membership::{NewRoom, RoomDetails};
-pub use rooms::moderation::{BanView, Expiry};
+pub use rooms::moderation::Expiry;
 pub use rooms::preferences::QuietPeriod;
 pub use rooms::room_list::{RoomList, UserRoomList};
 pub use rooms::webhooks::{IssuedWebhook, NewReceiver, WebhookMessage, WebhookView};

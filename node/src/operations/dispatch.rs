@@ -14,9 +14,9 @@ use madang_service::service::{Service, ServiceError};
 
 use super::access::{check_access, check_source};
 use super::{
-    accounts, all_rooms, bots, buttons, errors, files, invitations, live, messages, moderation,
-    notifications, own_webhook, people, polls, presence, reading, rooms, saved, search, sending, server,
-    staff, staff_accounts, suspension, tunables, web_previews, webhooks,
+    accounts, all_rooms, bots, buttons, errors, files, invitations, live, messages, notifications,
+    own_webhook, people, polls, presence, reading, rooms, saved, search, sending, server, staff,
+    staff_accounts, suspension, tunables, web_previews, webhooks,
 };
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;

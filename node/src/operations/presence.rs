@@ -80,7 +80,7 @@ fn status_asked(asked: StatusAsked) -> (StatusChange, Expiry) {
     let text = asked.text.map_or_else(String::new, |text| text.into_string());
     let emoji = asked.emoji.map_or_else(String::new, |emoji| emoji.into_string());
     if text.is_empty() && emoji.is_empty() {
-        return (StatusChange::Clear, Expiry::ForGood);
+        return (StatusChange::Clear, Expiry::Never);
     }
     (StatusChange::Set(Status { text, emoji, expires_ms: asked.expires_ms }), duration(asked.for_ms))
 }

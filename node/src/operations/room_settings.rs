@@ -8,48 +8,14 @@ use madang_protocol::fields::DurationMs;
 use madang_protocol::rooms::moderation as json;
 use madang_service::service::Expiry;
 
-use crate::operations::responses::{role, role_asked, room_picture_path};
+use crate::operations::responses::{role, room_picture_path};
 
 /// Stands for "for good" in the client API: the greatest integer that every client can represent.
 pub(crate) const FOREVER_MS: u64 = (1 << 53) - 1;
 
 /// How long something lasts. Absent means for good.
 pub(crate) fn duration(for_ms: Option<DurationMs>) -> Expiry {
-    for_ms.map_or(Expiry::ForGood, |ms| Expiry::For(Duration::from_millis(ms.get())))
-}
-
-pub(crate) fn room_change(ask: json::SetRoom) -> RoomChange {
-    let json::SetRoom {
-        room: _,
-        title,
-        topic,
-        picture,
-        features,
-        rights,
-        slow_mode_s,
-        places_max,
-        retention,
-    } = ask;
-    let (mut features, mut rights) = (features.unwrap_or_default(), rights.unwrap_or_default());
-    RoomChange {
-        title: title.map(|title| title.into_string()),
-        topic: topic.map(|topic| topic.into_string()),
-        picture: picture.map(|picture| picture.into_string()),
-        features: Feature::ALL
-            .into_iter()
-            .filter_map(|one| feature_field(&mut features, one).map(|on| (one, switch(on))))
-            .collect(),
-        rights: Right::ALL
-            .into_iter()
-            .filter_map(|one| right_field(&mut rights, one).map(|least| (one, role_asked(least))))
-            .collect(),
-        slow_mode_s: slow_mode_s.map(|seconds| seconds.get()),
-        places_max: places_max.map(|places| places.get()),
-        retention: retention.map(|json::RetentionChange { days, messages }| Retention {
-            days: days.map_or(0, |days| days.get()),
-            messages: messages.map_or(0, |messages| messages.get()),
-        }),
-    }
+    for_ms.map_or(Expiry::Never, |ms| Expiry::For(Duration::from_millis(ms.get())))
 }
 
 /// What changed in a room, as its event shows it.

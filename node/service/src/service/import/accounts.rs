@@ -140,7 +140,7 @@ impl Service {
         if !is_unused || !is_made_by_import || self.identity_name(&done).await?.is_some() {
             return Ok(());
         }
-        match self.suspend_as((operator()?, Authority::Named), user.clone(), Expiry::ForGood, reason).await {
+        match self.suspend_as((operator()?, Authority::Named), user.clone(), Expiry::Never, reason).await {
             Ok(()) | Err(ServiceError::Refused(Refusal::OfStaff)) => {}
             Err(error) => return Err(error),
         }

@@ -162,7 +162,7 @@ impl Service {
         if self.is_named_admin(&user).await? {
             return Ok(AccountAnswer::Refused(AccountRefusal::InSettings(user)));
         }
-        let lasting = for_ms.map_or(Expiry::ForGood, |for_ms| Expiry::For(Duration::from_millis(for_ms)));
+        let lasting = for_ms.map_or(Expiry::Never, |for_ms| Expiry::For(Duration::from_millis(for_ms)));
         match self.suspend_as(operator()?, user.clone(), lasting, reason).await {
             Err(ServiceError::Refused(Refusal::OfStaff)) => {
                 Ok(AccountAnswer::Refused(AccountRefusal::OfStaff(user)))

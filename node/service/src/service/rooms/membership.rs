@@ -2,7 +2,8 @@
 
 use madang_actors::views::RoomView;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberState, Right, Role, RoomKind};
+use madang_model::row::{MemberState, Right, RoomKind};
+use madang_protocol::rooms::{SetRole, UserInRoom};
 use madang_rules::command::{BotEntry, Refusal, RoomOp};
 use madang_rules::direct_room::direct_room;
 use madang_rules::room::rights::RoomAction;
@@ -135,7 +136,8 @@ impl Service {
     }
 
     /// Removes a user from a room, with their bots.
-    pub async fn kick(&self, caller: &Caller, room: RoomId, user: UserId) -> Result<(), ServiceError> {
+    pub async fn kick(&self, caller: &Caller, request: UserInRoom) -> Result<(), ServiceError> {
+        let UserInRoom { room, user } = request;
         // Also before: a kick cannot be repeated, so a node that stops halfway must not have begun with it.
         let is_member = self.readers().of_room(&room).await?.member(&room, &user).await?.is_some();
         if is_member && self.may_restrict(caller, room, &user).await? {
@@ -146,14 +148,8 @@ impl Service {
     }
 
     /// Sets a member's role.
-    pub async fn set_role(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        user: UserId,
-        role: Role,
-    ) -> Result<(), ServiceError> {
-        self.change_room(room, &caller.user, RoomOp::SetRole(user, role)).await
+    pub async fn set_role(&self, caller: &Caller, request: SetRole) -> Result<(), ServiceError> {
+        self.change_room(request.room, &caller.user, RoomOp::SetRole(request.user, request.role.into())).await
     }
 }
 

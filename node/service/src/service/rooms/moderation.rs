@@ -3,10 +3,14 @@
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_actors::views::RoomView;
 use madang_cluster::Cluster;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{BanRow, RoomChange, Until};
+use madang_protocol::Operation;
+use madang_protocol::fields::DurationMs;
+use madang_protocol::rooms::moderation::{Ban, BanInfo, Bans, BansPage, Mute, SetRoom};
+use madang_protocol::rooms::{InRoom, Room, UserInRoom};
+use madang_protocol::rows::until_ms;
 use madang_rules::command::{ModerationOp, Refusal, RoomOp};
 use madang_rules::meta::RetentionLimits;
 use madang_rules::room::rights;
@@ -15,7 +19,7 @@ use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor, responses};
 
 /// Profiles that are read at the same time.
 const READS_AT_ONCE: usize = 32;
@@ -25,30 +29,19 @@ const BANS_READ_AT_ONCE: usize = 1_000;
 /// Expired bans that are removed at once.
 const LAPSED_MAX: usize = 100;
 
-/// A banned user.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BanView {
-    /// The banned user.
-    pub user: UserId,
-    /// The banned user's display name.
-    pub display_name: String,
-    /// The moderator.
-    pub by: UserId,
-    /// The time of the ban, in milliseconds since the epoch.
-    pub at_ms: u64,
-    /// The end of the ban.
-    pub until: Until,
-    /// The reason; may be empty.
-    pub reason: String,
-}
-
 /// How long something lasts from now on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Expiry {
     /// Until it is ended.
-    ForGood,
+    Never,
     /// For this duration.
     For(Duration),
+}
+
+impl From<Option<DurationMs>> for Expiry {
+    fn from(for_ms: Option<DurationMs>) -> Self {
+        for_ms.map_or(Self::Never, |ms| Self::For(Duration::from_millis(ms.get())))
+    }
 }
 
 impl Expiry {
@@ -82,12 +75,8 @@ pub(crate) fn check_end(field: &str, end_ms: u64, now_ms: u64) -> Result<(), Ser
 
 impl Service {
     /// Changes a room's title, topic or settings.
-    pub async fn set_room(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        change: RoomChange,
-    ) -> Result<RoomView, ServiceError> {
+    pub async fn set_room(&self, caller: &Caller, request: SetRoom) -> Result<Room, ServiceError> {
+        let (room, change) = (request.room, RoomChange::from(request));
         let ceiling = self.0.options.room_places_max;
         if change.places_max.is_some_and(|places| places > ceiling) {
             return Err(ServiceError::TooLarge { what: "field `places_max`", limit: ceiling });
@@ -98,22 +87,17 @@ impl Service {
         let sort_title =
             change.title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
         self.moderate(caller, room, ModerationOp::Change { change: Box::new(change), sort_title }).await?;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
 
     /// Bans a user from a room. Their bots leave with them.
-    pub async fn ban(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        target: UserId,
-        lasting: Expiry,
-        reason: String,
-    ) -> Result<(), ServiceError> {
+    pub async fn ban(&self, caller: &Caller, request: Ban) -> Result<(), ServiceError> {
+        let Ban { room, user: target, for_ms, reason } = request;
+        let reason = reason.map_or_else(String::new, |text| text.into_string());
         let readers = self.readers();
         readers.member_row(&caller.user, &room).await?;
         readers.profile(&target).await?;
-        let (until, for_ms) = lasting.end(&self.0.cluster);
+        let (until, for_ms) = Expiry::from(for_ms).end(&self.0.cluster);
         self.may_restrict(caller, room, &target).await?;
         let ban = ModerationOp::Ban { target: target.clone(), until, reason, for_ms };
         match self.moderate(caller, room, ban.clone()).await {
@@ -127,53 +111,50 @@ impl Service {
     }
 
     /// Lifts a ban.
-    pub async fn unban(&self, caller: &Caller, room: RoomId, target: UserId) -> Result<(), ServiceError> {
-        self.moderate(caller, room, ModerationOp::Unban(target)).await
+    pub async fn unban(&self, caller: &Caller, request: UserInRoom) -> Result<(), ServiceError> {
+        self.moderate(caller, request.room, ModerationOp::Unban(request.user)).await
     }
 
     /// The banned users by user id, for moderators.
-    pub async fn bans(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<BanView>, ServiceError> {
-        let after = page_cursor::parse::<UserId>(next)?;
+    pub async fn bans(&self, caller: &Caller, request: BansPage) -> Result<Bans, ServiceError> {
+        let (room, limit) = (request.room, Operation::Bans.page_items(request.limit));
+        let after = page_cursor::parse::<UserId>(request.next.as_deref())?;
         let readers = self.readers();
         readers.allowed(&caller.user, &room, RoomAction::SeeBans).await?;
         let mut rows = readers.of_room(&room).await?.bans(&room, after.as_ref(), limit + 1).await?;
         let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
         let now_ms = self.now_ms();
         let holding = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
-        let views = holding.map(|(user, row)| {
+        let bans = holding.map(|(user, row)| {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
                 let display_name = readers.profile_or_id(&user).await?.display_name;
-                let (by, at_ms, until, reason) = (row.by, row.at_ms, row.until, row.reason);
-                Ok::<_, ServiceError>(BanView { user, display_name, by, at_ms, until, reason })
+                let BanRow { by, at_ms, until, reason } = row;
+                Ok::<_, ServiceError>(BanInfo {
+                    user,
+                    display_name,
+                    by,
+                    at_ms,
+                    until_ms: until_ms(until),
+                    reason,
+                })
             }
         });
-        let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(items, next))
+        let bans = stream::iter(bans).buffered(READS_AT_ONCE).try_collect().await?;
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Bans { bans, next, stale, partial })
     }
 
     /// Mutes a member and their bots.
-    pub async fn mute(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        target: UserId,
-        lasting: Expiry,
-    ) -> Result<(), ServiceError> {
-        let (until, for_ms) = lasting.end(&self.0.cluster);
-        self.set_mute(caller, room, target, (until, for_ms)).await
+    pub async fn mute(&self, caller: &Caller, request: Mute) -> Result<(), ServiceError> {
+        self.set_mute(caller, request.room, request.user, Expiry::from(request.for_ms).end(&self.0.cluster))
+            .await
     }
 
     /// Unmutes a member.
-    pub async fn unmute(&self, caller: &Caller, room: RoomId, target: UserId) -> Result<(), ServiceError> {
-        self.set_mute(caller, room, target, (Until::OVER, None)).await
+    pub async fn unmute(&self, caller: &Caller, request: UserInRoom) -> Result<(), ServiceError> {
+        self.set_mute(caller, request.room, request.user, (Until::OVER, None)).await
     }
 
     async fn set_mute(
@@ -195,20 +176,25 @@ impl Service {
     }
 
     /// Archives a room, which makes it read-only.
-    pub async fn archive(&self, caller: &Caller, room: RoomId) -> Result<RoomView, ServiceError> {
+    pub async fn archive(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Room, ServiceError> {
         self.moderate(caller, room, ModerationOp::Archive).await?;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
 
     /// Takes a room out of the archive.
-    pub async fn unarchive(&self, caller: &Caller, room: RoomId) -> Result<RoomView, ServiceError> {
+    pub async fn unarchive(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Room, ServiceError> {
         self.moderate(caller, room, ModerationOp::Unarchive).await?;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
 
     /// Deletes a room. It disappears for all members at once.
-    pub async fn delete_room(&self, caller: &Caller, room: RoomId) -> Result<(), ServiceError> {
+    pub async fn delete_room(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<(), ServiceError> {
         self.moderate(caller, room, ModerationOp::Delete).await
+    }
+
+    /// The room as the response to a change shows it.
+    pub(super) async fn changed_room(&self, caller: &Caller, room: RoomId) -> Result<Room, ServiceError> {
+        Ok(responses::room_for(caller, self.readers().room(&caller.user, &room).await?))
     }
 
     /// Removes expired bans, which count towards the limit until then.
@@ -248,11 +234,11 @@ impl ShardReaders {
         &self,
         user: &UserId,
         room: &RoomId,
-        deed: RoomAction,
+        action: RoomAction,
     ) -> Result<(), ServiceError> {
         let (head, place) = self.visible_room(user, room).await?;
         match place {
-            Some(place) if rights::allows(&head, &place, deed) => Ok(()),
+            Some(place) if rights::allows(&head, &place, action) => Ok(()),
             Some(_) => Err(Refusal::Forbidden.into()),
             None => Err(Refusal::NotMember.into()),
         }
