@@ -7,14 +7,11 @@
 
 mod access;
 mod accounts;
-mod all_rooms;
-mod bots;
 mod buttons;
 mod dispatch;
 mod errors;
 mod files;
 mod history_page;
-mod invitations;
 mod live;
 mod message_content;
 mod messages;
@@ -32,9 +29,6 @@ mod saved;
 mod search;
 mod sending;
 mod server;
-mod staff;
-mod staff_accounts;
-mod suspension;
 mod tunables;
 mod web_previews;
 mod webhooks;

@@ -48,34 +48,34 @@ macro_rules! for_each_operation {
                     (Session, Any + AnyKey, Commands, Small, Hidden, accounts::nodes);
                 /// A ticket that opens an event stream (`GET /v1/stream`) without a token.
                 StreamTicket "stream_ticket" [POST "/v1/stream-tickets" 201] (Empty => StreamTicket)
-                    (Session, Read, Commands, Small, Hidden, accounts::stream_ticket);
+                    (Session, Read, Commands, Small, Hidden, Service::stream_ticket);
                 /// Ends the session of the token.
                 Logout "logout" [POST "/v1/logout" 200] (Empty => Empty)
-                    (Session, Any, Commands, Small, Hidden, accounts::logout);
+                    (Session, Any, Commands, Small, Hidden, Service::logout);
                 /// The caller's profile.
                 Me "me" [GET "/v1/me" 200] (Empty => Profile)
-                    (Session, Any, Commands, Small, Hidden, accounts::me);
+                    (Session, Any, Commands, Small, Hidden, Service::me);
                 /// Changes the caller's profile.
                 SetProfile "set_profile" [PATCH "/v1/me" 200] (SetProfile => Profile)
-                    (Session, Send, Commands, Small, Shown, accounts::set_profile);
+                    (Session, Send, Commands, Small, Shown, Service::set_profile);
                 /// Removes the caller's picture. `PUT` of the same path sets one.
                 RemovePicture "remove_picture" [DELETE "/v1/me/picture" 200] (Empty => Profile)
-                    (Session, Send, Commands, Small, Hidden, accounts::remove_picture);
+                    (Session, Send, Commands, Small, Hidden, Service::remove_picture);
                 /// Changes the password. Ends all other sessions, and the tokens of bots that they made.
                 ChangePassword "change_password" [POST "/v1/me/password" 200] (ChangePassword => Empty)
-                    (Session, Never, Passwords, Small, Hidden, accounts::change_password);
+                    (Session, Never, Passwords, Small, Hidden, Service::change_password);
                 /// Deletes the caller's account permanently.
                 DeleteAccount "delete_account" [POST "/v1/me/delete" 200] (DeleteAccount => Empty)
-                    (Session, Never, Passwords, Small, Hidden, accounts::delete_account);
+                    (Session, Never, Passwords, Small, Hidden, Service::delete_account);
                 /// The caller's sessions.
                 Sessions "sessions" [GET "/v1/me/sessions" 200] (Empty => Sessions)
-                    (Session, Never, Commands, Small, Hidden, accounts::sessions);
+                    (Session, Never, Commands, Small, Hidden, Service::sessions);
                 /// Ends one of the caller's sessions.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
-                    (Session, Never, Commands, Small, Hidden, accounts::revoke);
+                    (Session, Never, Commands, Small, Hidden, Service::revoke);
                 /// A user's profile.
                 Profile "profile" [GET "/v1/users/{user}" 200] (GetProfile => Profile)
-                    (Session, Read, Commands, Small, Hidden, accounts::profile);
+                    (Session, Read, Commands, Small, Hidden, Service::profile);
             }
             "Rooms" {
                 /// Creates a room, or finds the direct room of two users.
@@ -317,82 +317,82 @@ macro_rules! for_each_operation {
             "Safety" {
                 /// Reports a message or a user to the staff.
                 Report "report" [POST "/v1/reports" 201] (MakeReport => Reported)
-                    (Session, Never, Reports, Small, Hidden, staff::report);
+                    (Session, Never, Reports, Small, Hidden, Service::report);
                 /// The reports in one state, for the staff.
                 Reports "reports" [GET "/v1/reports" 200] (ReportsPage => Reports)
-                    (Session, Never, Commands, Pages(20), Hidden, staff::reports);
+                    (Session, Never, Commands, Pages(20), Hidden, Service::reports);
                 /// Changes the state of a report.
                 MoveReport "move_report" [PATCH "/v1/reports/{report}" 200] (MoveReport => Report)
-                    (Session, Never, Commands, Small, Hidden, staff::move_report);
+                    (Session, Never, Commands, Small, Hidden, Service::move_report);
                 /// Deletes the message that a report is about, for the staff.
                 DeleteReported "delete_reported" [DELETE "/v1/reports/{report}/message" 200] (OfReport => Empty)
-                    (Session, Never, Commands, Small, Hidden, staff::delete_reported);
+                    (Session, Never, Commands, Small, Hidden, Service::delete_reported);
                 /// The staff of the cluster.
                 Staff "staff" [GET "/v1/staff" 200] (Empty => Staff)
-                    (Session, Never, Commands, Small, Hidden, staff::members);
+                    (Session, Never, Commands, Small, Hidden, Service::staff);
                 /// Gives a user a role in the staff, or takes it away.
                 Appoint "appoint" [POST "/v1/staff/{user}" 200] (Appoint => Empty)
-                    (Session, Never, Commands, Small, Hidden, staff::appoint);
+                    (Session, Never, Commands, Small, Hidden, Service::appoint);
                 /// Suspends a user from the whole cluster.
                 Suspend "suspend" [POST "/v1/suspensions/{user}" 200] (Suspend => Empty)
-                    (Session, Never, Commands, Small, Hidden, suspension::suspend);
+                    (Session, Never, Commands, Small, Hidden, Service::suspend);
                 /// Lifts the suspension of a user.
                 Restore "restore" [DELETE "/v1/suspensions/{user}" 200] (OfUser => Empty)
-                    (Session, Never, Commands, Small, Hidden, suspension::restore);
+                    (Session, Never, Commands, Small, Hidden, Service::restore);
                 /// The suspended users.
                 Suspensions "suspensions" [GET "/v1/suspensions" 200] (SuspensionsPage => Suspensions)
-                    (Session, Never, Commands, Pages(100), Hidden, suspension::suspensions);
+                    (Session, Never, Commands, Pages(100), Hidden, Service::suspensions);
                 /// Makes an invitation to sign up, for admins.
                 InviteToSignUp "invite_to_sign_up" [POST "/v1/sign-up/invitations" 201] (InviteToSignUp => SignUpInvitation)
-                    (Session, Never, Commands, Small, Hidden, invitations::create);
+                    (Session, Never, Commands, Small, Hidden, Service::invite_to_sign_up);
                 /// The valid invitations to sign up, for the staff.
                 SignUpInvitations "sign_up_invitations" [GET "/v1/sign-up/invitations" 200] (Empty => SignUpInvitations)
-                    (Session, Never, Commands, Large, Hidden, invitations::list);
+                    (Session, Never, Commands, Large, Hidden, Service::sign_up_invitations);
                 /// Revokes an invitation to sign up, for admins.
                 RevokeSignUpInvitation "revoke_sign_up_invitation" [DELETE "/v1/sign-up/invitations/{link}" 200] (RevokeSignUpInvitation => Empty)
-                    (Session, Never, Commands, Small, Hidden, invitations::revoke);
+                    (Session, Never, Commands, Small, Hidden, Service::revoke_sign_up_invitation);
                 /// The audit log: what the staff and the moderators of rooms did.
                 Audit "audit" [GET "/v1/audit" 200] (AuditPage => Audit)
-                    (Session, Never, Commands, Pages(50), Hidden, staff::audit);
+                    (Session, Never, Commands, Pages(50), Hidden, Service::audit);
                 /// The accounts of the cluster, for the staff.
                 Accounts "accounts" [GET "/v1/accounts" 200] (FindAccounts => Accounts)
-                    (Session, Never, Commands, Pages(50), Hidden, staff_accounts::list);
+                    (Session, Never, Commands, Pages(50), Hidden, Service::accounts);
                 /// An account with its sessions, for the staff.
                 Account "account" [GET "/v1/accounts/{user}" 200] (OfUser => AccountWithSessions)
-                    (Session, Never, Commands, Small, Hidden, staff_accounts::show);
+                    (Session, Never, Commands, Small, Hidden, Service::account);
                 /// Ends a session of another user, for the staff.
                 EndSession "end_session" [DELETE "/v1/accounts/{user}/sessions/{session}" 200] (EndSession => Empty)
-                    (Session, Never, Commands, Small, Hidden, staff_accounts::end_session);
+                    (Session, Never, Commands, Small, Hidden, Service::end_session);
                 /// Gives another user a new password, for admins.
                 RenewPassword "renew_password" [POST "/v1/accounts/{user}/password" 200] (OfUser => RenewedPassword)
-                    (Session, Never, Passwords, Small, Hidden, staff_accounts::renew_password);
+                    (Session, Never, Passwords, Small, Hidden, Service::renew_password);
                 /// Lets somebody who logs in elsewhere have a new account after an operator deleted theirs, for admins.
                 Readmit "readmit" [POST "/v1/accounts/{user}/readmit" 200] (OfUser => Empty)
-                    (Session, Never, Commands, Small, Hidden, staff_accounts::readmit);
+                    (Session, Never, Commands, Small, Hidden, Service::readmit);
                 /// The rooms of the cluster but direct ones, for the staff.
                 AllRooms "all_rooms" [GET "/v1/all-rooms" 200] (FindAllRooms => AllRooms)
-                    (Session, Never, Commands, Pages(50), Hidden, all_rooms::list);
+                    (Session, Never, Commands, Pages(50), Hidden, Service::all_rooms);
                 /// A room and its members, for the staff.
                 InspectRoom "inspect_room" [GET "/v1/all-rooms/{room}" 200] (InspectRoom => InspectedRoom)
-                    (Session, Never, Commands, Pages(100), Hidden, all_rooms::inspect);
+                    (Session, Never, Commands, Pages(100), Hidden, Service::inspect_room);
                 /// Archives any room but a direct one, for the staff.
                 ArchiveAnyRoom "archive_any_room" [POST "/v1/all-rooms/{room}/archive" 200] (InRoom => Empty)
-                    (Session, Never, Commands, Small, Hidden, all_rooms::archive);
+                    (Session, Never, Commands, Small, Hidden, Service::archive_any_room);
                 /// Takes any room out of the archive, for the staff.
                 UnarchiveAnyRoom "unarchive_any_room" [POST "/v1/all-rooms/{room}/unarchive" 200] (InRoom => Empty)
-                    (Session, Never, Commands, Small, Hidden, all_rooms::unarchive);
+                    (Session, Never, Commands, Small, Hidden, Service::unarchive_any_room);
                 /// Deletes any room but a direct one, for admins.
                 DeleteAnyRoom "delete_any_room" [DELETE "/v1/all-rooms/{room}" 200] (InRoom => Empty)
-                    (Session, Never, Commands, Small, Hidden, all_rooms::delete);
+                    (Session, Never, Commands, Small, Hidden, Service::delete_any_room);
                 /// The rooms that everybody is brought into, for the staff.
                 DefaultRooms "default_rooms" [GET "/v1/default-rooms" 200] (Empty => DefaultRooms)
-                    (Session, Never, Commands, Large, Hidden, all_rooms::default_rooms);
+                    (Session, Never, Commands, Large, Hidden, Service::default_rooms);
                 /// Marks a room as one that everybody is brought into, or takes the mark away, for admins.
                 SetDefaultRoom "set_default_room" [POST "/v1/default-rooms/{room}" 200] (SetDefaultRoom => Empty)
-                    (Session, Never, Commands, Small, Hidden, all_rooms::set_default_room);
+                    (Session, Never, Commands, Small, Hidden, Service::set_default_room);
                 /// While there is no admin: the command that makes the caller the first.
                 FirstAdmin "first_admin" [GET "/v1/first-admin" 200] (Empty => FirstAdmin)
-                    (Session, Never, Commands, Small, Hidden, invitations::first_admin);
+                    (Session, Never, Commands, Small, Hidden, accounts::first_admin);
                 /// The settings of the running cluster and who changed them, for admins.
                 Tunables "tunables" [GET "/v1/tunables" 200] (Empty => TunedSettings)
                     (Session, Never, Commands, Large, Hidden, tunables::list);
@@ -403,22 +403,22 @@ macro_rules! for_each_operation {
             "Bots and webhooks" {
                 /// Creates a bot that belongs to the caller.
                 CreateBot "create_bot" [POST "/v1/me/bots" 201] (CreateBot => Profile)
-                    (Session, Never, Requests, Small, Shown, bots::create);
+                    (Session, Never, Requests, Small, Shown, Service::create_bot);
                 /// The caller's bots.
                 Bots "bots" [GET "/v1/me/bots" 200] (Empty => Bots)
-                    (Session, Never, Commands, Small, Hidden, bots::list);
+                    (Session, Never, Commands, Small, Hidden, Service::bots);
                 /// Deletes a bot of the caller.
                 DeleteBot "delete_bot" [DELETE "/v1/me/bots/{bot}" 200] (OfBot => Empty)
-                    (Session, Never, Commands, Small, Hidden, bots::delete);
+                    (Session, Never, Commands, Small, Hidden, Service::delete_bot);
                 /// Gives a bot of the caller a token.
                 CreateBotToken "create_bot_token" [POST "/v1/me/bots/{bot}/tokens" 201] (CreateBotToken => NewBotToken)
-                    (Session, Never, Commands, Small, Hidden, bots::create_token);
+                    (Session, Never, Commands, Small, Hidden, Service::create_bot_token);
                 /// The tokens of a bot of the caller.
                 BotTokens "bot_tokens" [GET "/v1/me/bots/{bot}/tokens" 200] (OfBot => BotTokens)
-                    (Session, Never, Commands, Small, Hidden, bots::tokens);
+                    (Session, Never, Commands, Small, Hidden, Service::bot_tokens);
                 /// Ends a token of a bot of the caller.
                 RevokeBotToken "revoke_bot_token" [DELETE "/v1/me/bots/{bot}/tokens/{session}" 200] (RevokeBotToken => Empty)
-                    (Session, Never, Commands, Small, Hidden, bots::revoke_token);
+                    (Session, Never, Commands, Small, Hidden, Service::revoke_bot_token);
                 /// Creates a webhook of a room: a URL at which programs post messages, and on request an address to which
                 /// the room's events are posted.
                 CreateWebhook "create_webhook" [POST "/v1/rooms/{room}/webhooks" 201] (CreateWebhook => NewWebhook)

@@ -43,6 +43,7 @@ use madang_actors::rooms::RoomActors;
 use madang_actors::session_ends::SessionEnds;
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
+use madang_protocol::accounts::invitations::SignUpBy;
 use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 use parking_lot::Mutex;
 
@@ -65,12 +66,9 @@ use rooms::default_rooms::DefaultRoomFilling;
 use rooms::list_order::RoomOrders;
 use search_names::Folding;
 
-pub use accounts::bots::{BotTokenView, IssuedBotToken};
 pub use accounts::identities::{DeviceToken, VouchedIdentity};
-pub use accounts::invitations::{SignUpPolicy, SignUpTicket};
 pub use accounts::last_seen::{SeenMetrics, SeenOptions};
 pub use accounts::picture::PictureOwner;
-pub use accounts::sessions::{NewSession, SessionView};
 pub use accounts::stream_tickets::TicketStream;
 pub use error::ServiceError;
 pub use files::uploads::{FileLimits, NewUpload, UploadState};
@@ -98,7 +96,6 @@ pub use products::keys::{IssuedServerKey, ServerKeyView};
 pub use products::rooms::{NewServerRoom, ServerRoomChange};
 pub use readers::Completeness;
 pub use rooms::commands::RoomCommands;
-pub use rooms::default_rooms::{DefaultRoomState, DefaultRoomView};
 pub use rooms::invitations::InvitationView;
 pub use rooms::links::{LinkCardView, LinkPreview, LinkView};
 pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
@@ -107,10 +104,6 @@ pub use rooms::moderation::Expiry;
 pub use rooms::preferences::QuietPeriod;
 pub use rooms::room_list::{RoomList, UserRoomList};
 pub use rooms::webhooks::{IssuedWebhook, NewReceiver, WebhookMessage, WebhookView};
-pub use staff::accounts::AccountView;
-pub use staff::reports::{AuditView, NewReport, ReportView, StaffView};
-pub use staff::rooms::{SharedRoomMembers, SharedRoomView};
-pub use staff::suspension::SuspensionView;
 pub use staff::tunables::TunablesView;
 pub use views::{ClusterRoomViewer, MemberView, MemberViews, RoomViews};
 
@@ -144,7 +137,7 @@ pub struct ServiceOptions {
     /// How large files may be.
     pub files: FileLimits,
     /// Who may sign up.
-    pub sign_up: SignUpPolicy,
+    pub sign_up: SignUpBy,
     /// Whether users get the list of all people.
     pub people_list: bool,
     /// How long a reported file stays after its last report was closed.

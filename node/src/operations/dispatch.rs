@@ -14,9 +14,8 @@ use madang_service::service::{Service, ServiceError};
 
 use super::access::{check_access, check_source};
 use super::{
-    accounts, all_rooms, bots, buttons, errors, files, invitations, live, messages, notifications,
-    own_webhook, people, polls, presence, reading, rooms, saved, search, sending, server, staff,
-    staff_accounts, suspension, tunables, web_previews, webhooks,
+    accounts, buttons, errors, files, live, messages, notifications, own_webhook, people, polls, presence,
+    reading, rooms, saved, search, sending, server, tunables, web_previews, webhooks,
 };
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;

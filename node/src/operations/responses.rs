@@ -1,10 +1,9 @@
 //! Translates the service's values to the client API's types.
 
-use madang_actors::connected_devices::DeviceConnection;
 use madang_actors::presence::Availability;
 use madang_actors::views::{OwnMembership, ProfileView, RoomView};
 use madang_cluster::Freshness;
-use madang_model::id::{FileId, RoomId, SessionId, UserId};
+use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{
     BotScope, EventBody, MemberState, PictureRow, Role, RoomKind, RoomLife, Switch, Until,
 };
@@ -14,14 +13,9 @@ use madang_protocol::{accounts, messages, rooms as json};
 use madang_rules::command::Repeat;
 use madang_rules::event::RoomEvent;
 use madang_service::service::caller::Caller;
-use madang_service::service::{MemberViews, MyReactions, NewSession, RoomViews, SentMessage, SessionView};
+use madang_service::service::{MemberViews, MyReactions, RoomViews, SentMessage};
 
 use super::message_content::{deleted_event, edit_event, message_event, reaction_event};
-
-pub(super) fn logged_in(login: NewSession, nodes: Vec<String>) -> accounts::LoggedIn {
-    let NewSession { user, session, token } = login;
-    accounts::LoggedIn { user, session, token, nodes }
-}
 
 /// A profile, as answers show it.
 pub(super) fn profile(profile: ProfileView) -> accounts::Profile {
@@ -50,18 +44,6 @@ pub(super) fn picture_path(user: &UserId, picture: Option<FileId>) -> Option<Str
 /// Where a room's picture is read, if it is an uploaded one.
 pub(super) fn room_picture_path(room: RoomId, picture: &str) -> Option<String> {
     PictureRow::id_in(picture).map(|picture| format!("/v1/rooms/{room}/picture/{picture}"))
-}
-
-pub(super) fn sessions(sessions: Vec<SessionView>, current: SessionId) -> accounts::Sessions {
-    let info = |SessionView { session, device, created_ms, seen_ms, connected }| accounts::SessionInfo {
-        session,
-        device,
-        created_ms,
-        seen_ms,
-        online: connected == DeviceConnection::Yes,
-        current: session == current,
-    };
-    accounts::Sessions { sessions: sessions.into_iter().map(info).collect() }
 }
 
 /// A room, as operations answer it that a bot or a server key may use without the scope `read`: then messages and members are left out.

@@ -15,7 +15,7 @@ use madang_rules::fault_switch::FaultSwitch;
 use madang_service::auth::PasswordOptions;
 use madang_service::live::LiveOptions;
 use madang_service::notifications::NotificationOptions;
-use madang_service::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions, SignUpPolicy};
+use madang_service::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions};
 use madang_service::webhooks::WebhookOptions;
 use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync};
 
@@ -244,9 +244,9 @@ pub(super) fn service(config: &Config) -> ServiceOptions {
         history_bytes_max: HISTORY_BYTES_MAX,
         people_list: config.safety.people_list,
         sign_up: match config.auth.sign_up {
-            SignUpRule::Open => SignUpPolicy::Open,
-            SignUpRule::Invited => SignUpPolicy::Invited,
-            SignUpRule::Closed => SignUpPolicy::Closed,
+            SignUpRule::Open => SignUpBy::Open,
+            SignUpRule::Invited => SignUpBy::Invited,
+            SignUpRule::Closed => SignUpBy::Closed,
         },
         sessions_max: u16::try_from(limits.sessions_per_user_max).unwrap_or(u16::MAX),
         bots_per_user_max: limits.bots_per_user_max,

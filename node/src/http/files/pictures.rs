@@ -34,9 +34,8 @@ pub(super) async fn set(
     answer(async {
         let (caller, operations) = (session(&state, &request, BotAccess::Send).await?, operations(&state)?);
         let picture = take(&request, body, &state, &caller).await?;
-        let shown =
+        let profile =
             operations.service().set_picture(&caller, picture).await.map_err(|error| not_set(&error))?;
-        let profile = operations.own_profile(&caller, shown).await.map_err(|error| file_error(&error))?;
         Ok(HttpResponse::Ok().insert_header((header::CACHE_CONTROL, "no-store")).json(profile))
     })
     .await

@@ -1,42 +1,28 @@
 //! Bots: accounts without a password, which a user owns and gives tokens.
 
-use madang_actors::views::ProfileView;
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::{BotScopes, SuspendedRow};
+use madang_model::row::{BotScope, BotScopes, SuspendedRow};
+use madang_protocol::accounts::{Empty, Profile, SessionInfo};
+use madang_protocol::bots::{
+    BotToken, BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken, Scope,
+};
+use madang_protocol::fields::{DeviceName, DisplayName};
 use madang_rules::command::{AccountOp, BotOp, Refusal};
 
 use super::sessions::WRONG_TOKEN;
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, SessionView, fresh_id};
+use crate::service::{Service, ServiceError, fresh_id, responses};
 use crate::standing;
 
-/// A token of a bot, without its secret.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BotTokenView {
-    /// Its id, its name and when it was used.
-    pub session: SessionView,
-    /// What it may do.
-    pub scopes: BotScopes,
-}
-
-/// A new token of a bot.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct IssuedBotToken {
-    /// Its id.
-    pub session: SessionId,
-    /// The token, which is not stored anywhere.
-    pub token: String,
-}
+/// The scopes of bots, as rows store them and as clients name them.
+const SCOPES: [(BotScope, Scope); 3] =
+    [(BotScope::Read, Scope::Read), (BotScope::Send, Scope::Send), (BotScope::Rooms, Scope::Rooms)];
 
 impl Service {
     /// Creates a bot of the caller. A repeat changes nothing.
-    pub async fn create_bot(
-        &self,
-        caller: &Caller,
-        bot: UserId,
-        display_name: Option<String>,
-    ) -> Result<ProfileView, ServiceError> {
+    pub async fn create_bot(&self, caller: &Caller, request: CreateBot) -> Result<Profile, ServiceError> {
+        let CreateBot { bot, display_name } = request;
         self.check_accounts_format()?;
         // The settings make whoever has such a name an admin.
         if self.0.options.admins.contains(&bot) {
@@ -50,7 +36,7 @@ impl Service {
             }
             listed => listed?,
         }
-        let display_name = display_name.unwrap_or_else(|| bot.as_str().to_owned());
+        let display_name = display_name.map_or_else(|| bot.as_str().to_owned(), DisplayName::into_string);
         let names = self.folding().names(&display_name);
         let create = BotOp::Create { owner: caller.user.clone(), display_name, names };
         let created = self.change_user(&bot, AccountOp::Bot(create)).await;
@@ -64,11 +50,11 @@ impl Service {
             self.change_user(&bot, AccountOp::Delete { checked: None, by: None }).await?;
         }
         listed?;
-        self.readers().profile(&bot).await
+        Ok(responses::profile(self.readers().profile(&bot).await?))
     }
 
     /// The caller's bots, oldest first.
-    pub async fn bots(&self, caller: &Caller) -> Result<Vec<ProfileView>, ServiceError> {
+    pub async fn bots(&self, caller: &Caller, _: Empty) -> Result<Bots, ServiceError> {
         self.check_accounts_format()?;
         let readers = self.readers();
         let mut bots = Vec::new();
@@ -80,11 +66,12 @@ impl Service {
                 Err(error) => return Err(error),
             }
         }
-        Ok(bots)
+        Ok(Bots { bots: bots.into_iter().map(responses::profile).collect() })
     }
 
     /// Deletes a bot of the caller, as if it deleted its account.
-    pub async fn delete_bot(&self, caller: &Caller, bot: &UserId) -> Result<(), ServiceError> {
+    pub async fn delete_bot(&self, caller: &Caller, request: OfBot) -> Result<(), ServiceError> {
+        let bot = &request.bot;
         self.check_owns(caller, bot).await?;
         self.change_user(bot, AccountOp::Delete { checked: None, by: None }).await?;
         self.end_webhook_of_deleted(bot).await;
@@ -92,13 +79,17 @@ impl Service {
     }
 
     /// Gives a bot of the caller a token.
-    pub async fn add_bot_token(
+    pub async fn create_bot_token(
         &self,
         caller: &Caller,
-        bot: UserId,
-        name: String,
-        scopes: BotScopes,
-    ) -> Result<IssuedBotToken, ServiceError> {
+        request: CreateBotToken,
+    ) -> Result<NewBotToken, ServiceError> {
+        let CreateBotToken { bot, scopes, name } = request;
+        let name = name.map_or_else(String::new, DeviceName::into_string);
+        let scopes = SCOPES
+            .into_iter()
+            .filter_map(|(stored, named)| scopes.contains(&named).then_some(stored))
+            .collect();
         self.check_owns(caller, &bot).await?;
         let session = SessionId(standing::marked(fresh_id(self.now_ms()), &caller.session));
         let token = SessionToken::new(bot.clone(), session);
@@ -110,7 +101,7 @@ impl Service {
             self.change_user(&bot, AccountOp::CloseSession(session)).await?;
             return Err(ServiceError::Unauthenticated(WRONG_TOKEN));
         }
-        Ok(IssuedBotToken { session, token: token.reveal() })
+        Ok(NewBotToken { session, token: token.reveal() })
     }
 
     /// Whether the caller's session still exists.
@@ -178,30 +169,36 @@ impl Service {
         caller: &Caller,
     ) -> Result<Option<UserId>, ServiceError> {
         match caller.scopes {
-            Some(_) => Ok(self.me(caller).await?.bot_owner),
+            Some(_) => Ok(self.readers().profile(&caller.user).await?.bot_owner),
             None => Ok(None),
         }
     }
 
     /// The tokens of a bot of the caller, oldest first.
-    pub async fn bot_tokens(&self, caller: &Caller, bot: &UserId) -> Result<Vec<BotTokenView>, ServiceError> {
-        self.check_owns(caller, bot).await?;
+    pub async fn bot_tokens(&self, caller: &Caller, OfBot { bot }: OfBot) -> Result<BotTokens, ServiceError> {
+        self.check_owns(caller, &bot).await?;
         let mut tokens = Vec::new();
-        for session in self.sessions_of(bot).await? {
-            if let Some(scopes) = self.session_row(bot, &session.session).await?.and_then(|row| row.scopes) {
-                tokens.push(BotTokenView { session, scopes });
+        for SessionInfo { session, device: name, created_ms, seen_ms, online, .. } in
+            self.sessions_of(&bot, None).await?
+        {
+            if let Some(scopes) = self.session_row(&bot, &session).await?.and_then(|row| row.scopes) {
+                let scopes = SCOPES
+                    .into_iter()
+                    .filter_map(|(stored, named)| scopes.has(stored).then_some(named))
+                    .collect();
+                tokens.push(BotToken { session, name, scopes, created_ms, seen_ms, online });
             }
         }
-        Ok(tokens)
+        Ok(BotTokens { tokens })
     }
 
     /// Ends a token of a bot of the caller.
     pub async fn revoke_bot_token(
         &self,
         caller: &Caller,
-        bot: &UserId,
-        token: SessionId,
+        request: RevokeBotToken,
     ) -> Result<(), ServiceError> {
+        let (bot, token) = (&request.bot, request.session);
         self.check_owns(caller, bot).await?;
         if self.readers().of_user(bot).await?.session(bot, &token).await?.is_none() {
             return Err(ServiceError::NoSession(token));

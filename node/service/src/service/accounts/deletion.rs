@@ -8,6 +8,8 @@ use std::time::Duration;
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{Role, RoomLife, RoomRow};
+use madang_protocol::accounts::DeleteAccount;
+use madang_protocol::fields::Secret;
 use madang_rules::command::{
     AccountOp, AccountSweep, Authority, Op, Refusal, Reply, RoomOp, StaffOp, SweepOp,
 };
@@ -34,7 +36,8 @@ const WRONG_PASSWORD: &str = "the password is wrong";
 impl Service {
     /// Deletes the caller's account. All sessions end; the rest follows within seconds. Who logs in elsewhere needs no
     /// password, even if the account was once given one.
-    pub async fn delete_account(&self, caller: &Caller, password: Option<&str>) -> Result<(), ServiceError> {
+    pub async fn delete_account(&self, caller: &Caller, request: DeleteAccount) -> Result<(), ServiceError> {
+        let password = request.password.as_ref().map_or("", Secret::expose);
         self.check_accounts_format()?;
         let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
         let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
@@ -42,7 +45,7 @@ impl Service {
         let is_vouched =
             caller.token_until_ms.is_some() || self.logs_in_elsewhere(&caller.user, &row).await?;
         if let Some(hash) = password_of(row).filter(|_| !is_vouched)
-            && self.0.passwords.check(password.unwrap_or_default(), Some(&hash)).await? == Checked::Wrong
+            && self.0.passwords.check(password, Some(&hash)).await? == Checked::Wrong
         {
             return Err(ServiceError::Unauthenticated(WRONG_PASSWORD));
         }

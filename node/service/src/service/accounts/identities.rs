@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use madang_model::id::{IdentityId, SessionId, UserId};
 use madang_model::row::{IdentityRow, SessionRow, UserRow};
+use madang_protocol::accounts::LoggedIn;
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Op, Refusal};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
 
 use super::readmission::{TOKEN_OF_DELETED, deleted_ms};
-use super::sessions::NewSession;
 use super::{ISSUE_TIMES_SINCE_FORMAT, identity_names};
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
@@ -143,13 +143,13 @@ impl Service {
         &self,
         identity: &VouchedIdentity,
         device: String,
-    ) -> Result<NewSession, ServiceError> {
+    ) -> Result<LoggedIn, ServiceError> {
         let (session, secret) = (SessionId(fresh_id(self.now_ms())), rand::random());
         let token_hash = SessionToken::hash_of(&secret);
         let wanted = WantedSession { session, token_hash, device, issued_ms: self.now_ms() };
         let user = self.open_identity_session(identity, &wanted).await?;
         let token = SessionToken::with_secret(user.clone(), session, secret).reveal();
-        Ok(NewSession { user, session, token })
+        Ok(LoggedIn { user, session, token, nodes: Vec::new() })
     }
 
     /// Opens a session, and creates the account before if there is none. Answers the user. Logins at the same time,

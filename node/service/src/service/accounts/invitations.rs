@@ -2,9 +2,15 @@
 
 use std::time::Duration;
 
-use madang_model::id::{LinkCode, LinkId, LinkSecret, UserId};
+use madang_model::id::{LinkCode, LinkSecret, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, RoomLink, StaffRole};
+use madang_protocol::accounts::Empty;
+use madang_protocol::accounts::invitations::{
+    InviteToSignUp, RevokeSignUpInvitation, SignUpBy, SignUpCode, SignUpInvitation, SignUpInvitations,
+};
+use madang_protocol::fields::LinkUses;
+use madang_protocol::staff as json;
 use madang_rules::command::{Authority, NewcomerOp, Refusal, RoomOp, StaffOp};
 use madang_rules::room::links::link_id;
 use madang_rules::staff::sign_up_links::admitting;
@@ -14,38 +20,17 @@ use crate::service::rooms::links::hide_room;
 use crate::service::{Service, ServiceError};
 use crate::standing::{self, AccountStanding};
 
-/// Who may sign up.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum SignUpPolicy {
-    /// Everybody.
-    #[default]
-    Open,
-    /// Who has an invitation.
-    Invited,
-    /// Nobody. Operators create accounts.
-    Closed,
-}
-
-/// What somebody signs up with.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SignUpTicket {
-    /// An invitation to sign up.
-    Invitation(LinkSecret),
-    /// A link to a room, which the new user enters.
-    Link(LinkCode),
-}
-
 impl Service {
     /// Who may sign up. With a ticket: refuses if it admits nobody now.
-    pub async fn sign_up_policy(&self, ticket: Option<SignUpTicket>) -> Result<SignUpPolicy, ServiceError> {
+    pub async fn sign_up_policy(&self, ticket: Option<SignUpCode>) -> Result<SignUpBy, ServiceError> {
         let policy = self.options().sign_up;
         match (policy, ticket) {
-            (SignUpPolicy::Invited, Some(SignUpTicket::Invitation(secret))) => {
+            (SignUpBy::Invited, Some(SignUpCode::Invitation(secret))) => {
                 self.check_accounts_format()?;
                 admitting(&self.staff_reader().await?.sign_up_links().await?, &secret, self.now_ms())?;
                 self.check_maker(&secret).await?;
             }
-            (SignUpPolicy::Open | SignUpPolicy::Invited, Some(SignUpTicket::Link(code))) => {
+            (SignUpBy::Open | SignUpBy::Invited, Some(SignUpCode::Link(code))) => {
                 self.check_sign_up_link(&code, None).await?;
             }
             _ => {}
@@ -55,17 +40,18 @@ impl Service {
 
     /// Whether anybody is an admin of the staff, or becomes one by signing up with a name of the settings.
     pub async fn has_admin(&self) -> Result<bool, ServiceError> {
-        Ok(self.all_staff().await?.iter().any(|member| member.role == StaffRole::Admin))
+        Ok(self.all_staff().await?.iter().any(|member| member.role == json::StaffRole::Admin))
     }
 
     /// Makes an invitation to sign up. Only for admins.
     pub async fn invite_to_sign_up(
         &self,
         caller: &Caller,
-        lasting: Option<Duration>,
-        uses_max: Option<u32>,
-    ) -> Result<RoomLink, ServiceError> {
-        self.invite_as((caller.user.clone(), self.standing(caller)), lasting, uses_max).await
+        request: InviteToSignUp,
+    ) -> Result<SignUpInvitation, ServiceError> {
+        let lasting = request.for_ms.map(|for_ms| Duration::from_millis(for_ms.get()));
+        let by = (caller.user.clone(), self.standing(caller));
+        Ok(self.invite_as(by, lasting, request.uses_max.map(LinkUses::get)).await?.into())
     }
 
     /// The same for anybody with this authority.
@@ -96,9 +82,15 @@ impl Service {
     }
 
     /// The valid invitations to sign up, oldest first. Only for the staff.
-    pub async fn sign_up_invitations(&self, caller: &Caller) -> Result<Vec<RoomLink>, ServiceError> {
+    pub async fn sign_up_invitations(
+        &self,
+        caller: &Caller,
+        _: Empty,
+    ) -> Result<SignUpInvitations, ServiceError> {
         self.check_staff(caller).await?;
-        self.valid_invitations().await
+        Ok(SignUpInvitations {
+            invitations: self.valid_invitations().await?.into_iter().map(Into::into).collect(),
+        })
     }
 
     pub(in crate::service) async fn valid_invitations(&self) -> Result<Vec<RoomLink>, ServiceError> {
@@ -134,9 +126,13 @@ impl Service {
     }
 
     /// Revokes an invitation to sign up. Only for admins.
-    pub async fn revoke_invitation(&self, caller: &Caller, link: LinkId) -> Result<(), ServiceError> {
+    pub async fn revoke_sign_up_invitation(
+        &self,
+        caller: &Caller,
+        request: RevokeSignUpInvitation,
+    ) -> Result<(), ServiceError> {
         self.check_accounts_format()?;
-        self.change_staff(caller, StaffOp::RevokeInvitation(link)).await
+        self.change_staff(caller, StaffOp::RevokeInvitation(request.link)).await
     }
 
     /// The ticket of which signing up takes a use; `None`: it takes none. Refuses where nobody signs up, without a ticket
@@ -144,26 +140,26 @@ impl Service {
     pub(super) async fn needed_ticket(
         &self,
         user: &UserId,
-        ticket: Option<SignUpTicket>,
-    ) -> Result<Option<SignUpTicket>, ServiceError> {
+        ticket: Option<SignUpCode>,
+    ) -> Result<Option<SignUpCode>, ServiceError> {
         let needed = match (self.options().sign_up, ticket) {
-            (SignUpPolicy::Open, _) => None,
-            (SignUpPolicy::Closed, _) => {
+            (SignUpBy::Open, _) => None,
+            (SignUpBy::Closed, _) => {
                 return Err(ServiceError::SignUpClosed(
                     "nobody can sign up here: whoever runs this server creates the accounts",
                 ));
             }
-            (SignUpPolicy::Invited, None) => {
+            (SignUpBy::Invited, None) => {
                 return Err(ServiceError::SignUpClosed(
                     "signing up takes an invitation: open its link, or ask whoever runs this server for one",
                 ));
             }
-            (SignUpPolicy::Invited, Some(_)) => {
+            (SignUpBy::Invited, Some(_)) => {
                 self.check_accounts_format()?;
                 ticket
             }
         };
-        if let Some(SignUpTicket::Link(code)) = &ticket {
+        if let Some(SignUpCode::Link(code)) = &ticket {
             self.check_sign_up_link(code, needed.map(|_| user)).await?;
         }
         Ok(needed)
@@ -173,17 +169,17 @@ impl Service {
     pub(super) async fn admit(
         &self,
         user: &UserId,
-        needed: Option<SignUpTicket>,
+        needed: Option<SignUpCode>,
     ) -> Result<AccountState, ServiceError> {
         match needed {
             None => Ok(AccountState::Open),
-            Some(SignUpTicket::Invitation(secret)) => {
+            Some(SignUpCode::Invitation(secret)) => {
                 self.check_maker(&secret).await?;
                 let by = (user.clone(), Authority::Listed);
                 self.change_staff_as(by, StaffOp::UseInvitation(secret)).await?;
                 Ok(AccountState::Invited(link_id(&secret)))
             }
-            Some(SignUpTicket::Link(LinkCode { room, secret })) => {
+            Some(SignUpCode::Link(LinkCode { room, secret })) => {
                 let taken = self.change_room(room, user, RoomOp::Newcomer(NewcomerOp::TakeUse(secret))).await;
                 taken.map(|()| AccountState::Invited(link_id(&secret))).map_err(hide_room)
             }
@@ -194,12 +190,12 @@ impl Service {
     pub(super) async fn give_use_back(
         &self,
         user: &UserId,
-        used: Option<SignUpTicket>,
+        used: Option<SignUpCode>,
     ) -> Result<(), ServiceError> {
         let (link, room) = match used {
             None => return Ok(()),
-            Some(SignUpTicket::Invitation(secret)) => (link_id(&secret), None),
-            Some(SignUpTicket::Link(code)) => (link_id(&code.secret), Some(code.room)),
+            Some(SignUpCode::Invitation(secret)) => (link_id(&secret), None),
+            Some(SignUpCode::Link(code)) => (link_id(&code.secret), Some(code.room)),
         };
         let row = self.readers().of_user(user).await?.user(user).await?;
         if row.is_none_or(|row| row.state == AccountState::Invited(link)) {

@@ -1,9 +1,9 @@
 //! The pictures that users show to others. Whoever knows the id of a picture may see it: only users learn it.
 
-use madang_actors::views::ProfileView;
 use madang_cluster::ShardReader;
 use madang_model::id::{FileId, RoomId, ShardId, UserId};
 use madang_model::row::PictureRow;
+use madang_protocol::accounts::{Empty, Profile};
 use madang_rules::command::AccountOp;
 
 use crate::files::pictures::ROOM_PICTURES_SINCE_FORMAT;
@@ -33,17 +33,17 @@ impl Service {
 
     /// Shows a picture whose bytes are all there, instead of the one before. Errors: [`ServiceError::BadRequest`] if it
     /// is none that browsers show.
-    pub async fn set_picture(&self, caller: &Caller, picture: FileId) -> Result<ProfileView, ServiceError> {
+    pub async fn set_picture(&self, caller: &Caller, picture: FileId) -> Result<Profile, ServiceError> {
         let row = self.complete_picture(picture, self.0.cluster.slots().of_user(&caller.user)).await?;
         self.change_user(&caller.user, AccountOp::SetPicture(Some(row))).await?;
-        self.me(caller).await
+        self.me(caller, Empty {}).await
     }
 
     /// Shows no picture any more.
-    pub async fn remove_picture(&self, caller: &Caller) -> Result<ProfileView, ServiceError> {
+    pub async fn remove_picture(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
         self.check_accounts_format()?;
         self.change_user(&caller.user, AccountOp::SetPicture(None)).await?;
-        self.me(caller).await
+        self.me(caller, Empty {}).await
     }
 
     /// The picture of a user or a room, if it has this id, opened for reading. Usually takes one local read.

@@ -50,7 +50,7 @@ impl Service {
     }
 
     /// Lets somebody have a new account whose account an operator deleted. Can be repeated.
-    pub(in crate::service) async fn readmit(&self, user: &UserId, by: UserId) -> Result<(), ServiceError> {
+    pub(in crate::service) async fn readmit_as(&self, user: &UserId, by: UserId) -> Result<(), ServiceError> {
         self.check_format(ISSUE_TIMES_SINCE_FORMAT)?;
         let needless = |why: &str| Err(ServiceError::BadRequest { what: format!("{user} {why}") });
         let reader = self.current_reader(user).await?;

@@ -1,18 +1,21 @@
 //! Accounts and sessions: sign-up, log-in and log-out, passwords, profiles, tokens.
 
-use madang_actors::connected_devices::DeviceConnection;
-use madang_actors::views::ProfileView;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AccountState, SessionRow, UserRow};
+use madang_protocol::accounts::invitations::SignUpCode;
+use madang_protocol::accounts::{
+    ChangePassword, Empty, GetProfile, LoggedIn, Login, Profile, Revoke, SessionInfo, Sessions, SetProfile,
+    SignUp,
+};
+use madang_protocol::fields::{DeviceName, DisplayName};
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Refusal, RoomOp};
 
-use super::invitations::SignUpTicket;
 use super::last_seen::SeenReason;
 use crate::auth::{Checked, PasswordForm, SessionToken};
 use crate::service::caller::Caller;
 use crate::service::views::profile_of_webhooks;
-use crate::service::{Service, ServiceError, fresh_id};
+use crate::service::{Service, ServiceError, fresh_id, responses};
 
 /// The error for a wrong user name or password. It never says which of the two is wrong.
 const WRONG_LOGIN: &str = "the user name or the password is wrong";
@@ -27,52 +30,23 @@ const LOOKS: usize = 2;
 /// The precision of "last seen": each update costs a command.
 const SEEN_EVERY_MS: u64 = 5 * 60 * 1_000;
 
-/// A new session.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewSession {
-    /// The user who logged in.
-    pub user: UserId,
-    /// The session.
-    pub session: SessionId,
-    /// The session's token, which is not stored anywhere.
-    pub token: String,
-}
-
-/// One of a user's sessions.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SessionView {
-    /// Its id.
-    pub session: SessionId,
-    /// The device's name; may be empty.
-    pub device: String,
-    /// When it logged in, milliseconds since the epoch.
-    pub created_ms: u64,
-    /// When it was last active, approximately, in milliseconds since the epoch.
-    pub seen_ms: u64,
-    /// Whether the device is connected.
-    pub connected: DeviceConnection,
-}
-
 impl Service {
     /// Creates an account, brings it into its first rooms and logs in. Without a display name, others see the user id.
-    pub async fn sign_up(
-        &self,
-        user: UserId,
-        password: &str,
-        (display_name, device): (Option<String>, String),
-        ticket: Option<SignUpTicket>,
-    ) -> Result<NewSession, ServiceError> {
+    pub async fn sign_up(&self, request: SignUp) -> Result<LoggedIn, ServiceError> {
+        let SignUp { user, password, display_name, device, invitation: ticket } = request;
+        let display_name = display_name.map(DisplayName::into_string);
+        let device = device.map_or_else(String::new, DeviceName::into_string);
         self.check_is_free(&user).await?;
         let needed = self.needed_ticket(&user, ticket).await?;
         // Before the invitation is used: this can fail, and another user name would take another use.
-        let password_hash = self.0.passwords.hash(password, self.password_form()).await?;
+        let password_hash = self.0.passwords.hash(password.expose(), self.password_form()).await?;
         let state = self.admit(&user, needed).await?;
         let created = self.create_account(&user, password_hash, display_name, state).await;
         if let Err(ServiceError::Refused(Refusal::UserExists)) = created {
             self.give_use_back(&user, needed).await?;
         }
         created?;
-        if let Some(SignUpTicket::Link(code)) = ticket
+        if let Some(SignUpCode::Link(code)) = ticket
             && let Err(error) = self.change_room(code.room, &user, RoomOp::JoinByLink(code.secret)).await
         {
             tracing::debug!(%error, "a new user is not in the room of the link: `join_link` enters it, or says why not");
@@ -115,13 +89,10 @@ impl Service {
         self.change_user(user, op).await
     }
 
-    /// Logs a device in.
-    pub async fn log_in(
-        &self,
-        user: UserId,
-        password: &str,
-        device: String,
-    ) -> Result<NewSession, ServiceError> {
+    /// Logs a device in. Here as in `sign_up`, the node fills in `nodes`.
+    pub async fn login(&self, Login { user, password, device }: Login) -> Result<LoggedIn, ServiceError> {
+        let (password, device) =
+            (password.expose(), device.map_or_else(String::new, DeviceName::into_string));
         for _ in 0..LOOKS {
             let row = self.readers().of_user(&user).await?.user(&user).await?;
             let mut stored = row.filter(|row| !row.is_deleted()).and_then(password_of);
@@ -202,42 +173,47 @@ impl Service {
     }
 
     /// Ends the caller's session.
-    pub async fn log_out(&self, caller: &Caller) -> Result<(), ServiceError> {
+    pub async fn logout(&self, caller: &Caller, _: Empty) -> Result<(), ServiceError> {
         self.change_user(&caller.user, AccountOp::CloseSession(caller.session)).await
     }
 
     /// The caller's own profile.
-    pub async fn me(&self, caller: &Caller) -> Result<ProfileView, ServiceError> {
-        self.readers().profile(&caller.user).await
+    pub async fn me(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
+        let profile = responses::profile(self.readers().profile(&caller.user).await?);
+        let without_password = !profile.bot && !self.has_password(caller).await?;
+        Ok(Profile { without_password, ..profile })
     }
 
-    /// Whether the caller has a password here.
-    pub async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
+    async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
         let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
         Ok(row.and_then(password_of).is_some())
     }
 
     /// A user's profile.
-    pub async fn profile(&self, _caller: &Caller, user: &UserId) -> Result<ProfileView, ServiceError> {
-        match self.readers().profile(user).await {
-            Err(ServiceError::NoUser(_)) if *user == UserId::of_webhooks() => Ok(profile_of_webhooks()),
-            profile => profile,
-        }
+    pub async fn profile(&self, _: &Caller, request: GetProfile) -> Result<Profile, ServiceError> {
+        let GetProfile { user } = request;
+        let profile = match self.readers().profile(&user).await {
+            Err(ServiceError::NoUser(_)) if user == UserId::of_webhooks() => profile_of_webhooks(),
+            profile => profile?,
+        };
+        Ok(responses::profile(profile))
     }
 
     /// Changes the caller's display name.
-    pub async fn set_profile(
-        &self,
-        caller: &Caller,
-        display_name: String,
-    ) -> Result<ProfileView, ServiceError> {
+    pub async fn set_profile(&self, caller: &Caller, request: SetProfile) -> Result<Profile, ServiceError> {
+        let display_name = request.display_name.into_string();
         let names = self.folding().names(&display_name);
         self.change_user(&caller.user, AccountOp::SetProfile { display_name, names }).await?;
-        self.readers().profile(&caller.user).await
+        self.me(caller, Empty {}).await
     }
 
     /// Changes the password and ends all other sessions.
-    pub async fn change_password(&self, caller: &Caller, old: &str, new: &str) -> Result<(), ServiceError> {
+    pub async fn change_password(
+        &self,
+        caller: &Caller,
+        request: ChangePassword,
+    ) -> Result<(), ServiceError> {
+        let (old, new) = (request.old_password.expose(), request.new_password.expose());
         let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
         let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
         let old_hash =
@@ -251,38 +227,36 @@ impl Service {
     }
 
     /// The caller's sessions, oldest first.
-    pub async fn sessions(&self, caller: &Caller) -> Result<Vec<SessionView>, ServiceError> {
-        self.sessions_of(&caller.user).await
+    pub async fn sessions(&self, caller: &Caller, _: Empty) -> Result<Sessions, ServiceError> {
+        Ok(Sessions { sessions: self.sessions_of(&caller.user, Some(caller.session)).await? })
     }
 
     /// A user's sessions, oldest first.
     pub(in crate::service) async fn sessions_of(
         &self,
         user: &UserId,
-    ) -> Result<Vec<SessionView>, ServiceError> {
+        current: Option<SessionId>,
+    ) -> Result<Vec<SessionInfo>, ServiceError> {
         let readers = self.readers();
         let reader = readers.of_user(user).await?;
         let row = reader.user(user).await?;
         let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
         let connected = self.0.devices.connected(user).await;
-        let mut views = Vec::with_capacity(row.sessions.len());
+        let mut sessions = Vec::with_capacity(row.sessions.len());
         for session in row.sessions {
             // A session that ended between the two reads is left out.
             if let Some(row) = reader.session(user, &session).await? {
-                let connected = match connected.contains(&session) {
-                    true => DeviceConnection::Yes,
-                    false => DeviceConnection::No,
-                };
+                let (online, current) = (connected.contains(&session), current == Some(session));
                 let SessionRow { device, created_ms, seen_ms, .. } = row;
                 let seen_ms = seen_ms.max(created_ms);
-                views.push(SessionView { session, device, created_ms, seen_ms, connected });
+                sessions.push(SessionInfo { session, device, created_ms, seen_ms, online, current });
             }
         }
-        Ok(views)
+        Ok(sessions)
     }
 
     /// Ends one of the caller's sessions.
-    pub async fn revoke(&self, caller: &Caller, session: SessionId) -> Result<(), ServiceError> {
+    pub async fn revoke(&self, caller: &Caller, Revoke { session }: Revoke) -> Result<(), ServiceError> {
         let readers = self.readers();
         if readers.of_user(&caller.user).await?.session(&caller.user, &session).await?.is_none() {
             return Err(ServiceError::NoSession(session));
@@ -295,13 +269,13 @@ impl Service {
         user: UserId,
         device: String,
         checked: Option<String>,
-    ) -> Result<NewSession, ServiceError> {
+    ) -> Result<LoggedIn, ServiceError> {
         let session = SessionId(fresh_id(self.now_ms()));
         let token = SessionToken::new(user.clone(), session);
         let (token_hash, sessions_max) = (token.hash(), self.0.options.sessions_max);
         let op = AccountOp::OpenSession { session, token_hash, device, sessions_max, checked };
         self.change_user(&user, op).await?;
-        Ok(NewSession { user, session, token: token.reveal() })
+        Ok(LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() })
     }
 }
 

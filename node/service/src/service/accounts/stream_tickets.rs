@@ -1,9 +1,10 @@
 //! Tickets with which a browser opens an event stream.
 
 use madang_model::row::{BotScope, SessionRow};
+use madang_protocol::accounts::{Empty, StreamTicket};
 
 use super::sessions::WRONG_TOKEN;
-use crate::auth::SignedTicket;
+use crate::auth::{STREAM_TICKET_MS, SignedTicket};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
@@ -18,11 +19,12 @@ pub struct TicketStream {
 
 impl Service {
     /// A ticket for the caller's session.
-    pub async fn stream_ticket(&self, caller: &Caller) -> Result<SignedTicket, ServiceError> {
+    pub async fn stream_ticket(&self, caller: &Caller, _: Empty) -> Result<StreamTicket, ServiceError> {
         let row = self.session_row(&caller.user, &caller.session).await?;
         let key = self.signing_key(&row.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash);
         let Caller { user, session, token_until_ms, .. } = caller.clone();
-        Ok(SignedTicket::sign((user, session, token_until_ms), &key, self.now_ms()))
+        let ticket = SignedTicket::sign((user, session, token_until_ms), &key, self.now_ms());
+        Ok(StreamTicket { ticket: ticket.to_string(), valid_ms: STREAM_TICKET_MS })
     }
 
     /// The session that got this ticket. `proof`: what an earlier stream of the ticket told. Errors: the ticket is

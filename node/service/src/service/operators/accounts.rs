@@ -4,11 +4,11 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_actors::connected_devices::DeviceConnection;
 use madang_cluster::Name;
 use madang_model::id::{SessionId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, UserRow};
+use madang_protocol::accounts::SessionInfo;
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Authority, Refusal, StaffOp};
 use rand::seq::IndexedRandom;
@@ -20,8 +20,7 @@ use super::wire::{
 use crate::service::accounts::ISSUE_TIMES_SINCE_FORMAT;
 use crate::service::people::search::NameIndex;
 use crate::service::readers::ShardReaders;
-use crate::service::staff::accounts::AccountView;
-use crate::service::{Expiry, PeopleList, Service, ServiceError, fresh_id, page_cursor};
+use crate::service::{Completeness, Expiry, Service, ServiceError, fresh_id, page_cursor};
 
 /// Accounts on a page at most.
 const PAGE_MAX: usize = 200;
@@ -38,12 +37,12 @@ const PASSWORD_GROUP: usize = 4;
 
 impl Service {
     /// Accounts whose user name or display name begins with `search`, or all of them by user name.
-    pub(in crate::service) async fn accounts(
+    pub(in crate::service) async fn account_page(
         &self,
         search: &str,
         limit: usize,
         next: Option<&str>,
-    ) -> Result<PeopleList<AccountSummary>, ServiceError> {
+    ) -> Result<(AccountPage, Completeness), ServiceError> {
         self.check_accounts_format()?;
         let limit = limit.clamp(1, PAGE_MAX);
         let (search, after) = (self.folding().fold(search), page_cursor::parse::<Name>(next)?);
@@ -62,7 +61,7 @@ impl Service {
         let rows: Vec<Option<(UserId, UserRow)>> =
             stream::iter(rows).buffered(READS_AT_ONCE).try_collect().await?;
         let accounts = self.summaries(rows.into_iter().flatten().collect()).await?;
-        Ok(readers.page(accounts, next.as_ref().map(page_cursor::text)))
+        Ok((AccountPage { accounts, next: next.as_ref().map(page_cursor::text) }, readers.completeness()))
     }
 
     /// The same for a command line, whose page cannot say that accounts are missing.
@@ -72,41 +71,45 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<AccountPage, ServiceError> {
-        let PeopleList { items: accounts, next, completeness } = self.accounts(search, limit, next).await?;
+        let (page, completeness) = self.account_page(search, limit, next).await?;
         if completeness.is_partial() {
             let why = "a shard cannot be read, so the list would lack accounts: see `madang status`";
             return Err(ServiceError::Unavailable(why.to_owned()));
         }
-        Ok(AccountPage { accounts, next })
+        Ok(page)
     }
 
     /// Everything that operators see of an account.
-    pub(super) async fn account(&self, user: &UserId) -> Result<AccountDetails, ServiceError> {
-        let AccountView { summary, rooms, sessions } = self.account_view(user).await?;
+    pub(super) async fn account_details(&self, user: &UserId) -> Result<AccountDetails, ServiceError> {
+        let (summary, rooms, sessions) = self.account_parts(user, None).await?;
         let devices = sessions.into_iter().map(|session| AccountDevice {
             device: session.device,
             created_ms: session.created_ms,
             seen_ms: session.seen_ms,
-            online: session.connected == DeviceConnection::Yes,
+            online: session.online,
         });
         Ok(AccountDetails { summary, rooms, devices: devices.collect() })
     }
 
-    /// The same with the sessions, so that one can be ended.
-    pub(in crate::service) async fn account_view(&self, user: &UserId) -> Result<AccountView, ServiceError> {
+    /// An account, the number of rooms that it is in, and its sessions, of which `current` is marked.
+    pub(in crate::service) async fn account_parts(
+        &self,
+        user: &UserId,
+        current: Option<SessionId>,
+    ) -> Result<(AccountSummary, u32, Vec<SessionInfo>), ServiceError> {
         self.check_accounts_format()?;
         let row = self.account_row(user).await?;
         let rooms = self.readers().of_user(user).await?.user_rooms(user).await?;
         let rooms = count(rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined)).count());
-        let sessions = self.sessions_of(user).await?;
+        let sessions = self.sessions_of(user, current).await?;
         let summary = self.summaries(vec![(user.clone(), row)]).await?.pop();
         let summary = summary.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
-        Ok(AccountView { summary, rooms, sessions })
+        Ok((summary, rooms, sessions))
     }
 
     /// Replaces the password with a random one, which ends all sessions. Answers it. Who logs in elsewhere gets no
     /// first one: it would open the account after the issuer has closed it.
-    pub(in crate::service) async fn renew_password(
+    pub(in crate::service) async fn renew_password_as(
         &self,
         user: &UserId,
         by: UserId,

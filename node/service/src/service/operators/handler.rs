@@ -39,9 +39,9 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             let limit = usize::try_from(limit).unwrap_or(usize::MAX);
             Ok(AccountAnswer::List(service.all_accounts(&search, limit, next.as_deref()).await?))
         }
-        AccountRequest::Show(user) => Ok(AccountAnswer::Show(service.account(&user).await?)),
+        AccountRequest::Show(user) => Ok(AccountAnswer::Show(service.account_details(&user).await?)),
         AccountRequest::RenewPassword(user) => {
-            Ok(AccountAnswer::Password(service.renew_password(&user, operator()?.0).await?))
+            Ok(AccountAnswer::Password(service.renew_password_as(&user, operator()?.0).await?))
         }
         AccountRequest::Suspend { user, for_ms, reason } => {
             service.suspend_by_operator(user, for_ms, reason).await
@@ -62,7 +62,7 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             Ok(AccountAnswer::Done)
         }
         AccountRequest::Readmit(user) => {
-            service.readmit(&user, operator()?.0).await?;
+            service.readmit_as(&user, operator()?.0).await?;
             Ok(AccountAnswer::Done)
         }
         AccountRequest::CreateKey { name, scopes } => {

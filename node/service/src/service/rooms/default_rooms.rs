@@ -12,6 +12,9 @@ use futures_util::future::join_all;
 use madang_cluster::Cluster;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{DefaultRoomMark, MemberState, RoomKind, RoomLife, Switch};
+use madang_protocol::accounts::Empty;
+use madang_protocol::rows::switch;
+use madang_protocol::staff::rooms::{DefaultRoom, DefaultRoomPause, DefaultRooms, SetDefaultRoom};
 use madang_rules::command::{NewcomerOp, Refusal, RoomOp, StaffOp};
 use madang_rules::room::newcomers::may_bring_in;
 use madang_rules::staff::default_rooms::DEFAULT_ROOMS_MAX;
@@ -32,52 +35,27 @@ const REST_PER_READ: Duration = Duration::from_millis(250);
 const ENTRIES_AT_ONCE: usize = 16;
 const ENTRY_PAUSE: Duration = Duration::from_millis(100);
 
-/// Whether a default room takes people in.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DefaultRoomState {
-    /// It does.
-    On,
-    /// Not while it is full.
-    Full,
-    /// Not while it is archived.
-    Archived,
-    /// Not while whoever marked it could not mark it anew.
-    Lapsed,
-}
-
-/// A default room, for the staff.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct DefaultRoomView {
-    /// The room, and who marked it.
-    pub mark: DefaultRoomMark,
-    /// Its title.
-    pub title: String,
-    /// Whether it takes people in.
-    pub state: DefaultRoomState,
-}
-
 impl Service {
     /// The default rooms, in the order in which they were marked. Only for the staff.
-    pub async fn default_rooms(&self, caller: &Caller) -> Result<Vec<DefaultRoomView>, ServiceError> {
+    pub async fn default_rooms(&self, caller: &Caller, _: Empty) -> Result<DefaultRooms, ServiceError> {
         self.check_staff(caller).await?;
         self.check_format(NEWCOMERS_SINCE_FORMAT)?;
-        let mut views = Vec::new();
+        let mut rooms = Vec::new();
         for mark in self.default_room_marks().await? {
-            views.extend(self.default_room(mark).await?);
+            rooms.extend(self.default_room(&mark).await?);
         }
-        Ok(views)
+        Ok(DefaultRooms { rooms })
     }
 
     /// Marks a room that the caller is in as a default room, or takes the mark from any. Only for admins.
     pub async fn set_default_room(
         &self,
         caller: &Caller,
-        room: RoomId,
-        to: Switch,
+        SetDefaultRoom { room, on }: SetDefaultRoom,
     ) -> Result<(), ServiceError> {
         self.check_admin(caller).await?;
         self.check_format(NEWCOMERS_SINCE_FORMAT)?;
-        if to == Switch::On {
+        if on {
             let (head, me) = self.readers().visible_room(&caller.user, &room).await?;
             if head.kind == RoomKind::Direct {
                 return Err(Refusal::DirectRoom.into());
@@ -88,7 +66,7 @@ impl Service {
             }
             self.unmark_deleted_rooms(caller).await?;
         }
-        self.change_staff(caller, StaffOp::SetDefaultRoom(room, to)).await
+        self.change_staff(caller, StaffOp::SetDefaultRoom(room, switch(on))).await
     }
 
     /// Deleted rooms are not listed, so nobody else would make room in a full list.
@@ -98,9 +76,8 @@ impl Service {
             return Ok(());
         }
         for mark in marks {
-            let room = mark.room;
-            if self.default_room(mark).await?.is_none() {
-                self.change_staff(caller, StaffOp::SetDefaultRoom(room, Switch::Off)).await?;
+            if self.default_room(&mark).await?.is_none() {
+                self.change_staff(caller, StaffOp::SetDefaultRoom(mark.room, Switch::Off)).await?;
             }
         }
         Ok(())
@@ -110,10 +87,8 @@ impl Service {
     pub(in crate::service) async fn enter_default_rooms(&self, user: &UserId) {
         let marks = self.default_room_marks().await.unwrap_or_default();
         let entries = marks.into_iter().map(|mark| async move {
-            if let Some(view) =
-                self.default_room(mark).await?.filter(|view| view.state == DefaultRoomState::On)
-            {
-                self.bring_in(&view.mark, user).await?;
+            if self.default_room(&mark).await?.is_some_and(|room| room.paused.is_none()) {
+                self.bring_in(&mark, user).await?;
             }
             Ok::<_, ServiceError>(())
         });
@@ -130,21 +105,21 @@ impl Service {
     }
 
     /// `None`: the room was deleted.
-    async fn default_room(&self, mark: DefaultRoomMark) -> Result<Option<DefaultRoomView>, ServiceError> {
+    async fn default_room(&self, mark: &DefaultRoomMark) -> Result<Option<DefaultRoom>, ServiceError> {
         let reader = self.0.cluster.reader_of_room(&mark.room).await?;
         let head = reader.room(&mark.room).await?.filter(|head| head.life != RoomLife::Deleted);
         let Some(head) = head else { return Ok(None) };
         let marker = reader.member(&mark.room, &mark.by).await?;
-        let state = if !may_bring_in(&head, marker.as_ref()) || !self.may_invite(&mark.by).await? {
-            DefaultRoomState::Lapsed
+        let paused = if !may_bring_in(&head, marker.as_ref()) || !self.may_invite(&mark.by).await? {
+            Some(DefaultRoomPause::Lapsed)
         } else if head.life == RoomLife::Archived {
-            DefaultRoomState::Archived
+            Some(DefaultRoomPause::Archived)
         } else if head.joined + head.invited >= head.places_max {
-            DefaultRoomState::Full
+            Some(DefaultRoomPause::Full)
         } else {
-            DefaultRoomState::On
+            None
         };
-        Ok(Some(DefaultRoomView { mark, title: head.title, state }))
+        Ok(Some(DefaultRoom { room: mark.room, title: head.title, by: mark.by.clone(), paused }))
     }
 
     /// Brings a user in who has neither joined nor left the room. Answers whether the room was asked in vain, because it has
@@ -260,5 +235,5 @@ async fn goes_on(service: &Service, mark: &DefaultRoomMark) -> Result<bool, Serv
     let cluster = &service.0.cluster;
     Ok(cluster.leads(cluster.slots().staff_shard())
         && service.default_room_marks().await?.contains(mark)
-        && service.default_room(mark.clone()).await?.is_some_and(|view| view.state == DefaultRoomState::On))
+        && service.default_room(mark).await?.is_some_and(|room| room.paused.is_none()))
 }

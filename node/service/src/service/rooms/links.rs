@@ -8,6 +8,7 @@ use madang_model::id::{LinkCode, LinkId, LinkSecret, RoomId, UserId};
 use madang_model::row::{
     AccountState, MemberRow, MemberState, Right, RoomKind, RoomLife, RoomLink, RoomRow, Switch,
 };
+use madang_protocol::accounts::invitations::SignUpBy;
 use madang_rules::command::{BotEntry, ModerationOp, NewcomerOp, Refusal, RoomOp};
 use madang_rules::room::links::{admits, link_id};
 use madang_rules::room::rights;
@@ -16,7 +17,7 @@ use madang_rules::room::rights::RoomAction;
 use super::moderation::Expiry;
 use crate::service::accounts::NEWCOMERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, SignUpPolicy};
+use crate::service::{Service, ServiceError};
 use crate::standing::{self, AccountStanding};
 
 /// A link, for users who may share it.
@@ -88,7 +89,7 @@ impl Service {
     }
 
     async fn check_may_make_sign_up_link(&self, caller: &Caller) -> Result<(), ServiceError> {
-        if self.options().sign_up != SignUpPolicy::Invited {
+        if self.options().sign_up != SignUpBy::Invited {
             let what = "field `sign_up`: links sign up only where auth.sign_up is `invited`".to_owned();
             return Err(ServiceError::BadRequest { what });
         }
@@ -97,9 +98,7 @@ impl Service {
 
     /// Whether the link is an invitation to sign up now.
     async fn signs_up(&self, link: &RoomLink) -> Result<bool, ServiceError> {
-        Ok(link.signs_up
-            && self.options().sign_up == SignUpPolicy::Invited
-            && self.may_invite(&link.by).await?)
+        Ok(link.signs_up && self.options().sign_up == SignUpBy::Invited && self.may_invite(&link.by).await?)
     }
 
     /// A room's valid links: all of them for users who may manage links, otherwise the caller's own.
@@ -153,7 +152,7 @@ impl Service {
     pub async fn link_card(&self, code: &LinkCode) -> Result<LinkCardView, ServiceError> {
         let (head, link) = self.stored_link(code).await?;
         self.check_admits(code.room, &head, &link).await?;
-        let can_sign_up = self.options().sign_up == SignUpPolicy::Open || self.signs_up(&link).await?;
+        let can_sign_up = self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await?;
         let host = self.readers().profile(&link.by).await?.display_name;
         Ok(LinkCardView { title: head.title, host, members: head.joined, can_sign_up })
     }
@@ -168,7 +167,7 @@ impl Service {
         let (head, mut link) = self.stored_link(code).await?;
         link.uses_max = link.uses_max.filter(|_| user.is_none() || !link.signs_up);
         self.check_admits(code.room, &head, &link).await?;
-        if self.options().sign_up == SignUpPolicy::Open || self.signs_up(&link).await? {
+        if self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await? {
             return Ok(());
         }
         Err(ServiceError::SignUpClosed(

@@ -1,53 +1,49 @@
 //! Accounts, as the staff sees and changes them. Staff members are dismissed before somebody acts on their account.
 
-use madang_model::id::{SessionId, UserId};
+use madang_model::id::UserId;
+use madang_protocol::Operation;
+use madang_protocol::people::OfUser;
+use madang_protocol::rows::until_ms;
+use madang_protocol::staff::accounts::{
+    Account, AccountWithSessions, Accounts, EndSession, FindAccounts, RenewedPassword,
+};
+use madang_protocol::staff::suspension::Suspension;
 use madang_rules::command::{AccountOp, Refusal};
 
 use crate::service::caller::Caller;
-use crate::service::operators::AccountSummary;
-use crate::service::{PeopleList, Service, ServiceError, SessionView};
-
-/// Everything that the staff sees of one account.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AccountView {
-    /// What a list shows.
-    pub summary: AccountSummary,
-    /// The number of rooms that the user is in.
-    pub rooms: u32,
-    /// The user's sessions, oldest first.
-    pub sessions: Vec<SessionView>,
-}
+use crate::service::operators::{AccountSummary, AccountSuspension};
+use crate::service::{Service, ServiceError};
 
 impl Service {
     /// Accounts whose user name or display name begins with `search`, or all of them by user name. Only for the staff.
-    pub async fn accounts_for_staff(
-        &self,
-        caller: &Caller,
-        search: &str,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<AccountSummary>, ServiceError> {
+    pub async fn accounts(&self, caller: &Caller, request: FindAccounts) -> Result<Accounts, ServiceError> {
         self.check_staff(caller).await?;
-        self.accounts(search, limit, next).await
+        let limit = Operation::Accounts.page_items(request.limit);
+        let search = request.search.as_ref().map_or("", |search| search.as_str());
+        let (page, completeness) = self.account_page(search, limit, request.next.as_deref()).await?;
+        let accounts = page.accounts.into_iter().map(account).collect();
+        Ok(Accounts {
+            accounts,
+            next: page.next,
+            stale: completeness.is_stale(),
+            partial: completeness.is_partial(),
+        })
     }
 
     /// One account. Only for the staff.
-    pub async fn account_for_staff(
+    pub async fn account(
         &self,
         caller: &Caller,
-        user: &UserId,
-    ) -> Result<AccountView, ServiceError> {
+        request: OfUser,
+    ) -> Result<AccountWithSessions, ServiceError> {
         self.check_staff(caller).await?;
-        self.account_view(user).await
+        let (summary, rooms, sessions) = self.account_parts(&request.user, Some(caller.session)).await?;
+        Ok(AccountWithSessions { account: account(summary), rooms, sessions })
     }
 
     /// Ends a session of another user. Only for the staff.
-    pub async fn end_session(
-        &self,
-        caller: &Caller,
-        user: &UserId,
-        session: SessionId,
-    ) -> Result<(), ServiceError> {
+    pub async fn end_session(&self, caller: &Caller, request: EndSession) -> Result<(), ServiceError> {
+        let (user, session) = (&request.user, request.session);
         self.check_accounts_format()?;
         self.check_staff(caller).await?;
         self.check_not_staff(user).await?;
@@ -57,19 +53,23 @@ impl Service {
         self.change_user(user, AccountOp::EndSession { session, by: caller.user.clone() }).await
     }
 
-    /// Gives another user a random password, which ends all sessions. Answers it. Only for admins: whoever has it can
+    /// Gives another user a random password, which ends all sessions. Returns it. Only for admins: whoever has it can
     /// log in as that user.
-    pub async fn give_password(&self, caller: &Caller, user: &UserId) -> Result<String, ServiceError> {
+    pub async fn renew_password(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<RenewedPassword, ServiceError> {
         self.check_accounts_format()?;
         self.check_admin(caller).await?;
-        self.check_not_staff(user).await?;
-        self.renew_password(user, caller.user.clone()).await
+        self.check_not_staff(&user).await?;
+        Ok(RenewedPassword { password: self.renew_password_as(&user, caller.user.clone()).await? })
     }
 
     /// Lets somebody who logs in elsewhere have a new account after an operator deleted theirs. Only for admins.
-    pub async fn readmit_for_staff(&self, caller: &Caller, user: &UserId) -> Result<(), ServiceError> {
+    pub async fn readmit(&self, caller: &Caller, request: OfUser) -> Result<(), ServiceError> {
         self.check_admin(caller).await?;
-        self.readmit(user, caller.user.clone()).await
+        self.readmit_as(&request.user, caller.user.clone()).await
     }
 
     async fn check_not_staff(&self, user: &UserId) -> Result<(), ServiceError> {
@@ -77,4 +77,18 @@ impl Service {
             self.is_named_admin(user).await? || self.staff_reader().await?.staff(user).await?.is_some();
         if is_staff { Err(Refusal::OfStaff.into()) } else { Ok(()) }
     }
+}
+
+fn account(summary: AccountSummary) -> Account {
+    let AccountSummary { user, display_name, created_ms, devices, role, suspended, logs_in_elsewhere } =
+        summary;
+    let suspended = suspended.map(|AccountSuspension { by, at_ms, until, reason }| Suspension {
+        user: user.clone(),
+        by,
+        at_ms,
+        until_ms: until_ms(until),
+        reason,
+    });
+    let role = role.map(|role| Some(role).into());
+    Account { user, display_name, created_ms, devices, role, suspended, logs_in_elsewhere }
 }

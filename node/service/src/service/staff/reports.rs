@@ -6,14 +6,21 @@ use madang_cluster::{AuditPosition, LogPage, ReportPosition};
 use madang_model::id::{ReportId, RoomId, ShardId, UserId};
 use madang_model::row::{
     AuditRow, Content, EventBody, Extra, MediaPlace, MemberState, NotificationReason, NotificationSubject,
-    Reason, ReportQuote, ReportRow, ReportState, ReportTarget, StaffRole,
+    ReportQuote, ReportRow, ReportState, ReportTarget, StaffRole,
 };
+use madang_protocol::accounts::Empty;
+use madang_protocol::fields::Note;
+use madang_protocol::staff::{
+    Appoint, Audit, AuditEntry, AuditPage, MakeReport, MoveReport, OfReport, Report, Reported, Reports,
+    ReportsPage, Staff, StaffMember,
+};
+use madang_protocol::{Operation, staff as json};
 use madang_rules::command::{Authority, Op, Refusal, Reply, StaffOp, StaffRoomOp};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;
 use crate::service::page_cursor::AuditCursor;
-use crate::service::{PeopleList, Service, ServiceError, json_size, page_cursor};
+use crate::service::{Service, ServiceError, json_size, page_cursor};
 use crate::splits;
 
 /// Messages that are copied into a report, including the reported one.
@@ -25,68 +32,25 @@ const CONTEXT_BYTES_MAX: usize = 256 * 1024;
 /// How often a user may report the same target again after a report was closed.
 const REPORTS_AGAIN_MAX: usize = 20;
 
-/// What is reported.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum NewReport {
-    /// A message.
-    Message {
-        /// The room.
-        room: RoomId,
-        /// The message's seq.
-        seq: u64,
-    },
-    /// A user.
-    User(UserId),
-}
-
-/// A report, for the staff.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ReportView {
-    /// Its id.
-    pub report: ReportId,
-    /// Its content and state.
-    pub row: ReportRow,
-}
-
-/// A member of the staff.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct StaffView {
-    /// The user.
-    pub user: UserId,
-    /// The role.
-    pub role: StaffRole,
-    /// Who appointed the user; `None`: the node's settings name the user.
-    pub by: Option<UserId>,
-}
-
-/// An entry of the audit log.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AuditView {
-    /// The time, in milliseconds since the epoch.
-    pub at_ms: u64,
-    /// The action and who did it.
-    pub row: AuditRow,
-}
-
 impl Service {
     /// Reports a message or a user to the staff. A repeated report changes nothing while the first one is
     /// open. After that it is a new report.
-    pub async fn report(
-        &self,
-        caller: &Caller,
-        reported: NewReport,
-        reason: Reason,
-        note: String,
-    ) -> Result<ReportId, ServiceError> {
-        let (target, context) = match reported {
-            NewReport::Message { room, seq } => {
+    pub async fn report(&self, caller: &Caller, request: MakeReport) -> Result<Reported, ServiceError> {
+        let MakeReport { room, seq, user, reason, note } = request;
+        let (reason, note) = (reason.into(), note.map_or_else(String::new, Note::into_string));
+        let (target, context) = match (room, seq, user) {
+            (Some(room), Some(seq), _) => {
                 let found = self.message_and_context(caller, room, seq).await?;
                 self.keep_reported_file(caller, room, seq).await?;
                 found
             }
-            NewReport::User(user) => {
+            (_, _, Some(user)) => {
                 self.readers().profile(&user).await?;
                 (ReportTarget::User(user), Vec::new())
+            }
+            _ => {
+                let what = "either a message or a user is reported".to_owned();
+                return Err(ServiceError::BadRequest { what });
             }
         };
         let report = self.open_report(report_id(&caller.user, &target)).await?;
@@ -96,7 +60,7 @@ impl Service {
         if is_new && self.writes_rights() {
             self.tell_staff(caller).await;
         }
-        Ok(report)
+        Ok(Reported { report })
     }
 
     /// Puts a new report into the inboxes of the staff. If this is lost, it still waits in their queue.
@@ -109,7 +73,8 @@ impl Service {
     }
 
     /// Deletes the message that a report is about, in any room. Only for the staff.
-    pub async fn delete_reported(&self, caller: &Caller, report: ReportId) -> Result<(), ServiceError> {
+    pub async fn delete_reported(&self, caller: &Caller, request: OfReport) -> Result<(), ServiceError> {
+        let OfReport { report } = request;
         self.check_staff(caller).await?;
         let row = self.staff_reader().await?.report(&report).await?.ok_or(Refusal::NoReport)?;
         let ReportTarget::Message { room, seq, .. } = row.target else {
@@ -137,14 +102,10 @@ impl Service {
     }
 
     /// The reports in one state, oldest first. Only for the staff.
-    pub async fn reports(
-        &self,
-        caller: &Caller,
-        state: ReportState,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<ReportView>, ServiceError> {
-        let after = page_cursor::parse::<ReportPosition>(next)?;
+    pub async fn reports(&self, caller: &Caller, request: ReportsPage) -> Result<Reports, ServiceError> {
+        let limit = Operation::Reports.page_items(request.limit);
+        let state = request.state.map_or(ReportState::Open, Into::into);
+        let after = page_cursor::parse::<ReportPosition>(request.next.as_deref())?;
         self.check_staff(caller).await?;
         let readers = self.readers();
         let mut rows = readers.of_staff().await?.queue(state, after, limit + 1).await?;
@@ -153,63 +114,51 @@ impl Service {
         let fitting =
             json_size::fitting(rows.iter().map(|(_, row)| json_size::report(row)), bytes_max).min(limit);
         let next = page_cursor::cut(&mut rows, fitting, |(position, _)| *position);
-        let items = rows.into_iter().map(|((_, report), row)| ReportView { report, row }).collect();
-        Ok(readers.page(items, next))
+        let reports = rows.into_iter().map(|((_, report), row)| Report::from((report, row))).collect();
+        Ok(Reports { reports, next })
     }
 
     /// Changes a report's state. Only for the staff.
-    pub async fn move_report(
-        &self,
-        caller: &Caller,
-        report: ReportId,
-        to: ReportState,
-        note: String,
-    ) -> Result<ReportView, ServiceError> {
+    pub async fn move_report(&self, caller: &Caller, request: MoveReport) -> Result<Report, ServiceError> {
+        let (report, to) = (request.report, request.state.into());
+        let note = request.note.map_or_else(String::new, Note::into_string);
         self.change_staff(caller, StaffOp::Move { report, to, note }).await?;
         let row = self.staff_reader().await?.report(&report).await?.ok_or(Refusal::NoReport)?;
-        Ok(ReportView { report, row })
+        Ok(Report::from((report, row)))
     }
 
     /// All members of the staff, including those whom this node's settings name. Only for the staff.
-    pub async fn staff(&self, caller: &Caller) -> Result<Vec<StaffView>, ServiceError> {
+    pub async fn staff(&self, caller: &Caller, _: Empty) -> Result<Staff, ServiceError> {
         self.check_staff(caller).await?;
-        self.all_staff().await
+        Ok(Staff { staff: self.all_staff().await? })
     }
 
-    pub(in crate::service) async fn all_staff(&self) -> Result<Vec<StaffView>, ServiceError> {
+    pub(in crate::service) async fn all_staff(&self) -> Result<Vec<StaffMember>, ServiceError> {
         let mut staff = Vec::new();
         for user in &self.0.options.admins {
             if self.is_named_admin(user).await? {
-                staff.push(StaffView { user: user.clone(), role: StaffRole::Admin, by: None });
+                staff.push(StaffMember { user: user.clone(), role: json::StaffRole::Admin, by: None });
             }
         }
         for (user, row) in self.staff_reader().await?.all_staff().await? {
             if staff.iter().all(|known| known.user != user) {
-                staff.push(StaffView { user, role: row.role, by: Some(row.by) });
+                staff.push(StaffMember { user, role: Some(row.role).into(), by: Some(row.by) });
             }
         }
         Ok(staff)
     }
 
     /// Gives a user a role in the staff, or removes it. Only for admins.
-    pub async fn appoint(
-        &self,
-        caller: &Caller,
-        user: UserId,
-        role: Option<StaffRole>,
-    ) -> Result<(), ServiceError> {
+    pub async fn appoint(&self, caller: &Caller, request: Appoint) -> Result<(), ServiceError> {
+        let (user, role) = (request.user, request.role.into());
         self.check_appointable(&user, role).await?;
         self.change_staff(caller, StaffOp::Appoint { user, role }).await
     }
 
     /// The audit log of the whole cluster, newest first. Only for the staff.
-    pub async fn audit(
-        &self,
-        caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<AuditView>, ServiceError> {
-        let before = page_cursor::parse::<AuditCursor>(next)?;
+    pub async fn audit(&self, caller: &Caller, request: AuditPage) -> Result<Audit, ServiceError> {
+        let limit = Operation::Audit.page_items(request.limit);
+        let before = page_cursor::parse::<AuditCursor>(request.next.as_deref())?;
         self.check_staff(caller).await?;
         let readers = &self.readers();
         let of_shard = |shard: ShardId| async move {
@@ -224,8 +173,12 @@ impl Service {
             shard,
             number,
         });
-        let items = found.into_iter().map(|(at_ms, _, _, row)| AuditView { at_ms, row }).collect();
-        Ok(readers.page(items, next))
+        let entries = found
+            .into_iter()
+            .map(|(at_ms, _, _, AuditRow { by, act })| AuditEntry { at_ms, by, act: act.into() })
+            .collect();
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Audit { entries, next, stale, partial })
     }
 }
 

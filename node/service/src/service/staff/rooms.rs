@@ -7,14 +7,19 @@
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::SharedRooms;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberRow, Role, RoomKind, RoomLife, RoomRow};
+use madang_model::row::{Role, RoomKind, RoomLife, RoomRow};
+use madang_protocol::Operation;
+use madang_protocol::rooms::InRoom;
+use madang_protocol::staff::rooms::{
+    AllRooms, FindAllRooms, InspectRoom, InspectedRoom, SharedRoom, SharedRoomMember,
+};
 use madang_rules::command::{Refusal, RoomOp, StaffRoomOp};
 
 use crate::service::caller::Caller;
 use crate::service::page_cursor::SharedRoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::member_pages::MemberPages;
-use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor};
 use crate::standing::RIGHTS_SINCE_FORMAT;
 
 /// Rooms that each shard is asked for at least. It reads some times as many, where most rooms are direct ones.
@@ -24,42 +29,17 @@ const OWNERS_AT_ONCE: usize = 16;
 /// How often all shards are read for one page. If few rooms fit the search, the page has fewer.
 const STEPS_MAX: usize = 8;
 
-/// A room, for the staff.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SharedRoomView {
-    /// Its id.
-    pub room: RoomId,
-    /// Its row.
-    pub row: RoomRow,
-    /// The owner; `None`: a server has made the room, or it has no members.
-    pub owner: Option<UserId>,
-}
-
-/// A room and a page of its members by user id.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SharedRoomMembers {
-    /// The room.
-    pub room: SharedRoomView,
-    /// The members, including invited users.
-    pub members: PeopleList<(UserId, MemberRow)>,
-}
-
 impl Service {
     /// Rooms whose title has `search` in it, or all; the newest first. A page may have fewer than `limit` although more
     /// follow. Only for the staff.
-    pub async fn shared_rooms(
-        &self,
-        caller: &Caller,
-        search: Option<&str>,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<SharedRoomView>, ServiceError> {
+    pub async fn all_rooms(&self, caller: &Caller, request: FindAllRooms) -> Result<AllRooms, ServiceError> {
+        let limit = Operation::AllRooms.page_items(request.limit);
         self.check_accounts_format()?;
         let now_ms = self.now_ms();
-        let place = page_cursor::parse::<SharedRoomsCursor>(next)?;
+        let place = page_cursor::parse::<SharedRoomsCursor>(request.next.as_deref())?;
         self.check_staff(caller).await?;
         let (folding, readers) = (self.folding(), self.readers());
-        let search = folding.fold(search.unwrap_or_default());
+        let search = folding.fold(request.search.as_ref().map_or("", |search| search.as_str()));
         let fits = |row: &RoomRow| search.is_empty() || folding.fold(&row.title).contains(&search);
         let mut walk = RoomWalk::new(place.unwrap_or_else(|| first(now_ms)));
         let mut found = Vec::new();
@@ -72,31 +52,46 @@ impl Service {
             let answers = readers.of_each_shard(of_shard).await?;
             found.extend(walk.take(answers, limit - found.len(), fits));
         }
-        let items = found.into_iter().map(|(room, row)| readers.with_owner(room, row));
-        let items = stream::iter(items).buffered(OWNERS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(items, walk.place.as_ref().map(page_cursor::text)))
+        let rooms = found.into_iter().map(|(room, row)| readers.with_owner(room, row));
+        let rooms = stream::iter(rooms).buffered(OWNERS_AT_ONCE).try_collect().await?;
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(AllRooms { rooms, next: walk.place.as_ref().map(page_cursor::text), stale, partial })
     }
 
     /// One room with its members. Only for the staff.
-    pub async fn shared_room(
+    pub async fn inspect_room(
         &self,
         caller: &Caller,
-        room: RoomId,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<SharedRoomMembers, ServiceError> {
+        request: InspectRoom,
+    ) -> Result<InspectedRoom, ServiceError> {
+        let (room, limit) = (request.room, Operation::InspectRoom.page_items(request.limit));
         self.check_staff(caller).await?;
         let readers = self.readers();
         let row = readers.of_room(&room).await?.room(&room).await?;
         let is_shared = |row: &RoomRow| row.kind != RoomKind::Direct && row.life != RoomLife::Deleted;
         let row = row.filter(is_shared).ok_or(Refusal::NoRoom)?;
-        let (items, next) = readers.roll(&room, limit, next).await?;
-        let room = readers.with_owner(room, row).await?;
-        Ok(SharedRoomMembers { room, members: readers.page(items, next) })
+        let (rows, next) = readers.roll(&room, limit, request.next.as_deref()).await?;
+        let members = rows
+            .into_iter()
+            .map(|(user, row)| SharedRoomMember { user, role: row.role.into(), state: row.state.into() })
+            .collect();
+        Ok(InspectedRoom { room: readers.with_owner(room, row).await?, members, next })
+    }
+
+    pub async fn archive_any_room(&self, caller: &Caller, request: InRoom) -> Result<(), ServiceError> {
+        self.act_on_room(caller, request.room, StaffRoomOp::Archive).await
+    }
+
+    pub async fn unarchive_any_room(&self, caller: &Caller, request: InRoom) -> Result<(), ServiceError> {
+        self.act_on_room(caller, request.room, StaffRoomOp::Unarchive).await
+    }
+
+    pub async fn delete_any_room(&self, caller: &Caller, request: InRoom) -> Result<(), ServiceError> {
+        self.act_on_room(caller, request.room, StaffRoomOp::Delete).await
     }
 
     /// Archives a room or deletes something of it, without a role in it. Only for the staff; only admins delete a room.
-    pub async fn act_on_room(
+    pub(super) async fn act_on_room(
         &self,
         caller: &Caller,
         room: RoomId,
@@ -116,9 +111,20 @@ impl Service {
 }
 
 impl ShardReaders {
-    async fn with_owner(&self, room: RoomId, row: RoomRow) -> Result<SharedRoomView, ServiceError> {
+    async fn with_owner(&self, room: RoomId, row: RoomRow) -> Result<SharedRoom, ServiceError> {
         let owner = self.owner_of(&room, &row).await?;
-        Ok(SharedRoomView { room, row, owner })
+        Ok(SharedRoom {
+            room,
+            kind: row.kind.into(),
+            title: row.title,
+            owner,
+            created_ms: row.created_ms,
+            last_event_ms: row.last_event_ms,
+            seq: row.last_seq,
+            members: row.joined,
+            invited: row.invited,
+            archived: row.life == RoomLife::Archived,
+        })
     }
 
     /// Usually whoever made the room. Otherwise the members are read until the owner is found.

@@ -2,32 +2,23 @@
 
 use madang_model::id::UserId;
 use madang_model::row::SuspensionRow;
+use madang_protocol::Operation;
+use madang_protocol::people::OfUser;
+use madang_protocol::rows::until_ms;
+use madang_protocol::staff::suspension::{Suspend, Suspension, Suspensions, SuspensionsPage};
 use madang_rules::command::{Authority, Refusal, StaffOp};
 
 use crate::service::caller::Caller;
-use crate::service::{Expiry, PeopleList, Service, ServiceError, page_cursor};
-
-/// A suspended user.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SuspensionView {
-    /// The user.
-    pub user: UserId,
-    /// Who suspended the user, from when, until when, and why.
-    pub row: SuspensionRow,
-}
+use crate::service::{Expiry, Service, ServiceError, page_cursor};
 
 impl Service {
     /// Ends all sessions of a user and allows no new ones until the suspension is over. Answered only when
     /// both are durable.
-    pub async fn suspend(
-        &self,
-        caller: &Caller,
-        user: UserId,
-        lasting: Expiry,
-        reason: String,
-    ) -> Result<(), ServiceError> {
+    pub async fn suspend(&self, caller: &Caller, request: Suspend) -> Result<(), ServiceError> {
+        let Suspend { user, for_ms, reason } = request;
+        let reason = reason.map_or_else(String::new, |text| text.into_string());
         self.check_staff(caller).await?;
-        self.suspend_as((caller.user.clone(), self.standing(caller)), user, lasting, reason).await
+        self.suspend_as((caller.user.clone(), self.standing(caller)), user, for_ms.into(), reason).await
     }
 
     /// The same for anybody with this authority.
@@ -67,7 +58,7 @@ impl Service {
     }
 
     /// Lifts a suspension. Without one this does nothing.
-    pub async fn restore(&self, caller: &Caller, user: UserId) -> Result<(), ServiceError> {
+    pub async fn restore(&self, caller: &Caller, OfUser { user }: OfUser) -> Result<(), ServiceError> {
         self.change_staff(caller, StaffOp::Restore(user)).await
     }
 
@@ -76,16 +67,23 @@ impl Service {
     pub async fn suspensions(
         &self,
         caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<SuspensionView>, ServiceError> {
-        let after = page_cursor::parse::<UserId>(next)?;
+        request: SuspensionsPage,
+    ) -> Result<Suspensions, ServiceError> {
+        let limit = Operation::Suspensions.page_items(request.limit);
+        let after = page_cursor::parse::<UserId>(request.next.as_deref())?;
         self.check_staff(caller).await?;
         let readers = self.readers();
         let mut rows = readers.of_staff().await?.suspensions(after, limit + 1).await?;
         let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
         let now_ms = self.now_ms();
-        let items = rows.into_iter().filter(|(_, row)| row.until.holds(now_ms));
-        Ok(readers.page(items.map(|(user, row)| SuspensionView { user, row }).collect(), next))
+        rows.retain(|(_, row)| row.until.holds(now_ms));
+        let suspension = |(user, SuspensionRow { by, at_ms, until, reason })| Suspension {
+            user,
+            by,
+            at_ms,
+            until_ms: until_ms(until),
+            reason,
+        };
+        Ok(Suspensions { suspensions: rows.into_iter().map(suspension).collect(), next })
     }
 }
