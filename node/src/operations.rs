@@ -24,7 +24,6 @@ mod presence;
 mod reading;
 mod responses;
 pub(crate) mod room_settings;
-mod rooms;
 mod saved;
 mod search;
 mod sending;
@@ -43,10 +42,9 @@ pub use notifications::{notification as notification_answer, room_notify as room
 pub use people::contact_state;
 pub use presence::{my_presence as my_presence_answer, presence as presence_answer};
 pub use reading::read_mark as read_mark_answer;
-pub(crate) use responses::room_for as room_answer_for;
+
 pub use responses::{event as event_answer, room as room_answer};
 pub use room_settings::until_ms as until_answer;
-pub(crate) use server::key as key_answer;
 
 #[cfg(doc)]
 use crate::dispatch::Dispatch;

@@ -80,28 +80,28 @@ macro_rules! for_each_operation {
             "Rooms" {
                 /// Creates a room, or finds the direct room of two users.
                 CreateRoom "create_room" [POST "/v1/rooms" 201] (CreateRoom => Room)
-                    (Session, Rooms, Requests, Small, Shown, rooms::create_room);
+                    (Session, Rooms, Requests, Small, Shown, Service::create_room);
                 /// The caller's rooms, newest activity first.
                 Rooms "rooms" [GET "/v1/rooms" 200] (RoomsPage => Rooms)
-                    (Session, Read, Commands, Pages(50), Hidden, rooms::list);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::rooms);
                 /// Open rooms that anybody may join, by title.
                 OpenRooms "open_rooms" [GET "/v1/open-rooms" 200] (OpenRoomsPage => Rooms)
-                    (Session, Read, Commands, Pages(50), Hidden, rooms::open_rooms);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::open_rooms);
                 /// A room.
                 Room "room" [GET "/v1/rooms/{room}" 200] (InRoom => Room)
-                    (Session, Read, Commands, Large, Hidden, rooms::get);
+                    (Session, Read, Commands, Large, Hidden, Service::room);
                 /// Changes a room's title, topic, picture or settings.
                 SetRoom "set_room" [PATCH "/v1/rooms/{room}" 200] (SetRoom => Room)
                     (Session, Rooms, Commands, Small, Shown, Service::set_room);
                 /// Joins an open room, or accepts an invitation.
                 Join "join" [POST "/v1/rooms/{room}/join" 200] (InRoom => Room)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::join);
+                    (Session, Rooms, Commands, Small, Hidden, Service::join);
                 /// Leaves a room, or declines an invitation.
                 Leave "leave" [POST "/v1/rooms/{room}/leave" 200] (InRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::leave);
+                    (Session, Rooms, Commands, Small, Hidden, Service::leave);
                 /// Invites a user.
                 Invite "invite" [POST "/v1/rooms/{room}/invite" 200] (UserInRoom => Empty)
-                    (Session, Rooms, Requests, Small, Hidden, rooms::invite);
+                    (Session, Rooms, Requests, Small, Hidden, Service::invite);
                 /// Removes a user from a room.
                 Kick "kick" [POST "/v1/rooms/{room}/kick" 200] (UserInRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::kick);
@@ -110,7 +110,7 @@ macro_rules! for_each_operation {
                     (Session, Rooms, Commands, Small, Hidden, Service::set_role);
                 /// The members of a room.
                 Members "members" [GET "/v1/rooms/{room}/members" 200] (MembersPage => Members)
-                    (Session, Read, Commands, Pages(100), Hidden, rooms::members);
+                    (Session, Read, Commands, Pages(100), Hidden, Service::members);
             }
             "Keeping rooms" {
                 /// Bans a user from a room.
@@ -130,22 +130,22 @@ macro_rules! for_each_operation {
                     (Session, Rooms, Commands, Small, Hidden, Service::unmute);
                 /// Creates an invitation link to a room.
                 CreateLink "create_link" [POST "/v1/rooms/{room}/links" 201] (CreateLink => LinkInfo)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::create_link);
+                    (Session, Rooms, Commands, Small, Hidden, Service::create_link);
                 /// The invitation links to a room.
                 Links "links" [GET "/v1/rooms/{room}/links" 200] (InRoom => Links)
-                    (Session, Rooms, Commands, Large, Hidden, rooms::links);
+                    (Session, Rooms, Commands, Large, Hidden, Service::links);
                 /// Revokes an invitation link to a room.
                 RevokeLink "revoke_link" [DELETE "/v1/rooms/{room}/links/{link}" 200] (RevokeLink => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::revoke_link);
+                    (Session, Rooms, Commands, Small, Hidden, Service::revoke_link);
                 /// The room to which an invitation link leads.
                 PreviewLink "preview_link" [GET "/v1/links/{code}" 200] (ByCode => Preview)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::preview_link);
+                    (Session, Rooms, Commands, Small, Hidden, Service::preview_link);
                 /// What an invitation link shows to somebody without an account.
                 LinkCard "link_card" [GET "/v1/links/{code}/card" 200] (ByCode => LinkCard)
-                    (Public, Never, Commands, Small, Hidden, rooms::link_card);
+                    (Public, Never, Commands, Small, Hidden, Service::link_card);
                 /// Joins a room with an invitation link.
                 JoinLink "join_link" [POST "/v1/links/{code}/join" 200] (ByCode => Room)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::join_link);
+                    (Session, Rooms, Commands, Small, Hidden, Service::join_link);
                 /// Archives a room: it becomes read-only.
                 Archive "archive" [POST "/v1/rooms/{room}/archive" 200] (InRoom => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::archive);
@@ -157,7 +157,7 @@ macro_rules! for_each_operation {
                     (Session, Rooms, Commands, Small, Hidden, Service::delete_room);
                 /// Changes the caller's preferences for a room: notifications, and the pin in the list.
                 SetMyRoom "set_my_room" [PATCH "/v1/rooms/{room}/my" 200] (SetMyRoom => Room)
-                    (Session, Read, Commands, Small, Hidden, rooms::set_my_room);
+                    (Session, Read, Commands, Small, Hidden, Service::set_my_room);
             }
             "Messages" {
                 /// Sends a message. The answer means that a majority has it on stable storage.
@@ -247,10 +247,10 @@ macro_rules! for_each_operation {
                     (Session, Read, Commands, Small, Hidden, reading::unread);
                 /// The invitations that the caller has not answered.
                 Invitations "invitations" [GET "/v1/me/invitations" 200] (Empty => Invitations)
-                    (Session, Read, Commands, Large, Hidden, rooms::invitations);
+                    (Session, Read, Commands, Large, Hidden, Service::invitations);
                 /// Declines an invitation.
                 Decline "decline" [POST "/v1/rooms/{room}/decline" 200] (InRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, rooms::decline);
+                    (Session, Rooms, Commands, Small, Hidden, Service::decline);
                 /// The caller's contacts, and the contact requests that wait.
                 Contacts "contacts" [GET "/v1/me/contacts" 200] (PeoplePage => Contacts)
                     (Session, Never, Commands, Pages(100), Hidden, people::contacts);
@@ -450,25 +450,25 @@ macro_rules! for_each_operation {
             "Server keys" {
                 /// The keys of products' servers, for admins.
                 ServerKeys "server_keys" [GET "/v1/server-keys" 200] (Empty => ServerKeys)
-                    (Session, Never, Commands, Large, Hidden, server::keys);
+                    (Session, Never, Commands, Large, Hidden, Service::server_keys);
                 /// Ends a server key, for admins.
                 RevokeServerKey "revoke_server_key" [DELETE "/v1/server-keys/{id}" 200] (OfServerKey => Empty)
-                    (Session, Never, Commands, Small, Hidden, server::revoke_key);
+                    (Session, Never, Commands, Small, Hidden, Service::revoke_server_key);
                 /// Creates or updates the user to whom the product's tokens with this subject lead, for server keys.
                 ServerUser "server_user" [POST "/v1/server/users" 200] (PutServerUser => Profile)
                     (Session, OnlyKeys + KeyUsers, Commands, Small, Shown, server::user);
                 /// Makes a room with its members, or finds the one with this key, for server keys.
                 ServerRoom "server_room" [POST "/v1/server/rooms" 200] (MakeServerRoom => Room)
-                    (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, server::room);
+                    (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, Service::server_room);
                 /// Changes a room's title, topic or data, for server keys.
                 ServerSetRoom "server_set_room" [PATCH "/v1/server/rooms/{room}" 200] (SetServerRoom => Room)
-                    (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, server::set_room);
+                    (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, Service::server_set_room);
                 /// Makes a user a member without an invitation, for server keys.
                 ServerAddMember "server_add_member" [POST "/v1/server/rooms/{room}/members/{user}" 200] (AddServerMember => Empty)
-                    (Session, OnlyKeys + KeyRooms, Commands, Small, Hidden, server::add_member);
+                    (Session, OnlyKeys + KeyRooms, Commands, Small, Hidden, Service::server_add_member);
                 /// Removes a member, for server keys.
                 ServerRemoveMember "server_remove_member" [DELETE "/v1/server/rooms/{room}/members/{user}" 200] (UserInRoom => Empty)
-                    (Session, OnlyKeys + KeyRooms, Commands, Small, Hidden, server::remove_member);
+                    (Session, OnlyKeys + KeyRooms, Commands, Small, Hidden, Service::server_remove_member);
                 /// Sends a message as a member or as the system, for server keys.
                 ServerSend "server_send" [POST "/v1/server/rooms/{room}/messages" 201] (ServerSend => Sent)
                     (Ordered, OnlyKeys + KeySend, Commands, Small, Shown, sending::server_send);

@@ -93,19 +93,14 @@ pub use people::presence::{OwnPresence, PresenceMode};
 pub use people::search::PersonView;
 pub use products::PRODUCTS_SINCE_FORMAT;
 pub use products::keys::{IssuedServerKey, ServerKeyView};
-pub use products::rooms::{NewServerRoom, ServerRoomChange};
 pub use readers::Completeness;
 pub use rooms::commands::RoomCommands;
-pub use rooms::invitations::InvitationView;
-pub use rooms::links::{LinkCardView, LinkPreview, LinkView};
 pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
-pub use rooms::membership::{NewRoom, RoomDetails};
 pub use rooms::moderation::Expiry;
-pub use rooms::preferences::QuietPeriod;
 pub use rooms::room_list::{RoomList, UserRoomList};
 pub use rooms::webhooks::{IssuedWebhook, NewReceiver, WebhookMessage, WebhookView};
 pub use staff::tunables::TunablesView;
-pub use views::{ClusterRoomViewer, MemberView, MemberViews, RoomViews};
+pub use views::ClusterRoomViewer;
 
 /// The limits of the service.
 #[derive(Debug, Clone)]

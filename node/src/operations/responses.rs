@@ -13,7 +13,7 @@ use madang_protocol::{accounts, messages, rooms as json};
 use madang_rules::command::Repeat;
 use madang_rules::event::RoomEvent;
 use madang_service::service::caller::Caller;
-use madang_service::service::{MemberViews, MyReactions, RoomViews, SentMessage};
+use madang_service::service::{MyReactions, SentMessage};
 
 use super::message_content::{deleted_event, edit_event, message_event, reaction_event};
 
@@ -102,35 +102,6 @@ fn own_membership(mine: OwnMembership) -> json::My {
         quiet_until_ms: crate::operations::room_settings::until_ms(mine.quiet),
         pinned: mine.pinned_ms > 0,
         notify: crate::operations::room_notify_answer(mine.notify),
-    }
-}
-
-pub(super) fn rooms(page: RoomViews) -> json::Rooms {
-    json::Rooms {
-        rooms: page.rooms.into_iter().map(room).collect(),
-        next: page.next,
-        stale: page.completeness.is_stale(),
-        partial: page.completeness.is_partial(),
-    }
-}
-
-pub(super) fn members(page: MemberViews) -> json::Members {
-    let member = |member: madang_service::service::MemberView| json::Member {
-        picture: picture_path(&member.user, member.picture),
-        user: member.user,
-        display_name: member.display_name,
-        bot: member.is_bot,
-        role: role(member.role),
-        state: member_state(member.state),
-        muted_until_ms: crate::operations::room_settings::holds_until_ms(member.muted),
-        online: member.shown.state != Availability::Offline,
-        presence: super::responses::state(member.shown.state),
-    };
-    json::Members {
-        members: page.members.into_iter().map(member).collect(),
-        next: page.next,
-        stale: page.completeness.is_stale(),
-        partial: page.completeness.is_partial(),
     }
 }
 

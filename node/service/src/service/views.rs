@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
-use madang_actors::presence::VisiblePresence;
 use madang_actors::views::{OwnMembership, ProfileView, RoomView, RoomViewer, Unreadable};
 use madang_cluster::{Cluster, Freshness, ShardReader};
-use madang_model::id::{FileId, RoomId, UserId};
-use madang_model::row::{MemberRow, MemberState, Role, RoomKind, RoomLife, RoomRow, UnreadCounts, Until};
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{MemberRow, MemberState, RoomKind, RoomLife, RoomRow, UnreadCounts};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 use madang_text::unicode;
@@ -36,50 +35,7 @@ fn bare_profile(user: UserId, display_name: String) -> ProfileView {
 /// What deleted users are called.
 const DELETED_NAME: &str = "Deleted user";
 
-/// A page of rooms.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RoomViews {
-    /// The rooms.
-    pub rooms: Vec<RoomView>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
-
-/// One member of a room.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MemberView {
-    /// The member's user id.
-    pub user: UserId,
-    /// The display name.
-    pub display_name: String,
-    /// The id of the member's picture.
-    pub picture: Option<FileId>,
-    /// Whether it is a bot.
-    pub is_bot: bool,
-    /// The member's role.
-    pub role: Role,
-    /// Joined or invited.
-    pub state: MemberState,
-    /// Until when the member is muted.
-    pub muted: Until,
-    /// The member's presence.
-    pub shown: VisiblePresence,
-}
-
-/// A page of members.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MemberViews {
-    /// The members.
-    pub members: Vec<MemberView>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
-
-/// Shows rooms to the audiences as the service's answers show them.
+/// Shows rooms to the audiences as the service's responses show them.
 pub struct ClusterRoomViewer(pub Cluster);
 
 impl RoomViewer for ClusterRoomViewer {

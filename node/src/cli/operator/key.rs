@@ -13,7 +13,6 @@ use super::user::{Output, date, said, shown};
 use super::{tables, wait};
 use crate::cli::confirmation;
 use crate::cli::output::{CommandEnd, note};
-use crate::operations::key_answer;
 
 /// The longest name of a key, in characters.
 const NAME_CHARS_MAX: usize = 64;
@@ -104,7 +103,7 @@ pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
             let scopes: BotScopes = scopes.into_iter().map(BotScope::from).collect();
             let create = async |node| client::create_key(&node, name.clone(), scopes).await;
             let issued = wait(async { Ok(contact.account(create).await?) })?;
-            let report = NewKeyReport { about: key_answer(issued.key), key: issued.token };
+            let report = NewKeyReport { about: issued.key.into(), key: issued.token };
             let ended = shown(json, &report, |report| format!("{}\n", report.key))?;
             let id = report.about.id;
             note(&format!(
@@ -131,7 +130,7 @@ pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
 
 fn list(contact: &mut OperatorContact) -> anyhow::Result<ServerKeys> {
     let keys = wait(async { Ok(contact.account(async |node| client::keys(&node).await).await?) })?;
-    Ok(ServerKeys { keys: keys.into_iter().map(key_answer).collect() })
+    Ok(ServerKeys { keys: keys.into_iter().map(ServerKeyInfo::from).collect() })
 }
 
 fn revocation_text(key: &ServerKeyInfo) -> String {

@@ -21,7 +21,7 @@ use super::upload_body::{BodyEnd, broken_off, write};
 use super::{FileResponse, answer, headers, operations, session};
 use crate::http::problem::HttpRefusal;
 use crate::http::state::HttpState;
-use crate::operations::{file_error, room_answer_for};
+use crate::operations::file_error;
 
 /// The address of another picture is another one. Caches between the browser and the node would keep removed pictures.
 const FOR_GOOD: &str = "private, max-age=31536000, immutable";
@@ -52,8 +52,7 @@ pub(super) async fn set_of_room(
         let service = operations(&state)?.service();
         service.check_room_picture(&caller, room).await.map_err(|error| file_error(&error))?;
         let picture = take(&request, body, &state, &caller).await?;
-        let view = service.set_room_picture(&caller, room, picture).await.map_err(|error| not_set(&error))?;
-        let room = room_answer_for(&caller, view);
+        let room = service.set_room_picture(&caller, room, picture).await.map_err(|error| not_set(&error))?;
         Ok(HttpResponse::Ok().insert_header((header::CACHE_CONTROL, "no-store")).json(room))
     })
     .await

@@ -8,6 +8,7 @@ use madang_model::id::{FileId, UserId};
 use madang_model::row::{
     Blocked, ContactRow, ContactSettingsRow, Findable, MemberState, ReadPrivacy, Relation,
 };
+use madang_protocol::rooms::InRoom;
 use madang_rules::command::{AccountOp, ContactOp, Op, Refusal, Reply};
 use tokio::task::coop;
 
@@ -184,7 +185,7 @@ impl Service {
         let rooms = self.readers().of_user(&caller.user).await?.user_rooms(&caller.user).await?;
         for (room, row) in rooms {
             if row.state == Some(MemberState::Invited) && row.by.is_some_and(|by| blocked.contains(&by)) {
-                match self.decline(caller, room).await {
+                match self.decline(caller, InRoom { room }).await {
                     // Another device has answered it meanwhile.
                     Ok(()) | Err(ServiceError::Refused(_) | ServiceError::NoRoom(_)) => {}
                     Err(error) => return Err(error),

@@ -2,6 +2,8 @@
 
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes, SessionRow};
+use madang_protocol::accounts::Empty;
+use madang_protocol::server::{KeyScope, OfServerKey, ServerKeyInfo, ServerKeys};
 use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 use madang_text::unicode;
 use serde::{Deserialize, Serialize};
@@ -46,17 +48,31 @@ impl ServerKeyView {
     }
 }
 
+impl From<ServerKeyView> for ServerKeyInfo {
+    fn from(ServerKeyView { id, name, scopes, created_ms, seen_ms }: ServerKeyView) -> Self {
+        let all = [
+            (BotScope::Users, KeyScope::Users),
+            (BotScope::Rooms, KeyScope::Rooms),
+            (BotScope::Send, KeyScope::Send),
+            (BotScope::Webhook, KeyScope::Webhook),
+        ];
+        let scopes =
+            all.into_iter().filter_map(|(stored, named)| scopes.has(stored).then_some(named)).collect();
+        Self { id, name, scopes, created_ms, seen_ms }
+    }
+}
+
 impl Service {
     /// The server keys, oldest first. Only for admins.
-    pub async fn server_keys(&self, caller: &Caller) -> Result<Vec<ServerKeyView>, ServiceError> {
+    pub async fn server_keys(&self, caller: &Caller, _: Empty) -> Result<ServerKeys, ServiceError> {
         self.check_admin(caller).await?;
-        self.all_keys().await
+        Ok(ServerKeys { keys: self.all_keys().await?.into_iter().map(Into::into).collect() })
     }
 
     /// Ends a server key on all nodes. Only for admins.
-    pub async fn revoke_server_key(&self, caller: &Caller, key: SessionId) -> Result<(), ServiceError> {
+    pub async fn revoke_server_key(&self, caller: &Caller, request: OfServerKey) -> Result<(), ServiceError> {
         self.check_admin(caller).await?;
-        self.revoke_key(key, caller.user.clone()).await
+        self.revoke_key(request.id, caller.user.clone()).await
     }
 
     /// Makes a server key.

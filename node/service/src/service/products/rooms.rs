@@ -1,49 +1,29 @@
 //! Rooms that a server makes, and members that it adds and removes.
 
-use madang_actors::views::RoomView;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BotScope, CustomData, MemberState, Role, RoomLife};
+use madang_model::row::{BotScope, CustomData, MemberState, RoomLife};
+use madang_protocol::fields::{Title, Topic};
+use madang_protocol::rooms::{Room, UserInRoom};
+use madang_protocol::server::{AddServerMember, MakeServerRoom, SetServerRoom};
 use madang_rules::command::{Refusal, RoomOp, ServerRoomOp};
 use madang_rules::room::keyed_room;
 
 use crate::service::caller::Caller;
-use crate::service::{RoomDetails, Service, ServiceError};
+use crate::service::{Service, ServiceError, responses};
 use crate::standing;
 
 /// Rooms that one key can name, one after the other. Each that was deleted costs a read whenever the key is asked for.
 const GENERATIONS_MAX: u32 = 1_000;
 
-/// A room that a server asks for.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewServerRoom {
-    /// The product's own name for it. A key names one room until that is deleted.
-    pub key: Option<String>,
-    /// Its title, its topic, and who is joined at once.
-    pub details: RoomDetails,
-    /// The product's data, as JSON.
-    pub custom: Option<String>,
-}
-
-/// What a server changes of a room; `None` stays as it is.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ServerRoomChange {
-    /// The title.
-    pub title: Option<String>,
-    /// The topic.
-    pub topic: Option<String>,
-    /// The product's data, as JSON.
-    pub custom: Option<String>,
-}
-
 impl Service {
     /// Creates a group without an owner, or returns the room that has this key, unchanged. The id follows from the key,
     /// so all nodes ask one shard for the same room.
-    pub async fn server_room(&self, caller: &Caller, new: NewServerRoom) -> Result<RoomView, ServiceError> {
+    pub async fn server_room(&self, caller: &Caller, request: MakeServerRoom) -> Result<Room, ServiceError> {
         let key = self.key_name(caller, BotScope::Rooms).await?;
-        let Some(room_key) = &new.key else {
+        let Some(room_key) = &request.key else {
             let room = self.new_room_id().await;
-            self.create_server_room(&key, room, &new).await?;
-            return self.readers().room_for_server(&room).await;
+            self.create_server_room(&key, room, &request).await?;
+            return self.room_for_server(caller, room).await;
         };
         let cluster = &self.0.cluster;
         for generation in 0..GENERATIONS_MAX {
@@ -52,13 +32,13 @@ impl Service {
             match head {
                 Some(head) if head.life == RoomLife::Deleted => continue,
                 Some(_) => {}
-                None => match self.create_server_room(&key, room, &new).await {
+                None => match self.create_server_room(&key, room, &request).await {
                     // It was made and deleted since the read.
                     Err(ServiceError::Refused(Refusal::NoRoom)) => continue,
                     created => created?,
                 },
             }
-            return self.readers().room_for_server(&room).await;
+            return self.room_for_server(caller, room).await;
         }
         Err(ServiceError::TooLarge {
             what: "the number of deleted rooms with this key",
@@ -70,25 +50,24 @@ impl Service {
     pub async fn server_set_room(
         &self,
         caller: &Caller,
-        room: RoomId,
-        change: ServerRoomChange,
-    ) -> Result<RoomView, ServiceError> {
+        request: SetServerRoom,
+    ) -> Result<Room, ServiceError> {
         let key = self.key_name(caller, BotScope::Rooms).await?;
-        let ServerRoomChange { title, topic, custom } = change;
+        let SetServerRoom { room, title, topic, custom } = request;
+        let (title, topic) = (title.map(Title::into_string), topic.map(Topic::into_string));
         let sort_title = title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
-        let change = ServerRoomOp::Change { title, topic, sort_title, custom: custom.map(CustomData) };
+        let change = ServerRoomOp::Change { title, topic, sort_title, custom: custom.map(CustomData::from) };
         self.change_as_server(&key, room, change).await?;
-        self.readers().room_for_server(&room).await
+        self.room_for_server(caller, room).await
     }
 
     /// Makes a user a member without an invitation, and sets the role if one is given. Can be repeated.
     pub async fn server_add_member(
         &self,
         caller: &Caller,
-        room: RoomId,
-        user: UserId,
-        role: Option<Role>,
+        request: AddServerMember,
     ) -> Result<(), ServiceError> {
+        let (room, user, role) = (request.room, request.user, request.role.map(Into::into));
         let key = self.key_name(caller, BotScope::Rooms).await?;
         let readers = self.readers();
         self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
@@ -100,8 +79,7 @@ impl Service {
     pub async fn server_remove_member(
         &self,
         caller: &Caller,
-        room: RoomId,
-        user: UserId,
+        UserInRoom { room, user }: UserInRoom,
     ) -> Result<(), ServiceError> {
         let key = self.key_name(caller, BotScope::Rooms).await?;
         self.change_as_server(&key, room, ServerRoomOp::RemoveMember(user.clone())).await?;
@@ -117,18 +95,23 @@ impl Service {
         &self,
         key: &str,
         room: RoomId,
-        new: &NewServerRoom,
+        request: &MakeServerRoom,
     ) -> Result<(), ServiceError> {
-        let NewServerRoom { key: room_key, details: RoomDetails { title, topic, mut members }, custom } =
-            new.clone();
+        let MakeServerRoom { key: room_key, title, topic, mut members, custom } = request.clone();
+        let (title, topic) = (title.into_string(), topic.map_or_else(String::new, Topic::into_string));
         members.sort();
         members.dedup();
         let readers = self.readers();
         for user in &members {
             self.check_limits(&readers, user, &room, MemberState::Joined).await?;
         }
-        let create = ServerRoomOp::Create { room_key, title, topic, members, custom: custom.map(CustomData) };
+        let create =
+            ServerRoomOp::Create { room_key, title, topic, members, custom: custom.map(CustomData::from) };
         self.change_as_server(key, room, create).await
+    }
+
+    async fn room_for_server(&self, caller: &Caller, room: RoomId) -> Result<Room, ServiceError> {
+        Ok(responses::room_for(caller, self.readers().room_for_server(&room).await?))
     }
 
     async fn change_as_server(&self, key: &str, room: RoomId, op: ServerRoomOp) -> Result<(), ServiceError> {

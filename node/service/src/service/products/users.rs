@@ -1,14 +1,15 @@
 //! Users that a server makes: the same accounts to which the tokens of its product lead.
 
-use madang_actors::views::ProfileView;
 use madang_model::id::UserId;
 use madang_model::row::{BotScope, CustomData};
+use madang_protocol::accounts::Profile;
+use madang_protocol::custom::Custom;
 use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 
 use crate::service::accounts::identities::TRIES;
 use crate::service::accounts::readmission::deleted_ms;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, VouchedIdentity};
+use crate::service::{Service, ServiceError, VouchedIdentity, responses};
 
 impl Service {
     /// Creates the account of an identity, or changes its name and data. What is `None` stays as it is.
@@ -16,8 +17,8 @@ impl Service {
         &self,
         caller: &Caller,
         identity: &VouchedIdentity,
-        custom: Option<String>,
-    ) -> Result<ProfileView, ServiceError> {
+        custom: Option<Custom>,
+    ) -> Result<Profile, ServiceError> {
         let key = self.key_name(caller, BotScope::Users).await?;
         let user = self.living_account(&key, identity).await?;
         let name = identity.display_name.clone().map(|name| {
@@ -25,10 +26,10 @@ impl Service {
             (name, names)
         });
         if name.is_some() || custom.is_some() {
-            let describe = ServerAccountOp::DescribeUser { key, name, custom: custom.map(CustomData) };
+            let describe = ServerAccountOp::DescribeUser { key, name, custom: custom.map(CustomData::from) };
             self.change_user(&user, AccountOp::Server(describe)).await?;
         }
-        self.readers().profile(&user).await
+        Ok(responses::profile(self.readers().profile(&user).await?))
     }
 
     /// The account that a login of this identity would open now. It is created by the same steps, so servers and logins

@@ -2,31 +2,30 @@
 
 use madang_cluster::DirectoryEntry;
 use madang_model::id::ShardId;
+use madang_protocol::Operation;
+use madang_protocol::rooms::Rooms;
+use madang_protocol::rooms::moderation::OpenRoomsPage;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{RoomViews, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor, responses};
 
 impl Service {
     /// The open rooms that anyone may join, by title; with `search`, those whose normalized title begins with
     /// it.
-    pub async fn open_rooms(
-        &self,
-        caller: &Caller,
-        search: Option<&str>,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<RoomViews, ServiceError> {
-        let after = page_cursor::parse::<DirectoryEntry>(next)?;
+    pub async fn open_rooms(&self, caller: &Caller, request: OpenRoomsPage) -> Result<Rooms, ServiceError> {
+        let limit = Operation::OpenRooms.page_items(request.limit);
+        let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
         let folding = self.folding();
-        let prefix = search.map(|search| folding.sort_title(search)).unwrap_or_default();
+        let prefix = request.search.map(|search| folding.sort_title(search.as_str())).unwrap_or_default();
         let readers = self.readers();
         let found = self.listed(&readers, &prefix, after.as_ref(), limit + 1).await?;
         let page = found.iter().take(limit).map(|(_, room)| *room).collect();
         let (rooms, taken) = self.views_of(&readers, &caller.user, page).await?;
         let last = taken.checked_sub(1).and_then(|last| found.get(last)).filter(|_| found.len() > taken);
         let next = last.map(page_cursor::text);
-        Ok(RoomViews { rooms, next, completeness: readers.completeness() })
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Rooms { rooms: rooms.into_iter().map(responses::room).collect(), next, stale, partial })
     }
 
     /// The first `limit` entries of all shards together. Each shard is asked for that many, because all may

@@ -1,34 +1,25 @@
 //! Pending invitations.
 
 use futures_util::{StreamExt, TryStreamExt, stream};
-use madang_actors::views::RoomView;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Right, RoomKind, RoomLife};
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::{Invitation, Invitations};
+use madang_protocol::rooms::InRoom;
 use madang_rules::command::{Refusal, RoomOp};
 use madang_rules::room::rights::{RoomAction, allows};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::{PeopleList, Service, ServiceError};
+use crate::service::{Service, ServiceError, responses};
 use crate::standing::{self, AccountStanding};
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;
 
-/// A pending invitation.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct InvitationView {
-    /// The room.
-    pub room: RoomView,
-    /// The user who sent it.
-    pub by: Option<UserId>,
-    /// When it was sent, milliseconds since the epoch.
-    pub at_ms: u64,
-}
-
 impl Service {
     /// The caller's invitations, newest first.
-    pub async fn invitations(&self, caller: &Caller) -> Result<PeopleList<InvitationView>, ServiceError> {
+    pub async fn invitations(&self, caller: &Caller, _: Empty) -> Result<Invitations, ServiceError> {
         let readers = self.readers();
         let mut rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
         rooms.retain(|(_, row)| row.state == Some(MemberState::Invited));
@@ -38,15 +29,20 @@ impl Service {
             async move {
                 coop::consume_budget().await;
                 let view = readers.listed_room(&caller.user, &room).await?;
-                Ok::<_, ServiceError>(view.map(|room| InvitationView { room, by: row.by, at_ms: row.at_ms }))
+                Ok::<_, ServiceError>(view.map(|room| Invitation {
+                    room: responses::room(room),
+                    by: row.by,
+                    at_ms: row.at_ms,
+                }))
             }
         });
         let views: Vec<_> = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(views.into_iter().flatten().collect(), None))
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Invitations { invitations: views.into_iter().flatten().collect(), stale, partial })
     }
 
     /// Declines an invitation.
-    pub async fn decline(&self, caller: &Caller, room: RoomId) -> Result<(), ServiceError> {
+    pub async fn decline(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<(), ServiceError> {
         self.change_room(room, &caller.user, RoomOp::Decline).await
     }
 

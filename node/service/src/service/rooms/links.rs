@@ -3,12 +3,15 @@
 //! Where signing up takes an invitation, an admin of the staff can make a link that is one. That is decided when it is
 //! made, so no link that is around gains the power by a promotion or by another setting.
 
-use madang_actors::views::RoomView;
-use madang_model::id::{LinkCode, LinkId, LinkSecret, RoomId, UserId};
-use madang_model::row::{
-    AccountState, MemberRow, MemberState, Right, RoomKind, RoomLife, RoomLink, RoomRow, Switch,
-};
+use madang_model::id::{LinkCode, LinkSecret, RoomId, UserId};
+use madang_model::row::{AccountState, MemberState, Right, RoomLife, RoomLink, RoomRow};
 use madang_protocol::accounts::invitations::SignUpBy;
+use madang_protocol::fields::LinkUses;
+use madang_protocol::rooms::moderation::{
+    ByCode, CreateLink, LinkCard, LinkInfo, Links, Preview, RevokeLink,
+};
+use madang_protocol::rooms::{InRoom, Room};
+use madang_protocol::rows::{room_picture_path, until_ms};
 use madang_rules::command::{BotEntry, ModerationOp, NewcomerOp, Refusal, RoomOp};
 use madang_rules::room::links::{admits, link_id};
 use madang_rules::room::rights;
@@ -20,61 +23,13 @@ use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 use crate::standing::{self, AccountStanding};
 
-/// A link, for users who may share it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LinkView {
-    /// The code with which users join.
-    pub code: LinkCode,
-    /// The link.
-    pub link: RoomLink,
-    /// Whether people can sign up with it now, where that takes an invitation.
-    pub signs_up: bool,
-}
-
-/// What a link shows of its room to a user who has it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LinkPreview {
-    /// The room.
-    pub room: RoomId,
-    /// Its kind.
-    pub kind: RoomKind,
-    /// Its title.
-    pub title: String,
-    /// Its topic.
-    pub topic: String,
-    /// The URL of its picture; empty: none.
-    pub picture: String,
-    /// How many members have joined.
-    pub members: u64,
-    /// The caller's row in the room, if there is one.
-    pub place: Option<MemberRow>,
-}
-
-/// What a link shows to somebody without an account: no id, and nothing that was said.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LinkCardView {
-    /// The room's title.
-    pub title: String,
-    /// The display name of who made the link.
-    pub host: String,
-    /// How many members have joined.
-    pub members: u64,
-    /// Whether who has the link can sign up now.
-    pub can_sign_up: bool,
-}
-
 impl Service {
-    /// Creates a link to a room. `signs_up`: whether it is also an invitation to sign up.
-    pub async fn make_link(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        (lasting, uses_max): (Expiry, Option<u32>),
-        signs_up: Switch,
-    ) -> Result<LinkView, ServiceError> {
+    /// Creates a link to a room. With `sign_up` it is also an invitation to sign up.
+    pub async fn create_link(&self, caller: &Caller, request: CreateLink) -> Result<LinkInfo, ServiceError> {
+        let (room, uses_max) = (request.room, request.uses_max.map(LinkUses::get));
         let secret = LinkSecret(rand::random());
-        let (until, for_ms) = lasting.end(&self.0.cluster);
-        if signs_up == Switch::On {
+        let (until, for_ms) = Expiry::from(request.for_ms).end(&self.0.cluster);
+        if request.sign_up == Some(true) {
             self.check_may_make_sign_up_link(caller).await?;
             let make = NewcomerOp::MakeLink { secret, for_ms, uses_max };
             self.change_room(room, &caller.user, RoomOp::Newcomer(make)).await?;
@@ -85,7 +40,7 @@ impl Service {
         let row = self.readers().of_room(&room).await?.links(&room).await?;
         let link = row.links.into_iter().find(|link| link.id == id);
         let link = link.ok_or(Refusal::LinkExpired)?;
-        Ok(LinkView { code: LinkCode { room, secret }, signs_up: link.signs_up, link })
+        Ok(link_info(room, link.signs_up, link))
     }
 
     async fn check_may_make_sign_up_link(&self, caller: &Caller) -> Result<(), ServiceError> {
@@ -102,7 +57,7 @@ impl Service {
     }
 
     /// A room's valid links: all of them for users who may manage links, otherwise the caller's own.
-    pub async fn links(&self, caller: &Caller, room: RoomId) -> Result<Vec<LinkView>, ServiceError> {
+    pub async fn links(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Links, ServiceError> {
         let readers = self.readers();
         readers.allowed(&caller.user, &room, RoomAction::Use(Right::Invite)).await?;
         let (head, place) = readers.visible_room(&caller.user, &room).await?;
@@ -111,28 +66,31 @@ impl Service {
         let row = readers.of_room(&room).await?.links(&room).await?;
         let links = row.links.into_iter().filter(|link| link.is_open(now_ms));
         let mine: Vec<RoomLink> = links.filter(|link| all || link.by == caller.user).collect();
-        let mut views = Vec::with_capacity(mine.len());
+        let mut links = Vec::with_capacity(mine.len());
         for link in mine {
-            let signs_up = self.signs_up(&link).await?;
-            views.push(LinkView { code: LinkCode { room, secret: link.secret }, link, signs_up });
+            let sign_up = self.signs_up(&link).await?;
+            links.push(link_info(room, sign_up, link));
         }
-        Ok(views)
+        Ok(Links { links })
     }
 
     /// Revokes a link.
-    pub async fn revoke_link(&self, caller: &Caller, room: RoomId, link: LinkId) -> Result<(), ServiceError> {
+    pub async fn revoke_link(&self, caller: &Caller, request: RevokeLink) -> Result<(), ServiceError> {
+        let RevokeLink { room, link } = request;
         self.moderate(caller, room, ModerationOp::RevokeLink(link)).await
     }
 
     /// The room behind a link. Errors: `LinkExpired` if the caller could not join by it now, also if there is
     /// no such room.
-    pub async fn preview(&self, caller: &Caller, code: &LinkCode) -> Result<LinkPreview, ServiceError> {
+    pub async fn preview_link(&self, caller: &Caller, request: ByCode) -> Result<Preview, ServiceError> {
+        let ByCode { code } = request;
         let room = code.room;
-        let (head, mut link) = self.stored_link(code).await?;
+        let (head, mut link) = self.stored_link(&code).await?;
         let readers = self.readers();
         let reader = readers.of_room(&room).await?;
         let place = reader.member(&room, &caller.user).await?;
-        if place.as_ref().is_none_or(|place| place.state != MemberState::Joined) {
+        let joined = place.is_some_and(|place| place.state == MemberState::Joined);
+        if !joined {
             let now_ms = self.now_ms();
             let ban = reader.ban(&room, &caller.user).await?.filter(|ban| ban.until.holds(now_ms));
             if let Some(ban) = ban {
@@ -143,18 +101,19 @@ impl Service {
             }
             self.check_admits(room, &head, &link).await?;
         }
-        let (kind, members) = (head.kind, head.joined);
+        let (kind, members, picture_path) =
+            (head.kind.into(), head.joined, room_picture_path(room, &head.picture));
         let (title, topic, picture) = (head.title, head.topic, head.picture);
-        Ok(LinkPreview { room, kind, title, topic, picture, members, place })
+        Ok(Preview { room, kind, title, topic, picture, picture_path, members, joined })
     }
 
     /// The same for somebody without an account.
-    pub async fn link_card(&self, code: &LinkCode) -> Result<LinkCardView, ServiceError> {
-        let (head, link) = self.stored_link(code).await?;
+    pub async fn link_card(&self, ByCode { code }: ByCode) -> Result<LinkCard, ServiceError> {
+        let (head, link) = self.stored_link(&code).await?;
         self.check_admits(code.room, &head, &link).await?;
-        let can_sign_up = self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await?;
+        let sign_up = self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await?;
         let host = self.readers().profile(&link.by).await?.display_name;
-        Ok(LinkCardView { title: head.title, host, members: head.joined, can_sign_up })
+        Ok(LinkCard { title: head.title, host, members: head.joined, sign_up })
     }
 
     /// Refuses a link with which nobody can sign up now. If a use is about to be taken for `user`, the room counts: it may
@@ -211,19 +170,25 @@ impl Service {
     }
 
     /// Joins a room by a link.
-    pub async fn join_by_link(&self, caller: &Caller, code: &LinkCode) -> Result<RoomView, ServiceError> {
+    pub async fn join_link(&self, caller: &Caller, ByCode { code }: ByCode) -> Result<Room, ServiceError> {
         let room = code.room;
         self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
         // A retry finds the caller inside, and must not bring back somebody who is put out just now.
         let inside = self.readers().of_room(&room).await?.member(&room, &caller.user).await?;
         if inside.is_some_and(|row| row.state == MemberState::Joined) {
-            return self.readers().room(&caller.user, &room).await;
+            return self.changed_room(caller, room).await;
         }
         // The room knows nothing of its members' accounts, and would admit again whom a used-up link has counted.
-        self.preview(caller, code).await?;
+        self.preview_link(caller, ByCode { code }).await?;
         self.enter(caller, room, BotEntry::Link(code.secret)).await.map_err(hide_room)?;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
+}
+
+fn link_info(room: RoomId, sign_up: bool, link: RoomLink) -> LinkInfo {
+    let RoomLink { id, secret, by, made_ms, until, uses, uses_max, .. } = link;
+    let code = LinkCode { room, secret };
+    LinkInfo { link: id, code, by, created_ms: made_ms, until_ms: until_ms(until), uses, uses_max, sign_up }
 }
 
 /// The error of a link must not reveal whether the room exists.

@@ -10,16 +10,20 @@ mod search_tests;
 use std::collections::HashMap;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::presence::Availability;
 use madang_actors::views::ProfileView;
 use madang_cluster::Name;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::MemberRow;
+use madang_protocol::Operation;
+use madang_protocol::rooms::{Member, Members, MembersPage};
+use madang_protocol::rows::{muted_until_ms, picture_path};
 use madang_rules::command::Refusal;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{MemberView, MemberViews, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor, responses};
 use search::{MatchPage, Portion, Walk, WalkBounds, WalkRequest};
 
 pub(in crate::service) use search::FoundBy;
@@ -37,18 +41,13 @@ impl Service {
     /// A room's members by user id, including invited users. Only members may call it. With `search`: first
     /// the members whose id begins with it, by id, then those for whom one of the first words of the display
     /// name does, by name.
-    pub async fn members(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        search: Option<&str>,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<MemberViews, ServiceError> {
+    pub async fn members(&self, caller: &Caller, request: MembersPage) -> Result<Members, ServiceError> {
+        let (room, next) = (request.room, request.next.as_deref());
+        let limit = Operation::Members.page_items(request.limit);
         let readers = self.readers();
         let (head, place) = readers.visible_room(&caller.user, &room).await?;
         place.ok_or(Refusal::NotMember)?;
-        let (rows, next) = match search.map(|search| self.folding().fold(search)) {
+        let (rows, next) = match request.search.map(|search| self.folding().fold(search.as_str())) {
             None => readers.roll(&room, limit, next).await?,
             // An empty search finds nobody.
             Some(prefix) if prefix.is_empty() => (Vec::new(), None),
@@ -71,20 +70,22 @@ impl Service {
                 coop::consume_budget().await;
                 let ProfileView { display_name, picture, bot_owner, .. } =
                     readers.profile_or_id(&user).await?;
-                Ok::<_, ServiceError>(MemberView {
+                Ok::<_, ServiceError>(Member {
+                    picture: picture_path(&user, picture),
                     user,
                     display_name,
-                    picture,
-                    is_bot: bot_owner.is_some(),
-                    role: row.role,
-                    state: row.state,
-                    muted: row.muted,
-                    shown,
+                    bot: bot_owner.is_some(),
+                    role: row.role.into(),
+                    state: row.state.into(),
+                    muted_until_ms: muted_until_ms(row.muted),
+                    online: shown.state != Availability::Offline,
+                    presence: responses::availability(shown.state),
                 })
             }
         });
         let members = stream::iter(members).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(MemberViews { members, next, completeness: readers.completeness() })
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Members { members, next, stale, partial })
     }
 }
 
@@ -96,8 +97,8 @@ impl Service {
         room: &RoomId,
         mut walk: Walk,
     ) -> Result<MatchPage, ServiceError> {
-        while let Some(ask) = walk.ask() {
-            match ask {
+        while let Some(request) = walk.next_request() {
+            match request {
                 WalkRequest::Ids { after, limit } => {
                     let reader = readers.of_room(room).await?;
                     walk.take_ids(reader.members(room, walk.prefix(), after.as_ref(), limit).await?);

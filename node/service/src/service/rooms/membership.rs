@@ -1,58 +1,35 @@
 //! Creating rooms, joining and leaving, invitations, and roles.
 
-use madang_actors::views::RoomView;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Right, RoomKind};
-use madang_protocol::rooms::{SetRole, UserInRoom};
+use madang_protocol::fields::{Title, Topic};
+use madang_protocol::rooms::{CreateRoom, InRoom, Room, SetRole, UserInRoom};
 use madang_rules::command::{BotEntry, Refusal, RoomOp};
 use madang_rules::direct_room::direct_room;
 use madang_rules::room::rights::RoomAction;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{Service, ServiceError, fresh_id};
+use crate::service::{Service, ServiceError, fresh_id, responses};
 
 /// The first format with chats with oneself.
 const SELF_CHATS_SINCE_FORMAT: u32 = 9;
 
-/// The kind and properties of a new room.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum NewRoom {
-    /// The direct room of the caller and this user. A pair has only one.
-    Direct {
-        /// The other user, or the caller for a chat with oneself.
-        with: UserId,
-    },
-    /// A room that users join by invitation.
-    Group(RoomDetails),
-    /// A room that any user can find and join.
-    Open(RoomDetails),
-}
-
-/// The title, topic and first members of a group or open room.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct RoomDetails {
-    /// The title; may be empty.
-    pub title: String,
-    /// The topic; may be empty.
-    pub topic: String,
-    /// The users to invite.
-    pub members: Vec<UserId>,
-}
-
 impl Service {
     /// Creates a room, or returns the existing direct room of the pair.
-    pub async fn create_room(&self, caller: &Caller, new: NewRoom) -> Result<RoomView, ServiceError> {
-        let (room, kind, described) = match new {
-            NewRoom::Direct { with } if with == caller.user => return self.self_chat(caller).await,
-            NewRoom::Direct { with } => {
-                let room = direct_room(&caller.user, &with);
-                (room, RoomKind::Direct, RoomDetails { members: vec![with], ..RoomDetails::default() })
+    pub async fn create_room(&self, caller: &Caller, request: CreateRoom) -> Result<Room, ServiceError> {
+        let kind = RoomKind::from(request.kind);
+        let (room, members) = match (kind, request.with) {
+            (RoomKind::Direct, Some(with)) if with == caller.user => return self.self_chat(caller).await,
+            (RoomKind::Direct, Some(with)) => (direct_room(&caller.user, &with), vec![with]),
+            (RoomKind::Direct, None) => {
+                return Err(ServiceError::BadRequest {
+                    what: "field `with`: a direct room needs it".to_owned(),
+                });
             }
-            NewRoom::Group(described) => (self.new_room_id().await, RoomKind::Group, described),
-            NewRoom::Open(described) => (self.new_room_id().await, RoomKind::Open, described),
+            (RoomKind::Group | RoomKind::Open, _) => (self.new_room_id().await, request.members),
         };
-        let people = [std::slice::from_ref(&caller.user), &described.members].concat();
+        let people = [std::slice::from_ref(&caller.user), &members].concat();
         let readers = self.readers();
         for user in &people {
             let becomes = match kind {
@@ -66,13 +43,14 @@ impl Service {
                 self.check_not_blocked(&readers, caller, user).await?;
             }
         }
-        let RoomDetails { title, topic, members } = described;
+        let title = request.title.map_or_else(String::new, Title::into_string);
+        let topic = request.topic.map_or_else(String::new, Topic::into_string);
         let sort_title = self.folding().sort_title(&title);
         let invited = if kind == RoomKind::Direct { Vec::new() } else { members.clone() };
         let create = RoomOp::Create { kind, title, topic, members, sort_title };
         self.change_room(room, &caller.user, create).await?;
         self.wait_for_bots(&readers, room, &invited).await;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
 
     /// An id for a new room. It avoids the shards that are known to have no majority, unless nearly all are such.
@@ -88,32 +66,32 @@ impl Service {
     }
 
     /// The caller's chat with themselves. Its id follows from the user's, so all who ask get the same one.
-    async fn self_chat(&self, caller: &Caller) -> Result<RoomView, ServiceError> {
+    async fn self_chat(&self, caller: &Caller) -> Result<Room, ServiceError> {
         self.check_format(SELF_CHATS_SINCE_FORMAT)?;
         let room = direct_room(&caller.user, &caller.user);
         self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
         self.change_room(room, &caller.user, RoomOp::CreateSelfChat).await?;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
 
     /// One room.
-    pub async fn room(&self, caller: &Caller, room: &RoomId) -> Result<RoomView, ServiceError> {
-        self.readers().room(&caller.user, room).await
+    pub async fn room(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Room, ServiceError> {
+        Ok(responses::room(self.readers().room(&caller.user, &room).await?))
     }
 
     /// Joins an open room, or accepts an invitation.
-    pub async fn join(&self, caller: &Caller, room: RoomId) -> Result<RoomView, ServiceError> {
+    pub async fn join(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Room, ServiceError> {
         self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
         if self.drop_lapsed_invitation(room, &caller.user).await? {
             let why = "the person who invited you may not invite any more: ask a member for a new invitation";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::LinkExpired, why });
         }
         self.enter(caller, room, BotEntry::Join).await?;
-        self.readers().room(&caller.user, &room).await
+        self.changed_room(caller, room).await
     }
 
     /// Leaves a room, or declines its invitation.
-    pub async fn leave(&self, caller: &Caller, room: RoomId) -> Result<(), ServiceError> {
+    pub async fn leave(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<(), ServiceError> {
         // Outside the room no row of a member would show the mute to the webhooks.
         if self.muted_until(room, &caller.user).await?.holds(self.now_ms()) {
             self.stop_webhooks_of(room, std::slice::from_ref(&caller.user)).await?;
@@ -122,7 +100,8 @@ impl Service {
     }
 
     /// Invites a user.
-    pub async fn invite(&self, caller: &Caller, room: RoomId, user: UserId) -> Result<(), ServiceError> {
+    pub async fn invite(&self, caller: &Caller, request: UserInRoom) -> Result<(), ServiceError> {
+        let UserInRoom { room, user } = request;
         let readers = self.readers();
         readers.member_row(&caller.user, &room).await?;
         self.check_not_blocked(&readers, caller, &user).await?;

@@ -1,8 +1,8 @@
 //! Pictures that are uploaded for rooms. They are taken in and read like those of users.
 
-use madang_actors::views::RoomView;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::Right;
+use madang_protocol::rooms::Room;
 use madang_rules::command::{ModerationOp, RoomOp};
 use madang_rules::room::rights::RoomAction;
 
@@ -24,10 +24,10 @@ impl Service {
         caller: &Caller,
         room: RoomId,
         picture: FileId,
-    ) -> Result<RoomView, ServiceError> {
+    ) -> Result<Room, ServiceError> {
         let row = self.complete_picture(picture, self.0.cluster.slots().of_room(&room)).await?;
         self.change_room(room, &caller.user, RoomOp::Moderation(ModerationOp::SetPicture(Box::new(row))))
             .await?;
-        self.room(caller, &room).await
+        self.changed_room(caller, room).await
     }
 }

@@ -7,6 +7,8 @@ use madang_actors::views::RoomView;
 use madang_cluster::{Cluster, Freshness, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, UserRoomRow};
+use madang_protocol::Operation;
+use madang_protocol::rooms::{Rooms, RoomsPage};
 use madang_rules::slots::SlotMap;
 use tokio::task::coop;
 
@@ -16,7 +18,7 @@ use crate::service::caller::Caller;
 use crate::service::page_cursor::RoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::list_order::READS_AT_ONCE;
-use crate::service::{RoomViews, Service, ServiceError, json_size, page_cursor};
+use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 /// The first format in which a cursor has the time of the list's order. Nodes that know only format 1 refuse
 /// such a cursor.
@@ -28,13 +30,9 @@ const LEFT_SINCE_FORMAT: u32 = 7;
 impl Service {
     /// The caller's rooms: first the pinned ones, latest pin first, then the others, latest activity first.
     /// All pages show the order as of the first one.
-    pub async fn rooms(
-        &self,
-        caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<RoomViews, ServiceError> {
-        let after = page_cursor::parse::<RoomsCursor>(next)?;
+    pub async fn rooms(&self, caller: &Caller, request: RoomsPage) -> Result<Rooms, ServiceError> {
+        let limit = Operation::Rooms.page_items(request.limit);
+        let after = page_cursor::parse::<RoomsCursor>(request.next.as_deref())?;
         let (readers, user, orders) = (self.readers(), &caller.user, &self.0.room_orders);
         let order = orders.order(&readers, user, after.and_then(|after| after.as_of_ms)).await?;
         let mut end = order.start(after.as_ref().map(|after| &after.behind));
@@ -55,7 +53,8 @@ impl Service {
             }
             page_cursor::text(&RoomsCursor { behind: *behind, as_of_ms: dated.then_some(order.as_of_ms) })
         });
-        Ok(RoomViews { rooms, next, completeness: readers.completeness() })
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Rooms { rooms: rooms.into_iter().map(responses::room).collect(), next, stale, partial })
     }
 
     /// Metrics of the orders of room lists.
@@ -160,12 +159,12 @@ impl UserRoomList {
         by_shard.retain(|shard, _| {
             self.cluster.format_version() >= LEFT_SINCE_FORMAT || self.cluster.votes(*shard)
         });
-        let asked = by_shard.into_iter().map(|(shard, rooms)| async move {
+        let requests = by_shard.into_iter().map(|(shard, rooms)| async move {
             self.cluster.reader_now(shard)?.rooms_left(&self.caller.user, rooms).await
         });
-        let answers: Vec<_> = stream::iter(asked).buffer_unordered(READS_AT_ONCE).collect().await;
-        let is_complete = answers.iter().all(Result::is_ok);
-        (answers.into_iter().flatten().flatten().collect(), is_complete)
+        let responses: Vec<_> = stream::iter(requests).buffer_unordered(READS_AT_ONCE).collect().await;
+        let is_complete = responses.iter().all(Result::is_ok);
+        (responses.into_iter().flatten().flatten().collect(), is_complete)
     }
 
     /// Whether the session has not been ended.

@@ -4,7 +4,7 @@
 //! Ids come from the room's own rows. Names are stored in their users' shards, so they come from the name
 //! indexes of all shards, a portion at a time and for all users; then the room's rows show who of them is a
 //! member. So a page costs a bounded number of rows however large the room is, and it may be short or empty
-//! if few users with such names are members. Pure: `members.rs` reads what [`Walk::ask`] asks for.
+//! if few users with such names are members. Pure: `members.rs` reads what [`Walk::next_request`] requests.
 
 use madang_cluster::Name;
 use madang_model::id::UserId;
@@ -146,7 +146,7 @@ impl Walk {
     }
 
     /// What the page needs next; `None`: it is complete.
-    pub(super) fn ask(&self) -> Option<WalkRequest> {
+    pub(super) fn next_request(&self) -> Option<WalkRequest> {
         if self.is_full() {
             return None;
         }

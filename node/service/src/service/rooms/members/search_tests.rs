@@ -74,8 +74,8 @@ impl World {
     fn page(&self, prefix: &str, after: Option<FoundBy>, limit: usize) -> Read {
         let mut walk = Walk::new(prefix.to_owned(), after, limit, self.shards, BOUNDS);
         let (mut ids, mut names, mut looked_up) = (0, 0, 0);
-        while let Some(ask) = walk.ask() {
-            match ask {
+        while let Some(request) = walk.next_request() {
+            match request {
                 WalkRequest::Ids { after, limit } => {
                     let so = self.inside().filter(|(user, _)| user.as_str().starts_with(prefix));
                     let behind = so.filter(|(user, _)| after.as_ref().is_none_or(|after| *user > after));
