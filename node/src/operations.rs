@@ -17,7 +17,6 @@ mod message_content;
 mod messages;
 mod notifications;
 mod own_messages;
-mod own_webhook;
 mod people;
 mod polls;
 mod presence;

@@ -425,16 +425,16 @@ macro_rules! for_each_operation {
                     (Session, Rooms + Send, Requests, Small, Shown, webhooks::create);
                 /// The webhooks of a room.
                 Webhooks "webhooks" [GET "/v1/rooms/{room}/webhooks" 200] (InRoom => Webhooks)
-                    (Session, Rooms, Commands, Large, Hidden, webhooks::list);
+                    (Session, Rooms, Commands, Large, Hidden, Service::webhooks);
                 /// Deletes a webhook of a room.
                 DeleteWebhook "delete_webhook" [DELETE "/v1/rooms/{room}/webhooks/{webhook}" 200] (OfWebhook => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, webhooks::delete);
+                    (Session, Rooms, Commands, Small, Hidden, Service::delete_webhook);
                 /// Switches a webhook on again, from where it stopped, and makes it the caller's.
                 ResumeWebhook "resume_webhook" [POST "/v1/rooms/{room}/webhooks/{webhook}/resume" 200] (OfWebhook => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, webhooks::resume);
+                    (Session, Rooms, Commands, Small, Hidden, Service::resume_webhook);
                 /// The programs to which a room's events are posted, for all its members.
                 Listeners "listeners" [GET "/v1/rooms/{room}/listeners" 200] (InRoom => RoomListeners)
-                    (Session, Read, Commands, Small, Hidden, webhooks::listeners);
+                    (Session, Read, Commands, Small, Hidden, Service::listeners);
             }
             "Presence and typing" {
                 /// The presence of users.
@@ -487,13 +487,13 @@ macro_rules! for_each_operation {
             "One webhook for all rooms" {
                 /// Sets the address to which the events of a bot's rooms are posted; with a server key, of all rooms.
                 SetMyWebhook "set_my_webhook" [POST "/v1/me/webhook" 200] (SetMyWebhook => MyWebhook)
-                    (Session, Read + KeyWebhook, Requests, Small, Hidden, own_webhook::set);
+                    (Session, Read + KeyWebhook, Requests, Small, Hidden, Service::set_my_webhook);
                 /// The webhook of the calling bot, or of the product.
                 MyWebhook "my_webhook" [GET "/v1/me/webhook" 200] (Empty => MyWebhook)
-                    (Session, Read + KeyWebhook, Commands, Small, Hidden, own_webhook::get);
+                    (Session, Read + KeyWebhook, Commands, Small, Hidden, Service::my_webhook);
                 /// Deletes the webhook of the calling bot, or of the product.
                 DeleteMyWebhook "delete_my_webhook" [DELETE "/v1/me/webhook" 200] (Empty => Empty)
-                    (Session, Read + KeyWebhook, Commands, Small, Hidden, own_webhook::delete);
+                    (Session, Read + KeyWebhook, Commands, Small, Hidden, Service::delete_my_webhook);
             }
             "Live messages" {
                 /// Adds a part to a message that was sent with `live`.

@@ -86,7 +86,6 @@ pub use messages::search::{MatchedMessage, SearchFor, SearchResults};
 pub use messages::send::{HistoryPage, MyReactions, NewMessage, OwnReaction, PendingCommand, SentMessage};
 pub use messages::threads::{FollowedThreadView, FollowedThreadViews};
 pub use messages::unread::UnreadTotals;
-pub use own_webhooks::OwnWebhookView;
 pub use people::contacts::{BlockView, ContactStep, ContactView, PeopleList, PrivacyView};
 pub use people::notifications::InboxView;
 pub use people::presence::{OwnPresence, PresenceMode};
@@ -98,7 +97,7 @@ pub use rooms::commands::RoomCommands;
 pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
 pub use rooms::moderation::Expiry;
 pub use rooms::room_list::{RoomList, UserRoomList};
-pub use rooms::webhooks::{IssuedWebhook, NewReceiver, WebhookMessage, WebhookView};
+pub use rooms::webhooks::WebhookMessage;
 pub use staff::tunables::TunablesView;
 pub use views::ClusterRoomViewer;
 

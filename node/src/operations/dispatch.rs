@@ -14,8 +14,8 @@ use madang_service::service::{Service, ServiceError};
 
 use super::access::{check_access, check_source};
 use super::{
-    accounts, buttons, errors, files, live, messages, notifications, own_webhook, people, polls, presence,
-    reading, saved, search, sending, server, tunables, web_previews, webhooks,
+    accounts, buttons, errors, files, live, messages, notifications, people, polls, presence, reading, saved,
+    search, sending, server, tunables, web_previews, webhooks,
 };
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;

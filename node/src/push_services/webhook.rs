@@ -4,6 +4,7 @@ use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use madang_service::notifications::{PushMessage, PushOutcome};
+use madang_service::service::responses::SECRET_PREFIX;
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
 
@@ -12,7 +13,7 @@ use super::error::{PushError, read_file, service_url};
 use super::now_seconds;
 use super::payload::{data, fit, hashed, language};
 use crate::config::PushSettings;
-use crate::webhooks::signing::{SECRET_PREFIX, signed};
+use crate::webhooks::signing::signed;
 
 /// The longest body.
 const BODY_BYTES_MAX: usize = 16 * 1024;

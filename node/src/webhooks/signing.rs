@@ -3,17 +3,8 @@
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use madang_model::row::SigningSecret;
 use reqwest::RequestBuilder;
 use reqwest::header::CONTENT_TYPE;
-
-/// What secrets begin with.
-pub(crate) const SECRET_PREFIX: &str = "whsec_";
-
-/// The secret as receivers get it.
-pub(crate) fn secret_text(secret: &SigningSecret) -> String {
-    format!("{SECRET_PREFIX}{}", STANDARD.encode(secret.0))
-}
 
 /// Adds a JSON body and its signature. `id` stays the same when a request is repeated, time and signature are new.
 pub(crate) fn signed(

@@ -4,14 +4,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_model::id::{LinkId, UserId};
-use madang_model::row::{BotScope, OwnWebhookRow, ReceiverState, SigningSecret};
+use madang_model::row::{BotScope, OwnWebhookRow, SigningSecret};
+use madang_protocol::accounts::Empty;
+use madang_protocol::webhooks::{MyWebhook, SetMyWebhook};
 use madang_rules::command::{Op, OwnWebhookOp, Refusal};
 use madang_rules::meta::MetaRow;
 use madang_supervision::TaskGuard;
 
 use super::accounts::sessions::WRONG_TOKEN;
 use super::caller::Caller;
-use super::{Service, ServiceError, fresh_id};
+use super::{Service, ServiceError, fresh_id, responses};
 use crate::standing;
 use crate::webhooks::OwnWebhookGateway;
 use crate::webhooks::own::current_webhook;
@@ -19,17 +21,6 @@ use crate::webhooks::own::current_webhook;
 /// A webhook hears what is stamped after it was made, and nodes stamp a little differently. So it is answered this much
 /// later: whatever follows the answer has a later time.
 const CLOCKS_DIFFER_BY: Duration = Duration::from_millis(100);
-
-/// An own webhook, without its secret.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OwnWebhookView {
-    /// Where events are posted to.
-    pub address: String,
-    /// Since when, milliseconds since the epoch.
-    pub created_ms: u64,
-    /// Whether it works.
-    pub state: ReceiverState,
-}
 
 impl Service {
     /// Posts events to own webhooks as long as the answer is kept. It begins after the service, since replies are sends.
@@ -41,8 +32,8 @@ impl Service {
     pub async fn set_my_webhook(
         &self,
         caller: &Caller,
-        address: String,
-    ) -> Result<(OwnWebhookView, SigningSecret), ServiceError> {
+        SetMyWebhook { url: address }: SetMyWebhook,
+    ) -> Result<MyWebhook, ServiceError> {
         let key = self.check_webhook_owner(caller).await?;
         let wrong = |why| ServiceError::BadRequest { what: format!("field `url`: {why}") };
         self.0.webhooks.check(&address).map_err(wrong)?;
@@ -52,17 +43,20 @@ impl Service {
         let set = OwnWebhookOp::Set { id, session: caller.session, address, secret, key };
         self.change_own_webhook(caller, set).await?;
         tokio::time::sleep(CLOCKS_DIFFER_BY).await;
-        Ok((self.view_own_webhook(caller).await?, secret))
+        Ok(MyWebhook {
+            secret: Some(responses::secret_text(&secret)),
+            ..self.view_own_webhook(caller).await?
+        })
     }
 
     /// The caller's webhook. Errors: there is none.
-    pub async fn my_webhook(&self, caller: &Caller) -> Result<OwnWebhookView, ServiceError> {
+    pub async fn my_webhook(&self, caller: &Caller, _: Empty) -> Result<MyWebhook, ServiceError> {
         self.check_webhook_owner(caller).await?;
         self.view_own_webhook(caller).await
     }
 
     /// Deletes the caller's webhook, if there is one.
-    pub async fn delete_my_webhook(&self, caller: &Caller) -> Result<(), ServiceError> {
+    pub async fn delete_my_webhook(&self, caller: &Caller, _: Empty) -> Result<(), ServiceError> {
         let key = self.check_webhook_owner(caller).await?;
         self.change_own_webhook(caller, OwnWebhookOp::Delete { key }).await
     }
@@ -93,14 +87,15 @@ impl Service {
         Ok(Some(key.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.device))
     }
 
-    async fn view_own_webhook(&self, caller: &Caller) -> Result<OwnWebhookView, ServiceError> {
+    async fn view_own_webhook(&self, caller: &Caller) -> Result<MyWebhook, ServiceError> {
         let Some((OwnWebhookRow { address, created_ms, state, .. }, _)) =
             current_webhook(&self.0.cluster, &caller.user).await?
         else {
             let why = "there is no webhook: none was set, or the token or key that set it has ended";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::NoWebhook, why });
         };
-        Ok(OwnWebhookView { address, created_ms, state })
+        let (state, since_ms, why) = responses::receiver_state(state);
+        Ok(MyWebhook { url: address, secret: None, created_ms, state, since_ms, why })
     }
 
     async fn change_own_webhook(&self, caller: &Caller, op: OwnWebhookOp) -> Result<(), ServiceError> {

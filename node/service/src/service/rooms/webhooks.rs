@@ -6,6 +6,10 @@ use madang_model::id::{Cid, LinkCode, LinkId, LinkSecret, RoomId, SessionId, Use
 use madang_model::row::{
     BotScope, MemberState, Mentions, ReceiverState, RoomWebhook, SigningSecret, WebhooksRow,
 };
+use madang_protocol::rooms::InRoom;
+use madang_protocol::webhooks::{
+    CreateWebhook, NewWebhook, OfWebhook, RoomListener, RoomListeners, WebhookInfo, Webhooks,
+};
 use madang_rules::command::{Refusal, Reply, RoomOp, WebhookOp, WebhookTarget};
 use madang_rules::room::links::link_id;
 use madang_rules::room::rights::RoomAction;
@@ -15,40 +19,9 @@ use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
 use crate::service::messages::send::unexpected;
 use crate::service::readers::ShardReaders;
-use crate::service::{SentMessage, Service, ServiceError};
+use crate::service::{SentMessage, Service, ServiceError, responses};
 use crate::standing::{self, AccountStanding};
 use crate::webhooks::{WEBHOOKS_SINCE_FORMAT, WebhookMetrics};
-
-/// What a new webhook is told about events.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewReceiver {
-    /// Where the room's events are posted to.
-    pub address: String,
-    /// The bot whose own events are left out.
-    pub bot: Option<UserId>,
-}
-
-/// A new webhook, with its secrets.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct IssuedWebhook {
-    /// Its id.
-    pub webhook: LinkId,
-    /// The code in its URL, which is not stored anywhere.
-    pub code: LinkCode,
-    /// With what requests to its receiver are signed.
-    pub signing: Option<SigningSecret>,
-}
-
-/// A webhook, without its secrets.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct WebhookView {
-    /// The webhook.
-    pub webhook: RoomWebhook,
-    /// Its receiver.
-    pub receiver: Option<NewReceiver>,
-    /// Whether it works. `None`: it takes messages, and has no receiver.
-    pub state: Option<ReceiverState>,
-}
 
 /// A message that a program posts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,30 +43,29 @@ const PUT_OUT: &str = "whoever made it was put out of the room, or left it while
 const ROOMS_AT_ONCE: usize = 32;
 
 impl Service {
-    /// Creates a webhook.
+    /// Creates a webhook. Its `url` is only the path, which is not stored anywhere: the node adds its address.
     pub async fn create_webhook(
         &self,
         caller: &Caller,
-        room: RoomId,
-        name: String,
-        receiver: Option<NewReceiver>,
-    ) -> Result<IssuedWebhook, ServiceError> {
+        request: CreateWebhook,
+    ) -> Result<NewWebhook, ServiceError> {
+        let (room, name) = (request.room, request.name.into_string());
         self.check_webhooks_format()?;
-        if let Some(receiver) = &receiver {
+        if let Some(address) = &request.address {
             // It hears all that is said in the room.
             caller.check_scope(BotScope::Read)?;
             let wrong = |why| ServiceError::BadRequest { what: format!("field `address`: {why}") };
-            self.0.webhooks.check(&receiver.address).map_err(wrong)?;
+            self.0.webhooks.check(address).map_err(wrong)?;
         }
         let (secret, signing) =
             (LinkSecret(rand::random()), SigningSecret(standing::marked(rand::random(), &caller.session)));
         let webhook = link_id(&secret);
         // A bot does not hear itself.
         let bot = caller.scopes.map(|_| caller.user.clone());
-        let target = receiver.map(|NewReceiver { address, bot: named }| WebhookTarget {
+        let target = request.address.map(|address| WebhookTarget {
             address,
             secret: signing,
-            bot: named.or(bot),
+            bot: request.bot.or(bot),
         });
         let signing = target.as_ref().map(|target| target.secret);
         let op = match target {
@@ -106,33 +78,49 @@ impl Service {
             self.change_webhook(caller, room, WebhookOp::Remove(webhook)).await?;
             return Err(ServiceError::Unauthenticated(WRONG_TOKEN));
         }
-        Ok(IssuedWebhook { webhook, code: LinkCode { room, secret }, signing })
+        let url = format!("/v1/hooks/{}", LinkCode { room, secret });
+        Ok(NewWebhook { webhook, url, secret: signing.as_ref().map(responses::secret_text) })
     }
 
     /// The webhooks of a room, oldest first.
-    pub async fn webhooks(&self, caller: &Caller, room: RoomId) -> Result<Vec<WebhookView>, ServiceError> {
+    pub async fn webhooks(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Webhooks, ServiceError> {
         self.check_webhooks_format()?;
         let readers = self.readers();
         readers.allowed(&caller.user, &room, RoomAction::ManageWebhooks).await?;
         let reader = readers.of_room(&room).await?;
-        let mut views = Vec::new();
+        let mut webhooks = Vec::new();
         for webhook in reader.webhooks(&room).await?.webhooks {
             let target = reader.webhook_target(&room, &webhook.id).await?;
-            let (receiver, mut state) =
-                target.map(|row| (NewReceiver { address: row.address, bot: row.bot }, row.state)).unzip();
+            let (address, bot, mut state) =
+                target.map_or((None, None, None), |row| (Some(row.address), row.bot, Some(row.state)));
             if state.is_none()
                 && let Some(why) = self.why_it_cannot_post(reader, &room, &webhook).await?
             {
                 let since_ms = if webhook.stopped_ms > 0 { webhook.stopped_ms } else { self.now_ms() };
                 state = Some(ReceiverState::Off { since_ms, why: why.to_owned() });
             }
-            views.push(WebhookView { webhook, receiver, state });
+            let (state, since_ms, why) = state
+                .map(responses::receiver_state)
+                .map_or((None, None, None), |(state, since_ms, why)| (Some(state), since_ms, why));
+            let RoomWebhook { id, name, by, created_ms, .. } = webhook;
+            webhooks.push(WebhookInfo {
+                webhook: id,
+                name,
+                by,
+                created_ms,
+                address,
+                bot,
+                state,
+                since_ms,
+                why,
+            });
         }
-        Ok(views)
+        Ok(Webhooks { webhooks })
     }
 
     /// The webhooks to which the room's events are posted, oldest first. For all members.
-    pub async fn listeners(&self, caller: &Caller, room: RoomId) -> Result<Vec<RoomWebhook>, ServiceError> {
+    pub async fn listeners(&self, caller: &Caller, request: InRoom) -> Result<RoomListeners, ServiceError> {
+        let InRoom { room } = request;
         self.check_webhooks_format()?;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
@@ -141,36 +129,28 @@ impl Service {
         for webhook in reader.webhooks(&room).await?.webhooks {
             let target = reader.webhook_target(&room, &webhook.id).await?;
             if target.is_some_and(|row| !matches!(row.state, ReceiverState::Off { .. })) {
-                listeners.push(webhook);
+                listeners.push(RoomListener { name: webhook.name, by: webhook.by });
             }
         }
-        Ok(listeners)
+        Ok(RoomListeners { listeners })
     }
 
     /// Deletes a webhook.
-    pub async fn delete_webhook(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        webhook: LinkId,
-    ) -> Result<(), ServiceError> {
+    pub async fn delete_webhook(&self, caller: &Caller, request: OfWebhook) -> Result<(), ServiceError> {
+        let OfWebhook { room, webhook } = request;
         self.change_webhook(caller, room, WebhookOp::Remove(webhook)).await
     }
 
     /// Has a webhook go on where it stopped. It is the caller's from now on.
-    pub async fn resume_webhook(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        webhook: LinkId,
-    ) -> Result<(), ServiceError> {
+    pub async fn resume_webhook(&self, caller: &Caller, request: OfWebhook) -> Result<(), ServiceError> {
+        let OfWebhook { room, webhook } = request;
         if self.writes_rights() {
             return self.change_webhook(caller, room, WebhookOp::TakeOver(webhook)).await;
         }
         // Nobody can take it over yet, so it would go off again.
-        let views = self.webhooks(caller, room).await?;
-        if let Some(view) = views.into_iter().find(|view| view.webhook.id == webhook) {
-            let (cluster, maker) = (&self.0.cluster, view.webhook.by);
+        let Webhooks { webhooks } = self.webhooks(caller, InRoom { room }).await?;
+        if let Some(known) = webhooks.into_iter().find(|known| known.webhook == webhook) {
+            let (cluster, maker) = (&self.0.cluster, known.by);
             let place = cluster.reader_of_room(&room).await?.member(&room, &maker).await?;
             if place.is_none() || standing::of_account(cluster, &maker).await? != AccountStanding::Good {
                 self.check_format(standing::RIGHTS_SINCE_FORMAT)?;
