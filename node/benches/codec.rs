@@ -11,11 +11,11 @@ use criterion::{Criterion, Throughput};
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, EventRow};
 use madang_node::edge::frame;
-use madang_node::operations::event_answer;
 use madang_protocol::messages::Sent;
 use madang_protocol::response::WebSocketReply;
 use madang_protocol::{IncomingObject, Push, Response};
 use madang_rules::event::RoomEvent;
+use madang_service::service::responses;
 
 const ROOM: RoomId = RoomId([1; 16]);
 const TEXT_BYTES: usize = 200;
@@ -38,7 +38,7 @@ fn main() {
     });
     let event = event(text);
     let write = |event: &RoomEvent| {
-        frame::text(Push::Event(event_answer(event)).to_json().expect("a push").as_bytes())
+        frame::text(Push::Event(responses::event(event)).to_json().expect("a push").as_bytes())
     };
     group.throughput(Throughput::Bytes(write(&event).len() as u64));
     group.bench_function("write an event", |b| b.iter(|| write(black_box(&event))));

@@ -165,64 +165,64 @@ macro_rules! for_each_operation {
                     (Ordered, Send, Commands, Small, Shown, sending::send);
                 /// A page of a room's log.
                 History "history" [GET "/v1/rooms/{room}/messages" 200] (History => Page)
-                    (Session, Read, Commands, Pages(50), Hidden, messages::history);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::history);
                 /// Forwards a message from another room.
                 Forward "forward" [POST "/v1/rooms/{room}/forwards" 201] (Forward => Sent)
                     (Ordered, Send + Read, Commands, Small, Hidden, sending::forward);
                 /// Edits a message of the caller.
                 Edit "edit" [PATCH "/v1/rooms/{room}/messages/{seq}" 200] (Edit => Sent)
-                    (Session, Send, Commands, Small, Shown, messages::edit);
+                    (Session, Send, Commands, Small, Shown, Service::edit);
                 /// Deletes a message for everybody.
                 Delete "delete" [DELETE "/v1/rooms/{room}/messages/{seq}" 200] (AtMessage => Sent)
-                    (Session, Send, Commands, Small, Hidden, messages::delete);
+                    (Session, Send, Commands, Small, Hidden, Service::delete);
                 /// The earlier versions of an edited message, for moderators.
                 Edits "edits" [GET "/v1/rooms/{room}/messages/{seq}/edits" 200] (AtMessage => Edits)
-                    (Session, Read, Commands, Large, Hidden, messages::edits);
+                    (Session, Read, Commands, Large, Hidden, Service::edits);
                 /// Adds or removes the caller's reaction to a message.
                 React "react" [POST "/v1/rooms/{room}/messages/{seq}/reactions" 200] (React => Sent)
-                    (Session, Send, Commands, Small, Shown, messages::react);
+                    (Session, Send, Commands, Small, Shown, Service::react);
                 /// The reactions to a message, with their users.
                 Reactions "reactions" [GET "/v1/rooms/{room}/messages/{seq}/reactions" 200] (ReactionsPage => Reactions)
-                    (Session, Read, Commands, Pages(100), Hidden, messages::reactions);
+                    (Session, Read, Commands, Pages(100), Hidden, Service::reactions);
                 /// Pins or unpins a message.
                 Pin "pin" [POST "/v1/rooms/{room}/messages/{seq}/pin" 200] (Pin => Sent)
-                    (Session, Rooms, Commands, Small, Hidden, messages::pin);
+                    (Session, Rooms, Commands, Small, Hidden, Service::pin);
                 /// The pinned messages of a room. The newest pin is the room's notice.
                 Pins "pins" [GET "/v1/rooms/{room}/pins" 200] (PinsPage => Pins)
-                    (Session, Read, Commands, Pages(50), Hidden, messages::pins);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::pins);
                 /// Sets the caller's whole choice in a poll.
                 Vote "vote" [POST "/v1/rooms/{room}/messages/{seq}/votes" 200] (CastVote => Sent)
-                    (Session, Never, Commands, Small, Hidden, polls::vote);
+                    (Session, Never, Commands, Small, Hidden, Service::vote);
                 /// The votes in an open poll, with their users; of a secret one only the caller's own.
                 PollVotes "poll_votes" [GET "/v1/rooms/{room}/messages/{seq}/votes" 200] (PollVotesPage => PollVotes)
-                    (Session, Read, Commands, Pages(100), Hidden, polls::votes);
+                    (Session, Read, Commands, Pages(100), Hidden, Service::poll_votes);
                 /// Ends a poll.
                 EndPoll "end_poll" [POST "/v1/rooms/{room}/messages/{seq}/end-poll" 200] (AtMessage => Sent)
-                    (Session, Send, Commands, Small, Hidden, polls::end);
+                    (Session, Send, Commands, Small, Hidden, Service::end_poll);
                 /// A page of the replies in a thread.
                 Thread "thread" [GET "/v1/rooms/{room}/messages/{seq}/thread" 200] (ThreadPage => Page)
-                    (Session, Read, Commands, Pages(50), Hidden, messages::thread);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::thread);
                 /// The messages in all rooms that mention the caller, by name or with everybody.
                 Mentions "mentions" [GET "/v1/me/mentions" 200] (MentionsPage => MentionList)
-                    (Session, Read, Commands, Pages(50), Hidden, messages::mentions);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::mentions);
                 /// Sets how far the caller has read in a room or a thread; moves only forwards.
                 MarkRead "mark_read" [POST "/v1/rooms/{room}/read" 200] (MarkRead => ReadMark)
-                    (Session, Read, Commands, Small, Hidden, reading::mark_read);
+                    (Session, Read, Commands, Small, Hidden, Service::mark_read);
                 /// Makes a message unread again for the caller, with what follows it.
                 MarkUnread "mark_unread" [POST "/v1/rooms/{room}/unread" 200] (AtMessage => ReadMark)
-                    (Session, Read, Commands, Small, Hidden, reading::mark_unread);
+                    (Session, Read, Commands, Small, Hidden, Service::mark_unread);
                 /// The threads that the caller follows, in all rooms: first those with unread replies.
                 Threads "threads" [GET "/v1/me/threads" 200] (FollowedThreadsPage => FollowedThreads)
-                    (Session, Read, Commands, Pages(50), Hidden, reading::threads);
+                    (Session, Read, Commands, Pages(50), Hidden, Service::threads);
                 /// Puts a message into the caller's saved ones.
                 SaveMessage "save_message" [POST "/v1/me/saved/{room}/{seq}" 200] (AtMessage => MessageSaved)
-                    (Session, Never, Commands, Small, Hidden, saved::save);
+                    (Session, Never, Commands, Small, Hidden, Service::save_message);
                 /// Takes a message out of the caller's saved ones.
                 UnsaveMessage "unsave_message" [DELETE "/v1/me/saved/{room}/{seq}" 200] (AtMessage => Empty)
-                    (Session, Never, Commands, Small, Hidden, saved::unsave);
+                    (Session, Never, Commands, Small, Hidden, Service::unsave_message);
                 /// The caller's saved messages, the last saved first.
                 SavedMessages "saved_messages" [GET "/v1/me/saved" 200] (SavedMessagesPage => SavedMessages)
-                    (Session, Never, Commands, Pages(50), Hidden, saved::list);
+                    (Session, Never, Commands, Pages(50), Hidden, Service::saved_messages);
                 /// A preview of a web page to which a message links.
                 WebPreview "web_preview" [GET "/v1/rooms/{room}/messages/{seq}/web-preview" 200] (GetWebPreview => WebPreview)
                     (Session, Read, WebPreviews, Small, Hidden, web_previews::preview);
@@ -230,21 +230,21 @@ macro_rules! for_each_operation {
             "Files and search" {
                 /// Addresses at which a browser can show uploaded files of a room without a token.
                 FileAddresses "file_addresses" [POST "/v1/rooms/{room}/file-addresses" 200] (GetFileAddresses => FileAddresses)
-                    (Session, Read, Commands, Large, Hidden, files::addresses);
+                    (Session, Read, Commands, Large, Hidden, Service::file_addresses);
                 /// Finds messages in all rooms that the caller is in.
                 Search "search" [GET "/v1/search" 200] (SearchMessages => FoundMessages)
-                    (Session, Read, Searches, Pages(20), Hidden, search::search);
+                    (Session, Read, Searches, Pages(20), Hidden, Service::search);
             }
             "People" {
                 /// Sets how far a room's messages have reached the caller's devices; moves only forwards.
                 MarkReceived "mark_received" [POST "/v1/rooms/{room}/received" 200] (MarkReceived => ReceivedMark)
-                    (Session, Read, Commands, Small, Hidden, messages::mark_received);
+                    (Session, Read, Commands, Small, Hidden, Service::mark_received);
                 /// How far the members of a room have read and received.
                 Receipts "receipts" [GET "/v1/rooms/{room}/receipts" 200] (InRoom => Receipts)
-                    (Session, Read, Commands, Large, Hidden, messages::receipts);
+                    (Session, Read, Commands, Large, Hidden, Service::receipts);
                 /// The number of unread messages and mentions in all rooms together.
                 Unread "unread" [GET "/v1/me/unread" 200] (Empty => Unread)
-                    (Session, Read, Commands, Small, Hidden, reading::unread);
+                    (Session, Read, Commands, Small, Hidden, Service::unread);
                 /// The invitations that the caller has not answered.
                 Invitations "invitations" [GET "/v1/me/invitations" 200] (Empty => Invitations)
                     (Session, Read, Commands, Large, Hidden, Service::invitations);
@@ -253,66 +253,66 @@ macro_rules! for_each_operation {
                     (Session, Rooms, Commands, Small, Hidden, Service::decline);
                 /// The caller's contacts, and the contact requests that wait.
                 Contacts "contacts" [GET "/v1/me/contacts" 200] (PeoplePage => Contacts)
-                    (Session, Never, Commands, Pages(100), Hidden, people::contacts);
+                    (Session, Never, Commands, Pages(100), Hidden, Service::contacts);
                 /// Sends a contact request to a user.
                 RequestContact "request_contact" [POST "/v1/me/contacts/{user}" 200] (OfUser => Contact)
-                    (Session, Never, Requests, Small, Hidden, people::request_contact);
+                    (Session, Never, Requests, Small, Hidden, Service::request_contact);
                 /// Accepts a contact request.
                 AcceptContact "accept_contact" [POST "/v1/me/contacts/{user}/accept" 200] (OfUser => Contact)
-                    (Session, Never, Commands, Small, Hidden, people::accept_contact);
+                    (Session, Never, Commands, Small, Hidden, Service::accept_contact);
                 /// Declines a contact request.
                 DeclineContact "decline_contact" [POST "/v1/me/contacts/{user}/decline" 200] (OfUser => Contact)
-                    (Session, Never, Commands, Small, Hidden, people::decline_contact);
+                    (Session, Never, Commands, Small, Hidden, Service::decline_contact);
                 /// Removes a contact, or withdraws a contact request.
                 RemoveContact "remove_contact" [DELETE "/v1/me/contacts/{user}" 200] (OfUser => Contact)
-                    (Session, Never, Commands, Small, Hidden, people::remove_contact);
+                    (Session, Never, Commands, Small, Hidden, Service::remove_contact);
                 /// The users whom the caller blocks.
                 Blocks "blocks" [GET "/v1/me/blocks" 200] (PeoplePage => Blocks)
-                    (Session, Never, Commands, Pages(100), Hidden, people::blocks);
+                    (Session, Never, Commands, Pages(100), Hidden, Service::blocks);
                 /// Blocks a user.
                 Block "block" [POST "/v1/me/blocks/{user}" 200] (OfUser => Empty)
-                    (Session, Never, Commands, Small, Hidden, people::block);
+                    (Session, Never, Commands, Small, Hidden, Service::block);
                 /// Unblocks a user.
                 Unblock "unblock" [DELETE "/v1/me/blocks/{user}" 200] (OfUser => Empty)
-                    (Session, Never, Commands, Small, Hidden, people::unblock);
+                    (Session, Never, Commands, Small, Hidden, Service::unblock);
                 /// Finds users whose id or name begins with a text.
                 FindUsers "find_users" [GET "/v1/users" 200] (FindUsers => People)
-                    (Session, Read, Searches, Pages(20), Hidden, people::find_users);
+                    (Session, Read, Searches, Pages(20), Hidden, Service::find_users);
                 /// The people of this server, by display name.
                 People "people" [GET "/v1/people" 200] (ListPeople => People)
-                    (Session, Never, Searches, Pages(50), Hidden, people::list);
+                    (Session, Never, Searches, Pages(50), Hidden, Service::people);
                 /// The caller's privacy settings.
                 Privacy "privacy" [GET "/v1/me/privacy" 200] (Empty => Privacy)
-                    (Session, Never, Commands, Small, Hidden, people::privacy);
+                    (Session, Never, Commands, Small, Hidden, Service::privacy);
                 /// Changes the caller's privacy settings.
                 SetPrivacy "set_privacy" [PATCH "/v1/me/privacy" 200] (SetPrivacy => Privacy)
-                    (Session, Never, Commands, Small, Hidden, people::set_privacy);
+                    (Session, Never, Commands, Small, Hidden, Service::set_privacy);
             }
             "Notifications" {
                 /// Says which room the caller's device shows while somebody uses it.
                 Focus "focus" [POST "/v1/me/focus" 200] (SetFocus => Empty)
-                    (Session, Never, Commands, Small, Hidden, notifications::focus);
+                    (Session, Never, Commands, Small, Hidden, Service::focus);
                 /// Registers the caller's device for notifications.
                 Subscribe "subscribe" [POST "/v1/me/push" 200] (Subscribe => Empty)
-                    (Session, Never, Commands, Small, Hidden, notifications::subscribe);
+                    (Session, Never, Commands, Small, Hidden, Service::subscribe);
                 /// Ends the notifications of the caller's device.
                 Unsubscribe "unsubscribe" [DELETE "/v1/me/push" 200] (Empty => Empty)
-                    (Session, Never, Commands, Small, Hidden, notifications::unsubscribe);
+                    (Session, Never, Commands, Small, Hidden, Service::unsubscribe);
                 /// The caller's settings for notifications.
                 NotificationSettings "notification_settings" [GET "/v1/me/notifications" 200] (Empty => NotificationSettings)
-                    (Session, Never, Commands, Small, Hidden, notifications::settings);
+                    (Session, Never, Commands, Small, Hidden, Service::notification_settings);
                 /// Changes the caller's settings for notifications.
                 SetNotifications "set_notification_settings" [PATCH "/v1/me/notifications" 200] (SetNotifications => NotificationSettings)
-                    (Session, Never, Commands, Small, Hidden, notifications::set);
+                    (Session, Never, Commands, Small, Hidden, Service::set_notification_settings);
                 /// Says that an open page showed a notification itself.
                 NotificationShown "notification_shown" [POST "/v1/me/notifications/shown" 200] (NotificationShown => Empty)
-                    (Session, Never, Commands, Small, Hidden, notifications::shown);
+                    (Session, Never, Commands, Small, Hidden, Service::notification_shown);
                 /// What concerned the caller, newest first.
                 Inbox "inbox" [GET "/v1/me/inbox" 200] (InboxPage => Inbox)
-                    (Session, Never, Commands, Pages(50), Hidden, notifications::inbox);
+                    (Session, Never, Commands, Pages(50), Hidden, Service::inbox);
                 /// Marks entries of the caller's inbox as read.
                 ReadInbox "read_inbox" [POST "/v1/me/inbox/read" 200] (ReadInbox => InboxUnread)
-                    (Session, Never, Commands, Small, Hidden, notifications::read_inbox);
+                    (Session, Never, Commands, Small, Hidden, Service::read_inbox);
             }
             "Safety" {
                 /// Reports a message or a user to the staff.
@@ -439,13 +439,13 @@ macro_rules! for_each_operation {
             "Presence and typing" {
                 /// The presence of users.
                 Presence "presence" [POST "/v1/presence" 200] (GetPresence => Presences)
-                    (Session, Read, Commands, Large, Hidden, presence::get);
+                    (Session, Read, Commands, Large, Hidden, Service::presence);
                 /// Changes the presence and status that others see of the caller.
                 SetPresence "set_presence" [PATCH "/v1/me/presence" 200] (SetPresence => MyPresence)
-                    (Session, Send, Commands, Small, Shown, presence::set);
+                    (Session, Send, Commands, Small, Shown, Service::set_presence);
                 /// Says whether the caller is typing in a room.
                 Typing "typing" [POST "/v1/rooms/{room}/typing" 200] (SetTyping => Empty)
-                    (Session, Send, Commands, Small, Hidden, presence::typing);
+                    (Session, Send, Commands, Small, Hidden, Service::typing);
             }
             "Server keys" {
                 /// The keys of products' servers, for admins.
@@ -476,13 +476,13 @@ macro_rules! for_each_operation {
             "Buttons and commands" {
                 /// Presses a button of a message.
                 Press "press" [POST "/v1/rooms/{room}/messages/{seq}/presses" 200] (PressButton => Sent)
-                    (Session, Never, Commands, Small, Hidden, buttons::press);
+                    (Session, Never, Commands, Small, Hidden, Service::press);
                 /// Names the commands of the calling bot.
                 SetCommands "set_commands" [POST "/v1/me/commands" 200] (OwnCommands => OwnCommands)
-                    (Session, Send, Commands, Small, Shown, buttons::set_commands);
+                    (Session, Send, Commands, Small, Shown, Service::set_commands);
                 /// The commands of a room's bots.
                 Commands "commands" [GET "/v1/rooms/{room}/commands" 200] (InRoom => OfferedCommands)
-                    (Session, Read, Commands, Large, Hidden, buttons::commands);
+                    (Session, Read, Commands, Large, Hidden, Service::commands);
             }
             "One webhook for all rooms" {
                 /// Sets the address to which the events of a bot's rooms are posted; with a server key, of all rooms.
@@ -498,16 +498,16 @@ macro_rules! for_each_operation {
             "Live messages" {
                 /// Adds a part to a message that was sent with `live`.
                 Append "append" [POST "/v1/rooms/{room}/messages/{seq}/parts" 200] (AppendPart => PartAppended)
-                    (Session, Send + KeySend, Parts, Small, Hidden, live::append);
+                    (Session, Send + KeySend, Parts, Small, Hidden, Service::append);
                 /// Ends a live message. The answer means that its whole text is on stable storage.
                 Finish "finish" [POST "/v1/rooms/{room}/messages/{seq}/finish" 200] (FinishMessage => Sent)
-                    (Session, Send + KeySend, Commands, Small, Shown, live::finish);
+                    (Session, Send + KeySend, Commands, Small, Shown, Service::finish);
                 /// The text of a live message so far.
                 LiveText "live_text" [GET "/v1/rooms/{room}/messages/{seq}/live" 200] (AtMessage => TextSoFar)
-                    (Session, Read + KeySend, Commands, Large, Hidden, live::text);
+                    (Session, Read + KeySend, Commands, Large, Hidden, Service::live_text);
                 /// Asks the sender of a live message to stop.
                 AskToStop "ask_to_stop" [POST "/v1/rooms/{room}/messages/{seq}/stop" 200] (AtMessage => Empty)
-                    (Session, Send, Commands, Small, Hidden, live::ask_to_stop);
+                    (Session, Send, Commands, Small, Hidden, Service::ask_to_stop);
             }
         }
     };

@@ -1,7 +1,7 @@
 //! What clients can ask for, above the actors: the operations on accounts, rooms and messages, and what follows the feeds
 //! for them.
 //!
-//! Absent on purpose: sockets and JSON, which belong to the node, and decisions about rooms and accounts, which the
+//! Absent on purpose: sockets, which belong to the node, and decisions about rooms and accounts, which the
 //! rules make.
 //!
 //! Reading order: [`auth`] (passwords and tokens), [`files`] (uploaded files), [`search`], [`notifications`],

@@ -1,12 +1,12 @@
-//! All operations of a client, as one typed async method for each operation in docs/operations.md.
+//! All operations of a client, as one async method each. The table in [`madang_protocol::operation`] names them.
 //!
-//! Every transport calls these methods. A method takes the caller, checks what the state machines cannot
-//! (whether users exist, this node's limits, read permissions), submits commands to the room owners or to the
-//! user's shard, and returns values of this crate or a [`ServiceError`]. A clone is cheap.
+//! A method takes the caller and the request, checks what the state machines cannot (whether users exist, this node's
+//! limits, read permissions), submits commands to the room owners or to the user's shard, and returns the response or a
+//! [`ServiceError`]. It returns `()` where the response is empty. A clone of the service is cheap.
 //!
-//! Absent on purpose: JSON, sockets, and the rules of rooms and accounts, which the cluster's state machines
-//! decide. Reading order: `views` (what is returned), then the operations in `accounts`, `rooms`, `messages`,
-//! `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
+//! Absent on purpose: sockets, and the rules of rooms and accounts, which the cluster's state machines decide. Reading
+//! order: `views` and `responses` (how rooms, users and events are shown), then the operations in `accounts`, `rooms`,
+//! `messages`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
 pub mod caller;
@@ -72,28 +72,13 @@ pub use accounts::picture::PictureOwner;
 pub use accounts::stream_tickets::TicketStream;
 pub use error::ServiceError;
 pub use files::uploads::{FileLimits, NewUpload, UploadState};
-pub use messages::annotations::PinPage;
-pub use messages::changes::{MessageAt, Quote};
-pub use messages::live::{AppendedPart, LiveEnding, LiveText};
-pub use messages::mentions::MentionPage;
-pub use messages::own::OwnMessagePage;
-pub use messages::polls::{OwnVote, VotePage};
-pub use messages::reactions::ReactionPage;
-pub use messages::receipts::MemberReceipt;
+pub use messages::changes::Quote;
+pub use messages::polls::OwnVote;
 pub use messages::resume::{MissedEvents, ResumeLimits, Resumed};
-pub use messages::saved::{SavedDetail, SavedPage};
-pub use messages::search::{MatchedMessage, SearchFor, SearchResults};
-pub use messages::send::{HistoryPage, MyReactions, NewMessage, OwnReaction, PendingCommand, SentMessage};
-pub use messages::threads::{FollowedThreadView, FollowedThreadViews};
-pub use messages::unread::UnreadTotals;
-pub use people::contacts::{BlockView, ContactStep, ContactView, PeopleList, PrivacyView};
-pub use people::notifications::InboxView;
-pub use people::presence::{OwnPresence, PresenceMode};
-pub use people::search::PersonView;
+pub use messages::send::PendingCommand;
 pub use products::PRODUCTS_SINCE_FORMAT;
 pub use products::keys::{IssuedServerKey, ServerKeyView};
 pub use readers::Completeness;
-pub use rooms::commands::RoomCommands;
 pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
 pub use rooms::moderation::Expiry;
 pub use rooms::room_list::{RoomList, UserRoomList};

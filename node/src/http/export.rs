@@ -11,8 +11,8 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::stream;
+use madang_protocol::messages::annotations::AtMessage;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request};
-use madang_service::service::MessageAt;
 use madang_service::service::caller::Caller;
 use serde::Serialize;
 use serde_json::Value;
@@ -123,7 +123,7 @@ enum ExportStep {
     },
     /// The votes behind this poll.
     Votes {
-        after: Option<MessageAt>,
+        after: Option<AtMessage>,
     },
     /// The messages from here on.
     Messages {

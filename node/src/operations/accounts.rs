@@ -28,15 +28,15 @@ pub(super) async fn renew_token(
     Err(ServiceError::BadRequest { what: "`renew_token` needs a WebSocket connection".to_owned() })
 }
 
-pub(super) async fn sign_up(operations: &Operations, ask: SignUp) -> Result<LoggedIn, ServiceError> {
-    Ok(operations.with_nodes(operations.service.sign_up(ask).await?))
+pub(super) async fn sign_up(operations: &Operations, request: SignUp) -> Result<LoggedIn, ServiceError> {
+    Ok(operations.with_nodes(operations.service.sign_up(request).await?))
 }
 
 pub(super) async fn sign_up_policy(
     operations: &Operations,
-    ask: GetSignUpPolicy,
+    request: GetSignUpPolicy,
 ) -> Result<SignUpPolicyInfo, ServiceError> {
-    let sign_up = operations.service.sign_up_policy(ask.invitation).await?;
+    let sign_up = operations.service.sign_up_policy(request.invitation).await?;
     let provider = operations.issuers.openid.as_ref().map(|openid| LoginProvider {
         label: openid.label().to_owned(),
         url: format!("{}{LOGIN_PATH}", openid.address()),
@@ -44,8 +44,8 @@ pub(super) async fn sign_up_policy(
     Ok(SignUpPolicyInfo { sign_up, provider })
 }
 
-pub(super) async fn login(operations: &Operations, ask: Login) -> Result<LoggedIn, ServiceError> {
-    Ok(operations.with_nodes(operations.service.login(ask).await?))
+pub(super) async fn login(operations: &Operations, request: Login) -> Result<LoggedIn, ServiceError> {
+    Ok(operations.with_nodes(operations.service.login(request).await?))
 }
 
 pub(super) async fn nodes(operations: &Operations, caller: &Caller, _: Empty) -> Result<Nodes, ServiceError> {

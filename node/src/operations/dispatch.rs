@@ -13,10 +13,7 @@ use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
 use super::access::{check_access, check_source};
-use super::{
-    accounts, buttons, errors, files, live, messages, notifications, people, polls, presence, reading, saved,
-    search, sending, server, tunables, web_previews, webhooks,
-};
+use super::{accounts, errors, sending, server, tunables, web_previews, webhooks};
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
 use crate::content_filter::ContentFilter;
@@ -40,7 +37,7 @@ pub struct OperationParts {
     pub filter: ContentFilter,
     /// Fetches pages to which messages link.
     pub web_previews: Option<WebPreviews>,
-    /// How often a user may ask.
+    /// How often a user may send requests.
     pub paces: UserRateLimits,
     /// How often a webhook may post.
     pub webhook_pace: WebhookPace,

@@ -1,10 +1,10 @@
-//! The handlers of files. Uploads and downloads come from `node/src/http/files.rs`, since their bytes are no JSON.
+//! What uploads need from the content filter and the rate limits. They come from `node/src/http/files.rs`, since their bytes
+//! are not JSON.
 
-use madang_model::id::{FileId, RoomId};
+use madang_model::id::FileId;
 use madang_model::row::FileKind;
-use madang_protocol::files::{FileAddresses, GetFileAddresses, SentAs, UploadedFile};
+use madang_protocol::files::{SentAs, UploadedFile};
 use madang_protocol::{ApiError, Operation};
-use madang_service::auth::FileAddress;
 use madang_service::files::{CompleteUpload, UploadWriter};
 use madang_service::service::caller::Caller;
 use madang_service::service::{NewUpload, ServiceError};
@@ -12,24 +12,6 @@ use madang_service::service::{NewUpload, ServiceError};
 use super::dispatch::Operations;
 use super::errors;
 use crate::content_filter::shown_text::ShownText;
-
-/// Addresses are valid for one to two hours.
-const VALID_MS: u64 = 3_600_000;
-
-pub(super) async fn addresses(
-    operations: &Operations,
-    caller: &Caller,
-    ask: GetFileAddresses,
-) -> Result<FileAddresses, ServiceError> {
-    let signed = operations.service.file_addresses(caller, ask.room, &ask.files).await?;
-    let addresses = signed.into_iter().map(|(file, address)| (file, path(ask.room, file, &address)));
-    Ok(FileAddresses { addresses: addresses.collect(), valid_ms: VALID_MS })
-}
-
-fn path(room: RoomId, file: FileId, address: &FileAddress) -> String {
-    let FileAddress { user, session, until_h, signature } = address;
-    format!("/v1/rooms/{room}/files/{file}?as={user}&session={session}&until={until_h}&sign={signature}")
-}
 
 impl Operations {
     /// Begins an upload, after the content filter has seen the file's name.

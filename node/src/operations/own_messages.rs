@@ -1,13 +1,14 @@
 //! The caller's own messages and votes, for the export of `node/src/http/export.rs`.
 
 use madang_protocol::messages::Event;
+use madang_protocol::messages::annotations::AtMessage;
 use madang_protocol::{ApiError, Operation};
+use madang_service::service::OwnVote;
 use madang_service::service::caller::Caller;
-use madang_service::service::{MessageAt, OwnMessagePage, OwnVote};
 use serde_json::{Value, json};
 
 use super::dispatch::Operations;
-use super::{errors, responses};
+use super::errors;
 
 impl Operations {
     /// A page of the caller's messages in all rooms where the caller is or was, and where the next page begins.
@@ -18,17 +19,15 @@ impl Operations {
         next: Option<&str>,
     ) -> Result<(Vec<Event>, Option<String>), ApiError> {
         let page = self.service.own_messages(caller, limit, next).await;
-        let OwnMessagePage { messages, next } =
-            page.map_err(|error| errors::api_error(Operation::History, &error))?;
-        Ok((messages.iter().map(|message| responses::event(message)).collect(), next))
+        page.map_err(|error| errors::api_error(Operation::History, &error))
     }
 
     /// The same for the caller's votes, also the secret ones.
     pub(crate) async fn own_votes(
         &self,
         caller: &Caller,
-        after: Option<MessageAt>,
-    ) -> Result<(Vec<Value>, Option<MessageAt>), ApiError> {
+        after: Option<AtMessage>,
+    ) -> Result<(Vec<Value>, Option<AtMessage>), ApiError> {
         let page = self.service.own_votes(caller, after).await;
         let (votes, next) = page.map_err(|error| errors::api_error(Operation::PollVotes, &error))?;
         let line = |OwnVote { at, question, answers }| json!({ "room": at.room, "seq": at.seq, "question": question, "answers": answers });

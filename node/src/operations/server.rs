@@ -11,9 +11,9 @@ use super::dispatch::Operations;
 pub(super) async fn user(
     operations: &Operations,
     caller: &Caller,
-    ask: PutServerUser,
+    request: PutServerUser,
 ) -> Result<Profile, ServiceError> {
-    let PutServerUser { subject, issuer, user, name, custom } = ask;
+    let PutServerUser { subject, issuer, user, name, custom } = request;
     let issuer =
         issuer.as_deref().or(operations.issuers.only_one()).ok_or_else(|| ServiceError::BadRequest {
             what: "field `issuer`: this server has two issuers, `jwt.issuer` and `openid.issuer`: name one"

@@ -21,9 +21,9 @@ pub(super) async fn list(
 pub(super) async fn tune(
     operations: &Operations,
     caller: &Caller,
-    ask: json::TuneSetting,
+    request: json::TuneSetting,
 ) -> Result<json::TunedSettings, ServiceError> {
-    Ok(settings(operations, operations.service.tune(caller, &ask.name, ask.value).await?))
+    Ok(settings(operations, operations.service.tune(caller, &request.name, request.value).await?))
 }
 
 fn settings(operations: &Operations, view: TunablesView) -> json::TunedSettings {

@@ -1,9 +1,10 @@
 //! The handler of the previews of web pages. Their pictures come from `node/src/http/web_pictures.rs`.
 
+use madang_protocol::messages::annotations::AtMessage;
 use madang_protocol::web_previews::{GetWebPreview, WebPageCard, WebPreview};
 use madang_service::auth::WebPictureAddress;
+use madang_service::service::ServiceError;
 use madang_service::service::caller::Caller;
-use madang_service::service::{MessageAt, ServiceError};
 
 use super::dispatch::Operations;
 use crate::web_previews::WebPreviews;
@@ -13,10 +14,10 @@ use crate::web_previews::link::has_link;
 pub(super) async fn preview(
     operations: &Operations,
     caller: &Caller,
-    ask: GetWebPreview,
+    request: GetWebPreview,
 ) -> Result<WebPreview, ServiceError> {
-    let GetWebPreview { room, seq, link } = ask;
-    let text = operations.service.message_text(caller, MessageAt { room, seq }).await?;
+    let GetWebPreview { room, seq, link } = request;
+    let text = operations.service.message_text(caller, AtMessage { room, seq }).await?;
     if !has_link(&text, &link) {
         return Err(ServiceError::BadRequest {
             what: "field `link`: the message has no such link".to_owned(),

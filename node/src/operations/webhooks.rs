@@ -1,10 +1,11 @@
 //! The handler of `create_webhook`, which needs the node's address, and the messages that programs post through webhooks.
 
 use madang_model::id::{LinkCode, LinkId, UserId};
+use madang_protocol::messages::Sent;
 use madang_protocol::webhooks::{CreateWebhook, NewWebhook};
 use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
-use madang_service::service::{SentMessage, ServiceError, WebhookMessage};
+use madang_service::service::{ServiceError, WebhookMessage};
 
 use super::dispatch::Operations;
 use super::errors;
@@ -13,9 +14,9 @@ use crate::content_filter::shown_text::ShownText;
 pub(super) async fn create(
     operations: &Operations,
     caller: &Caller,
-    ask: CreateWebhook,
+    request: CreateWebhook,
 ) -> Result<NewWebhook, ServiceError> {
-    let new = operations.service.create_webhook(caller, ask).await?;
+    let new = operations.service.create_webhook(caller, request).await?;
     Ok(NewWebhook { url: operations.public_url() + &new.url, ..new })
 }
 
@@ -41,11 +42,7 @@ impl Operations {
     }
 
     /// Logs a message that a program posted to the URL of a webhook, if the content filter lets it pass.
-    pub async fn post_by_webhook(
-        &self,
-        code: &LinkCode,
-        message: WebhookMessage,
-    ) -> Result<SentMessage, ApiError> {
+    pub async fn post_by_webhook(&self, code: &LinkCode, message: WebhookMessage) -> Result<Sent, ApiError> {
         let shown = ShownText::by_webhook(code.room, &message.text, message.name.as_deref());
         self.filter.check(&UserId::of_webhooks(), &shown).await?;
         let sent = self.service.post_by_webhook(code, message).await;

@@ -14,12 +14,10 @@ use madang_model::row::{
     Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Switch, UnreadCounts, Until,
 };
 use madang_protocol::Push;
+use madang_protocol::messages::reading::ReadMark;
+use madang_protocol::rows::until_ms;
 use madang_rules::event::RoomEvent;
-
-use crate::operations::{
-    contact_state, event_answer, my_presence_answer, notification_answer, presence_answer, read_mark_answer,
-    room_answer, room_notify_answer, until_answer,
-};
+use madang_service::service::responses;
 
 /// Writes pushes as JSON.
 pub struct JsonFrames {
@@ -35,11 +33,11 @@ impl JsonFrames {
 
 impl FrameEncoder for JsonFrames {
     fn event(&self, event: &RoomEvent) -> Bytes {
-        encode(&Push::Event(event_answer(event)))
+        encode(&Push::Event(responses::event(event)))
     }
 
     fn room_added(&self, room: RoomView) -> Bytes {
-        encode(&Push::RoomAdded(room_answer(room)))
+        encode(&Push::RoomAdded(responses::room(room)))
     }
 
     fn room_removed(&self, room: &RoomId) -> Bytes {
@@ -47,7 +45,7 @@ impl FrameEncoder for JsonFrames {
     }
 
     fn read(&self, room: &RoomId, mark: UnreadCounts) -> Bytes {
-        let mark = read_mark_answer(mark);
+        let mark = ReadMark::from(mark);
         encode(&Push::Read {
             room: *room,
             read_seq: mark.read_seq,
@@ -62,8 +60,8 @@ impl FrameEncoder for JsonFrames {
     }
 
     fn my_room(&self, room: &RoomId, quiet: Until, pinned_ms: u64, notify: RoomNotifications) -> Bytes {
-        let (quiet_until_ms, pinned) = (until_answer(quiet), pinned_ms > 0);
-        encode(&Push::MyRoom { room: *room, quiet_until_ms, pinned, notify: room_notify_answer(notify) })
+        let (quiet_until_ms, pinned) = (until_ms(quiet), pinned_ms > 0);
+        encode(&Push::MyRoom { room: *room, quiet_until_ms, pinned, notify: notify.into() })
     }
 
     fn inbox(&self, unread: u32, read: &[NotificationSubject]) -> Bytes {
@@ -72,7 +70,7 @@ impl FrameEncoder for JsonFrames {
 
     fn notification(&self, notification: &PageNotification) -> Bytes {
         let push = if notification.change.is_some() { Push::NotificationChanged } else { Push::Notification };
-        encode(&push(notification_answer(notification)))
+        encode(&push(responses::notification(notification)))
     }
 
     fn receipt(&self, room: &RoomId, user: &UserId, read_seq: u64, received_seq: u64) -> Bytes {
@@ -80,7 +78,7 @@ impl FrameEncoder for JsonFrames {
     }
 
     fn contact(&self, other: &UserId, relation: Relation, at_ms: u64) -> Bytes {
-        encode(&Push::Contact { user: other.clone(), state: contact_state(relation), at_ms })
+        encode(&Push::Contact { user: other.clone(), state: relation.into(), at_ms })
     }
 
     fn saved(&self, room: &RoomId, seq: u64, to: Switch) -> Bytes {
@@ -92,7 +90,7 @@ impl FrameEncoder for JsonFrames {
     }
 
     fn presence(&self, user: &UserId, shown: &VisiblePresence) -> Bytes {
-        line(&Push::Presence(presence_answer(user, shown))).into()
+        line(&Push::Presence(responses::presence(user, shown))).into()
     }
 
     fn lines(&self, lines: &[Bytes]) -> Bytes {
@@ -100,7 +98,7 @@ impl FrameEncoder for JsonFrames {
     }
 
     fn my_presence(&self, row: &PresenceRow) -> Bytes {
-        encode(&Push::MyPresence(my_presence_answer(row)))
+        encode(&Push::MyPresence(row.into()))
     }
 
     fn typing(&self, room: &RoomId, user: &UserId, typing: Typing) -> Bytes {

@@ -2,10 +2,9 @@
 
 use bytes::Bytes;
 use madang_protocol::Push;
-use madang_service::service::MissedEvents;
+use madang_service::service::{MissedEvents, responses};
 
 use super::frame_encoder::encode;
-use crate::operations::{event_answer, room_answer};
 
 /// The frames of all pushes; `None` if they exceed `bytes_max` together. A client that gets more than its queue
 /// holds is closed and would come back for the same events, so the encoded length counts.
@@ -23,7 +22,7 @@ pub(super) fn frames(missed: MissedEvents, bytes_max: usize) -> Option<Vec<Bytes
 fn pushes(missed: MissedEvents) -> impl Iterator<Item = Push> {
     let MissedEvents { removed, added, events, .. } = missed;
     let removed = removed.into_iter().map(|room| Push::RoomRemoved { room });
-    let added = added.into_iter().map(|view| Push::RoomAdded(room_answer(view)));
-    let events = events.into_iter().map(|event| Push::Event(event_answer(&event)));
+    let added = added.into_iter().map(|view| Push::RoomAdded(responses::room(view)));
+    let events = events.into_iter().map(|event| Push::Event(responses::event(&event)));
     removed.chain(added).chain(events)
 }

@@ -7,13 +7,13 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_protocol::messages::Event;
 use madang_service::notifications::PushOutcome;
+use madang_service::service::responses;
 use madang_service::webhooks::{WebhookGateway, WebhookRequest};
 use reqwest::{Method, RequestBuilder};
 use serde::Serialize;
 
 use super::signing::signed;
 use crate::config::{Safety, Webhooks};
-use crate::operations::event_answer;
 use crate::public_http::PublicHttp;
 use crate::push_services::{answer, now_seconds};
 
@@ -55,7 +55,7 @@ impl WebhookSender {
         let data = EventNoticeData {
             webhook: webhook.to_string(),
             room: room.to_string(),
-            events: events.iter().map(|event| event_answer(event)).collect(),
+            events: events.iter().map(|event| responses::event(event)).collect(),
         };
         let body = serde_json::to_string(&EventNotice { r#type: "room.events", data });
         let body = body.map_err(|error| answer::refused(error.to_string()))?;

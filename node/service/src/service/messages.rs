@@ -3,6 +3,7 @@
 pub(crate) mod annotations;
 mod buttons;
 pub(crate) mod changes;
+mod history_page;
 pub(crate) mod live;
 pub(crate) mod mentions;
 pub(crate) mod own;

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
+use madang_protocol::files::{FileAddresses, GetFileAddresses};
 use madang_rules::command::Refusal;
 use madang_rules::room::evidence_room;
 
@@ -13,6 +14,9 @@ use crate::files::FileReader;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
+
+/// Signed addresses are valid for one to two hours.
+const VALID_MS: u64 = 3_600_000;
 
 impl Service {
     /// A file that the caller may read: of a message in a room that the caller has joined, or an own upload.
@@ -41,9 +45,8 @@ impl Service {
     pub async fn file_addresses(
         &self,
         caller: &Caller,
-        room: RoomId,
-        files: &[FileId],
-    ) -> Result<BTreeMap<FileId, FileAddress>, ServiceError> {
+        GetFileAddresses { room, files }: GetFileAddresses,
+    ) -> Result<FileAddresses, ServiceError> {
         let readers = self.readers();
         let session = readers.of_user(&caller.user).await?.session(&caller.user, &caller.session).await?;
         let key = self.signing_key(&session.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.token_hash);
@@ -56,9 +59,12 @@ impl Service {
         }
         for file in files {
             let who = (caller.user.clone(), caller.session);
-            addresses.insert(*file, FileAddress::sign(who, &key, (&room, file), self.now_ms()));
+            let FileAddress { user, session, until_h, signature } =
+                FileAddress::sign(who, &key, (&room, &file), self.now_ms());
+            let query = format!("as={user}&session={session}&until={until_h}&sign={signature}");
+            addresses.insert(file, format!("/v1/rooms/{room}/files/{file}?{query}"));
         }
-        Ok(addresses)
+        Ok(FileAddresses { addresses, valid_ms: VALID_MS })
     }
 
     /// The session that signed this address. Errors: it is wrong, expired, or the session has ended or may not

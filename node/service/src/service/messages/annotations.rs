@@ -5,55 +5,37 @@ use std::sync::Arc;
 use madang_cluster::LogPage;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{AnnotationsRow, MemberRow, MemberState, Pin, VersionRow};
+use madang_protocol::Operation;
+use madang_protocol::messages::Page;
+use madang_protocol::messages::annotations::{
+    AtMessage, Edits, PinnedMessage, Pins, PinsPage, ThreadPage, Version,
+};
+use madang_protocol::messages::content::Content;
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 use madang_rules::room::rights::{RoomAction, allows};
 
-use super::changes::MessageAt;
-use super::send::{HistoryPage, MyReactions};
+use super::send::MyReactions;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{Service, ServiceError, json_size, page_cursor};
-
-/// A page of pinned messages.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PinPage {
-    /// The newest pin first.
-    pub pins: Vec<(Arc<RoomEvent>, Pin)>,
-    /// The caller's own reactions to them.
-    pub mine: MyReactions,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-}
+use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 impl Service {
     /// A page of the replies in a message's thread.
-    pub async fn thread(
-        &self,
-        caller: &Caller,
-        at: MessageAt,
-        page: LogPage,
-        limit: usize,
-    ) -> Result<HistoryPage, ServiceError> {
-        let readers = self.readers();
-        readers.joined(&caller.user, &at.room).await?;
-        let bytes_max = self.0.options.history_bytes_max;
-        let mut page =
-            readers.of_room(&at.room).await?.thread(&at.room, at.seq, page, limit, bytes_max).await?;
-        self.add_live_texts(&mut page.events, bytes_max).await;
-        let mine = readers.my_reactions(&caller.user, &at.room, &page.events).await?;
-        Ok(HistoryPage { page, mine, freshness: readers.freshness() })
+    pub async fn thread(&self, caller: &Caller, request: ThreadPage) -> Result<Page, ServiceError> {
+        let ThreadPage { room, seq, before, after, limit } = request;
+        let limit = Operation::Thread.page_items(limit);
+        let wanted = before.map(LogPage::Before).or(after.map(LogPage::After)).unwrap_or(LogPage::Newest);
+        let (readers, bytes_max) = (self.readers(), self.0.options.history_bytes_max);
+        readers.joined(&caller.user, &room).await?;
+        let page = readers.of_room(&room).await?.thread(&room, seq, wanted, limit, bytes_max).await?;
+        self.page_response(&readers, (caller, room), page, wanted).await
     }
 
     /// The pinned messages of a room, the newest pin first.
-    pub async fn pins(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PinPage, ServiceError> {
-        let after = page_cursor::parse::<(u64, u64)>(next)?;
+    pub async fn pins(&self, caller: &Caller, request: PinsPage) -> Result<Pins, ServiceError> {
+        let (room, limit) = (request.room, Operation::Pins.page_items(request.limit));
+        let after = page_cursor::parse::<(u64, u64)>(request.next.as_deref())?;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let reader = readers.of_room(&room).await?;
@@ -72,11 +54,16 @@ impl Service {
         let next = shown.last().filter(|_| more).map(|(_, pin)| page_cursor::text(&(pin.at_ms, pin.seq)));
         let events: Vec<_> = shown.iter().map(|(event, _)| Arc::clone(event)).collect();
         let mine = readers.my_reactions(&caller.user, &room, &events).await?;
-        Ok(PinPage { pins: shown, mine, next })
+        let pins = shown.into_iter().map(|(event, pin)| PinnedMessage {
+            event: responses::event_for(&event, &mine),
+            user: pin.user,
+            at_ms: pin.at_ms,
+        });
+        Ok(Pins { pins: pins.collect(), next })
     }
 
     /// The earlier versions of an edited message, oldest first. Only for the room's moderators.
-    pub async fn edits(&self, caller: &Caller, at: MessageAt) -> Result<Vec<VersionRow>, ServiceError> {
+    pub async fn edits(&self, caller: &Caller, at: AtMessage) -> Result<Edits, ServiceError> {
         let readers = self.readers();
         let me = readers.joined(&caller.user, &at.room).await?;
         let reader = readers.of_room(&at.room).await?;
@@ -84,7 +71,12 @@ impl Service {
         if !allows(&head, &me, RoomAction::Moderate) {
             return Err(Refusal::Forbidden.into());
         }
-        Ok(reader.versions(&at.room, at.seq).await?)
+        let version = |row: VersionRow| Version {
+            at_ms: row.at_ms,
+            text: row.text,
+            content: Content::stored(row.content),
+        };
+        Ok(Edits { versions: reader.versions(&at.room, at.seq).await?.into_iter().map(version).collect() })
     }
 }
 

@@ -1,21 +1,15 @@
 //! Changes of sent messages: editing, deleting, pinning, and forwarding to another room.
 
 use madang_model::id::{Cid, RoomId};
-use madang_model::row::{BotScope, Content, EditedTo, EventBody, Extra, Forward, MemberState, Switch};
-use madang_rules::command::{MessageOp, Refusal, Repeat, RoomOp};
+use madang_model::row::{BotScope, Content, EditedTo, EventBody, Extra, Forward, MemberState};
+use madang_protocol::messages::Sent;
+use madang_protocol::messages::annotations::{AtMessage, Edit, Pin};
+use madang_protocol::rows::switch;
+use madang_rules::command::{MessageOp, Refusal, RoomOp};
 
-use super::send::{NewMessage, PendingCommand, SentMessage};
+use super::send::{NewMessage, PendingCommand};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
-
-/// The position of a message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct MessageAt {
-    /// The room.
-    pub room: RoomId,
-    /// The message's seq in the room's log.
-    pub seq: u64,
-}
 
 /// A message that is being forwarded to another room. Only [`Service::quote`] creates one.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,20 +37,16 @@ impl Quote {
 
 impl Service {
     /// Edits a message of the caller. `cid` identifies the edit: a retry of it never overwrites a newer one.
-    pub async fn edit(
-        &self,
-        caller: &Caller,
-        at: MessageAt,
-        cid: Option<Cid>,
-        to: EditedTo,
-    ) -> Result<SentMessage, ServiceError> {
+    pub async fn edit(&self, caller: &Caller, request: Edit) -> Result<Sent, ServiceError> {
+        let Edit { room, seq, text, cid, mentions, data } = request;
+        let to = EditedTo { text, data, mentions: mentions.map(Into::into).unwrap_or_default(), live: None };
         self.check_text("field `text`", to.text.len())?;
         self.check_text("field `data`", to.data.as_ref().map_or(0, String::len))?;
-        self.change_message(caller, at.room, MessageOp::Edit { target: at.seq, cid, to: Box::new(to) }).await
+        self.change_message(caller, room, MessageOp::Edit { target: seq, cid, to: Box::new(to) }).await
     }
 
     /// Deletes a message for everybody. A bot's token that may not moderate deletes only the bot's own.
-    pub async fn delete(&self, caller: &Caller, at: MessageAt) -> Result<SentMessage, ServiceError> {
+    pub async fn delete(&self, caller: &Caller, at: AtMessage) -> Result<Sent, ServiceError> {
         self.check_own_or_scope(caller, at, BotScope::Rooms).await?;
         self.change_message(caller, at.room, MessageOp::Delete { target: at.seq }).await
     }
@@ -65,7 +55,7 @@ impl Service {
     pub(super) async fn check_own_or_scope(
         &self,
         caller: &Caller,
-        at: MessageAt,
+        at: AtMessage,
         scope: BotScope,
     ) -> Result<(), ServiceError> {
         if let Err(lacking) = caller.check_scope(scope) {
@@ -80,13 +70,14 @@ impl Service {
     }
 
     /// Pins or unpins a message.
-    pub async fn pin(&self, caller: &Caller, at: MessageAt, to: Switch) -> Result<SentMessage, ServiceError> {
-        self.change_message(caller, at.room, MessageOp::Pin { target: at.seq, to }).await
+    pub async fn pin(&self, caller: &Caller, request: Pin) -> Result<Sent, ServiceError> {
+        let to = switch(request.on.unwrap_or(true));
+        self.change_message(caller, request.room, MessageOp::Pin { target: request.seq, to }).await
     }
 
     /// Reads a message that the caller wants to forward. The text comes from the log, which the caller must
     /// be able to read, so that nobody can forge another user's words.
-    pub async fn quote(&self, caller: &Caller, from: MessageAt) -> Result<Quote, ServiceError> {
+    pub async fn quote(&self, caller: &Caller, from: AtMessage) -> Result<Quote, ServiceError> {
         let readers = self.readers();
         if readers.member_row(&caller.user, &from.room).await?.state != MemberState::Joined {
             return Err(Refusal::NotMember.into());
@@ -143,7 +134,7 @@ impl Service {
         caller: &Caller,
         room: RoomId,
         cid: &Cid,
-    ) -> Result<Option<SentMessage>, ServiceError> {
+    ) -> Result<Option<Sent>, ServiceError> {
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let reader = readers.of_room(&room).await?;
@@ -158,7 +149,7 @@ impl Service {
         if !is_forward {
             return Err(Refusal::CidConflict.into());
         }
-        Ok(Some(SentMessage { seq: row.seq, at_ms: row.at_ms, dup: Repeat::Again }))
+        Ok(Some(Sent { seq: row.seq, at_ms: row.at_ms, dup: true }))
     }
 
     /// Submits a change of a message to its room.
@@ -167,7 +158,7 @@ impl Service {
         caller: &Caller,
         room: RoomId,
         op: MessageOp,
-    ) -> Result<SentMessage, ServiceError> {
+    ) -> Result<Sent, ServiceError> {
         self.submit_command(caller, room, RoomOp::Message(op)).sent().await
     }
 }

@@ -4,12 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_model::row::{BotScope, Button, CustomData, EventBody, LiveEnd, LiveState};
-use madang_rules::command::{LiveOp, Refusal, Reply, RoomOp};
+use madang_model::row::{BotScope, Button, EventBody, LiveEnd, LiveState};
+use madang_protocol::messages::Sent;
+use madang_protocol::messages::annotations::AtMessage;
+use madang_protocol::messages::live::{AppendPart, FinishMessage, PartAppended, TextSoFar};
+use madang_rules::command::{LiveOp, Refusal, RoomOp};
 use madang_rules::event::RoomEvent;
 
-use super::changes::MessageAt;
-use super::send::{SentMessage, unexpected};
+use super::send::sent_response;
 use crate::live::{LIVE_SINCE_FORMAT, LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, live_content};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, json_size};
@@ -17,67 +19,28 @@ use crate::service::{Service, ServiceError, json_size};
 /// So long a page of history waits for the texts so far.
 const TEXTS_WITHIN: Duration = Duration::from_millis(500);
 
-/// A live message after a part.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct AppendedPart {
-    /// Bytes of the whole text: the offset of the next part.
-    pub length: u64,
-    /// Whether a reader has asked the sender to stop.
-    pub stop_asked: bool,
-}
-
-/// The last part of a live message, and what comes with its end.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LiveEnding {
-    /// Bytes of the whole text before `text`.
-    pub offset: u64,
-    /// The last part; may be empty.
-    pub text: String,
-    /// The message's buttons; none keeps those that it has.
-    pub buttons: Vec<Button>,
-    /// The sender's own data; `None` keeps what the message has.
-    pub custom: Option<CustomData>,
-}
-
-/// A live message as it is now.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LiveText {
-    /// The text that listeners have seen.
-    pub text: String,
-    /// Whether it is still being written.
-    pub live: LiveState,
-}
-
 impl Service {
     /// Adds a part to a live message of the caller. A repeat changes nothing; an empty part keeps the message open.
-    pub async fn append(
-        &self,
-        caller: &Caller,
-        at: MessageAt,
-        offset: u64,
-        text: String,
-    ) -> Result<AppendedPart, ServiceError> {
-        let part = self.sent_part(caller, offset, text)?;
+    pub async fn append(&self, caller: &Caller, request: AppendPart) -> Result<PartAppended, ServiceError> {
+        let at = AtMessage { room: request.room, seq: request.seq };
+        let part = self.sent_part(caller, request.offset, request.text)?;
         self.0.live.admit_part(&caller.user)?;
         let LiveAnswer { length, stop_asked, .. } =
-            self.ask_as_writer(caller, at, LiveAsk::Append(part)).await?;
-        Ok(AppendedPart { length, stop_asked })
+            self.request_as_writer(caller, at, LiveAsk::Append(part)).await?;
+        Ok(PartAppended { length, stop_asked })
     }
 
     /// Ends a live message of the caller, and logs its whole text. A repeat gets the same answer.
-    pub async fn finish(
-        &self,
-        caller: &Caller,
-        at: MessageAt,
-        ending: LiveEnding,
-    ) -> Result<SentMessage, ServiceError> {
-        let LiveEnding { offset, text: last, buttons, custom } = ending;
+    pub async fn finish(&self, caller: &Caller, request: FinishMessage) -> Result<Sent, ServiceError> {
+        let FinishMessage { room, seq, offset, text, buttons, custom } = request;
+        let (at, last, custom) = (AtMessage { room, seq }, text.unwrap_or_default(), custom.map(Into::into));
+        let buttons: Vec<Button> = buttons.into_iter().flatten().map(Into::into).collect();
         if !buttons.is_empty() && caller.scopes.is_none() {
             let why = "only bots and servers send `buttons`";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
         let part = self.sent_part(caller, offset, last.clone())?;
-        let whole = match self.ask_as_writer(caller, at, LiveAsk::Whole(part)).await {
+        let whole = match self.request_as_writer(caller, at, LiveAsk::Whole(part)).await {
             Ok(whole) => Some(whole),
             Err(ServiceError::Refused(Refusal::LiveEnded)) => None,
             Err(error) => return Err(error),
@@ -104,32 +67,29 @@ impl Service {
         let key = if caller.is_server() { Some(self.key_name(caller, BotScope::Send).await?) } else { None };
         let (mentions, end) = (extra.mentions.clone(), Box::new(LiveEnd { state, buttons, custom }));
         let op = RoomOp::Live(LiveOp::Finish { target: at.seq, text, mentions, end, key });
-        match self.0.rooms.decide(at.room, sender, op).await?? {
-            Reply::Sent { seq, at_ms, dup } => Ok(SentMessage { seq, at_ms, dup }),
-            other => Err(unexpected("finish", &other)),
-        }
+        sent_response("finish", self.0.rooms.decide(at.room, sender, op).await??)
     }
 
     /// Asks the sender of a live message to finish it. Any member may.
-    pub async fn ask_to_stop(&self, caller: &Caller, at: MessageAt) -> Result<(), ServiceError> {
+    pub async fn ask_to_stop(&self, caller: &Caller, at: AtMessage) -> Result<(), ServiceError> {
         self.check_format(LIVE_SINCE_FORMAT)?;
         self.readers().joined(&caller.user, &at.room).await?;
-        self.ask_leader(at, LiveAsk::Stop).await.map(drop)
+        self.request_from_leader(at, LiveAsk::Stop).await.map(drop)
     }
 
     /// The text of a live message so far, or its whole text if it has ended.
-    pub async fn live_text(&self, caller: &Caller, at: MessageAt) -> Result<LiveText, ServiceError> {
+    pub async fn live_text(&self, caller: &Caller, at: AtMessage) -> Result<TextSoFar, ServiceError> {
         self.check_format(LIVE_SINCE_FORMAT)?;
         let mut event = self.live_event(caller, at).await?;
         if live_content(&event)?.1.is_being_written() {
-            match self.ask_leader(at, LiveAsk::Shown).await {
-                Ok(shown) => return Ok(LiveText { text: shown.text, live: LiveState::Writing }),
+            match self.request_from_leader(at, LiveAsk::Shown).await {
+                Ok(shown) => return Ok(text_so_far(shown.text, LiveState::Writing)),
                 Err(ServiceError::Refused(Refusal::LiveEnded)) => event = self.live_event(caller, at).await?,
                 Err(error) => return Err(error),
             }
         }
         let (text, extra) = live_content(&event)?;
-        Ok(LiveText { text: text.to_owned(), live: extra.live.ok_or(Refusal::NotLive)? })
+        Ok(text_so_far(text.to_owned(), extra.live.ok_or(Refusal::NotLive)?))
     }
 
     /// How much this node holds of live messages.
@@ -140,16 +100,16 @@ impl Service {
     /// Gives the messages that are being written their text so far, where their leader answers in time, and as long as all
     /// events together stay within `bytes_max` of JSON.
     pub(crate) async fn add_live_texts(&self, events: &mut [Arc<RoomEvent>], bytes_max: usize) {
-        let mut asked = Vec::new();
+        let mut requests = Vec::new();
         for event in &*events {
             if is_being_written(event) {
-                asked.push(self.shown_text(MessageAt { room: event.room, seq: event.seq }));
+                requests.push(self.shown_text(AtMessage { room: event.room, seq: event.seq }));
             }
         }
-        if asked.is_empty() {
+        if requests.is_empty() {
             return;
         }
-        let texts = join_all(asked).await;
+        let texts = join_all(requests).await;
         let mut bytes: usize = events.iter().map(|event| json_size::event(event)).sum();
         for (event, shown) in events.iter_mut().filter(|event| is_being_written(event)).zip(texts) {
             let Some(shown) = shown else { continue };
@@ -166,8 +126,8 @@ impl Service {
         }
     }
 
-    async fn shown_text(&self, at: MessageAt) -> Option<String> {
-        let shown = tokio::time::timeout(TEXTS_WITHIN, self.ask_leader(at, LiveAsk::Shown)).await;
+    async fn shown_text(&self, at: AtMessage) -> Option<String> {
+        let shown = tokio::time::timeout(TEXTS_WITHIN, self.request_from_leader(at, LiveAsk::Shown)).await;
         Some(shown.ok()?.ok()?.text)
     }
 
@@ -179,23 +139,23 @@ impl Service {
     }
 
     /// The leader has one refusal for a role that may not send and for a message of somebody else. This tells them apart.
-    async fn ask_as_writer(
+    async fn request_as_writer(
         &self,
         caller: &Caller,
-        at: MessageAt,
+        at: AtMessage,
         ask: LiveAsk,
     ) -> Result<LiveAnswer, ServiceError> {
-        let answer = self.ask_leader(at, ask).await;
-        if matches!(answer, Err(ServiceError::Refused(Refusal::Forbidden)))
+        let response = self.request_from_leader(at, ask).await;
+        if matches!(response, Err(ServiceError::Refused(Refusal::Forbidden)))
             && matches!(self.has_opened(caller, at).await, Ok(false))
         {
             let why = "only the sender of a live message may write it";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
-        answer
+        response
     }
 
-    async fn has_opened(&self, caller: &Caller, at: MessageAt) -> Result<bool, ServiceError> {
+    async fn has_opened(&self, caller: &Caller, at: AtMessage) -> Result<bool, ServiceError> {
         let readers = self.readers();
         let event =
             readers.of_room(&at.room).await?.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
@@ -203,12 +163,12 @@ impl Service {
         Ok(if is_of_server { caller.is_server() } else { event.row.user == caller.user })
     }
 
-    async fn ask_leader(&self, at: MessageAt, ask: LiveAsk) -> Result<LiveAnswer, ServiceError> {
+    async fn request_from_leader(&self, at: AtMessage, ask: LiveAsk) -> Result<LiveAnswer, ServiceError> {
         self.0.live.ask(&LiveRequest { room: at.room, seq: at.seq, ask }).await
     }
 
     /// Reads a message for a member, or for a server if a server has opened it.
-    async fn live_event(&self, caller: &Caller, at: MessageAt) -> Result<Arc<RoomEvent>, ServiceError> {
+    async fn live_event(&self, caller: &Caller, at: AtMessage) -> Result<Arc<RoomEvent>, ServiceError> {
         let readers = self.readers();
         if caller.is_server() {
             caller.check_scope(BotScope::Send)?;
@@ -226,4 +186,8 @@ impl Service {
 
 fn is_being_written(event: &RoomEvent) -> bool {
     live_content(event).is_ok_and(|(_, extra)| extra.is_being_written())
+}
+
+fn text_so_far(text: String, live: LiveState) -> TextSoFar {
+    TextSoFar { length: u64::try_from(text.len()).unwrap_or(u64::MAX), text, live: live.into() }
 }

@@ -9,30 +9,21 @@ use std::sync::Arc;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, Everybody, MemberState, MentionRow, Mentions, RoomLife, Switch};
+use madang_protocol::Operation;
+use madang_protocol::messages::annotations::{MentionList, MentionsPage};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::page_cursor::{EverybodyMentionKey, MentionsCursor};
-use crate::service::readers::{Completeness, ShardReaders};
-use crate::service::{Service, ServiceError, json_size, page_cursor};
+use crate::service::readers::ShardReaders;
+use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 /// Rooms or messages that are read at the same time.
 const READS_AT_ONCE: usize = 32;
 /// Bytes of one room's mentions of everybody in a page. The rest follows on the next page.
 const CALL_BYTES_MAX: usize = 64 * 1024;
-
-/// A page of messages that mention a user.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MentionPage {
-    /// The messages, newest first.
-    pub events: Vec<Arc<RoomEvent>>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
 
 /// A mention by name: its number in the user's list, and the message if it still mentions the user.
 type Named = (u64, Option<Arc<RoomEvent>>);
@@ -52,10 +43,10 @@ impl Service {
     pub async fn mentions(
         &self,
         caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<MentionPage, ServiceError> {
-        let after = page_cursor::parse::<MentionsCursor>(next)?.unwrap_or_default();
+        request: MentionsPage,
+    ) -> Result<MentionList, ServiceError> {
+        let limit = Operation::Mentions.page_items(request.limit);
+        let after = page_cursor::parse::<MentionsCursor>(request.next.as_deref())?.unwrap_or_default();
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let rows = reader.mentions(&caller.user, after.number, limit + 1).await?;
@@ -72,11 +63,9 @@ impl Service {
             event.take_if(|event| blocked.contains(&event.row.user));
         }
         let (events, next) = merge(named, calls, after, (limit, self.0.options.history_bytes_max));
-        Ok(MentionPage {
-            events,
-            next: next.as_ref().map(page_cursor::text),
-            completeness: readers.completeness(),
-        })
+        let mentions = events.iter().map(|event| responses::event(event)).collect();
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(MentionList { mentions, next: next.as_ref().map(page_cursor::text), stale, partial })
     }
 }
 

@@ -5,32 +5,24 @@ use std::sync::Arc;
 use madang_cluster::DirectoryEntry;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, RoomLife};
+use madang_protocol::messages::Event;
 use madang_rules::event::RoomEvent;
 
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor, responses};
 
 /// Rooms that one page looks at: most have nothing of a user.
 pub(super) const ROOMS_AT_ONCE: usize = 50;
 
-/// A page of a user's own messages.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OwnMessagePage {
-    /// The messages, room by room, there in no order.
-    pub messages: Vec<Arc<RoomEvent>>,
-    /// Where the next page starts, if there is one.
-    pub next: Option<String>,
-}
-
 impl Service {
-    /// The caller's messages. A page may be empty although others follow.
+    /// The caller's messages, room by room, and where the next page begins. A page may be empty although others follow.
     pub async fn own_messages(
         &self,
         caller: &Caller,
         limit: usize,
         next: Option<&str>,
-    ) -> Result<OwnMessagePage, ServiceError> {
+    ) -> Result<(Vec<Event>, Option<String>), ServiceError> {
         self.check_accounts_format()?;
         let (mut after, from) = match page_cursor::parse::<DirectoryEntry>(next)? {
             Some((cid, room)) => (Cid::parse(&cid).ok(), Some(room)),
@@ -49,13 +41,13 @@ impl Service {
             }
             let (found, last) =
                 self.own_in_room(&readers, user, room, after.take(), limit - messages.len()).await?;
-            messages.extend(found);
+            messages.extend(found.iter().map(|event| responses::event(event)));
             if last.is_some() {
                 next = Some(cursor(room, last.as_ref()));
                 break;
             }
         }
-        Ok(OwnMessagePage { messages, next })
+        Ok((messages, next))
     }
 
     /// Messages of a user in one room after a send, and the last send that was looked at, if there may be more.

@@ -4,12 +4,14 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Ballot, BotScope, ChosenAnswers, Content, EventBody, Poll, RoomLife};
+use madang_protocol::Operation;
+use madang_protocol::messages::Sent;
+use madang_protocol::messages::annotations::AtMessage;
+use madang_protocol::messages::polls::{CastVote, PollVote, PollVotes, PollVotesPage};
 use madang_rules::command::{MessageOp, Refusal};
 use madang_rules::event::RoomEvent;
 
-use super::changes::MessageAt;
 use super::own::ROOMS_AT_ONCE;
-use super::send::SentMessage;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, page_cursor};
 
@@ -18,20 +20,11 @@ pub(super) const POLLS_SINCE_FORMAT: u32 = 9;
 /// Polls of one room that a page of a user's own votes looks at.
 const POLLS_AT_ONCE: usize = 50;
 
-/// A page of the votes in a poll.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct VotePage {
-    /// By user.
-    pub votes: Vec<(UserId, ChosenAnswers)>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-}
-
 /// A vote in words, for its voter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OwnVote {
     /// The poll.
-    pub at: MessageAt,
+    pub at: AtMessage,
     /// What it asks.
     pub question: String,
     /// The chosen answers.
@@ -40,18 +33,14 @@ pub struct OwnVote {
 
 impl Service {
     /// Sets the caller's whole choice in a poll; an empty one takes the vote back.
-    pub async fn vote(
-        &self,
-        caller: &Caller,
-        at: MessageAt,
-        answers: ChosenAnswers,
-    ) -> Result<SentMessage, ServiceError> {
+    pub async fn vote(&self, caller: &Caller, request: CastVote) -> Result<Sent, ServiceError> {
+        let CastVote { room, seq, answers } = request;
         self.check_format(POLLS_SINCE_FORMAT)?;
-        self.change_message(caller, at.room, MessageOp::Vote { target: at.seq, answers }).await
+        self.change_message(caller, room, MessageOp::Vote { target: seq, answers }).await
     }
 
     /// Ends a poll. A bot's token that may not moderate ends only the bot's own.
-    pub async fn end_poll(&self, caller: &Caller, at: MessageAt) -> Result<SentMessage, ServiceError> {
+    pub async fn end_poll(&self, caller: &Caller, at: AtMessage) -> Result<Sent, ServiceError> {
         self.check_format(POLLS_SINCE_FORMAT)?;
         self.check_own_or_scope(caller, at, BotScope::Rooms).await?;
         self.change_message(caller, at.room, MessageOp::EndPoll { target: at.seq }).await
@@ -61,24 +50,28 @@ impl Service {
     pub async fn poll_votes(
         &self,
         caller: &Caller,
-        at: MessageAt,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<VotePage, ServiceError> {
+        request: PollVotesPage,
+    ) -> Result<PollVotes, ServiceError> {
+        let at = AtMessage { room: request.room, seq: request.seq };
+        let limit = Operation::PollVotes.page_items(request.limit);
         self.check_format(POLLS_SINCE_FORMAT)?;
-        let after = page_cursor::parse::<UserId>(next)?;
+        let after = page_cursor::parse::<UserId>(request.next.as_deref())?;
         let readers = self.readers();
         readers.joined(&caller.user, &at.room).await?;
         let reader = readers.of_room(&at.room).await?;
         let event = reader.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
         if poll_of(&event)?.1.ballot == Ballot::Secret {
             let own = reader.own_votes(&at.room, &caller.user, vec![at.seq]).await?;
-            let votes = own.into_iter().map(|(_, answers)| (caller.user.clone(), answers)).collect();
-            return Ok(VotePage { votes, next: None });
+            let votes =
+                own.into_iter().map(|(_, answers)| PollVote { user: caller.user.clone(), answers }).collect();
+            return Ok(PollVotes { votes, next: None });
         }
         let mut votes = reader.votes(&at.room, at.seq, after, limit + 1).await?;
         let next = page_cursor::cut(&mut votes, limit, |(user, _)| user.clone());
-        Ok(VotePage { votes, next })
+        Ok(PollVotes {
+            votes: votes.into_iter().map(|(user, answers)| PollVote { user, answers }).collect(),
+            next,
+        })
     }
 
     /// The caller's votes behind `after`, in all rooms where the caller is or was, and behind what the next page begins.
@@ -86,8 +79,8 @@ impl Service {
     pub async fn own_votes(
         &self,
         caller: &Caller,
-        after: Option<MessageAt>,
-    ) -> Result<(Vec<OwnVote>, Option<MessageAt>), ServiceError> {
+        after: Option<AtMessage>,
+    ) -> Result<(Vec<OwnVote>, Option<AtMessage>), ServiceError> {
         let (readers, mut votes) = (self.readers(), Vec::new());
         if self.0.cluster.format_version() < POLLS_SINCE_FORMAT {
             return Ok((votes, None));
@@ -95,7 +88,7 @@ impl Service {
         let rooms = readers.rooms_ever(&caller.user, after.map(|after| after.room)).await?;
         for (number, room) in rooms.into_iter().enumerate() {
             if votes.len() >= POLLS_AT_ONCE || number == ROOMS_AT_ONCE {
-                return Ok((votes, Some(MessageAt { room, seq: 0 })));
+                return Ok((votes, Some(AtMessage { room, seq: 0 })));
             }
             let reader = readers.of_room(&room).await?;
             let behind = after.filter(|after| after.room == room).map_or(0, |after| after.seq);
@@ -109,7 +102,7 @@ impl Service {
                 votes.extend(event.and_then(|event| in_words(room, &event, &chosen)));
             }
             if let Some(seq) = more_behind {
-                return Ok((votes, Some(MessageAt { room, seq })));
+                return Ok((votes, Some(AtMessage { room, seq })));
             }
         }
         Ok((votes, None))
@@ -132,5 +125,5 @@ fn poll_of(event: &RoomEvent) -> Result<(&str, &Poll), Refusal> {
 fn in_words(room: RoomId, event: &RoomEvent, chosen: &ChosenAnswers) -> Option<OwnVote> {
     let (question, poll) = poll_of(event).ok()?;
     let answers = chosen.iter().filter_map(|index| poll.answers.get(usize::from(*index)).cloned()).collect();
-    Some(OwnVote { at: MessageAt { room, seq: event.seq }, question: question.to_owned(), answers })
+    Some(OwnVote { at: AtMessage { room, seq: event.seq }, question: question.to_owned(), answers })
 }

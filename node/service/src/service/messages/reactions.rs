@@ -6,23 +6,16 @@
 
 use madang_model::id::{EMOJI_BYTES_MAX, EMOJI_BYTES_MAX_OF_FORMAT_1, Emoji, UserId};
 use madang_model::row::{EventBody, Switch};
+use madang_protocol::Operation;
+use madang_protocol::messages::Sent;
+use madang_protocol::messages::annotations::{AtMessage, React, Reaction, Reactions, ReactionsPage};
+use madang_protocol::rows::switch;
 use madang_rules::command::{MessageOp, Refusal};
 use madang_rules::event::RoomEvent;
 use madang_text::unicode;
 
-use super::changes::MessageAt;
-use super::send::SentMessage;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, page_cursor};
-
-/// A page of the reactions to a message.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ReactionPage {
-    /// The emoji, the user, and the time in milliseconds since the epoch.
-    pub reactions: Vec<(Emoji, UserId, u64)>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-}
 
 /// The form in which clients see an emoji.
 pub fn shown(emoji: &Emoji) -> Emoji {
@@ -36,14 +29,9 @@ pub fn shown(emoji: &Emoji) -> Emoji {
 
 impl Service {
     /// Adds or removes a reaction to a message.
-    pub async fn react(
-        &self,
-        caller: &Caller,
-        at: MessageAt,
-        emoji: Emoji,
-        to: Switch,
-    ) -> Result<SentMessage, ServiceError> {
-        let emoji = self.writable(emoji)?;
+    pub async fn react(&self, caller: &Caller, request: React) -> Result<Sent, ServiceError> {
+        let at = AtMessage { room: request.room, seq: request.seq };
+        let (emoji, to) = (self.writable(request.emoji)?, switch(request.on.unwrap_or(true)));
         let readers = self.readers();
         let reader = readers.of_room(&at.room).await?;
         let mine = reader.my_reactions(&at.room, &caller.user, vec![at.seq]).await?;
@@ -66,12 +54,11 @@ impl Service {
     pub async fn reactions(
         &self,
         caller: &Caller,
-        at: MessageAt,
-        emoji: Option<Emoji>,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<ReactionPage, ServiceError> {
-        let after = page_cursor::parse::<(Emoji, UserId)>(next)?;
+        request: ReactionsPage,
+    ) -> Result<Reactions, ServiceError> {
+        let at = AtMessage { room: request.room, seq: request.seq };
+        let limit = Operation::Reactions.page_items(request.limit);
+        let after = page_cursor::parse::<(Emoji, UserId)>(request.next.as_deref())?;
         // A longer emoji was never stored, so no cursor contains one.
         let after = after.filter(|(emoji, _)| emoji.as_str().len() <= self.emoji_bytes_max());
         let readers = self.readers();
@@ -83,7 +70,7 @@ impl Service {
             Some(EventBody::Tombstone { .. }) => return Err(Refusal::MessageGone.into()),
             _ => return Err(Refusal::NoMessage.into()),
         }
-        let mut reactions = match emoji {
+        let mut reactions = match request.emoji {
             None => reader.reactions(&at.room, at.seq, None, after, limit + 1).await?,
             Some(emoji) => {
                 let mut known = spellings(event.as_deref(), &emoji);
@@ -99,9 +86,11 @@ impl Service {
             }
         };
         let next = page_cursor::cut(&mut reactions, limit, |(emoji, user, _)| (emoji.clone(), user.clone()));
-        let reactions =
-            reactions.into_iter().map(|(emoji, user, at_ms)| (shown(&emoji), user, at_ms)).collect();
-        Ok(ReactionPage { reactions, next })
+        let reactions = reactions
+            .into_iter()
+            .map(|(emoji, user, at_ms)| Reaction { emoji: shown(&emoji), user, at_ms })
+            .collect();
+        Ok(Reactions { reactions, next })
     }
 
     /// The form in which an emoji is stored. Errors: it is invisible, or too long for some nodes.

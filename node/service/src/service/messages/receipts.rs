@@ -1,8 +1,12 @@
 //! Moves read markers, and shows the read and delivery receipts of a room.
 
 use madang_cluster::Freshness;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::RoomId;
 use madang_model::row::{Feature, MemberState, ReadPrivacy, UnreadCounts};
+use madang_protocol::messages::annotations::AtMessage;
+use madang_protocol::messages::reading::{MarkRead, ReadMark, ReadScope};
+use madang_protocol::people::{MarkReceived, Receipt, Receipts, ReceivedMark};
+use madang_protocol::rooms::InRoom;
 use madang_rules::command::{MarkerMove, Refusal, Reply, RoomOp};
 use madang_rules::room::RECEIPTS_MEMBERS_MAX;
 
@@ -12,20 +16,22 @@ use crate::service::caller::Caller;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError};
 
-/// How far a member has read and received, as far as others may see it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MemberReceipt {
-    /// The member.
-    pub user: UserId,
-    /// Everything up to this seq is read.
-    pub read_seq: u64,
-    /// Everything up to this seq has reached one of the member's devices.
-    pub received_seq: u64,
-}
-
 impl Service {
+    pub async fn mark_read(&self, caller: &Caller, request: MarkRead) -> Result<ReadMark, ServiceError> {
+        let moved = match (request.thread, request.scope) {
+            (Some(root), _) => MarkerMove::Thread { root, seq: request.seq },
+            (None, Some(ReadScope::Room)) => MarkerMove::Room(request.seq),
+            (None, Some(ReadScope::All) | None) => MarkerMove::All(request.seq),
+        };
+        Ok(self.mark(caller, request.room, moved).await?.into())
+    }
+
+    pub async fn mark_unread(&self, caller: &Caller, at: AtMessage) -> Result<ReadMark, ServiceError> {
+        Ok(self.mark(caller, at.room, MarkerMove::Unread(at.seq)).await?.into())
+    }
+
     /// Moves one of the caller's read markers. With private reading, others do not see it.
-    pub async fn mark(
+    async fn mark(
         &self,
         caller: &Caller,
         room: RoomId,
@@ -63,16 +69,20 @@ impl Service {
     }
 
     /// Moves the marker of what has reached one of the caller's devices, never backwards.
-    pub async fn mark_received(&self, caller: &Caller, room: RoomId, seq: u64) -> Result<u64, ServiceError> {
+    pub async fn mark_received(
+        &self,
+        caller: &Caller,
+        MarkReceived { room, seq }: MarkReceived,
+    ) -> Result<ReceivedMark, ServiceError> {
         match self.0.rooms.decide(room, &caller.user, RoomOp::MarkReceived(seq)).await?? {
-            Reply::Received { received_seq } => Ok(received_seq),
+            Reply::Received { received_seq } => Ok(ReceivedMark { received_seq }),
             other => Err(unexpected("mark_received", &other)),
         }
     }
 
     /// The receipts of a room's members. Errors: the room has too many members for receipts, or has them
     /// switched off.
-    pub async fn receipts(&self, caller: &Caller, room: RoomId) -> Result<Vec<MemberReceipt>, ServiceError> {
+    pub async fn receipts(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Receipts, ServiceError> {
         let readers = self.readers();
         if readers.member_row(&caller.user, &room).await?.state != MemberState::Joined {
             return Err(Refusal::NotMember.into());
@@ -88,13 +98,13 @@ impl Service {
         }
         let (mut pages, mut receipts) = (MemberPages::all(reader, room), Vec::new());
         while let Some(members) = pages.next_page().await? {
-            receipts.extend(members.into_iter().map(|(user, row)| MemberReceipt {
+            receipts.extend(members.into_iter().map(|(user, row)| Receipt {
                 user,
                 read_seq: row.shown_seq,
                 received_seq: row.received_seq.max(row.shown_seq),
             }));
         }
-        Ok(receipts)
+        Ok(Receipts { receipts })
     }
 
     /// Who may see how far the caller has read. Always current, even if this node lags behind, because a

@@ -6,13 +6,18 @@ use std::sync::Arc;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, SavedEntry, Switch};
+use madang_protocol::Operation;
+use madang_protocol::messages::annotations::AtMessage;
+use madang_protocol::messages::saved::{
+    MessageSaved, SavedContent, SavedMessage, SavedMessages, SavedMessagesPage,
+};
 use madang_rules::account::saved::SAVED_MAX;
 use madang_rules::command::{AccountOp, Refusal};
 use madang_rules::event::RoomEvent;
 
 use crate::service::caller::Caller;
-use crate::service::readers::{Completeness, ShardReaders};
-use crate::service::{Service, ServiceError, json_size};
+use crate::service::readers::ShardReaders;
+use crate::service::{Service, ServiceError, json_size, responses};
 
 /// The first format with saved messages.
 const SAVED_SINCE_FORMAT: u32 = 9;
@@ -20,35 +25,14 @@ const SAVED_SINCE_FORMAT: u32 = 9;
 const READS_AT_ONCE: usize = 16;
 const FULL: &str = "the list of saved messages is full: it has places for 500. Take one out first";
 
-/// Whether a page of saved messages has the messages themselves.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SavedDetail {
-    /// Those that the user can read.
-    Messages,
-    /// None, so no room is asked.
-    References,
-}
-
-/// A page of saved messages.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SavedPage {
-    /// The last saved first, each with its message if that was asked for and can be read.
-    pub entries: Vec<(SavedEntry, Option<Arc<RoomEvent>>)>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
-
 impl Service {
     /// Saves a message that the caller can read. In a full list it takes the place of the oldest entry that cannot be
     /// read any more, which is returned. Errors: `TooMany` if there is none.
     pub async fn save_message(
         &self,
         caller: &Caller,
-        room: RoomId,
-        seq: u64,
-    ) -> Result<Option<SavedEntry>, ServiceError> {
+        AtMessage { room, seq }: AtMessage,
+    ) -> Result<MessageSaved, ServiceError> {
         self.check_format(SAVED_SINCE_FORMAT)?;
         let (readers, user) = (self.readers(), &caller.user);
         readers.living_message(user, &room, seq).await?;
@@ -59,18 +43,21 @@ impl Service {
             false => None,
         };
         if let Some(entry) = dropped {
-            self.unsave_message(caller, entry.room, entry.seq).await?;
+            self.unsave_message(caller, AtMessage { room: entry.room, seq: entry.seq }).await?;
         }
         match self.change_user(user, AccountOp::SetSaved { room, seq, to: Switch::On }).await {
             Err(ServiceError::Refused(refusal @ Refusal::TooMany { .. })) => {
                 Err(ServiceError::RefusedBecause { refusal, why: FULL })
             }
-            saved => saved.map(|()| dropped),
+            saved => {
+                saved.map(|()| MessageSaved { dropped: dropped.map(|entry| saved_response(entry, None)) })
+            }
         }
     }
 
     /// Takes a message out of the caller's saved ones, whatever has become of it.
-    pub async fn unsave_message(&self, caller: &Caller, room: RoomId, seq: u64) -> Result<(), ServiceError> {
+    pub async fn unsave_message(&self, caller: &Caller, request: AtMessage) -> Result<(), ServiceError> {
+        let AtMessage { room, seq } = request;
         self.check_format(SAVED_SINCE_FORMAT)?;
         self.change_user(&caller.user, AccountOp::SetSaved { room, seq, to: Switch::Off }).await
     }
@@ -79,12 +66,15 @@ impl Service {
     pub async fn saved_messages(
         &self,
         caller: &Caller,
-        detail: SavedDetail,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<SavedPage, ServiceError> {
-        let before = next.map_or(Ok(u64::MAX), str::parse::<u64>).map_err(|_| ServiceError::BadRequest {
-            what: "field `next`: give that of the page before".to_owned(),
+        request: SavedMessagesPage,
+    ) -> Result<SavedMessages, ServiceError> {
+        let content = request.with.unwrap_or(SavedContent::Messages);
+        let limit = match (content, request.limit) {
+            (SavedContent::References, None) => usize::MAX,
+            (_, limit) => Operation::SavedMessages.page_items(limit),
+        };
+        let before = request.next.as_deref().map_or(Ok(u64::MAX), str::parse::<u64>).map_err(|_| {
+            ServiceError::BadRequest { what: "field `next`: give that of the page before".to_owned() }
         })?;
         let (readers, user) = (&self.readers(), &caller.user);
         let mut older = match self.0.cluster.format_version() >= SAVED_SINCE_FORMAT {
@@ -94,13 +84,13 @@ impl Service {
         older.retain(|entry| entry.number < before);
         let left = older.len();
         let read = older.into_iter().rev().take(limit).map(|entry| async move {
-            let message = match detail {
-                SavedDetail::Messages => {
+            let message = match content {
+                SavedContent::Messages => {
                     readers
                         .if_available(readers.shard_of(&entry.room), readers.saved_message(user, entry))
                         .await?
                 }
-                SavedDetail::References => Some(None),
+                SavedContent::References => Some(None),
             };
             Ok::<_, ServiceError>((entry, message))
         });
@@ -112,8 +102,12 @@ impl Service {
         entries.truncate(fitting);
         let next = entries.last().filter(|_| entries.len() < left).map(|(entry, _)| entry.number.to_string());
         // An entry without its message would look like one that can never be read again.
-        let entries = entries.into_iter().filter_map(|(entry, message)| Some((entry, message?))).collect();
-        Ok(SavedPage { entries, next, completeness: readers.completeness() })
+        let saved = entries
+            .into_iter()
+            .filter_map(|(entry, message)| Some(saved_response(entry, message?)))
+            .collect();
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(SavedMessages { saved, next, stale, partial })
     }
 }
 
@@ -161,4 +155,9 @@ impl ShardReaders {
         }
         Ok(None)
     }
+}
+
+fn saved_response(entry: SavedEntry, message: Option<Arc<RoomEvent>>) -> SavedMessage {
+    let SavedEntry { number: _, room, seq, at_ms } = entry;
+    SavedMessage { room, seq, at_ms, message: message.map(|message| Box::new(responses::event(&message))) }
 }

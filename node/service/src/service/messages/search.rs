@@ -7,6 +7,8 @@ use std::time::Duration;
 use futures_util::{StreamExt, stream};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, MemberState};
+use madang_protocol::Operation;
+use madang_protocol::search::{FoundEvent, FoundMessages, HasContent, SearchMessages};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
 use madang_search::{WordMatcher, may_be_unfinished};
@@ -14,61 +16,28 @@ use tokio::task::coop;
 
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent, WordOptions, indexed};
 use crate::service::caller::Caller;
-use crate::service::{Completeness, Service, ServiceError, page_cursor};
+use crate::service::{Completeness, Service, ServiceError, page_cursor, responses};
 
 /// Names that are read at the same time.
 const READS_AT_ONCE: usize = 32;
 /// How long a search waits for names, whose shards it does not need otherwise.
 const NAMES_WITHIN: Duration = Duration::from_secs(2);
 
-/// What somebody searches for. All that is given must be true of a message.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SearchFor {
-    /// Words, or parts of words in scripts without spaces; may be empty.
-    pub words: String,
-    /// Only this room.
-    pub room: Option<RoomId>,
-    /// Only messages of this user.
-    pub from: Option<UserId>,
-    /// Only messages that carry this.
-    pub has: Option<SearchedContent>,
-    /// Only messages from this time on, milliseconds since the epoch.
-    pub after_ms: Option<u64>,
-    /// Only messages before this time.
-    pub before_ms: Option<u64>,
-}
-
-/// A message that was found.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MatchedMessage {
-    /// The message.
-    pub event: Arc<RoomEvent>,
-    /// The parts of its text that matched: start and end in UTF-16 code units.
-    pub marks: Vec<(usize, usize)>,
-}
-
-/// A page of found messages, the newest first.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SearchResults {
-    /// The messages. There may be fewer than the page has places, although there is a next page.
-    pub found: Vec<MatchedMessage>,
-    /// Where the next page begins; `None` on the last one.
-    pub next: Option<String>,
-    /// Whether some rooms could not be searched now.
-    pub partial: bool,
-}
-
 impl Service {
     /// Searches the rooms that the caller has joined.
-    pub async fn search_messages(
+    pub async fn search(
         &self,
         caller: &Caller,
-        wanted: SearchFor,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<SearchResults, ServiceError> {
-        let before = page_cursor::parse::<MessageHit>(next)?;
-        let SearchFor { words, room, from, has, after_ms, before_ms } = wanted;
+        request: SearchMessages,
+    ) -> Result<FoundMessages, ServiceError> {
+        let limit = Operation::Search.page_items(request.limit);
+        let before = page_cursor::parse::<MessageHit>(request.next.as_deref())?;
+        let SearchMessages { text: words, room, from, has, after_ms, before_ms, .. } = request;
+        let has = has.map(|has| match has {
+            HasContent::Image => SearchedContent::Image,
+            HasContent::File => SearchedContent::File,
+            HasContent::Link => SearchedContent::Link,
+        });
         let readers = self.readers();
         let rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
@@ -96,8 +65,8 @@ impl Service {
         let words = matcher(&search)?;
         let (events, completeness) = self.found_events(caller, &hits).await?;
         let partial = partial || completeness.is_partial();
-        let found = events.into_iter().filter_map(|event| matched(event, &words, has)).collect();
-        Ok(SearchResults { found, next, partial })
+        let found = events.into_iter().filter_map(|event| matched(&event, &words, has)).collect();
+        Ok(FoundMessages { found, next, partial })
     }
 
     /// Searches for the words, also in the names of those who are mentioned. Leaves in `search` how they were read.
@@ -192,13 +161,8 @@ fn keep_names(search: &mut MessageSearch, names: &[(UserId, String)]) -> Result<
 }
 
 /// The message, if it matches as it is now. The index may lag behind an edit, or be that of an older release.
-fn matched(
-    event: Arc<RoomEvent>,
-    words: &WordMatcher,
-    has: Option<SearchedContent>,
-) -> Option<MatchedMessage> {
-    let message =
-        indexed(&event).filter(|message| has.is_none_or(|has| message.has.contains(&has.into())))?;
+fn matched(event: &RoomEvent, words: &WordMatcher, has: Option<SearchedContent>) -> Option<FoundEvent> {
+    let message = indexed(event).filter(|message| has.is_none_or(|has| message.has.contains(&has.into())))?;
     let mut marks = words.marks(&message.text, &message.mentions)?;
     // The name of a file and the answers of a poll stand behind the text.
     let EventBody::Message { text, .. } = &event.row.body else { return None };
@@ -207,7 +171,7 @@ fn matched(
         *end = text_end.min(*end);
         start < end
     });
-    Some(MatchedMessage { event, marks })
+    Some(FoundEvent { event: responses::event(event), marks: marks.into_iter().map(Into::into).collect() })
 }
 
 #[cfg(test)]
@@ -228,13 +192,13 @@ mod tests {
         *extra = Extra { content: Content::Image(media), ..Extra::default() }.boxed();
         let marks = |words, has| {
             let words = WordMatcher::new(words, &WordReading::default()).unwrap();
-            matched(Arc::new(event.clone()), &words, has).map(|found| found.marks)
+            matched(&event, &words, has).map(|found| found.marks)
         };
         assert_eq!(marks("lunch", None), None);
         assert_eq!(marks("lunch seven", None), None);
         assert_eq!(marks("", Some(SearchedContent::Link)), None);
         assert_eq!(marks("", Some(SearchedContent::Image)), Some(vec![]));
-        assert_eq!(marks("dinner menu", None), Some(vec![(0, 6)]));
-        assert_eq!(marks("\"seven menu\"", None), Some(vec![(10, 15)]));
+        assert_eq!(marks("dinner menu", None), Some(vec![[0, 6]]));
+        assert_eq!(marks("\"seven menu\"", None), Some(vec![[10, 15]]));
     }
 }

@@ -4,33 +4,26 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use madang_actors::rooms::OrderedCommand;
-use madang_cluster::{EventPage, Freshness, LogPage};
+use madang_cluster::{EventPage, LogPage};
 use madang_model::id::{Cid, Emoji, RoomId, UserId};
-use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra};
+use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra, InThread, LiveState};
+use madang_protocol::messages::{History, Page, Sent};
+use madang_protocol::{Operation, messages as json};
 use madang_rules::command::{Refusal, Repeat, Reply, RoomOp, StandsIn};
 
+use super::history_page;
 use super::polls::POLLS_SINCE_FORMAT;
 use super::unread::MARKERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
+use crate::service::readers::ShardReaders;
 use crate::service::{PRODUCTS_SINCE_FORMAT, Service, ServiceError};
 
 /// Before this format all messages count as standing in the room.
 const THREADS_COUNTED_SINCE_FORMAT: u32 = 4;
 
-/// A message in the log.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct SentMessage {
-    /// Its seq in the room's log.
-    pub seq: u64,
-    /// When it was logged, in milliseconds since the epoch.
-    pub at_ms: u64,
-    /// Whether an earlier try had already stored it.
-    pub dup: Repeat,
-}
-
 /// A message to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewMessage {
+pub(crate) struct NewMessage {
     /// The client's id for this send: a retry with the same `cid` is stored once.
     pub cid: Cid,
     /// The text. Empty only with media or opaque content, or if it is written live.
@@ -41,27 +34,46 @@ pub struct NewMessage {
     pub after: Option<Cid>,
 }
 
+impl From<json::Send> for NewMessage {
+    fn from(request: json::Send) -> Self {
+        let live = request.is_live().then_some(LiveState::Writing);
+        let json::Send {
+            room: _,
+            cid,
+            text,
+            after,
+            content,
+            reply,
+            thread,
+            mentions,
+            custom,
+            buttons,
+            live: _,
+        } = request;
+        let extra = Extra {
+            content: content.map_or(Content::Text, |content| (*content).into()),
+            reply,
+            thread: thread.map(|root| InThread { root, number: 0 }),
+            mentions: mentions.map(Into::into).unwrap_or_default(),
+            custom: custom.map(Into::into),
+            buttons: buttons.into_iter().flatten().map(Into::into).collect(),
+            live,
+            ..Extra::default()
+        };
+        Self { cid, text, extra, after }
+    }
+}
+
 /// A user's own reactions and votes, by seq of the message.
-pub type MyReactions = BTreeMap<u64, OwnReaction>;
+pub(crate) type MyReactions = BTreeMap<u64, OwnReaction>;
 
 /// How a user has reacted to one message.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct OwnReaction {
+pub(crate) struct OwnReaction {
     /// The user's emojis.
     pub emojis: Vec<Emoji>,
     /// The user's vote, if the message is a poll.
     pub answers: ChosenAnswers,
-}
-
-/// A page of a room's log.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HistoryPage {
-    /// The events, oldest first.
-    pub page: EventPage,
-    /// The caller's own reactions to them.
-    pub mine: MyReactions,
-    /// Whether newer events may be missing.
-    pub freshness: Freshness,
 }
 
 /// A submitted command. Its order among the caller's other commands is fixed; the answer comes later.
@@ -70,23 +82,16 @@ pub struct PendingCommand(OrderedCommand);
 
 impl PendingCommand {
     /// Waits for the answer: the message is on stable storage, or an error.
-    pub async fn sent(self) -> Result<SentMessage, ServiceError> {
-        match self.0.answered().await?? {
-            Reply::Sent { seq, at_ms, dup } => Ok(SentMessage { seq, at_ms, dup }),
-            other => Err(unexpected("send", &other)),
-        }
+    pub async fn sent(self) -> Result<Sent, ServiceError> {
+        sent_response("send", self.0.answered().await??)
     }
 }
 
 impl Service {
     /// Submits a message without waiting. Order: one caller's messages are stored in the order of these
     /// calls.
-    pub fn send(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        message: NewMessage,
-    ) -> Result<PendingCommand, ServiceError> {
+    pub fn send(&self, caller: &Caller, request: json::Send) -> Result<PendingCommand, ServiceError> {
+        let (room, message) = (request.room, NewMessage::from(request));
         self.check_message(caller, &message)?;
         Ok(self.submit_message(caller, room, message))
     }
@@ -168,29 +173,50 @@ impl Service {
 
     /// A page of a room's log, oldest first. Errors: as for a room that the caller may not see, or a refusal
     /// if the caller has not joined.
-    pub async fn history(
-        &self,
-        caller: &Caller,
-        room: RoomId,
-        page: LogPage,
-        limit: usize,
-    ) -> Result<HistoryPage, ServiceError> {
+    pub async fn history(&self, caller: &Caller, request: History) -> Result<Page, ServiceError> {
         let max = self.0.options.history_page_max;
+        // The default is never more than the operator allows. A client that asks for more gets an error.
+        let limit = Operation::History.page_items(request.limit);
+        let limit = if request.limit.is_some() { limit } else { limit.min(max) };
         if limit > max {
             return Err(ServiceError::TooLarge { what: "field `limit`", limit: max as u64 });
         }
-        let readers = self.readers();
+        let wanted = match (request.before, request.after, request.around) {
+            (Some(seq), ..) => LogPage::Before(seq),
+            (None, Some(seq), _) => LogPage::After(seq),
+            (None, None, Some(seq)) => LogPage::Around(seq),
+            (None, None, None) => LogPage::Newest,
+        };
+        let (room, readers) = (request.room, self.readers());
         readers.joined(&caller.user, &room).await?;
         let from = Arc::new(readers.of_room(&room).await?.clone());
-        let bytes_max = self.0.options.history_bytes_max;
-        let mut page = self.0.rooms.history(from, room, page, limit, bytes_max).await?;
-        self.add_live_texts(&mut page.events, bytes_max).await;
+        let page = self.0.rooms.history(from, room, wanted, limit, self.0.options.history_bytes_max).await?;
+        self.page_response(&readers, (caller, room), page, wanted).await
+    }
+
+    /// A page of a room's log or of a thread, with the texts of live messages and the caller's own reactions.
+    pub(super) async fn page_response(
+        &self,
+        readers: &ShardReaders,
+        (caller, room): (&Caller, RoomId),
+        mut page: EventPage,
+        wanted: LogPage,
+    ) -> Result<Page, ServiceError> {
+        self.add_live_texts(&mut page.events, self.0.options.history_bytes_max).await;
         let mine = readers.my_reactions(&caller.user, &room, &page.events).await?;
-        Ok(HistoryPage { page, mine, freshness: readers.freshness() })
+        Ok(history_page::page(&page, &mine, wanted, readers.freshness()))
+    }
+}
+
+/// The response to a command that adds an event to a room's log.
+pub(crate) fn sent_response(command: &str, reply: Reply) -> Result<Sent, ServiceError> {
+    match reply {
+        Reply::Sent { seq, at_ms, dup } => Ok(Sent { seq, at_ms, dup: dup == Repeat::Again }),
+        other => Err(unexpected(command, &other)),
     }
 }
 
 /// The room sent a reply of the wrong kind.
-pub(crate) fn unexpected(asked: &str, reply: &Reply) -> ServiceError {
-    ServiceError::Internal(format!("`{asked}` was answered by {reply:?}"))
+pub(crate) fn unexpected(command: &str, reply: &Reply) -> ServiceError {
+    ServiceError::Internal(format!("`{command}` was answered by {reply:?}"))
 }

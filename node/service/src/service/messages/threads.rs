@@ -6,34 +6,14 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::DirectoryEntry;
 use madang_model::id::RoomId;
 use madang_model::row::ThreadCounts;
+use madang_protocol::Operation;
+use madang_protocol::messages::reading::{FollowedThread, FollowedThreads, FollowedThreadsPage};
 use madang_rules::event::RoomEvent;
 
 use super::unread::{CountedRoom, MARKERS_SINCE_FORMAT, READS_AT_ONCE};
 use crate::service::caller::Caller;
-use crate::service::readers::{Completeness, ShardReaders};
-use crate::service::{Service, ServiceError, json_size, page_cursor};
-
-/// A thread that a user follows.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FollowedThreadView {
-    /// Its root.
-    pub root: Arc<RoomEvent>,
-    /// Its newest reply.
-    pub last: Arc<RoomEvent>,
-    /// What is unread in it.
-    pub counts: ThreadCounts,
-}
-
-/// A page of them.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FollowedThreadViews {
-    /// The threads.
-    pub threads: Vec<FollowedThreadView>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
+use crate::service::readers::ShardReaders;
+use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 /// A thread's place in the list, which begins with the greatest.
 struct ListedThread {
@@ -48,11 +28,11 @@ impl Service {
     pub async fn threads(
         &self,
         caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<FollowedThreadViews, ServiceError> {
+        request: FollowedThreadsPage,
+    ) -> Result<FollowedThreads, ServiceError> {
+        let limit = Operation::Threads.page_items(request.limit);
         self.check_format(MARKERS_SINCE_FORMAT)?;
-        let after = page_cursor::parse::<DirectoryEntry>(next)?;
+        let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
         let readers = &self.readers();
         let rooms = readers.counted_rooms(&caller.user, |row| !row.markers.threads.is_empty()).await?;
         let listed = rooms.into_iter().map(|room| readers.listed_threads(room));
@@ -69,14 +49,16 @@ impl Service {
             // Retention may have removed the root meanwhile.
             if let Ok([root, last]) = <[Arc<RoomEvent>; 2]>::try_from(events) {
                 bytes += json_size::event(&root) + json_size::event(&last);
-                threads.push(FollowedThreadView { root, last, counts });
+                let (root, last) = (responses::event(&root), responses::event(&last));
+                threads.push(FollowedThread { root, last, unread: counts.unread, mentions: counts.mentions });
             }
             if taken >= limit || bytes >= self.0.options.history_bytes_max {
                 next = (taken < listed.len()).then(|| page_cursor::text(&thread.key));
                 break;
             }
         }
-        Ok(FollowedThreadViews { threads, next, completeness: readers.completeness() })
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(FollowedThreads { threads, next, stale, partial })
     }
 }
 

@@ -11,11 +11,13 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::{CountableMessage, CountedPart, ShardReader};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, MemberRow, MemberState, RoomLife, RoomRow, UnreadCounts};
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::Unread;
 use madang_rules::room::{EVERYBODY_MENTIONS_MAX, UNREAD_MENTIONS_MAX};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::readers::{Completeness, ShardReaders};
+use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
 
 /// Before this format there are no markers of threads, and only the counters count.
@@ -32,23 +34,6 @@ pub(super) const READS_AT_ONCE: usize = 32;
 /// Blocks that are read at once.
 const BLOCKS_AT_ONCE: usize = 1_000;
 
-/// A user's unread messages in all rooms together.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct UnreadTotals {
-    /// Rooms with unread messages.
-    pub rooms: u64,
-    /// Unread messages.
-    pub unread: u64,
-    /// How many of them mention the user.
-    pub mentions: u64,
-    /// How many of them stand only in threads.
-    pub unread_in_threads: u64,
-    /// Followed threads with unread replies.
-    pub threads: u64,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
-
 /// A joined room, and what is unread there.
 pub(super) struct CountedRoom {
     pub(super) room: RoomId,
@@ -57,17 +42,19 @@ pub(super) struct CountedRoom {
 
 impl Service {
     /// The caller's unread messages in all rooms together.
-    pub async fn unread(&self, caller: &Caller) -> Result<UnreadTotals, ServiceError> {
+    pub async fn unread(&self, caller: &Caller, _: Empty) -> Result<Unread, ServiceError> {
         let readers = self.readers();
         let rooms = readers.counted_rooms(&caller.user, |_| true).await?;
         let sum = |of: fn(&UnreadCounts) -> u64| rooms.iter().map(|room| of(&room.counts)).sum();
-        Ok(UnreadTotals {
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Unread {
             rooms: sum(|counts| u64::from(counts.unread > 0)),
             unread: sum(|counts| counts.unread),
             mentions: sum(|counts| counts.mentions),
             unread_in_threads: sum(|counts| counts.unread_in_threads),
             threads: sum(|counts| counts.threads.iter().filter(|thread| thread.unread > 0).count() as u64),
-            completeness: readers.completeness(),
+            stale,
+            partial,
         })
     }
 }

@@ -1,16 +1,16 @@
 //! What the previews of web pages need from the cluster: the text that has the link, and signatures.
 
 use madang_model::row::EventBody;
+use madang_protocol::messages::annotations::AtMessage;
 use madang_rules::command::Refusal;
 
-use super::changes::MessageAt;
 use crate::auth::WebPictureAddress;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
 impl Service {
     /// The text of a message that the caller can read.
-    pub async fn message_text(&self, caller: &Caller, at: MessageAt) -> Result<String, ServiceError> {
+    pub async fn message_text(&self, caller: &Caller, at: AtMessage) -> Result<String, ServiceError> {
         let readers = self.readers();
         readers.joined(&caller.user, &at.room).await?;
         let event = readers.of_room(&at.room).await?.event(&at.room, at.seq).await?;

@@ -4,16 +4,22 @@ use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use madang_actors::views::ProfileView;
 use madang_cluster::{ClusterError, ShardReader};
-use madang_model::id::{FileId, UserId};
+use madang_model::id::UserId;
 use madang_model::row::{
     Blocked, ContactRow, ContactSettingsRow, Findable, MemberState, ReadPrivacy, Relation,
 };
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::{
+    BlockInfo, Blocks, Contact, Contacts, OfUser, PeoplePage, Privacy, SetPrivacy,
+};
 use madang_protocol::rooms::InRoom;
+use madang_protocol::rows::picture_path;
 use madang_rules::command::{AccountOp, ContactOp, Op, Refusal, Reply};
 use tokio::task::coop;
 
 use crate::service::caller::Caller;
-use crate::service::readers::{Completeness, ShardReaders};
+use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
 use crate::splits;
 
@@ -25,155 +31,107 @@ const ROWS_AT_ONCE: usize = 512;
 /// The future of a list's rows.
 type RowsFuture<'a, R> = BoxFuture<'a, Result<Vec<(UserId, R)>, ClusterError>>;
 
-/// An entry in a list of contacts.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ContactView {
-    /// The other user.
-    pub user: UserId,
-    /// The other user's display name.
-    pub display_name: String,
-    /// The id of the other user's picture.
-    pub picture: Option<FileId>,
-    /// The relation between the two.
-    pub relation: Relation,
-    /// Since when, milliseconds since the epoch.
-    pub at_ms: u64,
-}
-
-/// A user whom the caller blocks.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BlockView {
-    /// The blocked user.
-    pub user: UserId,
-    /// Since when, milliseconds since the epoch.
-    pub at_ms: u64,
-}
-
-/// A page of a list.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PeopleList<T> {
-    /// The items.
-    pub items: Vec<T>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether it may be outdated or incomplete.
-    pub completeness: Completeness,
-}
-
-impl ShardReaders {
-    /// A page of what these readers have read.
-    pub(in crate::service) fn page<T>(&self, items: Vec<T>, next: Option<String>) -> PeopleList<T> {
-        PeopleList { items, next, completeness: self.completeness() }
-    }
-}
-
-/// A user's privacy settings.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct PrivacyView {
-    /// Who sees how far the user has read.
-    pub reading: ReadPrivacy,
-    /// Whether searches find the user.
-    pub findable: Findable,
-}
-
-/// A change of the relation between two users.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ContactStep {
-    /// Send a contact request, or accept the other user's.
-    Request,
-    /// Accept the other user's request.
-    Accept,
-    /// Decline the other user's request.
-    Decline,
-    /// Remove the contact or request.
-    Remove,
-}
-
 impl Service {
     /// The caller's contacts and contact requests, by user id.
-    pub async fn contacts(
-        &self,
-        caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<ContactView>, ServiceError> {
-        let after = page_cursor::parse::<UserId>(next)?;
+    pub async fn contacts(&self, caller: &Caller, request: PeoplePage) -> Result<Contacts, ServiceError> {
+        let limit = Operation::Contacts.page_items(request.limit);
+        let after = page_cursor::parse::<UserId>(request.next.as_deref())?;
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let read = |after: Option<UserId>, limit| {
             async move { reader.contacts(&caller.user, after.as_ref(), limit).await }.boxed()
         };
         let (rows, next) = live(limit, after, read, |row| row.relation() != Relation::None).await?;
-        let views = rows.into_iter().map(|(user, row)| {
+        let contacts = rows.into_iter().map(|(user, row)| {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
-                let ProfileView { display_name, picture, .. } = readers.profile_or_id(&user).await?;
-                let (relation, at_ms) = (row.relation(), row.at_ms);
-                Ok::<_, ServiceError>(ContactView { user, display_name, picture, relation, at_ms })
+                Ok::<_, ServiceError>(contact(readers.profile_or_id(&user).await?, &row))
             }
         });
-        let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(items, next))
+        let contacts = stream::iter(contacts).buffered(READS_AT_ONCE).try_collect().await?;
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Contacts { contacts, next, stale, partial })
+    }
+
+    /// Sends a contact request, or accepts the other user's.
+    pub async fn request_contact(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<Contact, ServiceError> {
+        let readers = self.readers();
+        self.check_not_blocked(&readers, caller, &user).await?;
+        // A bot would never respond.
+        if readers.profile(&user).await?.bot_owner.is_some() {
+            return Err(Refusal::Private.into());
+        }
+        self.change_contact(caller, &user, ContactOp::Request(user.clone())).await
+    }
+
+    pub async fn accept_contact(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<Contact, ServiceError> {
+        self.change_contact(caller, &user, ContactOp::Accept(user.clone())).await
+    }
+
+    pub async fn decline_contact(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<Contact, ServiceError> {
+        self.change_contact(caller, &user, ContactOp::Decline(user.clone())).await
+    }
+
+    /// Removes a contact, or withdraws a contact request.
+    pub async fn remove_contact(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<Contact, ServiceError> {
+        self.change_contact(caller, &user, ContactOp::Remove(user.clone())).await
     }
 
     /// Changes the relation between the caller and `other`. Returns the new relation.
-    pub async fn contact(
+    async fn change_contact(
         &self,
         caller: &Caller,
-        other: UserId,
-        step: ContactStep,
-    ) -> Result<ContactView, ServiceError> {
-        let op = match step {
-            ContactStep::Request => {
-                let readers = self.readers();
-                self.check_not_blocked(&readers, caller, &other).await?;
-                // A bot would never answer.
-                if readers.profile(&other).await?.bot_owner.is_some() {
-                    return Err(Refusal::Private.into());
-                }
-                ContactOp::Request(other.clone())
-            }
-            ContactStep::Accept => ContactOp::Accept(other.clone()),
-            ContactStep::Decline => ContactOp::Decline(other.clone()),
-            ContactStep::Remove => ContactOp::Remove(other.clone()),
-        };
+        other: &UserId,
+        op: ContactOp,
+    ) -> Result<Contact, ServiceError> {
+        let is_request = matches!(op, ContactOp::Request(_));
         self.change_people(caller, op).await?;
         let readers = self.readers();
-        let ProfileView { display_name, picture, .. } = readers.profile(&other).await?;
-        let row = readers.of_user(&caller.user).await?.contact(&caller.user, &other).await?;
-        let row: ContactRow = row.unwrap_or_default();
-        match step {
-            ContactStep::Request if row.relation() == Relation::RequestSent => {
-                self.call_for_contact(caller, &other).await;
-            }
-            _ => self.forget_contact_request(caller, &other).await,
+        let profile = readers.profile(other).await?;
+        let row =
+            readers.of_user(&caller.user).await?.contact(&caller.user, other).await?.unwrap_or_default();
+        if is_request && row.relation() == Relation::RequestSent {
+            self.call_for_contact(caller, other).await;
+        } else {
+            self.forget_contact_request(caller, other).await;
         }
-        let (relation, at_ms) = (row.relation(), row.at_ms);
-        Ok(ContactView { user: other, display_name, picture, relation, at_ms })
+        Ok(contact(profile, &row))
     }
 
     /// The users whom the caller blocks, by user id.
-    pub async fn blocks(
-        &self,
-        caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<BlockView>, ServiceError> {
-        let after = page_cursor::parse::<UserId>(next)?;
+    pub async fn blocks(&self, caller: &Caller, request: PeoplePage) -> Result<Blocks, ServiceError> {
+        let limit = Operation::Blocks.page_items(request.limit);
+        let after = page_cursor::parse::<UserId>(request.next.as_deref())?;
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let read = |after: Option<UserId>, limit| {
             async move { reader.blocks(&caller.user, after.as_ref(), limit).await }.boxed()
         };
         let (rows, next) = live(limit, after, read, |row| row.blocked == Blocked::Yes).await?;
-        let items = rows.into_iter().map(|(user, row)| BlockView { user, at_ms: row.at_ms }).collect();
-        Ok(readers.page(items, next))
+        let blocks = rows.into_iter().map(|(user, row)| BlockInfo { user, at_ms: row.at_ms }).collect();
+        Ok(Blocks { blocks, next })
     }
 
     /// Blocks `other` and their bots: no direct messages, no presence, no invitations. Their pending invitations are
     /// declined.
-    pub async fn block(&self, caller: &Caller, other: UserId) -> Result<(), ServiceError> {
+    pub async fn block(&self, caller: &Caller, OfUser { user: other }: OfUser) -> Result<(), ServiceError> {
         self.readers().profile(&other).await?;
         self.change_people(caller, ContactOp::Block(other.clone())).await?;
         // Their direct rooms and the pushes of presence go by blocks of their own.
@@ -196,7 +154,7 @@ impl Service {
     }
 
     /// Removes a block, and those of the user's bots that came with it.
-    pub async fn unblock(&self, caller: &Caller, other: UserId) -> Result<(), ServiceError> {
+    pub async fn unblock(&self, caller: &Caller, OfUser { user: other }: OfUser) -> Result<(), ServiceError> {
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         if let Some(block) =
@@ -212,21 +170,19 @@ impl Service {
     }
 
     /// The caller's privacy settings.
-    pub async fn privacy(&self, caller: &Caller) -> Result<PrivacyView, ServiceError> {
+    pub async fn privacy(&self, caller: &Caller, _: Empty) -> Result<Privacy, ServiceError> {
         let row = self.readers().of_user(&caller.user).await?.people(&caller.user).await?;
         let ContactSettingsRow { reading, findable, .. } = row.unwrap_or_default();
-        Ok(PrivacyView { reading, findable })
+        Ok(Privacy { private_reading: reading == ReadPrivacy::Private, findable: findable == Findable::Yes })
     }
 
     /// Changes the caller's privacy settings; `None` leaves a setting as it is.
-    pub async fn set_privacy(
-        &self,
-        caller: &Caller,
-        reading: Option<ReadPrivacy>,
-        findable: Option<Findable>,
-    ) -> Result<PrivacyView, ServiceError> {
+    pub async fn set_privacy(&self, caller: &Caller, request: SetPrivacy) -> Result<Privacy, ServiceError> {
+        let reading =
+            request.private_reading.map(|yes| if yes { ReadPrivacy::Private } else { ReadPrivacy::Shown });
+        let findable = request.findable.map(|yes| if yes { Findable::Yes } else { Findable::No });
         self.change_people(caller, ContactOp::Show { reading, findable }).await?;
-        self.privacy(caller).await
+        self.privacy(caller, Empty {}).await
     }
 }
 
@@ -265,6 +221,16 @@ impl Service {
                 .await;
         }
         Ok(())
+    }
+}
+
+fn contact(ProfileView { user, display_name, picture, .. }: ProfileView, row: &ContactRow) -> Contact {
+    Contact {
+        picture: picture_path(&user, picture),
+        user,
+        display_name,
+        state: row.relation().into(),
+        at_ms: row.at_ms,
     }
 }
 

@@ -3,13 +3,16 @@
 use futures_util::{StreamExt, stream};
 use madang_cluster::Name;
 use madang_model::id::UserId;
+use madang_protocol::Operation;
+use madang_protocol::people::{ListPeople, People, Person};
+use madang_protocol::rows::picture_path;
 use madang_rules::command::Refusal;
 
 use super::contacts::blocks_any;
-use super::search::{NameIndex, PersonView};
+use super::search::NameIndex;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor};
 
 /// Names of the index that are looked at for each person of a page: a user has up to five.
 const NAMES_PER_PERSON: usize = 6;
@@ -19,19 +22,15 @@ const READS_AT_ONCE: usize = 32;
 impl Service {
     /// The people who let themselves be found, without bots, suspended users, and those with a block between them and the
     /// caller. A page may have fewer than `limit` although more follow.
-    pub async fn all_people(
-        &self,
-        caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<PersonView>, ServiceError> {
+    pub async fn people(&self, caller: &Caller, request: ListPeople) -> Result<People, ServiceError> {
+        let limit = Operation::People.page_items(request.limit);
         if !self.options().people_list {
             let why =
                 "this server has no list of its people (safety.people_list): `find_users` finds them by name";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::FeatureOff, why });
         }
         self.check_accounts_format()?;
-        let (after, readers) = (page_cursor::parse::<Name>(next)?, self.readers());
+        let (after, readers) = (page_cursor::parse::<Name>(request.next.as_deref())?, self.readers());
         let names_max = limit * NAMES_PER_PERSON;
         let names = readers.names(NameIndex::Public, "", after.as_ref(), names_max).await?;
         let mut last = names.last().filter(|_| names.len() == names_max).cloned();
@@ -50,13 +49,14 @@ impl Service {
             items.push(person);
             last_listed = Some(name);
         }
-        Ok(readers.page(items, last.as_ref().map(page_cursor::text)))
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(People { users: items, next: last.as_ref().map(page_cursor::text), stale, partial })
     }
 }
 
 impl ShardReaders {
     /// The person that stands in the list at this entry of the index: each at the whole display name.
-    async fn listed_person(&self, viewer: &UserId, entry: &Name) -> Result<Option<PersonView>, ServiceError> {
+    async fn listed_person(&self, viewer: &UserId, entry: &Name) -> Result<Option<Person>, ServiceError> {
         let (name, user) = entry;
         let reader = self.of_user(user).await?;
         let names = reader.people(user).await?.unwrap_or_default().names;
@@ -68,7 +68,7 @@ impl ShardReaders {
         let is_hidden = reader.bot_suspensions(user).await?.iter().any(|row| row.until.holds(self.now_ms()))
             || blocks_any(reader, user, std::slice::from_ref(viewer)).await?
             || blocks_any(self.of_user(viewer).await?, viewer, std::slice::from_ref(user)).await?;
-        let (display_name, picture) = (row.display_name, row.picture);
-        Ok((!is_hidden).then(|| PersonView { user: user.clone(), display_name, picture, is_bot: false }))
+        let (display_name, picture) = (row.display_name, picture_path(user, row.picture));
+        Ok((!is_hidden).then(|| Person { user: user.clone(), display_name, picture, bot: false }))
     }
 }

@@ -1,10 +1,16 @@
 //! How the caller is called: devices, settings, and the inbox.
 
 use madang_cluster::Freshness;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::UserId;
 use madang_model::row::{
-    NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress, PushDevice, PushLanguage,
-    ShownInNotification, Switch, Until,
+    InboxEntry, NotificationReason, NotificationSubject, PushAddress, PushDevice, PushLanguage, QuietHours,
+    Switch,
+};
+use madang_protocol::Operation;
+use madang_protocol::accounts::Empty;
+use madang_protocol::people::notifications::{
+    About, DeviceType, Entry, Inbox, InboxPage, InboxUnread, Language, NotificationSettings,
+    NotificationShown, QuietTimes, ReadInbox, SetFocus, SetNotifications, Subscribe, time_text,
 };
 use madang_rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNotifications};
 
@@ -13,34 +19,34 @@ use crate::notifications::{
     addresses, is_too_old,
 };
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError, json_size, page_cursor};
-
-/// What concerned the caller.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct InboxView {
-    /// How many entries are unread, on all pages.
-    pub unread: u32,
-    /// The entries, newest first.
-    pub entries: Vec<InboxCause>,
-    /// The cursor of the next page, if there is one.
-    pub next: Option<String>,
-    /// Whether entries may be outdated.
-    pub freshness: Freshness,
-}
+use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 impl Service {
     /// The caller's device shows this room, and somebody uses it; `None`: it shows none.
-    pub fn focus(&self, caller: &Caller, room: Option<RoomId>) {
+    pub async fn focus(&self, caller: &Caller, SetFocus { room }: SetFocus) -> Result<(), ServiceError> {
         self.0.notifications.focus(&caller.user, caller.session, room);
+        Ok(())
     }
 
-    /// The caller's device wants to be called from now on. `closes`: its app closes notifications when it is told to.
-    pub async fn subscribe(
-        &self,
-        caller: &Caller,
-        address: PushAddress,
-        (language, closes): (PushLanguage, bool),
-    ) -> Result<(), ServiceError> {
+    /// Registers the caller's device for notifications.
+    pub async fn subscribe(&self, caller: &Caller, request: Subscribe) -> Result<(), ServiceError> {
+        let language = match request.language.unwrap_or_default() {
+            Language::En => PushLanguage::English,
+            Language::Ko => PushLanguage::Korean,
+        };
+        let text = |text: Option<String>| text.unwrap_or_default();
+        let address = match request.kind {
+            DeviceType::Page => PushAddress::Page,
+            DeviceType::Web => PushAddress::Web {
+                endpoint: text(request.endpoint),
+                p256dh: text(request.p256dh),
+                auth: text(request.auth),
+            },
+            DeviceType::Fcm => PushAddress::Fcm(text(request.token)),
+            DeviceType::Apns => PushAddress::Apns(text(request.token)),
+            DeviceType::Webhook => PushAddress::Webhook(text(request.address)),
+        };
+        let closes = request.closes == Some(true);
         if closes {
             self.check_format(CORRECTIONS_SINCE_FORMAT)?;
         }
@@ -50,8 +56,8 @@ impl Service {
         Ok(addresses::claim(&self.0.cluster, &address, &caller.user).await?)
     }
 
-    /// The caller's device wants to be called no more.
-    pub async fn unsubscribe(&self, caller: &Caller) -> Result<(), ServiceError> {
+    /// Ends the notifications of the caller's device.
+    pub async fn unsubscribe(&self, caller: &Caller, _: Empty) -> Result<(), ServiceError> {
         self.notify(&caller.user, NotificationOp::RemoveDevices(vec![caller.session])).await
     }
 
@@ -59,46 +65,72 @@ impl Service {
     pub async fn notification_settings(
         &self,
         caller: &Caller,
-    ) -> Result<NotificationSettingsRow, ServiceError> {
+        _: Empty,
+    ) -> Result<NotificationSettings, ServiceError> {
         let readers = self.readers();
         let row =
             readers.of_user(&caller.user).await?.callee(&caller.user, None, &caller.user).await?.settings;
         let devices = addresses::still_own(&self.0.cluster, &caller.user, row.devices).await?;
-        let paused = if row.paused.holds(self.now_ms()) { row.paused } else { Until::OVER };
-        Ok(NotificationSettingsRow { devices, paused, ..row })
+        let mine = devices.into_iter().find(|device| device.session == caller.session);
+        Ok(NotificationSettings {
+            show: row.show.into(),
+            quiet_hours: row.quiet_hours.map(|hours| QuietTimes {
+                from: time_text(hours.from_minute),
+                to: time_text(hours.to_minute),
+                time_zone: hours.time_zone,
+            }),
+            paused_until_ms: row.paused.holds(self.now_ms()).then_some(row.paused.0),
+            device: mine.map(|device| match device.address {
+                PushAddress::Page => DeviceType::Page,
+                PushAddress::Web { .. } => DeviceType::Web,
+                PushAddress::Fcm(_) => DeviceType::Fcm,
+                PushAddress::Apns(_) => DeviceType::Apns,
+                PushAddress::Webhook(_) => DeviceType::Webhook,
+            }),
+            web_push_key: self.0.notifications.gateway().ways().web_push_key,
+        })
     }
 
     /// Changes the caller's settings for notifications; `None` leaves a setting as it is.
-    pub async fn set_notifications(
+    pub async fn set_notification_settings(
         &self,
         caller: &Caller,
-        show: Option<ShownInNotification>,
-        quiet_hours: Option<QuietHoursChange>,
-        paused_for_ms: Option<u64>,
-    ) -> Result<NotificationSettingsRow, ServiceError> {
-        if let Some(for_ms) = paused_for_ms {
+        request: SetNotifications,
+    ) -> Result<NotificationSettings, ServiceError> {
+        let show = request.show.map(Into::into);
+        let quiet_hours = match request.quiet_hours.as_ref().map(|hours| hours.parse()) {
+            None => None,
+            Some(Err(what)) => return Err(ServiceError::BadRequest { what }),
+            Some(Ok(None)) => Some(QuietHoursChange::Clear),
+            Some(Ok(Some((from_minute, to_minute, zone)))) => {
+                let time_zone = zone.to_owned();
+                Some(QuietHoursChange::Set(QuietHours { from_minute, to_minute, time_zone }))
+            }
+        };
+        if let Some(for_ms) = request.paused_for_ms {
             self.check_format(CORRECTIONS_SINCE_FORMAT)?;
             self.notify(&caller.user, NotificationOp::Pause(for_ms)).await?;
         }
         if show.is_some() || quiet_hours.is_some() {
             self.notify(&caller.user, NotificationOp::Set { show, quiet_hours }).await?;
         }
-        self.notification_settings(caller).await
+        self.notification_settings(caller, Empty {}).await
     }
 
     /// A page on the caller's device showed a notification itself.
-    pub async fn notification_shown(&self, caller: &Caller, id: String) {
+    pub async fn notification_shown(
+        &self,
+        caller: &Caller,
+        NotificationShown { id }: NotificationShown,
+    ) -> Result<(), ServiceError> {
         self.0.notifications.shown(&caller.user, caller.session, id).await;
+        Ok(())
     }
 
     /// What concerned the caller, newest first.
-    pub async fn inbox(
-        &self,
-        caller: &Caller,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<InboxView, ServiceError> {
-        let after = page_cursor::parse::<(u64, u64)>(next)?;
+    pub async fn inbox(&self, caller: &Caller, request: InboxPage) -> Result<Inbox, ServiceError> {
+        let limit = Operation::Inbox.page_items(request.limit);
+        let after = page_cursor::parse::<(u64, u64)>(request.next.as_deref())?;
         let (mut entries, freshness) = self.entries_of(&caller.user).await?;
         let unread = unread(&entries);
         let place = |cause: &InboxCause| (cause.entry.at_ms, cause.entry.seq);
@@ -113,7 +145,12 @@ impl Service {
         let entries: Vec<InboxCause> = entries.into_iter().take(limit).take_while(fits).collect();
         let last = entries.last().filter(|_| entries.len() < all);
         let next = last.map(|cause| page_cursor::text(&(cause.entry.at_ms, cause.entry.seq)));
-        Ok(InboxView { unread, entries, next, freshness })
+        Ok(Inbox {
+            unread,
+            entries: entries.into_iter().map(entry).collect(),
+            next,
+            stale: freshness == Freshness::Stale,
+        })
     }
 
     /// The entries of a user's inbox that are left today.
@@ -126,8 +163,8 @@ impl Service {
     }
 
     /// Marks entries of the caller's inbox as read, by their tags; `None`: all. Returns how many are unread.
-    pub async fn read_inbox(&self, caller: &Caller, tags: Option<Vec<String>>) -> Result<u32, ServiceError> {
-        let read = match tags {
+    pub async fn read_inbox(&self, caller: &Caller, request: ReadInbox) -> Result<InboxUnread, ServiceError> {
+        let read = match request.tags {
             None => ReadNotifications::All,
             Some(tags) => {
                 let readers = self.readers();
@@ -139,7 +176,7 @@ impl Service {
             }
         };
         self.notify(&caller.user, NotificationOp::Read(read)).await?;
-        Ok(unread(&self.entries_of(&caller.user).await?.0))
+        Ok(InboxUnread { unread: unread(&self.entries_of(&caller.user).await?.0) })
     }
 
     /// Counters of notifications.
@@ -181,4 +218,10 @@ impl Service {
 fn unread(entries: &[InboxCause]) -> u32 {
     let unread = entries.iter().filter(|cause| cause.entry.unread == Switch::On).count();
     u32::try_from(unread).unwrap_or(u32::MAX)
+}
+
+fn entry(InboxCause { entry, message }: InboxCause) -> Entry {
+    let InboxEntry { subject, reason, by, seq, at_ms, unread } = entry;
+    let message = message.as_deref().map(responses::event);
+    Entry { about: About::new(&subject, reason, by, (seq, at_ms)), unread: unread == Switch::On, message }
 }

@@ -3,8 +3,11 @@
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::presence::{Attention, VisiblePresence};
 use madang_actors::typing::Typing;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::UserId;
 use madang_model::row::{Status, Visibility};
+use madang_protocol::people::presence::{
+    GetPresence, MyPresence, Presences, SetPresence, SetTyping, StateAsked, StatusAsked,
+};
 use madang_rules::command::{AccountOp, PresenceOp, Refusal, StatusChange};
 use tokio::task::coop;
 
@@ -12,39 +15,16 @@ use super::contacts::blocks_any;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::moderation::{Expiry, check_end};
-use crate::service::{PeopleList, Service, ServiceError};
+use crate::service::{Service, ServiceError, responses};
 
 /// Rows that are read at the same time for one request.
 const READS_AT_ONCE: usize = 32;
 
-/// The presence that a device sets for its user.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum PresenceMode {
-    /// This device is in use, and others may see the user online.
-    Online,
-    /// This device is not in use.
-    Idle,
-    /// Others see the user offline on all devices.
-    Invisible,
-}
-
-/// A user's own presence settings.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OwnPresence {
-    /// Whether others see the user.
-    pub visibility: Visibility,
-    /// The status text, unless it has expired.
-    pub status: Option<Status>,
-}
-
 impl Service {
     /// What the caller sees of these users, in their order. Users who do not exist or block the caller are
     /// offline, and so are those whose shard is unavailable.
-    pub async fn presence(
-        &self,
-        caller: &Caller,
-        users: Vec<UserId>,
-    ) -> Result<PeopleList<(UserId, VisiblePresence)>, ServiceError> {
+    pub async fn presence(&self, caller: &Caller, request: GetPresence) -> Result<Presences, ServiceError> {
+        let GetPresence { users } = request;
         let there = self.0.presence.shown(&users).await;
         let asking = &self.blockable(caller).await?;
         let (readers, now_ms) = (self.readers(), self.now_ms());
@@ -63,11 +43,15 @@ impl Service {
                     })
                 };
                 let shown = readers.if_available(readers.shard_of_user(&user), shown).await?;
-                Ok::<_, ServiceError>((user, shown.unwrap_or_else(VisiblePresence::hidden)))
+                Ok::<_, ServiceError>(responses::presence(
+                    &user,
+                    &shown.unwrap_or_else(VisiblePresence::hidden),
+                ))
             }
         });
-        let items = stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(items, None))
+        let users = stream::iter(shown).buffered(READS_AT_ONCE).try_collect().await?;
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Presences { users, stale, partial })
     }
 
     /// Changes the caller's presence settings. A status ends at its own end time or after its duration,
@@ -75,23 +59,18 @@ impl Service {
     pub async fn set_presence(
         &self,
         caller: &Caller,
-        set: Option<PresenceMode>,
-        status: Option<(StatusChange, Expiry)>,
-    ) -> Result<OwnPresence, ServiceError> {
+        request: SetPresence,
+    ) -> Result<MyPresence, ServiceError> {
         if !self.0.presence.is_on() {
             return Err(Refusal::SwitchedOff.into());
         }
-        let (status, status_for_ms) = match status {
-            Some((change, lasting)) => {
-                let (change, for_ms) = self.ending(change, lasting)?;
-                (Some(change), for_ms)
-            }
-            None => (None, None),
-        };
-        let (attention, visibility) = match set {
-            Some(PresenceMode::Online) => (Some(Attention::Active), Some(Visibility::Visible)),
-            Some(PresenceMode::Idle) => (Some(Attention::Away), None),
-            Some(PresenceMode::Invisible) => (None, Some(Visibility::Invisible)),
+        let (status, status_for_ms) =
+            request.status.map(|status| self.status_change(status)).transpose()?.unzip();
+        let status_for_ms = status_for_ms.flatten();
+        let (attention, visibility) = match request.state {
+            Some(StateAsked::Online) => (Some(Attention::Active), Some(Visibility::Visible)),
+            Some(StateAsked::Idle) => (Some(Attention::Away), None),
+            Some(StateAsked::Invisible) => (None, Some(Visibility::Invisible)),
             None => (None, None),
         };
         let known = self.readers().of_user(&caller.user).await?.presence(&caller.user).await?;
@@ -118,34 +97,31 @@ impl Service {
             self.0.presence.attend(&caller.user, caller.session, attention);
         }
         let now_ms = self.now_ms();
-        Ok(OwnPresence {
-            visibility: visibility_now,
-            status: status_now.filter(|status| status.holds(now_ms)),
-        })
+        let status = status_now.filter(|status| status.holds(now_ms)).map(Into::into);
+        Ok(MyPresence { invisible: visibility_now == Visibility::Invisible, status })
     }
 
-    /// Adds the end time to a new status, or returns the duration if the state machine must compute the end
-    /// time.
-    fn ending(
-        &self,
-        mut change: StatusChange,
-        lasting: Expiry,
-    ) -> Result<(StatusChange, Option<u64>), ServiceError> {
-        let StatusChange::Set(status) = &mut change else { return Ok((change, None)) };
+    /// The change of the status with its end time, and the duration if the state machine must compute the end time.
+    fn status_change(&self, status: StatusAsked) -> Result<(StatusChange, Option<u64>), ServiceError> {
+        let text = status.text.map_or_else(String::new, |text| text.into_string());
+        let emoji = status.emoji.map_or_else(String::new, |emoji| emoji.into_string());
+        if text.is_empty() && emoji.is_empty() {
+            return Ok((StatusChange::Clear, None));
+        }
         if let Some(expires_ms) = status.expires_ms {
             check_end("status.expires_ms", expires_ms, self.now_ms())?;
         }
-        let (until, for_ms) = lasting.end(&self.0.cluster);
-        if let Some(end_ms) = until.end_ms() {
-            status.expires_ms = Some(status.expires_ms.map_or(end_ms, |expires_ms| expires_ms.min(end_ms)));
-        }
-        Ok((change, for_ms))
+        let (until, for_ms) = Expiry::from(status.for_ms).end(&self.0.cluster);
+        let expires_ms = status.expires_ms.into_iter().chain(until.end_ms()).min();
+        Ok((StatusChange::Set(Status { text, emoji, expires_ms }), for_ms))
     }
 
     /// Sends the listeners of a room a notice that the caller types, or has stopped.
-    pub async fn typing(&self, caller: &Caller, room: RoomId, typing: Typing) -> Result<(), ServiceError> {
-        let answer = self.0.rooms.typing(room, caller.user.clone(), caller.session, typing).await;
-        answer.map_err(|_| ServiceError::lost())???;
+    pub async fn typing(&self, caller: &Caller, request: SetTyping) -> Result<(), ServiceError> {
+        let SetTyping { room, on } = request;
+        let typing = if on { Typing::On } else { Typing::Off };
+        let response = self.0.rooms.typing(room, caller.user.clone(), caller.session, typing).await;
+        response.map_err(|_| ServiceError::lost())???;
         Ok(())
     }
 

@@ -3,27 +3,18 @@
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::views::ProfileView;
 use madang_cluster::Name;
-use madang_model::id::{FileId, UserId};
+use madang_model::id::UserId;
+use madang_protocol::Operation;
+use madang_protocol::people::{FindUsers, People, Person};
+use madang_protocol::rows::picture_path;
 use tokio::task::coop;
 
+use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{PeopleList, Service, ServiceError, page_cursor};
+use crate::service::{Service, ServiceError, page_cursor};
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;
-
-/// A user that a search found.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PersonView {
-    /// The user.
-    pub user: UserId,
-    /// The display name.
-    pub display_name: String,
-    /// The id of the user's picture.
-    pub picture: Option<FileId>,
-    /// Whether it is a bot.
-    pub is_bot: bool,
-}
 
 /// Which names a search finds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,13 +51,12 @@ impl ShardReaders {
 impl Service {
     /// The users whose id or display name begins with `prefix`, in order of the text that matched. A user
     /// whose id and name both match may appear again on another page.
-    pub async fn find_users(
-        &self,
-        prefix: &str,
-        limit: usize,
-        next: Option<&str>,
-    ) -> Result<PeopleList<PersonView>, ServiceError> {
-        let (prefix, after) = (self.folding().fold(prefix), page_cursor::parse::<Name>(next)?);
+    pub async fn find_users(&self, _: &Caller, request: FindUsers) -> Result<People, ServiceError> {
+        let limit = Operation::FindUsers.page_items(request.limit);
+        let (prefix, after) = (
+            self.folding().fold(request.prefix.as_str()),
+            page_cursor::parse::<Name>(request.next.as_deref())?,
+        );
         if prefix.is_empty() {
             let what = "field `prefix`: there is nothing to look for".to_owned();
             return Err(ServiceError::BadRequest { what });
@@ -80,16 +70,17 @@ impl Service {
                 users.push(user);
             }
         }
-        let views = users.into_iter().map(|user| {
+        let people = users.into_iter().map(|user| {
             let readers = &readers;
             async move {
                 coop::consume_budget().await;
                 let ProfileView { display_name, picture, bot_owner, .. } = readers.profile(&user).await?;
-                let is_bot = bot_owner.is_some();
-                Ok::<_, ServiceError>(PersonView { user, display_name, picture, is_bot })
+                let (picture, bot) = (picture_path(&user, picture), bot_owner.is_some());
+                Ok::<_, ServiceError>(Person { user, display_name, picture, bot })
             }
         });
-        let items = stream::iter(views).buffered(READS_AT_ONCE).try_collect().await?;
-        Ok(readers.page(items, next))
+        let users = stream::iter(people).buffered(READS_AT_ONCE).try_collect().await?;
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(People { users, next, stale, partial })
     }
 }

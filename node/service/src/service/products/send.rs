@@ -2,10 +2,13 @@
 
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, BotScope, RoomLife};
+use madang_protocol::messages as json;
+use madang_protocol::messages::Sent;
 use madang_rules::command::Refusal;
 
 use crate::service::caller::Caller;
-use crate::service::{NewMessage, SentMessage, Service, ServiceError};
+use crate::service::messages::send::NewMessage;
+use crate::service::{Service, ServiceError};
 use crate::standing::{self, AccountStanding};
 
 impl Service {
@@ -13,10 +16,10 @@ impl Service {
     pub async fn server_send(
         &self,
         caller: &Caller,
-        room: RoomId,
         user: Option<UserId>,
-        mut message: NewMessage,
-    ) -> Result<SentMessage, ServiceError> {
+        request: json::Send,
+    ) -> Result<Sent, ServiceError> {
+        let (room, mut message) = (request.room, NewMessage::from(request));
         message.extra.server = Some(self.key_name(caller, BotScope::Send).await?);
         self.check_message(caller, &message)?;
         let Some(user) = user else { return self.submit_as(&caller.user, room, message).sent().await };

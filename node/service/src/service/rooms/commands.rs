@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::id::{ShardId, UserId};
 use madang_model::row::BotCommand;
+use madang_protocol::bots::commands::{OfferedCommand, OfferedCommands, OwnCommand, OwnCommands};
+use madang_protocol::rooms::InRoom;
 use madang_rules::command::{AccountOp, BotOp, Refusal};
 
 use super::member_pages::{MEMBERS_AT_ONCE, MemberPages};
@@ -16,32 +18,31 @@ const BOT_LISTS_SINCE_FORMAT: u32 = 12;
 /// The most bots that one shard is asked for. If it has more, the members are read instead.
 const BOTS_OF_SHARD_MAX: usize = 10_000;
 
-/// The commands of a room's bots.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct RoomCommands {
-    /// Each with its bot, by the bot's id.
-    pub commands: Vec<(UserId, BotCommand)>,
-    /// Whether there may be more: they do not fit into one response, or a shard cannot be read.
-    pub is_cut: bool,
-}
-
 impl Service {
     /// Replaces the commands of the calling bot.
-    pub async fn set_commands(&self, caller: &Caller, commands: Vec<BotCommand>) -> Result<(), ServiceError> {
+    pub async fn set_commands(
+        &self,
+        caller: &Caller,
+        request: OwnCommands,
+    ) -> Result<OwnCommands, ServiceError> {
         self.check_format(PRODUCTS_SINCE_FORMAT)?;
         if caller.scopes.is_none() || caller.is_server() {
             let why = "only a bot has commands: use the bot's token";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
-        self.change_user(&caller.user, AccountOp::Bot(BotOp::SetCommands(commands))).await
+        let command = |OwnCommand { name, description, usage }| BotCommand { name, description, usage };
+        let commands = request.commands.iter().cloned().map(command).collect();
+        self.change_user(&caller.user, AccountOp::Bot(BotOp::SetCommands(commands))).await?;
+        Ok(request)
     }
 
     /// The commands of the bots in a room that the caller has joined.
-    pub async fn commands(&self, caller: &Caller, room: RoomId) -> Result<RoomCommands, ServiceError> {
+    pub async fn commands(&self, caller: &Caller, request: InRoom) -> Result<OfferedCommands, ServiceError> {
+        let InRoom { room } = request;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         if self.check_format(PRODUCTS_SINCE_FORMAT).is_err() {
-            return Ok(RoomCommands::default());
+            return Ok(OfferedCommands { commands: Vec::new(), more: false });
         }
         let (reader, slots) = (readers.of_room(&room).await?, self.0.cluster.slots());
         let head = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
@@ -50,8 +51,8 @@ impl Service {
             Some(bots) => MemberPages::among(reader, room, bots),
             None => MemberPages::all(reader, room),
         };
-        let (mut commands, bytes_max) = (Vec::new(), self.0.options.history_bytes_max);
-        while let Some(members) = pages.next_page().await? {
+        let (mut commands, mut is_cut, bytes_max) = (Vec::new(), false, self.0.options.history_bytes_max);
+        while !is_cut && let Some(members) = pages.next_page().await? {
             let mut by_shard: BTreeMap<ShardId, Vec<UserId>> = BTreeMap::new();
             for (user, _) in members {
                 by_shard.entry(slots.of_user(&user)).or_default().push(user);
@@ -65,12 +66,13 @@ impl Service {
             commands.sort_by(|(one, _), (other, _)| one.cmp(other));
             let fitting =
                 json_size::fitting(commands.iter().map(|(_, it)| json_size::command(it)), bytes_max);
-            if fitting < commands.len() {
-                commands.truncate(fitting);
-                return Ok(RoomCommands { commands, is_cut: true });
-            }
+            is_cut = fitting < commands.len();
+            commands.truncate(fitting);
         }
-        Ok(RoomCommands { commands, is_cut: readers.completeness().is_partial() })
+        let offered =
+            |(bot, BotCommand { name, description, usage })| OfferedCommand { bot, name, description, usage };
+        let more = is_cut || readers.completeness().is_partial();
+        Ok(OfferedCommands { commands: commands.into_iter().map(offered).collect(), more })
     }
 }
 

@@ -6,20 +6,21 @@ use madang_model::id::{Cid, LinkCode, LinkId, LinkSecret, RoomId, SessionId, Use
 use madang_model::row::{
     BotScope, MemberState, Mentions, ReceiverState, RoomWebhook, SigningSecret, WebhooksRow,
 };
+use madang_protocol::messages::Sent;
 use madang_protocol::rooms::InRoom;
 use madang_protocol::webhooks::{
     CreateWebhook, NewWebhook, OfWebhook, RoomListener, RoomListeners, WebhookInfo, Webhooks,
 };
-use madang_rules::command::{Refusal, Reply, RoomOp, WebhookOp, WebhookTarget};
+use madang_rules::command::{Refusal, RoomOp, WebhookOp, WebhookTarget};
 use madang_rules::room::links::link_id;
 use madang_rules::room::rights::RoomAction;
 use sha2::{Digest, Sha256};
 
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
-use crate::service::messages::send::unexpected;
+use crate::service::messages::send::sent_response;
 use crate::service::readers::ShardReaders;
-use crate::service::{SentMessage, Service, ServiceError, responses};
+use crate::service::{Service, ServiceError, responses};
 use crate::standing::{self, AccountStanding};
 use crate::webhooks::{WEBHOOKS_SINCE_FORMAT, WebhookMetrics};
 
@@ -180,7 +181,7 @@ impl Service {
         &self,
         code: &LinkCode,
         message: WebhookMessage,
-    ) -> Result<SentMessage, ServiceError> {
+    ) -> Result<Sent, ServiceError> {
         self.check_webhooks_format()?;
         let WebhookMessage { text, name, mentions, key } = message;
         let webhook = link_id(&code.secret);
@@ -195,8 +196,7 @@ impl Service {
         let (cid, text) = (cid_of(webhook, key.as_deref())?, cut(text, self.text_bytes_max()));
         let op = RoomOp::Webhook(WebhookOp::Post { webhook, cid, text, name, mentions });
         match self.0.rooms.decide(code.room, &UserId::of_webhooks(), op).await? {
-            Ok(Reply::Sent { seq, at_ms, dup }) => Ok(SentMessage { seq, at_ms, dup }),
-            Ok(other) => Err(unexpected("post", &other)),
+            Ok(reply) => sent_response("post", reply),
             // Whoever has no valid URL must not learn which rooms there are.
             Err(Refusal::NoRoom) => Err(Refusal::NoWebhook.into()),
             Err(refusal) => Err(refusal.into()),

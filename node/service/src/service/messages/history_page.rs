@@ -4,20 +4,25 @@
 
 use std::sync::Arc;
 
-use madang_cluster::{Freshness, LogPage};
+use madang_cluster::{EventPage, Freshness, LogPage};
 use madang_protocol::messages;
 use madang_protocol::messages::HistoryEntry;
 use madang_rules::event::RoomEvent;
-use madang_service::service::{HistoryPage, MyReactions};
 
-use super::responses::{event, event_for};
+use super::send::MyReactions;
+use crate::service::json_size::fitting;
+use crate::service::responses::{event, event_for};
 
 /// The most bytes of the events on a page, in JSON. A single event may be larger.
 const PAGE_BYTES_MAX: usize = 256 * 1024;
 
 /// The page for the request `wanted`. Events that do not fit are left for the next page.
-pub(super) fn page(log: &HistoryPage, wanted: LogPage) -> messages::Page {
-    let HistoryPage { page, mine, freshness } = log;
+pub(super) fn page(
+    page: &EventPage,
+    mine: &MyReactions,
+    wanted: LogPage,
+    freshness: Freshness,
+) -> messages::Page {
     let mut events: Vec<HistoryEntry> = page.events.iter().map(|event| entry(event, mine)).collect();
     let middle = match wanted {
         LogPage::After(_) => 0,
@@ -27,21 +32,12 @@ pub(super) fn page(log: &HistoryPage, wanted: LogPage) -> messages::Page {
     let (older, newer) = events.split_at(middle);
     let sides = usize::from(!older.is_empty()) + usize::from(!newer.is_empty());
     let bytes_max = PAGE_BYTES_MAX / sides.max(1);
-    let (older, newer) = (fitting(older.iter().rev(), bytes_max), fitting(newer.iter(), bytes_max));
+    let older = fitting(older.iter().rev().map(HistoryEntry::bytes), bytes_max);
+    let newer = fitting(newer.iter().map(HistoryEntry::bytes), bytes_max);
     let is_cut = older < middle || (matches!(wanted, LogPage::After(_)) && newer < events.len());
     events.truncate(middle + newer);
     events.drain(..middle - older);
-    messages::Page { events, more: page.more || is_cut, stale: *freshness == Freshness::Stale }
-}
-
-/// How many of these entries, in order, fit into `bytes_max` together. The first one always fits.
-fn fitting<'a>(entries: impl Iterator<Item = &'a HistoryEntry>, bytes_max: usize) -> usize {
-    let mut bytes = 0;
-    let fits = |(index, entry): &(usize, &HistoryEntry)| {
-        bytes += entry.bytes();
-        *index == 0 || bytes <= bytes_max
-    };
-    entries.enumerate().take_while(fits).count()
+    messages::Page { events, more: page.more || is_cut, stale: freshness == Freshness::Stale }
 }
 
 /// An event on a page. Without reactions of the reader it looks the same to everybody. Then its JSON is
@@ -59,14 +55,13 @@ fn entry(shown: &RoomEvent, mine: &MyReactions) -> HistoryEntry {
 
 #[cfg(test)]
 mod tests {
-    use madang_cluster::EventPage;
     use madang_model::id::{Cid, RoomId, UserId};
     use madang_model::row::{EventBody, EventRow};
 
     use super::*;
 
     /// Messages 1 to 30 of 16 KB each, which take 96 KB in JSON.
-    fn log() -> HistoryPage {
+    fn log() -> EventPage {
         let event = |seq| {
             let (cid, text) = (Cid::parse("c").unwrap(), "\u{1}".repeat(16_000));
             let body = EventBody::Message { cid, text, extra: None };
@@ -77,8 +72,7 @@ mod tests {
                 EventRow { at_ms: 1, user, pos: seq, messages: seq, body, messages_in_threads: 0 },
             ))
         };
-        let page = EventPage { events: (1..=30).map(event).collect(), more: false };
-        HistoryPage { page, mine: MyReactions::new(), freshness: Freshness::Current }
+        EventPage { events: (1..=30).map(event).collect(), more: false }
     }
 
     #[test]
@@ -91,7 +85,7 @@ mod tests {
             (LogPage::Around(1), vec![1, 2], false),
         ];
         for (wanted, expected, more) in cases {
-            let page = page(&log(), wanted);
+            let page = page(&log(), &MyReactions::new(), wanted, Freshness::Current);
             let json = serde_json::to_value(&page).unwrap();
             let seqs = json["events"].as_array().unwrap().iter().map(|event| event["seq"].as_u64().unwrap());
             assert_eq!((seqs.collect::<Vec<_>>(), page.more), (expected, more), "{wanted:?}");
