@@ -103,8 +103,8 @@ impl ShardScan<'_> {
 
     /// Updates the index for a room that was found under `listed`.
     async fn room(&self, room: &RoomId, listed: &str) -> Result<(), ServiceError> {
-        let head = self.cluster.reader(self.shard).await?.room(room).await?;
-        let Some(title) = head.map(|head| head.title) else { return Ok(()) };
+        let room_row = self.cluster.reader(self.shard).await?.room(room).await?;
+        let Some(title) = room_row.map(|row| row.title) else { return Ok(()) };
         let sort_title = self.folding.sort_title(&title);
         if sort_title == listed {
             return Ok(());

@@ -75,40 +75,40 @@ impl ShardReaders {
     /// see.
     pub(crate) async fn room(&self, user: &UserId, room: &RoomId) -> Result<RoomView, ServiceError> {
         let reader = self.of_room(room).await?;
-        let (head, place) = self.visible_room(user, room).await?;
-        let my = match place {
+        let (room_row, member_row) = self.visible_room(user, room).await?;
+        let my = match member_row {
             Some(row) => {
                 let set = self.of_user(user).await?.user_room(user, room).await?;
-                Some(OwnMembership::new(&row, self.count_unread(user, room, &head, &row).await?, set))
+                Some(OwnMembership::new(&row, self.count_unread(user, room, &room_row, &row).await?, set))
             }
             None => None,
         };
         let inside = my.as_ref().is_some_and(|my| my.state == MemberState::Joined);
-        let last = if inside { newest_message(reader, room, &head).await? } else { None };
+        let last = if inside { newest_message(reader, room, &room_row).await? } else { None };
         let last_in_room = match &last {
-            Some(last) => summary::last_in_room(reader, &head, last).await?,
+            Some(last) => summary::last_in_room(reader, &room_row, last).await?,
             None => None,
         };
         let (default_title, of_title) = match my {
-            Some(_) => summary::default_title(self.cluster(), reader, (room, &head), user).await?,
+            Some(_) => summary::default_title(self.cluster(), reader, (room, &room_row), user).await?,
             None => (None, Completeness::Current),
         };
         self.note(of_title);
-        let peer = match &head.pair {
+        let peer = match &room_row.pair {
             Some((a, b)) => Some(self.profile_or_id(if a == user { b } else { a }).await?),
             None => None,
         };
         let users = std::iter::once(user).chain(peer.as_ref().map(|peer| &peer.user));
         let shards = users.map(|user| self.shard_of_user(user)).chain([self.shard_of(room)]);
         let freshness = if of_title.is_stale() { Freshness::Stale } else { self.freshness_of(shards) };
-        let kept = self.default_retention().in_room(head.retention.own);
+        let kept = self.default_retention().in_room(room_row.retention.own);
         let (key, custom) =
-            if my.is_some() { key_and_custom(reader, room, &head).await? } else { (None, None) };
+            if my.is_some() { key_and_custom(reader, room, &room_row).await? } else { (None, None) };
         Ok(RoomView {
             room: *room,
             key,
             custom,
-            head,
+            head: room_row,
             default_title,
             kept,
             last,
@@ -134,15 +134,15 @@ impl ShardReaders {
     /// The room as a server sees it: without messages, which no key reads.
     pub(super) async fn room_for_server(&self, room: &RoomId) -> Result<RoomView, ServiceError> {
         let reader = self.of_room(room).await?;
-        let head = reader.room(room).await?.filter(|head| head.life != RoomLife::Deleted);
-        let head = head.ok_or(ServiceError::NoRoom(*room))?;
-        let (key, custom) = key_and_custom(reader, room, &head).await?;
+        let room_row = reader.room(room).await?.filter(|row| row.life != RoomLife::Deleted);
+        let room_row = room_row.ok_or(ServiceError::NoRoom(*room))?;
+        let (key, custom) = key_and_custom(reader, room, &room_row).await?;
         Ok(RoomView {
             room: *room,
             key,
             custom,
-            kept: self.default_retention().in_room(head.retention.own),
-            head,
+            kept: self.default_retention().in_room(room_row.retention.own),
+            head: room_row,
             default_title: None,
             last: None,
             last_in_room: None,
@@ -184,8 +184,8 @@ impl ShardReaders {
     /// The user's row in the room. Errors: [`ServiceError::NoRoom`] if the user may not see the room,
     /// otherwise the same refusal as the state machine's for a user who is not a member.
     pub(super) async fn member_row(&self, user: &UserId, room: &RoomId) -> Result<MemberRow, ServiceError> {
-        let (_, place) = self.visible_room(user, room).await?;
-        Ok(place.ok_or(Refusal::NotMember)?)
+        let (_, member_row) = self.visible_room(user, room).await?;
+        Ok(member_row.ok_or(Refusal::NotMember)?)
     }
 
     /// A room's row, and the user's row in it. Errors: [`ServiceError::NoRoom`] if the user may not see the
@@ -197,17 +197,17 @@ impl ShardReaders {
         room: &RoomId,
     ) -> Result<(RoomRow, Option<MemberRow>), ServiceError> {
         let reader = self.of_room(room).await?;
-        let head = reader.room(room).await?.filter(|head| head.life != RoomLife::Deleted);
-        let head = head.ok_or(ServiceError::NoRoom(*room))?;
-        let place = reader.member(room, user).await?;
-        if place.is_none() {
+        let room_row = reader.room(room).await?.filter(|row| row.life != RoomLife::Deleted);
+        let room_row = room_row.ok_or(ServiceError::NoRoom(*room))?;
+        let member_row = reader.member(room, user).await?;
+        if member_row.is_none() {
             let now_ms = self.now_ms();
             let banned = reader.ban(room, user).await?.is_some_and(|ban| ban.until.holds(now_ms));
-            if head.kind != RoomKind::Open || banned {
+            if room_row.kind != RoomKind::Open || banned {
                 return Err(ServiceError::NoRoom(*room));
             }
         }
-        Ok((head, place))
+        Ok((room_row, member_row))
     }
 }
 
@@ -215,19 +215,19 @@ impl ShardReaders {
 async fn key_and_custom(
     reader: &ShardReader,
     room: &RoomId,
-    head: &RoomRow,
+    room_row: &RoomRow,
 ) -> Result<(Option<String>, Option<String>), ServiceError> {
-    let row = if head.has_server_row { reader.server_room(room).await? } else { None };
+    let row = if room_row.has_server_row { reader.server_room(room).await? } else { None };
     Ok(row.map_or((None, None), |row| (row.key, row.custom.map(|custom| custom.0))))
 }
 
 async fn newest_message(
     reader: &ShardReader,
     room: &RoomId,
-    head: &RoomRow,
+    room_row: &RoomRow,
 ) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
-    if head.last_message_seq == 0 {
+    if room_row.last_message_seq == 0 {
         return Ok(None);
     }
-    Ok(reader.event(room, head.last_message_seq).await?)
+    Ok(reader.event(room, room_row.last_message_seq).await?)
 }

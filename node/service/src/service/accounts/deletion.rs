@@ -183,18 +183,18 @@ impl Removal<'_> {
     /// Leaves one room. Its owner hands it over first. The chat with oneself is deleted.
     async fn leave(&self, room: RoomId) -> Result<(), ServiceError> {
         let reader = self.cluster.reader_of_room(&room).await?;
-        let Some(head) = reader.room(&room).await?.filter(|head| head.life != RoomLife::Deleted) else {
+        let Some(room_row) = reader.room(&room).await?.filter(|row| row.life != RoomLife::Deleted) else {
             // The room's own deletion takes it out of the list.
             return Ok(());
         };
-        let op = match &head.pair {
+        let op = match &room_row.pair {
             Some((a, b)) if a == b => RoomOp::DeleteSelfChat,
             Some((a, b)) => {
                 let other = if a == self.user { b } else { a };
                 self.notifications.review_room(other, room).await;
                 return self.step(AccountSweep::DirectRoom(other.clone())).await;
             }
-            None => RoomOp::LeaveForGood { successor: self.successor(&reader, &room, &head).await? },
+            None => RoomOp::LeaveForGood { successor: self.successor(&reader, &room, &room_row).await? },
         };
         let op = Op::Room { room, user: self.user.clone(), op };
         let shard = self.cluster.slots().of_room(&room);
@@ -215,10 +215,10 @@ impl Removal<'_> {
         &self,
         reader: &ShardReader,
         room: &RoomId,
-        head: &RoomRow,
+        room_row: &RoomRow,
     ) -> Result<Option<UserId>, ServiceError> {
         let me = reader.member(room, self.user).await?;
-        if head.joined < 2 || me.is_none_or(|me| me.role != Role::Owner) {
+        if room_row.joined < 2 || me.is_none_or(|me| me.role != Role::Owner) {
             return Ok(None);
         }
         let accounts = ShardReaders::new(self.cluster);

@@ -67,8 +67,8 @@ impl Service {
         let readers = self.readers();
         let me = readers.joined(&caller.user, &at.room).await?;
         let reader = readers.of_room(&at.room).await?;
-        let head = reader.room(&at.room).await?.ok_or(ServiceError::NoRoom(at.room))?;
-        if !allows(&head, &me, RoomAction::Moderate) {
+        let room_row = reader.room(&at.room).await?.ok_or(ServiceError::NoRoom(at.room))?;
+        if !allows(&room_row, &me, RoomAction::Moderate) {
             return Err(Refusal::Forbidden.into());
         }
         let version = |row: VersionRow| Version {
@@ -91,8 +91,8 @@ impl ShardReaders {
     /// The user's row in a room that the user has joined. Errors: as for a room that the user may not see, or
     /// a refusal.
     pub(crate) async fn joined(&self, user: &UserId, room: &RoomId) -> Result<MemberRow, ServiceError> {
-        let place = self.member_row(user, room).await?;
-        if place.state == MemberState::Joined { Ok(place) } else { Err(Refusal::NotMember.into()) }
+        let member_row = self.member_row(user, room).await?;
+        if member_row.state == MemberState::Joined { Ok(member_row) } else { Err(Refusal::NotMember.into()) }
     }
 
     /// The user's own reactions to these messages of a room, and votes in them.

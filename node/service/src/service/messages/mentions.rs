@@ -158,21 +158,21 @@ impl ShardReaders {
     ) -> Result<EverybodyMentions, ServiceError> {
         let rooms = self.of_user(user).await?.user_rooms(user).await?;
         let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
-        let heads = joined.map(|(room, row)| async move {
+        let rooms = joined.map(|(room, row)| async move {
             coop::consume_budget().await;
-            let head = async { Ok(self.of_room(&room).await?.room(&room).await?) };
-            let head = self.if_available(self.shard_of(&room), head).await?.flatten();
-            let head = head.filter(|head| head.life != RoomLife::Deleted);
-            let last_ms = head.as_ref().map_or(0, |head| head.last_event_ms);
-            let calls = head.map_or_else(Vec::new, |head| head.calls);
+            let room_row = async { Ok(self.of_room(&room).await?.room(&room).await?) };
+            let room_row = self.if_available(self.shard_of(&room), room_row).await?.flatten();
+            let room_row = room_row.filter(|row| row.life != RoomLife::Deleted);
+            let last_ms = room_row.as_ref().map_or(0, |row| row.last_event_ms);
+            let calls = room_row.map_or_else(Vec::new, |row| row.calls);
             let seqs: Vec<u64> = calls.into_iter().rev().filter(|seq| *seq > row.room_seq).collect();
             Ok::<_, ServiceError>((last_ms, room, seqs))
         });
-        let heads: Vec<(u64, RoomId, Vec<u64>)> =
-            stream::iter(heads).buffer_unordered(READS_AT_ONCE).try_collect().await?;
-        let mut heads: Vec<_> = heads.into_iter().filter(|(_, _, seqs)| !seqs.is_empty()).collect();
-        heads.sort_unstable_by_key(|head| std::cmp::Reverse((head.0, head.1)));
-        let rooms = heads.into_iter().map(|(last_ms, room, seqs)| async move {
+        let rooms: Vec<(u64, RoomId, Vec<u64>)> =
+            stream::iter(rooms).buffer_unordered(READS_AT_ONCE).try_collect().await?;
+        let mut rooms: Vec<_> = rooms.into_iter().filter(|(_, _, seqs)| !seqs.is_empty()).collect();
+        rooms.sort_unstable_by_key(|(last_ms, room, _)| std::cmp::Reverse((*last_ms, *room)));
+        let rooms = rooms.into_iter().map(|(last_ms, room, seqs)| async move {
             self.calls_of_room(room, seqs, after).await.map(|calls| (last_ms, calls))
         });
         let mut rooms = stream::iter(rooms).buffered(READS_AT_ONCE);

@@ -88,12 +88,12 @@ impl Service {
             return Err(Refusal::NotMember.into());
         }
         let reader = readers.of_room(&room).await?;
-        let head = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
-        if head.joined > RECEIPTS_MEMBERS_MAX {
+        let room_row = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
+        if room_row.joined > RECEIPTS_MEMBERS_MAX {
             let what = "the number of members that are told of each other's receipts";
             return Err(ServiceError::TooLarge { what, limit: RECEIPTS_MEMBERS_MAX });
         }
-        if !head.features.has(Feature::Receipts) {
+        if !room_row.features.has(Feature::Receipts) {
             return Err(Refusal::FeatureOff.into());
         }
         let (mut pages, mut receipts) = (MemberPages::all(reader, room), Vec::new());

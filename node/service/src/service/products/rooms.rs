@@ -28,9 +28,10 @@ impl Service {
         let cluster = &self.0.cluster;
         for generation in 0..GENERATIONS_MAX {
             let room = keyed_room(room_key, generation);
-            let head = standing::current(cluster, cluster.slots().of_room(&room)).await?.room(&room).await?;
-            match head {
-                Some(head) if head.life == RoomLife::Deleted => continue,
+            let room_row =
+                standing::current(cluster, cluster.slots().of_room(&room)).await?.room(&room).await?;
+            match room_row {
+                Some(room_row) if room_row.life == RoomLife::Deleted => continue,
                 Some(_) => {}
                 None => match self.create_server_room(&key, room, &request).await {
                     // It was made and deleted since the read.

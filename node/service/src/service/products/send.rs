@@ -72,7 +72,7 @@ impl Service {
     }
 
     async fn has_room(&self, room: &RoomId) -> Result<bool, ServiceError> {
-        let head = self.readers().of_room(room).await?.room(room).await?;
-        Ok(head.is_some_and(|head| head.life != RoomLife::Deleted))
+        let room_row = self.readers().of_room(room).await?.room(room).await?;
+        Ok(room_row.is_some_and(|row| row.life != RoomLife::Deleted))
     }
 }

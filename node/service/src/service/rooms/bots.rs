@@ -75,8 +75,8 @@ impl Service {
         user: &UserId,
     ) -> Result<bool, ServiceError> {
         let readers = self.readers();
-        let (head, me) = readers.visible_room(&caller.user, &room).await?;
-        let Some(me) = me.filter(|me| allows(&head, me, RoomAction::Moderate)) else { return Ok(false) };
+        let (room_row, me) = readers.visible_room(&caller.user, &room).await?;
+        let Some(me) = me.filter(|me| allows(&room_row, me, RoomAction::Moderate)) else { return Ok(false) };
         if readers.of_room(&room).await?.member(&room, user).await?.is_some_and(|row| row.role >= me.role) {
             return Ok(false);
         }

@@ -45,8 +45,8 @@ impl Service {
             return Ok(OfferedCommands { commands: Vec::new(), more: false });
         }
         let (reader, slots) = (readers.of_room(&room).await?, self.0.cluster.slots());
-        let head = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
-        let member_rows = usize::try_from(head.joined + head.invited).unwrap_or(usize::MAX);
+        let room_row = reader.room(&room).await?.ok_or(ServiceError::NoRoom(room))?;
+        let member_rows = usize::try_from(room_row.joined + room_row.invited).unwrap_or(usize::MAX);
         let mut pages = match readers.bots_if_fewer_than(member_rows).await? {
             Some(bots) => MemberPages::among(reader, room, bots),
             None => MemberPages::all(reader, room),

@@ -56,11 +56,11 @@ impl Service {
         self.check_admin(caller).await?;
         self.check_format(NEWCOMERS_SINCE_FORMAT)?;
         if on {
-            let (head, me) = self.readers().visible_room(&caller.user, &room).await?;
-            if head.kind == RoomKind::Direct {
+            let (room_row, me) = self.readers().visible_room(&caller.user, &room).await?;
+            if room_row.kind == RoomKind::Direct {
                 return Err(Refusal::DirectRoom.into());
             }
-            if !may_bring_in(&head, me.as_ref()) {
+            if !may_bring_in(&room_row, me.as_ref()) {
                 let why = "join the room first; in a group you also need the right to invite";
                 return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
             }
@@ -107,19 +107,19 @@ impl Service {
     /// `None`: the room was deleted.
     async fn default_room(&self, mark: &DefaultRoomMark) -> Result<Option<DefaultRoom>, ServiceError> {
         let reader = self.0.cluster.reader_of_room(&mark.room).await?;
-        let head = reader.room(&mark.room).await?.filter(|head| head.life != RoomLife::Deleted);
-        let Some(head) = head else { return Ok(None) };
+        let room_row = reader.room(&mark.room).await?.filter(|row| row.life != RoomLife::Deleted);
+        let Some(room_row) = room_row else { return Ok(None) };
         let marker = reader.member(&mark.room, &mark.by).await?;
-        let paused = if !may_bring_in(&head, marker.as_ref()) || !self.may_invite(&mark.by).await? {
+        let paused = if !may_bring_in(&room_row, marker.as_ref()) || !self.may_invite(&mark.by).await? {
             Some(DefaultRoomPause::Lapsed)
-        } else if head.life == RoomLife::Archived {
+        } else if room_row.life == RoomLife::Archived {
             Some(DefaultRoomPause::Archived)
-        } else if head.joined + head.invited >= head.places_max {
+        } else if room_row.joined + room_row.invited >= room_row.places_max {
             Some(DefaultRoomPause::Full)
         } else {
             None
         };
-        Ok(Some(DefaultRoom { room: mark.room, title: head.title, by: mark.by.clone(), paused }))
+        Ok(Some(DefaultRoom { room: mark.room, title: room_row.title, by: mark.by.clone(), paused }))
     }
 
     /// Brings a user in who has neither joined nor left the room. Answers whether the room was asked in vain, because it has

@@ -56,8 +56,8 @@ impl Service {
         let readers = self.readers();
         let reader = readers.of_room(&room).await?;
         let invited = reader.member(&room, user).await?.filter(|row| row.state == MemberState::Invited);
-        let (Some(invited), Some(head)) = (invited, reader.room(&room).await?) else { return Ok(false) };
-        if head.kind != RoomKind::Group || head.life == RoomLife::Deleted || head.joined == 0 {
+        let (Some(invited), Some(room_row)) = (invited, reader.room(&room).await?) else { return Ok(false) };
+        if room_row.kind != RoomKind::Group || room_row.life == RoomLife::Deleted || room_row.joined == 0 {
             return Ok(false);
         }
         // The user's own shard hears of it later, but keeps it when retention has removed the event.
@@ -69,7 +69,7 @@ impl Service {
         let may_invite = reader
             .member(&room, &by)
             .await?
-            .is_some_and(|row| allows(&head, &row, RoomAction::Use(Right::Invite)));
+            .is_some_and(|row| allows(&room_row, &row, RoomAction::Use(Right::Invite)));
         if may_invite && standing::of_account(&self.0.cluster, &by).await? == AccountStanding::Good {
             return Ok(false);
         }

@@ -60,8 +60,8 @@ impl Service {
     pub async fn links(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Links, ServiceError> {
         let readers = self.readers();
         readers.allowed(&caller.user, &room, RoomAction::Use(Right::Invite)).await?;
-        let (head, place) = readers.visible_room(&caller.user, &room).await?;
-        let all = place.is_some_and(|place| rights::allows(&head, &place, RoomAction::ManageLinks));
+        let (room_row, member_row) = readers.visible_room(&caller.user, &room).await?;
+        let all = member_row.is_some_and(|row| rights::allows(&room_row, &row, RoomAction::ManageLinks));
         let now_ms = self.now_ms();
         let row = readers.of_room(&room).await?.links(&room).await?;
         let links = row.links.into_iter().filter(|link| link.is_open(now_ms));
@@ -85,11 +85,11 @@ impl Service {
     pub async fn preview_link(&self, caller: &Caller, request: ByCode) -> Result<Preview, ServiceError> {
         let ByCode { code } = request;
         let room = code.room;
-        let (head, mut link) = self.stored_link(&code).await?;
+        let (room_row, mut link) = self.stored_link(&code).await?;
         let readers = self.readers();
         let reader = readers.of_room(&room).await?;
-        let place = reader.member(&room, &caller.user).await?;
-        let joined = place.is_some_and(|place| place.state == MemberState::Joined);
+        let member_row = reader.member(&room, &caller.user).await?;
+        let joined = member_row.is_some_and(|row| row.state == MemberState::Joined);
         if !joined {
             let now_ms = self.now_ms();
             let ban = reader.ban(&room, &caller.user).await?.filter(|ban| ban.until.holds(now_ms));
@@ -99,21 +99,21 @@ impl Service {
             if self.holds_unspent_use(&caller.user, room, &link).await? {
                 link.uses_max = None;
             }
-            self.check_admits(room, &head, &link).await?;
+            self.check_admits(room, &room_row, &link).await?;
         }
         let (kind, members, picture_path) =
-            (head.kind.into(), head.joined, room_picture_path(room, &head.picture));
-        let (title, topic, picture) = (head.title, head.topic, head.picture);
+            (room_row.kind.into(), room_row.joined, room_picture_path(room, &room_row.picture));
+        let (title, topic, picture) = (room_row.title, room_row.topic, room_row.picture);
         Ok(Preview { room, kind, title, topic, picture, picture_path, members, joined })
     }
 
     /// The same for somebody without an account.
     pub async fn link_card(&self, ByCode { code }: ByCode) -> Result<LinkCard, ServiceError> {
-        let (head, link) = self.stored_link(&code).await?;
-        self.check_admits(code.room, &head, &link).await?;
+        let (room_row, link) = self.stored_link(&code).await?;
+        self.check_admits(code.room, &room_row, &link).await?;
         let sign_up = self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await?;
         let host = self.readers().profile(&link.by).await?.display_name;
-        Ok(LinkCard { title: head.title, host, members: head.joined, sign_up })
+        Ok(LinkCard { title: room_row.title, host, members: room_row.joined, sign_up })
     }
 
     /// Refuses a link with which nobody can sign up now. If a use is about to be taken for `user`, the room counts: it may
@@ -123,9 +123,9 @@ impl Service {
         code: &LinkCode,
         user: Option<&UserId>,
     ) -> Result<(), ServiceError> {
-        let (head, mut link) = self.stored_link(code).await?;
+        let (room_row, mut link) = self.stored_link(code).await?;
         link.uses_max = link.uses_max.filter(|_| user.is_none() || !link.signs_up);
-        self.check_admits(code.room, &head, &link).await?;
+        self.check_admits(code.room, &room_row, &link).await?;
         if self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await? {
             return Ok(());
         }
@@ -137,16 +137,21 @@ impl Service {
     async fn stored_link(&self, code: &LinkCode) -> Result<(RoomRow, RoomLink), ServiceError> {
         let readers = self.readers();
         let reader = readers.of_room(&code.room).await?;
-        let head = reader.room(&code.room).await?.filter(|head| head.life != RoomLife::Deleted);
+        let room_row = reader.room(&code.room).await?.filter(|row| row.life != RoomLife::Deleted);
         let id = link_id(&code.secret);
         let link = reader.links(&code.room).await?.links.into_iter().find(|link| link.id == id);
-        Ok(head.zip(link).ok_or(Refusal::LinkExpired)?)
+        Ok(room_row.zip(link).ok_or(Refusal::LinkExpired)?)
     }
 
     /// Refuses a link that is over, or whose maker could not make it anew.
-    async fn check_admits(&self, room: RoomId, head: &RoomRow, link: &RoomLink) -> Result<(), ServiceError> {
+    async fn check_admits(
+        &self,
+        room: RoomId,
+        room_row: &RoomRow,
+        link: &RoomLink,
+    ) -> Result<(), ServiceError> {
         let maker = self.readers().of_room(&room).await?.member(&room, &link.by).await?;
-        if !admits(head, link, maker.as_ref(), self.now_ms())
+        if !admits(room_row, link, maker.as_ref(), self.now_ms())
             || standing::of_account(&self.0.cluster, &link.by).await? != AccountStanding::Good
         {
             return Err(Refusal::LinkExpired.into());

@@ -204,9 +204,9 @@ impl RoomOrders {
         as_of_ms: u64,
     ) -> Result<u64, ServiceError> {
         let reader = readers.of_room(room).await?;
-        let head = reader.room(room).await?;
+        let room_row = reader.room(room).await?;
         // Retention may have removed the beginning.
-        let (first, last) = head.map_or((0, 0), |head| (head.retention.expired.through, head.last_seq));
+        let (first, last) = room_row.map_or((0, 0), |row| (row.retention.expired.through, row.last_seq));
         let (mut until, mut behind, mut at_ms) = (first, last + 1, 0);
         while behind - until > 1 {
             let middle = until + (behind - until) / 2;

@@ -45,15 +45,15 @@ impl Service {
         let (room, next) = (request.room, request.next.as_deref());
         let limit = Operation::Members.page_items(request.limit);
         let readers = self.readers();
-        let (head, place) = readers.visible_room(&caller.user, &room).await?;
-        place.ok_or(Refusal::NotMember)?;
+        let (room_row, member_row) = readers.visible_room(&caller.user, &room).await?;
+        member_row.ok_or(Refusal::NotMember)?;
         let (rows, next) = match request.search.map(|search| self.folding().fold(search.as_str())) {
             None => readers.roll(&room, limit, next).await?,
             // An empty search finds nobody.
             Some(prefix) if prefix.is_empty() => (Vec::new(), None),
             Some(prefix) => {
                 let after = page_cursor::parse_found(next, &prefix)?;
-                let (rows, next) = if head.joined + head.invited <= LOOKED_AT_MAX as u64 {
+                let (rows, next) = if room_row.joined + room_row.invited <= LOOKED_AT_MAX as u64 {
                     readers.called(&room, &prefix, after, limit).await?
                 } else {
                     let shards = readers.shards().count();

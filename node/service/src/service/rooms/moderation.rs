@@ -236,9 +236,9 @@ impl ShardReaders {
         room: &RoomId,
         action: RoomAction,
     ) -> Result<(), ServiceError> {
-        let (head, place) = self.visible_room(user, room).await?;
-        match place {
-            Some(place) if rights::allows(&head, &place, action) => Ok(()),
+        let (room_row, member_row) = self.visible_room(user, room).await?;
+        match member_row {
+            Some(member_row) if rights::allows(&room_row, &member_row, action) => Ok(()),
             Some(_) => Err(Refusal::Forbidden.into()),
             None => Err(Refusal::NotMember.into()),
         }

@@ -152,8 +152,8 @@ impl Service {
         let Webhooks { webhooks } = self.webhooks(caller, InRoom { room }).await?;
         if let Some(known) = webhooks.into_iter().find(|known| known.webhook == webhook) {
             let (cluster, maker) = (&self.0.cluster, known.by);
-            let place = cluster.reader_of_room(&room).await?.member(&room, &maker).await?;
-            if place.is_none() || standing::of_account(cluster, &maker).await? != AccountStanding::Good {
+            let member_row = cluster.reader_of_room(&room).await?.member(&room, &maker).await?;
+            if member_row.is_none() || standing::of_account(cluster, &maker).await? != AccountStanding::Good {
                 self.check_format(standing::RIGHTS_SINCE_FORMAT)?;
             }
         }

@@ -128,9 +128,9 @@ impl ShardReaders {
     }
 
     /// Usually whoever made the room. Otherwise the members are read until the owner is found.
-    async fn owner_of(&self, room: &RoomId, head: &RoomRow) -> Result<Option<UserId>, ServiceError> {
+    async fn owner_of(&self, room: &RoomId, room_row: &RoomRow) -> Result<Option<UserId>, ServiceError> {
         let reader = self.of_room(room).await?;
-        if head.has_server_row && reader.server_room(room).await?.is_some_and(|row| row.is_ownerless) {
+        if room_row.has_server_row && reader.server_room(room).await?.is_some_and(|row| row.is_ownerless) {
             return Ok(None);
         }
         if let Some(first) = reader.event(room, 1).await? {
