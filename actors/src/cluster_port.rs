@@ -1,5 +1,8 @@
 //! What the actors need of the cluster, as traits. [`Cluster`] implements them; tests use an in-memory fake.
 
+mod observers;
+mod typing_permission;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -11,7 +14,7 @@ use madang_cluster::{
 };
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, PresenceRow, RoomKind, UserRoomRow};
-use madang_rules::command::{Op, Refusal};
+use madang_rules::command::Op;
 use madang_rules::event::FeedBatch;
 use madang_rules::meta::Tunables;
 use madang_rules::slots::SlotMap;
@@ -19,8 +22,8 @@ use madang_supervision::TaskSupervisor;
 use tokio::sync::{broadcast, watch};
 use tokio::time::Instant;
 
-use crate::presence::Observers;
-use crate::{presence, typing};
+pub use observers::Observers;
+pub use typing_permission::TypingPermission;
 
 /// The future of a read, which may go to another node.
 pub type ReadFuture<'a, T> = BoxFuture<'a, Result<T, ClusterError>>;
@@ -177,18 +180,6 @@ pub struct EndedSessions {
     pub devices: usize,
 }
 
-/// Whether a user may send typing notices to a room.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TypingPermission {
-    /// The user may.
-    Member {
-        /// How many members have joined the room.
-        members: u64,
-    },
-    /// The user may not.
-    Refused(Refusal),
-}
-
 impl Proposer for Cluster {
     fn submit(&self, shard: ShardId, op: Op, then: OnAnswer) {
         Self::submit(self, shard, op, then);
@@ -287,7 +278,7 @@ impl ShardLog for ShardReader {
     }
 
     fn circle<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Observers> {
-        Box::pin(presence::read_observers(self, user))
+        Box::pin(observers::read_observers(self, user))
     }
 
     fn bots<'a>(&'a self, user: &'a UserId) -> ReadFuture<'a, Vec<UserId>> {
@@ -300,7 +291,7 @@ impl ShardLog for ShardReader {
         user: &'a UserId,
         now_ms: u64,
     ) -> ReadFuture<'a, TypingPermission> {
-        Box::pin(typing::typing_permission(self, room, user, now_ms))
+        Box::pin(typing_permission::typing_permission(self, room, user, now_ms))
     }
 }
 

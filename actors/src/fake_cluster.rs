@@ -29,9 +29,9 @@ use tokio::sync::{broadcast, watch};
 use tokio::time::Instant;
 
 use crate::cluster_port::{
-    ClusterPort, EndedSessions, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission,
+    ClusterPort, EndedSessions, Observers, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog,
+    TypingPermission,
 };
-use crate::presence::Observers;
 use crate::views::{OwnMembership, RoomView, RoomViewer, Unreadable};
 
 /// The cluster's time.

@@ -9,11 +9,8 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use crate::feed_position::Positions;
-use crate::live_parts::LivePart;
-use crate::presence::VisiblePresence;
 use crate::shed::{ShedClass, ShedLevel};
-use crate::typing::Typing;
-use crate::views::{PageNotification, RoomView};
+use crate::views::{LivePart, PageNotification, RoomView, Typing, VisiblePresence};
 
 /// Encodes each push once. The same frame goes to every connection.
 pub trait FrameEncoder: Send + Sync + 'static {

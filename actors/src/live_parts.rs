@@ -7,8 +7,6 @@
 use std::sync::Arc;
 
 use madang_cluster::ServiceId;
-use madang_model::id::RoomId;
-use serde::{Deserialize, Serialize};
 
 use crate::audience::Audiences;
 use crate::cluster_port::ClusterPort;
@@ -16,24 +14,10 @@ use crate::frame_encoder::FrameEncoder;
 use crate::hub::Hubs;
 use crate::notice_relay::{NoticeRelay, RelayedNotice};
 use crate::shed::ShedClass;
+pub use crate::views::LivePart;
 
 /// The approximate bytes of a part besides its text.
 const PART_BYTES: usize = 48;
-
-/// New text of a live message. It travels between nodes: the order of its fields never changes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LivePart {
-    /// The room.
-    pub room: RoomId,
-    /// The message's seq.
-    pub seq: u64,
-    /// How many bytes of the whole text are before it.
-    pub offset: u64,
-    /// The text.
-    pub text: String,
-    /// The newest seq of the room when the part came.
-    pub after_seq: u64,
-}
 
 /// Forwards parts to all listeners. Clones share it.
 #[derive(Clone)]
@@ -72,7 +56,7 @@ impl RelayedNotice for LivePart {
 
 #[cfg(test)]
 mod tests {
-    use madang_model::id::SessionId;
+    use madang_model::id::{RoomId, SessionId};
 
     use super::*;
     use crate::fake_cluster::{FakeCluster, user};

@@ -21,14 +21,13 @@
 //!
 //! With presence switched off, only `connected_users` exists: no thread, no task, no message.
 //!
-//! Reading order: `visible_state` (what others see), `connected_users` (the connections to this node), `home`
+//! Reading order: [`VisiblePresence`] (what others see), `connected_users` (the connections to this node), `home`
 //! (what a home knows), `machine` (the decisions for one user), `board` (what the homes post). Between nodes:
 //! `wire`, `outgoing_updates`, `node_exchange`. Both together: `shared_state`, `homes`. The actors:
-//! `mailbox`, `actor`. For the listeners: `observers`, `announcer`.
+//! `mailbox`, `actor`. For the listeners: `announcer`.
 
 pub(crate) mod handle_state;
-mod visible_state;
-pub use visible_state::{Attention, Availability, VisiblePresence};
+pub use crate::views::{Attention, Availability, VisiblePresence};
 
 mod connected_users;
 pub(crate) use connected_users::ConnectedUsers;
@@ -48,10 +47,6 @@ mod shared_state;
 mod actor;
 mod mailbox;
 mod thread;
-
-mod observers;
-pub use observers::Observers;
-pub(crate) use observers::read_observers;
 
 mod announcer;
 pub(crate) use announcer::Announcer;

@@ -1,4 +1,6 @@
-//! What pushes show of rooms and users. The service makes these values, and returns them in its answers too.
+//! What pushes show of rooms and users. The service returns many of these values in its responses too.
+
+mod presence;
 
 use std::sync::Arc;
 
@@ -11,6 +13,8 @@ use madang_model::row::{
 };
 use madang_rules::event::RoomEvent;
 use serde::{Deserialize, Serialize};
+
+pub use presence::{Attention, Availability, VisiblePresence};
 
 /// Shows a room to somebody who has entered it. The service implements it, since it knows who may see what.
 pub trait RoomViewer: Send + Sync + 'static {
@@ -110,6 +114,30 @@ impl OwnMembership {
         let MemberRow { state, role, muted, .. } = *row;
         Self { state, role, counts, muted, quiet, pinned_ms, notify }
     }
+}
+
+/// Whether a user types.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Typing {
+    /// The user begins or continues to type.
+    #[serde(rename = "1")]
+    On,
+    /// The user has stopped without sending.
+    #[serde(rename = "2")]
+    Off,
+}
+
+/// New text of a live message. It travels between nodes: the order of its fields never changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LivePart {
+    pub room: RoomId,
+    /// The message's seq.
+    pub seq: u64,
+    /// How many bytes of the whole text are before it.
+    pub offset: u64,
+    pub text: String,
+    /// The newest seq of the room when the part came.
+    pub after_seq: u64,
 }
 
 /// A notification for the open pages of a user. It also travels between nodes: the order of its fields never changes.

@@ -8,9 +8,9 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_actors::cluster_port::{
-    ClusterPort, EndedSessions, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog, TypingPermission,
+    ClusterPort, EndedSessions, Observers, PeerNodes, Proposer, ReadFuture, RoomHead, ShardLog,
+    TypingPermission,
 };
-use madang_actors::presence::Observers;
 use madang_actors::views::{RoomView, RoomViewer, Unreadable};
 use madang_cluster::{
     ClusterError, EventPage, FeedTopic, KnownShards, Leader, LogEnd, LogEnds, LogPage, OnAnswer, PeerService,

@@ -10,14 +10,13 @@ use madang_cluster::ClusterError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Feature, MemberState};
 
-use super::observers::Observers;
 use super::shared_state::PresenceCore;
-use super::visible_state::{Availability, VisiblePresence};
 use crate::audience::Audiences;
-use crate::cluster_port::{RoomHead, ShardLog};
+use crate::cluster_port::{Observers, RoomHead, ShardLog};
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Hubs, Notice};
 use crate::shed::ShedClass;
+use crate::views::{Availability, VisiblePresence};
 
 /// Users whose rooms are looked up at the same time. Rows of replicas on this node are ready at once.
 const LOOKS_AT_ONCE: usize = 16;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use madang_model::id::UserId;
 
-use super::visible_state::{Availability, VisiblePresence};
+use crate::views::{Availability, VisiblePresence};
 
 /// The home whose posts are accepted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

@@ -2,8 +2,8 @@ use madang_cluster::Leader;
 use madang_model::id::UserId;
 
 use super::board::{AcceptedHome, NotTheHome, PresenceBoard};
-use super::visible_state::{Availability, VisiblePresence};
 use crate::fake_cluster::user;
+use crate::views::{Availability, VisiblePresence};
 
 const OLD: AcceptedHome = AcceptedHome::There(1, 7);
 const NEW: AcceptedHome = AcceptedHome::There(2, 8);

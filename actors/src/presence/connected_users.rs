@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use madang_model::id::{SessionId, UserId};
 use parking_lot::Mutex;
 
-use super::visible_state::Attention;
+use crate::views::Attention;
 
 /// The number of parts, each with its own lock, so that threads rarely wait for each other.
 const PARTS: usize = 16;

@@ -5,8 +5,8 @@ use proptest::prelude::*;
 
 use super::home::{ConnectionReport, Lease, LeaseEnd, PresenceHome, SightingSource};
 use super::machine::HomeView;
-use super::visible_state::Attention;
 use crate::fake_cluster::user;
+use crate::views::Attention;
 
 const ACTIVE: Option<Attention> = Some(Attention::Active);
 const AWAY: Option<Attention> = Some(Attention::Away);

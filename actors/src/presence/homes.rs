@@ -17,8 +17,8 @@ use super::home::{Lease, LeaseEnd, PresenceHome, SightingSource};
 use super::machine::AbsenceKind;
 use super::mailbox::CheckReason;
 use super::outgoing_updates::Topic;
-use super::visible_state::{Attention, VisiblePresence};
 use super::wire::{PresenceUpdate, Refused};
+use crate::views::{Attention, VisiblePresence};
 
 /// The delay before an extended lease is checked again.
 const LOOK_AGAIN: Duration = Duration::from_millis(200);

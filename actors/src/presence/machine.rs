@@ -1,6 +1,6 @@
 //! Decides one user's state from the connections to all nodes. A short absence is ignored. Pure.
 
-use super::visible_state::{Attention, Availability};
+use crate::views::{Attention, Availability};
 
 /// What the entry does next.
 #[derive(Debug, PartialEq, Eq)]

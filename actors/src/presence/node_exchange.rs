@@ -14,8 +14,8 @@ use tokio::time::{Instant, timeout_at};
 
 use super::outgoing_updates::{NextUpdate, OutgoingUpdates, PresenceChange, Topic, USERS_AT_ONCE};
 use super::shared_state::PresenceCore;
-use super::visible_state::VisiblePresence;
 use super::wire::{PresenceReply, PresenceUpdate, Refused};
+use crate::views::VisiblePresence;
 use crate::wire;
 
 /// The delay after a node has refused an update or could not be reached.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use madang_model::id::{ShardId, UserId};
 
-use super::visible_state::VisiblePresence;
+use crate::views::VisiblePresence;
 
 /// Users in one message.
 pub(super) const USERS_AT_ONCE: usize = 1_000;

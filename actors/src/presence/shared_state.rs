@@ -23,9 +23,9 @@ use super::home::{PresenceHome, SightingSource};
 use super::machine::HomeView;
 use super::node_exchange::Exchange;
 use super::outgoing_updates::Topic;
-use super::visible_state::{Attention, Availability, VisiblePresence};
 use crate::cluster_port::ClusterPort;
 use crate::options::PresenceOptions;
+use crate::views::{Attention, Availability, VisiblePresence};
 
 /// How often a reader checks whether a board is complete.
 const LOOK_AGAIN: Duration = Duration::from_millis(20);

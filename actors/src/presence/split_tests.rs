@@ -11,11 +11,11 @@ use madang_test_support::wait_until;
 use tokio::sync::watch::Sender;
 
 use super::tests::{Node, PHONE, ROOM, hand_over, hears, state, watch};
-use super::visible_state::{Attention, Availability, VisiblePresence};
 use super::wire::{PresenceUpdate, Refused};
 use crate::cluster_port::{ClusterPort, PeerNodes};
 use crate::fake_cluster::{FakeCluster, LIMIT, user};
 use crate::test_node::{Listener, TestNode, options, run};
+use crate::views::{Attention, Availability, VisiblePresence};
 
 const PARENT: ShardId = ShardId(0);
 const CHILD: ShardId = ShardId(1);

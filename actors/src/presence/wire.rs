@@ -4,7 +4,7 @@
 use madang_model::id::{SessionId, ShardId, UserId};
 use serde::{Deserialize, Serialize};
 
-use super::visible_state::{Attention, VisiblePresence};
+use crate::views::{Attention, VisiblePresence};
 
 /// From one node to another. A message is acknowledged before the next one is sent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,9 +67,9 @@ pub(super) enum Refused {
 mod tests {
     use madang_model::row::Status;
 
-    use super::super::visible_state::Availability;
     use super::*;
     use crate::fake_cluster::user;
+    use crate::views::Availability;
     use crate::wire::{check, read};
 
     #[test]

@@ -8,10 +8,20 @@ use madang_model::row::{
 };
 use madang_rules::command::Refusal;
 
-use crate::cluster_port::TypingPermission;
+/// Whether a user may send typing notices to a room.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum TypingPermission {
+    /// The user may.
+    Member {
+        /// How many members have joined the room.
+        members: u64,
+    },
+    /// The user may not.
+    Refused(Refusal),
+}
 
 /// Checks the rows of the room's shard.
-pub(crate) async fn typing_permission(
+pub(super) async fn typing_permission(
     reader: &ShardReader,
     room: &RoomId,
     user: &UserId,

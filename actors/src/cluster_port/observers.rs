@@ -18,7 +18,7 @@ pub struct Observers {
 }
 
 /// Reads them from the user's shard.
-pub(crate) async fn read_observers(reader: &ShardReader, user: &UserId) -> Result<Observers, ClusterError> {
+pub(super) async fn read_observers(reader: &ShardReader, user: &UserId) -> Result<Observers, ClusterError> {
     let mut circle = Observers::default();
     // Most users have neither, which one row shows.
     let Some(people) = reader.people(user).await? else { return Ok(circle) };

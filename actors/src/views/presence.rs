@@ -31,7 +31,7 @@ pub enum Availability {
 
 impl Availability {
     /// The user's attention; `None`: the user is offline.
-    pub(super) fn attention(self) -> Option<Attention> {
+    pub(crate) fn attention(self) -> Option<Attention> {
         match self {
             Self::Offline => None,
             Self::Idle => Some(Attention::Away),
@@ -55,7 +55,7 @@ pub struct VisiblePresence {
 impl VisiblePresence {
     /// What others see of a user in this state. `last_active_ms` is what the home has measured since the user
     /// connected; without it the stored time is used.
-    pub(super) fn of(
+    pub(crate) fn of(
         state: Availability,
         last_active_ms: Option<u64>,
         row: &PresenceRow,
