@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_cluster::ServiceId;
+use madang_model::id::RoomId;
 use madang_supervision::{TaskGuard, TaskSupervisor};
 use ractor::{Actor, ActorRef, SpawnErr};
 use tokio::task::JoinHandle;
@@ -23,10 +24,9 @@ use crate::metrics::ActorMeter;
 use crate::options::{ActorOptions, OnOff};
 use crate::presence::{Announcer, ConnectedUsers, PresenceHandle};
 use crate::room::TailBudget;
-use crate::rooms::RoomActors;
+use crate::rooms::{RoomActors, RoomsForPeers};
 use crate::session_ends::SessionEnds;
-use crate::shard_router::RoomsForPeers;
-use crate::shed;
+use crate::shedder;
 use crate::supervisor::{Supervisor, SupervisorArguments, SupervisorMessage};
 use crate::typing::TypingRelay;
 use crate::views::RoomViewer;
@@ -96,13 +96,15 @@ impl Actors {
         let presence = match options.presence.switch {
             OnOff::On => {
                 let (audiences, hubs, encoder) = (audiences.clone(), hubs.clone(), encoder.clone());
-                let announcer = Announcer { audiences, hubs, encoder };
+                let has_listeners = Arc::new(move |room: &RoomId| audiences.is_heard(room));
+                let announcer = Announcer { has_listeners, hubs, encoder };
                 PresenceHandle::start(cluster.clone(), connected_users.clone(), announcer, options.presence)?
             }
             OnOff::Off => PresenceHandle::off(connected_users.clone()),
         };
         let devices = Devices::new(cluster.clone(), connected_users.clone());
-        let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, &audiences, &options);
+        let leases = audiences.session_leases();
+        let session_ends = SessionEnds::serve(&cluster, &hubs, &connected_users, leases, &options);
         let typing = TypingRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
         let live_parts =
             LivePartRelay::new(cluster.clone(), audiences.clone(), hubs.clone(), encoder.clone());
@@ -120,7 +122,7 @@ impl Actors {
             supervisor: supervisor.clone(),
         };
         let shedder = (options.shedding == OnOff::On)
-            .then(|| shed::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone()));
+            .then(|| shedder::start(cluster.clone(), hubs.clone(), encoder.clone(), meter.counters.clone()));
         let arguments = SupervisorArguments {
             cluster,
             rooms: rooms.clone(),

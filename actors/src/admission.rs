@@ -5,10 +5,12 @@
 //! the same rate. So deferred requests do not come back together, and are admitted then as long as no new ones come. No
 //! state is kept for each of them.
 
+mod user_rates;
+
 use std::time::Duration;
 
 use crate::options::SendRate;
-pub use crate::room::{TooFast, UserRates};
+pub use user_rates::{TooFast, UserRates};
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 /// The longest deferral: with a longer queue most have given up by then.

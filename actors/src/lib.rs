@@ -13,7 +13,7 @@
 //!
 //! Reading order: [`rooms`] (commands: router `shard_router`, owner `room`), [`audience`] (events, with
 //! [`hub`], [`outbound`] and [`feed_position`]), [`session_lease`] and [`session_ends`],
-//! [`presence`], [`hot_rooms`], [`shed`] (load shedding for
+//! [`presence`], `heat` and [`hot_rooms`], [`shed`] and `shedder` (load shedding for
 //! rooms that cost too much), [`typing`] and [`live_parts`] (both by `notice_relay`),
 //! [`views`] (what pushes show), `supervisor` (restarts), [`actors`] (starts and
 //! stops all of them).
@@ -31,8 +31,10 @@ pub mod error;
 pub mod feed_position;
 mod feed_subscription;
 pub mod frame_encoder;
+mod heat;
 pub mod hot_rooms;
 pub mod hub;
+mod linked_tasks;
 pub mod live_parts;
 mod metrics;
 mod notice_relay;
@@ -47,6 +49,7 @@ pub mod session_ends;
 pub mod session_lease;
 mod shard_router;
 pub mod shed;
+mod shedder;
 mod supervisor;
 pub mod typing;
 pub mod views;
@@ -62,6 +65,8 @@ mod cluster_tests;
 mod fake_cluster;
 #[cfg(test)]
 mod fake_encoder;
+#[cfg(test)]
+mod heat_tests;
 #[cfg(test)]
 mod routing_tests;
 #[cfg(test)]

@@ -3,23 +3,16 @@
 //! It holds soft state only. The replicated state machine decides on order, membership and permissions. A
 //! failed owner is started again, and only rate limits are lost with it.
 //!
-//! Reading order: `mailbox`, `send_rate` (rate limits for senders), `admission` (rate limits for joins and
-//! catch-up reads), `typing_rate`, `heat` and `heat_report` (the load of the room), `newest_events` (the
-//! cache), `shared_reads` (older pages, each read once for all who wait for it), `machine` (what is admitted
-//! and what is read), `waiting_commands` (how many commands wait), `actor`.
+//! Reading order: `mailbox`, `typing_rate`, `heat_report` (the load of the room), `newest_events` (the cache),
+//! `shared_reads` (older pages, each read once for all who wait for it), `machine` (what is admitted and what is read),
+//! `waiting_commands` (how many commands wait), `actor`. The rate limits are those of [`crate::admission`].
 
 mod mailbox;
 pub(crate) use mailbox::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
 
 mod shared_reads;
 
-mod heat;
-pub use heat::Heat;
-pub(crate) use heat::HeatReading;
-
 mod newest_events;
-mod send_rate;
-pub use send_rate::{TooFast, UserRates};
 mod typing_rate;
 pub(crate) use newest_events::TailBudget;
 mod heat_report;
@@ -31,7 +24,5 @@ mod waiting_commands;
 mod actor;
 pub(crate) use actor::{Owner, OwnerArguments, ShardContext};
 
-#[cfg(test)]
-mod heat_tests;
 #[cfg(test)]
 mod machine_tests;

@@ -1,6 +1,8 @@
 //! The entry point to the rooms of this node: finds the shard's router and limits how many requests are in
 //! progress.
 
+mod peer_requests;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,6 +24,7 @@ use crate::restartable_ref::RestartableRef;
 use crate::room::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
 use crate::shard_router::ShardMessage;
 use crate::typing::Typing;
+pub(crate) use peer_requests::RoomsForPeers;
 
 /// How often a read is tried when the room's owner is replaced meanwhile.
 const READ_TRIES: usize = 3;

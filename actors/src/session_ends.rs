@@ -10,7 +10,6 @@ use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use madang_cluster::{ClusterError, PeerService, ServiceId};
 use madang_model::id::{SessionId, ShardId, UserId};
 
-use crate::audience::Audiences;
 use crate::cluster_port::{ClusterPort, ShardLog};
 use crate::hub::Hubs;
 use crate::options::ActorOptions;
@@ -39,7 +38,7 @@ impl SessionEnds {
         cluster: &Arc<dyn ClusterPort>,
         hubs: &Hubs,
         connected_users: &ConnectedUsers,
-        audiences: &Audiences,
+        leases: &SessionLeases,
         options: &ActorOptions,
     ) -> Arc<Self> {
         let ends = Arc::new(Self {
@@ -47,7 +46,7 @@ impl SessionEnds {
             hubs: hubs.clone(),
             connected_users: connected_users.clone(),
             sessions_per_user_max: options.sessions_per_user_max,
-            leases: audiences.session_leases().clone(),
+            leases: leases.clone(),
         });
         cluster.serve(ServiceId::SESSION_ENDS, Arc::new(SessionEndsForPeers(Arc::downgrade(&ends))));
         ends

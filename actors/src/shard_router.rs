@@ -8,8 +8,7 @@
 //! (`drain`). New messages wait meanwhile, and the successor starts only after the old owner has stopped.
 //!
 //! Reading order: `mailbox`, `command_route` (where commands go), `room_owners` (which rooms have an owner),
-//! `wire`, `forwarded_commands` (commands to other nodes), `peer_requests` (commands from other nodes),
-//! `actor`.
+//! `wire`, `forwarded_commands` (commands to other nodes), `actor`.
 
 mod mailbox;
 pub(crate) use mailbox::ShardMessage;
@@ -18,11 +17,9 @@ mod command_route;
 mod room_owners;
 
 mod wire;
+pub(crate) use wire::{Response, RouterRequest};
 
 mod forwarded_commands;
-
-mod peer_requests;
-pub(crate) use peer_requests::RoomsForPeers;
 
 mod actor;
 pub(crate) use actor::ShardRouter;

@@ -4,11 +4,11 @@
 //! Each node decides by its own deliveries. Its hubs count for each room what would be delivered if nothing
 //! were shed (logged events times listeners), so shedding does not make a room look idle. A node with few
 //! listeners to a hot room keeps pushing everything to them. The *requests* to a room, which make it hot, are
-//! measured by its owner (`room/heat.rs`); the owner refuses requests, but sheds nothing else.
+//! measured by its owner (`heat.rs`); the owner refuses requests, but sheds nothing else.
 //!
 //! Reading order: `level` (the levels), `ladder` (pure: when the level changes), `busy_rooms` (pure: all busy
-//! rooms), `pressure` (pure: which thresholds hold), `levels` (the table that every sender reads), `shedder` (the
-//! task).
+//! rooms), `pressure` (pure: which thresholds hold), `levels` (the table that every sender reads). The task that
+//! applies them is `crate::shedder`.
 
 mod level;
 pub use level::{ShedClass, ShedLevel};
@@ -16,16 +16,14 @@ pub use level::{ShedClass, ShedLevel};
 mod ladder;
 
 mod busy_rooms;
-pub(crate) use busy_rooms::Demand;
+pub(crate) use busy_rooms::{BusyRooms, Demand, ShedChange, WatchedRoom};
 
 mod pressure;
+pub(crate) use pressure::NodePressure;
 
 mod levels;
 pub use levels::ShedStatus;
 pub(crate) use levels::ShedTable;
-
-mod shedder;
-pub(crate) use shedder::start;
 
 #[cfg(test)]
 mod tests;

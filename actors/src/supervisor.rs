@@ -7,6 +7,3 @@ pub(crate) use mailbox::SupervisorMessage;
 
 mod actor;
 pub(crate) use actor::{Supervisor, SupervisorArguments};
-
-mod linked_tasks;
-pub(crate) use linked_tasks::LinkedTasks;

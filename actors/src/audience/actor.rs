@@ -31,10 +31,10 @@ use crate::cluster_port::ShardLog;
 use crate::counters::ActorCounters;
 use crate::feed_subscription::{FeedMessage, forward_feed};
 use crate::frame_encoder::FrameEncoder;
+use crate::linked_tasks::LinkedTasks;
 use crate::options::ActorOptions;
 use crate::session_ends::SessionEnds;
 use crate::shed::ShedClass;
-use crate::supervisor::LinkedTasks;
 
 /// Events in one page that heals a gap.
 const PAGE_EVENTS: usize = 200;

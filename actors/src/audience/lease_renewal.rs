@@ -14,8 +14,8 @@ use tokio::time::Instant;
 
 use super::audiences::Audiences;
 use crate::feed_subscription::FeedMessage;
+use crate::linked_tasks::LinkedTasks;
 use crate::session_ends::SessionEnds;
-use crate::supervisor::LinkedTasks;
 
 /// The pause before sessions that could not be looked up are tried again.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);

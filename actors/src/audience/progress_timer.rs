@@ -9,7 +9,7 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
 use super::mailbox::AudienceMessage;
-use crate::supervisor::LinkedTasks;
+use crate::linked_tasks::LinkedTasks;
 
 /// How often the hubs are told how far the feed was delivered.
 const SOON: Duration = Duration::from_secs(1);

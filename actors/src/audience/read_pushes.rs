@@ -8,7 +8,7 @@ use madang_supervision::TaskGuard;
 use tokio::sync::mpsc;
 
 use super::user_events::UserEventParts;
-use crate::supervisor::LinkedTasks;
+use crate::linked_tasks::LinkedTasks;
 
 /// Rooms that are counted at the same time.
 const COUNTS_AT_ONCE: usize = 32;

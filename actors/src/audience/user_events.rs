@@ -19,9 +19,9 @@ use crate::cluster_port::ClusterPort;
 use crate::feed_position::FeedPos;
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Admit, Hubs, RoomListEntry, RoomSeat};
+use crate::linked_tasks::LinkedTasks;
 use crate::outbound::Close;
 use crate::presence::{ConnectedUsers, PresenceHandle};
-use crate::supervisor::LinkedTasks;
 use crate::views::{RoomViewer, Unreadable};
 
 /// What the task depends on.

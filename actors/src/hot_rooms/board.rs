@@ -7,7 +7,7 @@ use std::sync::Arc;
 use madang_model::id::RoomId;
 use parking_lot::Mutex;
 
-use crate::room::{Heat, HeatReading};
+use crate::heat::{Heat, HeatReading};
 
 /// Rooms on the board at most.
 const ROOMS_MAX: usize = 256;

@@ -12,7 +12,7 @@ use super::merge::merge;
 use super::wire::RoomLoad;
 use super::{BoardSummary, Heat, HotRoom, HotRoomBoard, HotRooms};
 use crate::fake_cluster::{FakeCluster, send, user};
-use crate::room::HeatReading;
+use crate::heat::HeatReading;
 use crate::test_node::{TestNode, options, run};
 
 const ROOM: RoomId = RoomId([1; 16]);

@@ -5,7 +5,7 @@ use madang_model::id::RoomId;
 use madang_model::row::RoomKind;
 use serde::{Deserialize, Serialize};
 
-use crate::room::Heat;
+use crate::heat::Heat;
 use crate::shed::{ShedLevel, ShedStatus};
 
 /// A request to a node.

@@ -11,7 +11,6 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Feature, MemberState};
 
 use super::shared_state::PresenceCore;
-use crate::audience::Audiences;
 use crate::cluster_port::{Observers, RoomHead, ShardLog};
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Hubs, Notice};
@@ -34,8 +33,8 @@ struct FailedNotice {
 /// Pushes presence changes to listeners on this node.
 #[derive(Clone)]
 pub(crate) struct Announcer {
-    /// Tells which rooms have listeners here.
-    pub(crate) audiences: Audiences,
+    /// Whether a room has listeners on this node.
+    pub(crate) has_listeners: Arc<dyn Fn(&RoomId) -> bool + Send + Sync>,
     /// Reaches the listeners.
     pub(crate) hubs: Hubs,
     /// Encodes the lines.
@@ -162,7 +161,7 @@ impl Announcer {
         let mut told = Vec::new();
         // Most rooms of most users have listeners on other nodes only.
         let told_of = |room: &RoomId| {
-            self.audiences.is_heard(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
+            (self.has_listeners)(room) && !self.hubs.levels().sheds(room, ShedClass::Presence)
         };
         for (room, _) in rooms.into_iter().rev().filter(|(room, _)| told_of(room)) {
             let shard = slots.of_room(&room);

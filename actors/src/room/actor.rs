@@ -10,7 +10,6 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, Outcome, Refusal, Reply};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 
-use super::heat::RequestKind;
 use super::heat_report::{HeatReport, LOOK_EVERY, NextLook};
 use super::machine::{RoomEffect, RoomMachine};
 use super::mailbox::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
@@ -21,6 +20,7 @@ use super::waiting_commands::CommandGuard;
 use crate::cluster_port::{ClusterPort, TypingPermission};
 use crate::counters::{ActiveRoom, ActorCounters};
 use crate::error::ActorError;
+use crate::heat::RequestKind;
 use crate::hot_rooms::HotRoomBoard;
 use crate::options::ActorOptions;
 use crate::typing::TypingRelay;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use madang_model::id::RoomId;
 use madang_rules::meta::HeatLimits;
 
-use super::heat::{HeatMeter, RequestKind};
+use crate::heat::{HeatMeter, RequestKind};
 use crate::hot_rooms::HotRoomBoard;
 
 /// How often a warm room is reported.

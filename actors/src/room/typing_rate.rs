@@ -2,8 +2,7 @@
 
 use madang_model::id::UserId;
 
-use super::send_rate::{TooFast, UserRates};
-use crate::admission::Bucket;
+use crate::admission::{Bucket, TooFast, UserRates};
 use crate::error::ActorError;
 use crate::options::TypingOptions;
 

@@ -17,9 +17,9 @@ use super::room_owners::{RoomOwners, Routed};
 use super::wire::Response;
 use crate::error::ActorError;
 use crate::feed_subscription::{FeedMessage, forward_feed};
+use crate::linked_tasks::LinkedTasks;
 use crate::room::{Owner, OwnerArguments, RoomMessage, ShardContext, Submit, TypingNote};
 use crate::shard_router::wire;
-use crate::supervisor::LinkedTasks;
 
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 

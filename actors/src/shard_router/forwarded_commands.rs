@@ -15,8 +15,8 @@ use super::command_route::ForwardPass;
 use super::mailbox::ShardMessage;
 use super::wire::{Response, RoomFailure};
 use crate::error::ActorError;
+use crate::linked_tasks::LinkedTasks;
 use crate::room::Submit;
-use crate::supervisor::LinkedTasks;
 
 /// The task's queue. After this is dropped, the task ends as soon as all commands are answered.
 pub(super) struct Forwarding(mpsc::UnboundedSender<ForwardedCommand>);

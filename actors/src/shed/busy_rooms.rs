@@ -29,26 +29,26 @@ pub(crate) struct Demand {
 
 /// A change of what is shed in one room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct ShedChange {
-    pub(super) room: RoomId,
-    pub(super) level: ShedLevel,
-    pub(super) taken: ShedSteps,
+pub(crate) struct ShedChange {
+    pub(crate) room: RoomId,
+    pub(crate) level: ShedLevel,
+    pub(crate) taken: ShedSteps,
     /// The time over which clients spread their reads after a head.
-    pub(super) spread_ms: u64,
+    pub(crate) spread_ms: u64,
 }
 
 /// The current state of a measured room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct WatchedRoom {
-    pub(super) room: RoomId,
-    pub(super) level: ShedLevel,
+pub(crate) struct WatchedRoom {
+    pub(crate) room: RoomId,
+    pub(crate) level: ShedLevel,
     /// Deliveries a second.
-    pub(super) load: u64,
+    pub(crate) load: u64,
 }
 
 /// The measured rooms.
 #[derive(Debug, Default)]
-pub(super) struct BusyRooms {
+pub(crate) struct BusyRooms {
     rooms: HashMap<RoomId, RoomDemand>,
     looked_ms: Option<u64>,
 }
@@ -70,7 +70,7 @@ struct DemandLook {
 impl BusyRooms {
     /// Takes the deliveries since the last look. Returns the changes, and the current state of all measured
     /// rooms.
-    pub(super) fn look(
+    pub(crate) fn look(
         &mut self,
         demands: HashMap<RoomId, Demand>,
         limits: &ShedLimits,

@@ -86,12 +86,12 @@ impl ShedTable {
     }
 
     /// A shedder reads the deliveries from now on.
-    pub(super) fn look(&self) {
+    pub(crate) fn look(&self) {
         self.0.looked_at.store(true, Ordering::Release);
     }
 
     /// The shedder has stopped: nothing is shed in any room any more.
-    pub(super) fn forgo(&self) {
+    pub(crate) fn forgo(&self) {
         self.0.looked_at.store(false, Ordering::Release);
         self.0.demands.lock().clear();
         self.0.watched.lock().clear();
@@ -100,12 +100,12 @@ impl ShedTable {
     }
 
     /// Waits until deliveries were added.
-    pub(super) async fn counted(&self) {
+    pub(crate) async fn counted(&self) {
         self.0.counted.notified().await;
     }
 
     /// Whether no room is measured.
-    pub(super) fn is_quiet(&self) -> bool {
+    pub(crate) fn is_quiet(&self) -> bool {
         self.0.watched.lock().is_empty()
     }
 
@@ -121,17 +121,17 @@ impl ShedTable {
     }
 
     /// Whether others have waited for a thread since the last call.
-    pub(super) fn take_others_wait(&self) -> bool {
+    pub(crate) fn take_others_wait(&self) -> bool {
         self.0.others_wait.swap(false, Ordering::AcqRel)
     }
 
     /// Takes the deliveries since the last call.
-    pub(super) fn take_demands(&self) -> HashMap<RoomId, Demand> {
+    pub(crate) fn take_demands(&self) -> HashMap<RoomId, Demand> {
         std::mem::take(&mut self.0.demands.lock())
     }
 
     /// Sets what is shed in a room from now on, and the frame for sessions that enter it.
-    pub(super) fn set(&self, room: RoomId, taken: ShedSteps, frame: Bytes) {
+    pub(crate) fn set(&self, room: RoomId, taken: ShedSteps, frame: Bytes) {
         let mut rooms = self.0.rooms.write();
         if taken == ShedSteps::default() {
             rooms.remove(&room);
@@ -142,7 +142,7 @@ impl ShedTable {
     }
 
     /// Sets the state of all measured rooms.
-    pub(super) fn watch(&self, watched: impl Iterator<Item = (RoomId, ShedStatus)>) {
+    pub(crate) fn watch(&self, watched: impl Iterator<Item = (RoomId, ShedStatus)>) {
         *self.0.watched.lock() = watched.collect();
     }
 }

@@ -26,14 +26,14 @@ const BUSY_FOR_MS: u64 = 60_000;
 
 /// What a node knows about those who wait for its threads.
 #[derive(Debug, Default)]
-pub(super) struct NodePressure {
+pub(crate) struct NodePressure {
     waiting_since_ms: Option<u64>,
     busy_until_ms: u64,
 }
 
 impl NodePressure {
     /// Takes whether others wait now. Returns the thresholds that hold.
-    pub(super) fn look(&mut self, others_wait: bool, limits: &ShedLimits, now_ms: u64) -> ShedLimits {
+    pub(crate) fn look(&mut self, others_wait: bool, limits: &ShedLimits, now_ms: u64) -> ShedLimits {
         if others_wait {
             let since_ms = *self.waiting_since_ms.get_or_insert(now_ms);
             if now_ms.saturating_sub(since_ms) >= limits.step_up_ms {

@@ -1,13 +1,15 @@
 //! Keeps the filters of operators working when modules move. A filter names modules, and one that names none is silent.
 
 /// The modules that log and have moved: the path that a release had, and today's.
-const MOVED: [(&str, &str); 9] = [
+const MOVED: [(&str, &str); 11] = [
     ("madang_cluster::network::link", "madang_link"),
     ("madang_actors::auth", "madang_service::auth"),
     ("madang_actors::files", "madang_service::files"),
     ("madang_actors::notifications", "madang_service::notifications"),
     ("madang_actors::search", "madang_service::search"),
     ("madang_actors::service", "madang_service::service"),
+    ("madang_actors::shard_router::peer_requests", "madang_actors::rooms::peer_requests"),
+    ("madang_actors::shed::shedder", "madang_actors::shedder"),
     ("madang_actors::webhooks", "madang_service::webhooks"),
     ("madang_node::api::http", "madang_node::http"),
     ("madang_node::push", "madang_node::push_services"),
@@ -88,6 +90,7 @@ mod tests {
         for (_, new) in MOVED {
             let path = new.trim_start_matches("madang_");
             let (name, module) = path.split_once("::").unwrap_or((path, "lib"));
+            let module = module.replace("::", "/");
             let mut crates = [".", "storage", "cluster", "actors", "node"].into_iter();
             let is_there = crates.any(|above| root.join(format!("{above}/{name}/src/{module}.rs")).is_file());
             assert!(is_there, "{new} has moved again: add where it is now");

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use madang_model::id::UserId;
 
-use crate::admission::Bucket;
+use super::Bucket;
 use crate::options::SendRate;
 
 /// Users that are counted at the same time. Users who could send a full burst again are removed first.

@@ -6,13 +6,11 @@ use std::time::{Duration, Instant};
 use madang_supervision::TaskGuard;
 use tokio::time::MissedTickBehavior;
 
-use super::busy_rooms::{BusyRooms, ShedChange, WatchedRoom};
-use super::levels::{ShedStatus, ShedTable};
-use super::pressure::NodePressure;
 use crate::cluster_port::ClusterPort;
 use crate::counters::ActorCounters;
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Deliver, DeliveryPace, Hubs};
+use crate::shed::{BusyRooms, NodePressure, ShedChange, ShedStatus, ShedTable, WatchedRoom};
 
 /// The time between two looks.
 const LOOK_EVERY: Duration = Duration::from_millis(100);

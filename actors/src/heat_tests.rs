@@ -3,8 +3,8 @@ use madang_rules::command::{MessageOp, RoomOp};
 use madang_rules::meta::HeatLimits;
 use proptest::prelude::*;
 
-use super::heat::{Heat, HeatMeter, HeatReading, RequestKind};
 use crate::fake_cluster::send;
+use crate::heat::{Heat, HeatMeter, HeatReading, RequestKind};
 
 const LIMITS: HeatLimits = HeatLimits {
     sends_per_s: 50,

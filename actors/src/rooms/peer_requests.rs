@@ -5,9 +5,9 @@ use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_cluster::PeerService;
 
-use super::wire::{Response, RouterRequest};
+use super::RoomActors;
 use crate::error::ActorError;
-use crate::rooms::RoomActors;
+use crate::shard_router::{Response, RouterRequest};
 
 /// The rooms of this node, for requests from other nodes.
 pub(crate) struct RoomsForPeers(pub(crate) RoomActors);
