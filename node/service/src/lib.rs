@@ -4,20 +4,26 @@
 //! Absent on purpose: sockets, which belong to the node, and decisions about rooms and accounts, which the
 //! rules make.
 //!
-//! Reading order: [`auth`] (passwords and tokens), [`files`] (uploaded files), [`search`], [`notifications`],
+//! Reading order: [`auth`] (passwords and tokens), `error`, [`caller`], `readers` with `unread_counts` and `room_summary`
+//! (reads that operations and notifications share), [`files`] (uploaded files), [`search`], [`notifications`],
 //! [`webhooks`] (posts events to programs), [`live`] (messages that are being written), and on top [`service`].
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 pub mod auth;
+pub mod caller;
+mod error;
 mod feed_gathering;
 pub mod files;
 pub mod live;
 pub mod notifications;
+mod readers;
+mod room_summary;
 pub mod search;
 pub mod service;
 mod splits;
 mod standing;
 #[cfg(test)]
 mod test_values;
+mod unread_counts;
 pub mod webhooks;

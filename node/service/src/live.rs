@@ -30,7 +30,7 @@ use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
-use crate::service::ServiceError;
+use crate::error::ServiceError;
 pub(crate) use holder::live_content;
 use machine::LiveMachine;
 pub(crate) use wire::{LiveAnswer, LiveAsk, LiveRequest, SentPart};

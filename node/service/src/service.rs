@@ -9,9 +9,7 @@
 //! `messages`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
-pub mod caller;
 mod command_line;
-mod error;
 pub(crate) mod files;
 #[doc(hidden)]
 pub mod fuzz;
@@ -22,7 +20,6 @@ pub mod operators;
 mod own_webhooks;
 pub(crate) mod people;
 mod products;
-pub(crate) mod readers;
 pub mod responses;
 pub(crate) mod rooms;
 mod signing_keys;
@@ -48,9 +45,12 @@ use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 use parking_lot::Mutex;
 
 use crate::auth::Passwords;
+pub use crate::caller;
+pub use crate::error::ServiceError;
 use crate::files::{ClusterFiles, FileMetrics};
 use crate::live::LiveMessages;
 use crate::notifications::Notifications;
+pub(crate) use crate::readers;
 use crate::search::{ClusterSearch, SearchMetrics};
 use crate::splits;
 use crate::standing::RIGHTS_SINCE_FORMAT;
@@ -70,7 +70,6 @@ pub use accounts::identities::{DeviceToken, VouchedIdentity};
 pub use accounts::last_seen::{SeenMetrics, SeenOptions};
 pub use accounts::picture::PictureOwner;
 pub use accounts::stream_tickets::TicketStream;
-pub use error::ServiceError;
 pub use files::uploads::{FileLimits, NewUpload, UploadState};
 pub use messages::changes::Quote;
 pub use messages::polls::OwnVote;

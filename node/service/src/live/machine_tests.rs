@@ -12,7 +12,7 @@ use proptest::prelude::*;
 use super::machine::{BYTES_MAX, LiveDue, LiveMachine, LoggedOpening, MESSAGES_MAX};
 use super::wire::{LiveAsk, LiveFailure, LiveOutcome, LiveRequest, SentPart};
 use super::{LiveChecks, LiveFilter};
-use crate::service::ServiceError;
+use crate::error::ServiceError;
 
 const ROOM: RoomId = RoomId([1; 16]);
 const RULES: LiveChecks = LiveChecks::Rules { spaces: 1 };

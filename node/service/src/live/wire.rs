@@ -7,7 +7,7 @@ use madang_model::id::{RoomId, UserId};
 use madang_rules::command::Refusal;
 use serde::{Deserialize, Serialize};
 
-use crate::service::ServiceError;
+use crate::error::ServiceError;
 
 /// A request about one message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -18,8 +18,8 @@ use super::concerned;
 use super::decision::decide;
 use super::review::{ShownChange, change_of, least_reason};
 use super::text::{NotificationAbout, mentions_by_name, without_open_spoiler};
-use crate::service::readers::ShardReaders;
-use crate::service::rooms::summary::default_title;
+use crate::readers::ShardReaders;
+use crate::room_summary::default_title;
 
 /// The most people whose names are looked up for one text.
 const NAMES_MAX: usize = 10;

@@ -14,5 +14,6 @@ pub(crate) mod moderation;
 pub(crate) mod picture;
 pub(crate) mod preferences;
 pub(crate) mod room_list;
-pub(crate) mod summary;
 pub(crate) mod webhooks;
+
+pub(crate) use crate::room_summary as summary;

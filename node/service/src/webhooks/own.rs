@@ -24,8 +24,8 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::{WebhookDelivery, WebhookRequest, WebhooksShared};
+use crate::caller::Caller;
 use crate::notifications::PushOutcome;
-use crate::service::caller::Caller;
 use crate::standing::{self, AccountStanding};
 
 /// One webhook has at most this part of a node's requests, so that a slow one does not hold up the others. All bots

@@ -83,7 +83,7 @@ pub enum ServiceError {
 
 impl ServiceError {
     /// The actor that had the request is gone: it is being restarted, or the node stops.
-    pub(super) fn lost() -> Self {
+    pub(crate) fn lost() -> Self {
         Self::Timeout
     }
 }

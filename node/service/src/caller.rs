@@ -3,7 +3,7 @@
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes};
 
-use super::ServiceError;
+use crate::error::ServiceError;
 
 /// The authenticated user and device that make a request.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]

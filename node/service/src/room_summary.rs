@@ -8,7 +8,7 @@ use madang_model::row::{EventBody, RoomKind, RoomRow, UserRow};
 use madang_rules::event::RoomEvent;
 use madang_text::unicode;
 
-use crate::service::Completeness;
+use crate::readers::Completeness;
 
 /// Names in a title.
 const NAMES_MAX: usize = 3;

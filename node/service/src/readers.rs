@@ -12,7 +12,7 @@ use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
-use super::ServiceError;
+use crate::error::ServiceError;
 
 /// Shards that are read at the same time.
 const SHARDS_AT_ONCE: usize = 16;
@@ -75,9 +75,9 @@ pub(crate) struct ShardReaders {
     /// The worst that was [noted](Self::note).
     noted: Mutex<Completeness>,
     /// A user, and whom that user blocks.
-    pub(super) blocked: OnceCell<(UserId, Arc<BTreeSet<UserId>>)>,
+    pub(crate) blocked: OnceCell<(UserId, Arc<BTreeSet<UserId>>)>,
     /// How many events were looked at to count unread messages.
-    pub(super) events_counted: AtomicUsize,
+    pub(crate) events_counted: AtomicUsize,
 }
 
 impl ShardReaders {
@@ -94,62 +94,62 @@ impl ShardReaders {
     }
 
     /// The format that the cluster writes.
-    pub(super) fn format_version(&self) -> u32 {
+    pub(crate) fn format_version(&self) -> u32 {
         self.cluster.format_version()
     }
 
     /// The cluster that is read.
-    pub(super) fn cluster(&self) -> &Cluster {
+    pub(crate) fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
     /// The cluster's time, the same on every node.
-    pub(super) fn now_ms(&self) -> u64 {
+    pub(crate) fn now_ms(&self) -> u64 {
         self.cluster.now_ms()
     }
 
     /// What the operator has set for messages in all rooms.
-    pub(super) fn default_retention(&self) -> DefaultRetention {
+    pub(crate) fn default_retention(&self) -> DefaultRetention {
         self.cluster.meta().borrow().tunables.retention.in_rooms()
     }
 
     /// A reader of the shard that has `room`.
-    pub(super) async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ServiceError> {
+    pub(crate) async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ServiceError> {
         self.of(self.slots.of_room(room)).await
     }
 
     /// All shards.
-    pub(super) fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
+    pub(crate) fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
         self.slots.all()
     }
 
     /// The shard that has `room`.
-    pub(super) fn shard_of(&self, room: &RoomId) -> ShardId {
+    pub(crate) fn shard_of(&self, room: &RoomId) -> ShardId {
         self.slots.of_room(room)
     }
 
     /// The shard that has `user`.
-    pub(super) fn shard_of_user(&self, user: &UserId) -> ShardId {
+    pub(crate) fn shard_of_user(&self, user: &UserId) -> ShardId {
         self.slots.of_user(user)
     }
 
     /// A reader of the shard that has `user`.
-    pub(super) async fn of_user(&self, user: &UserId) -> Result<&ShardReader, ServiceError> {
+    pub(crate) async fn of_user(&self, user: &UserId) -> Result<&ShardReader, ServiceError> {
         self.of(self.slots.of_user(user)).await
     }
 
     /// A reader of the staff's shard.
-    pub(super) async fn of_staff(&self) -> Result<&ShardReader, ServiceError> {
+    pub(crate) async fn of_staff(&self) -> Result<&ShardReader, ServiceError> {
         self.of(self.slots.staff_shard()).await
     }
 
     /// Whether all readers used so far are current.
-    pub(super) fn freshness(&self) -> Freshness {
+    pub(crate) fn freshness(&self) -> Freshness {
         self.freshness_of(self.slots.all())
     }
 
     /// The same for these shards.
-    pub(super) fn freshness_of(&self, shards: impl IntoIterator<Item = ShardId>) -> Freshness {
+    pub(crate) fn freshness_of(&self, shards: impl IntoIterator<Item = ShardId>) -> Freshness {
         let mut used = shards.into_iter().filter_map(|shard| self.shards.get(usize::from(shard.0)));
         let is_stale =
             used.any(|used| used.has_stale_reader() || used.is_unavailable.load(Ordering::Relaxed));
@@ -157,7 +157,7 @@ impl ShardReaders {
     }
 
     /// How good all is that was read so far.
-    pub(super) fn completeness(&self) -> Completeness {
+    pub(crate) fn completeness(&self) -> Completeness {
         Completeness::from(self.freshness()).max(*self.noted.lock())
     }
 
@@ -168,20 +168,20 @@ impl ShardReaders {
     }
 
     /// Counts something that the readers themselves do not show.
-    pub(super) fn note(&self, completeness: Completeness) {
+    pub(crate) fn note(&self, completeness: Completeness) {
         let mut noted = self.noted.lock();
         *noted = completeness.max(*noted);
     }
 
     /// A reader of a shard.
-    pub(super) async fn of(&self, shard: ShardId) -> Result<&ShardReader, ServiceError> {
+    pub(crate) async fn of(&self, shard: ShardId) -> Result<&ShardReader, ServiceError> {
         let reader = || async { self.cluster.reader(shard).await.map(|reader| reader.chosen_by(self.slots)) };
         Ok(self.used(shard)?.reader.get_or_try_init(reader).await?)
     }
 
     /// Runs a read of one shard for an operation that can do without it. `None`: the shard is unavailable, and the
     /// operation's result is [partial](Completeness::Partial). After a split the error stays, so that the operation is repeated.
-    pub(super) async fn if_available<T>(
+    pub(crate) async fn if_available<T>(
         &self,
         shard: ShardId,
         read: impl Future<Output = Result<T, ServiceError>>,
@@ -204,7 +204,7 @@ impl ShardReaders {
     }
 
     /// Runs a read of each shard that is [available](Self::if_available).
-    pub(super) async fn of_each_shard<T, F: Future<Output = Result<T, ServiceError>>>(
+    pub(crate) async fn of_each_shard<T, F: Future<Output = Result<T, ServiceError>>>(
         &self,
         read: impl Fn(ShardId) -> F,
     ) -> Result<Vec<T>, ServiceError> {
