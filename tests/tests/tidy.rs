@@ -49,27 +49,21 @@ const HOMES: [(&str, &[&str]); 11] = [
 ];
 
 /// The modules of the cluster crate from the bottom up: one may use only those before it.
-const CLUSTER_MODULES: [&str; 19] = [
-    "error",
-    "options",
-    "replication",
-    "reads",
-    "peers",
-    "clock",
-    "router",
-    "remote_reads",
-    "leader_tasks",
-    "backup",
-    "integrity",
-    "placement",
-    "membership",
-    "node_parts",
-    "operators",
-    "peer_requests",
-    "start",
-    "cluster",
-    "lib",
-];
+const CLUSTER_MODULES: &str = "
+    error options replication reads peers clock router remote_reads leader_tasks backup integrity placement
+    membership node_parts operators peer_requests start cluster lib";
+
+/// The same for the actors.
+const ACTOR_MODULES: &str = "
+    error options wire counters reply restartable_ref commands_in_flight cluster_port linked_tasks
+    feed_subscription notice_relay admission heat shed hot_rooms views feed_position frame_encoder outbound
+    session_lease hub shedder presence connected_devices session_ends audience typing live_parts room
+    shard_router rooms supervisor metrics actors lib";
+
+/// The same for the service.
+const SERVICE_MODULES: &str = "
+    auth error caller splits standing readers unread_counts room_summary feed_gathering files search live
+    notifications webhooks service lib";
 
 /// Types that stand for the same thing as a stored row and as JSON of the client API, under one name.
 const SAME_IN_TWO_LAYERS: [&str; 21] = [
@@ -205,11 +199,17 @@ fn in_the_node_only_the_page_the_start_and_the_commands_name_http() {
 }
 
 #[test]
-fn modules_of_the_cluster_use_only_those_below_them() {
+fn modules_use_only_those_below_them() {
+    check_order("cluster/src/", CLUSTER_MODULES);
+    check_order("actors/src/", ACTOR_MODULES);
+    check_order("node/service/src/", SERVICE_MODULES);
+}
+
+fn check_order(dir: &str, order: &str) {
     let mut broken = Vec::new();
-    let height = |module: &str| CLUSTER_MODULES.iter().position(|known| *known == module);
-    for (path, text) in files("cluster/src", ".rs") {
-        let module = path.trim_start_matches("cluster/src/").split(['/', '.']).next().unwrap();
+    let height = |module: &str| order.split_whitespace().position(|known| known == module);
+    for (path, text) in files(dir, ".rs") {
+        let module = path.trim_start_matches(dir).split(['/', '.']).next().unwrap();
         if is_test(&path) {
             continue;
         }
