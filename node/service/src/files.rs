@@ -4,33 +4,32 @@
 //! An upload is written to all nodes that hold the room's shard while it arrives, so any node can continue it.
 //! Once complete, it is prepared (type, previews, no location) on the node that took its end. The service adds
 //! it to the room after a majority has all its bytes on stable storage. Afterwards every node fetches what it
-//! lacks and removes what nobody names (`keeper`).
+//! lacks and removes what nobody names (`reconciler`).
 //!
 //! With a bucket, the file is put there instead, and a room names it once the store has confirmed. Files on disks
-//! are moved there after a while (`bucket_keeper`), also those from before there was a bucket.
+//! are moved there after a while (`bucket_reconciler`), also those from before there was a bucket.
 //!
 //! Guarantees: what [`ClusterFiles::complete`] answers is on stable storage on a majority, or in the bucket; a file
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
 //! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `uploads`,
-//! `complete`, `pictures`, `copies`, `reading`, `named_files`, `missing`, `keeper`, `peer_requests`, `for_backups`;
-//! `bucket`,
-//! `unnamed_objects`, `bucket_keeper`.
+//! `complete`, `pictures`, `copies`, `reading`, `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`;
+//! `bucket`, `unnamed_objects`, `bucket_reconciler`.
 
 mod bucket;
-mod bucket_keeper;
+mod bucket_reconciler;
 mod complete;
 mod copies;
 mod error;
-mod farewell;
 mod for_backups;
-mod keeper;
+mod handoff;
 mod missing;
 mod named_files;
 mod nodes;
 mod peer_requests;
 pub(crate) mod pictures;
 mod reading;
+mod reconciler;
 mod threads;
 mod unnamed_objects;
 mod uploads;
@@ -54,8 +53,8 @@ pub use bucket::FileBucket;
 pub use complete::CompleteUpload;
 pub use error::FilesError;
 pub use for_backups::read_stored;
-pub use keeper::REMOVED_AFTER;
 pub use reading::FileReader;
+pub use reconciler::REMOVED_AFTER;
 pub use uploads::{UploadProgress, UploadWriter};
 pub use wire::UploadAbout;
 
@@ -154,7 +153,7 @@ impl ClusterFiles {
             counters: FileCounters::default(),
         });
         cluster.serve(ServiceId::FILES, Arc::new(peer_requests::FilesForPeers(Arc::downgrade(&shared))));
-        cluster.serve(ServiceId::FAREWELL, Arc::new(farewell::Farewell(Arc::downgrade(&shared))));
+        cluster.serve(ServiceId::FAREWELL, Arc::new(handoff::FileHandoff(Arc::downgrade(&shared))));
         let for_backups = for_backups::FilesForBackups(Arc::downgrade(&shared));
         cluster.serve(ServiceId::STORED_FILES, Arc::new(for_backups));
         let files = Arc::downgrade(&shared);
@@ -164,10 +163,10 @@ impl ClusterFiles {
         // These end by themselves once nobody else uses the files.
         let supervisor = cluster.supervisor();
         if shared.bucket.is_some() {
-            supervisor.start_on("bucket keeper", &shared, bucket_keeper::run).detach();
-            supervisor.start_on("bucket sweeper", &shared, bucket_keeper::run_sweeper).detach();
+            supervisor.start_on("bucket keeper", &shared, bucket_reconciler::run).detach();
+            supervisor.start_on("bucket sweeper", &shared, bucket_reconciler::run_sweeper).detach();
         } else {
-            supervisor.start_on("file keeper", &shared, keeper::run).detach();
+            supervisor.start_on("file keeper", &shared, reconciler::run).detach();
         }
         Self(shared)
     }

@@ -1,10 +1,13 @@
 //! Keeps the filters of operators working when modules move. A filter names modules, and one that names none is silent.
 
 /// The modules that log and have moved: the path that a release had, and today's.
-const MOVED: [(&str, &str); 11] = [
+const MOVED: [(&str, &str); 17] = [
     ("madang_cluster::network::link", "madang_link"),
     ("madang_actors::auth", "madang_service::auth"),
     ("madang_actors::files", "madang_service::files"),
+    ("madang_actors::files::bucket_keeper", "madang_service::files::bucket_reconciler"),
+    ("madang_actors::files::farewell", "madang_service::files::handoff"),
+    ("madang_actors::files::keeper", "madang_service::files::reconciler"),
     ("madang_actors::notifications", "madang_service::notifications"),
     ("madang_actors::search", "madang_service::search"),
     ("madang_actors::service", "madang_service::service"),
@@ -13,6 +16,9 @@ const MOVED: [(&str, &str); 11] = [
     ("madang_actors::webhooks", "madang_service::webhooks"),
     ("madang_node::api::http", "madang_node::http"),
     ("madang_node::push", "madang_node::push_services"),
+    ("madang_service::files::bucket_keeper", "madang_service::files::bucket_reconciler"),
+    ("madang_service::files::farewell", "madang_service::files::handoff"),
+    ("madang_service::files::keeper", "madang_service::files::reconciler"),
 ];
 
 /// The filter, and before it a directive for each moved module that one of its directives meant.

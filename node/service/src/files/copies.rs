@@ -71,7 +71,7 @@ impl FilesShared {
         if let Some(file) = upload {
             let kept = self.working(move |store| {
                 let is_whole = store.upload(&file)?.is_some_and(|upload| upload.bytes == bytes);
-                // Other bytes stay until the keeper finds that nobody names them.
+                // Other bytes stay until the reconciler finds that nobody names them.
                 Ok(is_whole && store.keep(&store.upload_path(&file))?.hash == hash)
             });
             if kept.await? {

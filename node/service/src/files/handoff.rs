@@ -16,9 +16,9 @@ use super::wire::{FileReply, FileRequest};
 
 /// Answers META's leader, which asks with a version of META. The reference is weak, because the cluster holds this handler
 /// and the files hold the cluster.
-pub(super) struct Farewell(pub(super) Weak<FilesShared>);
+pub(super) struct FileHandoff(pub(super) Weak<FilesShared>);
 
-impl PeerService for Farewell {
+impl PeerService for FileHandoff {
     fn request(&self, _from: u64, payload: Bytes) -> BoxFuture<'static, Result<Bytes, String>> {
         let files = self.0.upgrade();
         async move {

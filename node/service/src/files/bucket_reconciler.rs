@@ -17,8 +17,8 @@ use madang_cluster::Freshness;
 use madang_model::row::{FileHash, StoredFile};
 
 use super::bucket::FilesInBucket;
-use super::keeper::short;
 use super::named_files::NamedFiles;
+use super::reconciler::short;
 use super::unnamed_objects::{OBJECTS_MAX, UnnamedObjects};
 use super::{FilesError, FilesShared};
 
