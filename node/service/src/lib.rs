@@ -22,8 +22,10 @@ mod room_summary;
 pub mod search;
 pub mod service;
 mod splits;
-mod standing;
 #[cfg(test)]
 mod test_values;
 mod unread_counts;
+mod validity;
 pub mod webhooks;
+
+use validity as standing;

@@ -19,7 +19,7 @@ use madang_rules::event::RoomEvent;
 use super::LiveShared;
 use super::machine::LoggedOpening;
 use super::wire::{LiveAsk, LiveFailure, LiveOutcome, LiveRequest};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 /// The logged text of a live message, open or ended, and the rest of its content.
 pub(crate) fn live_content(event: &RoomEvent) -> Result<(&str, &Extra), Refusal> {
@@ -79,10 +79,10 @@ impl LiveShared {
         if self.machine.lock().believes_account(request.room, request.seq, now) {
             return Ok(());
         }
-        match standing::of_account(&self.cluster, sender).await? {
-            AccountStanding::Good => self.machine.lock().account_read(request.room, request.seq, now),
-            AccountStanding::Deleted => return Err(Refusal::NoUser.into()),
-            AccountStanding::Suspended => {
+        match validity::of_account(&self.cluster, sender).await? {
+            AccountValidity::Good => self.machine.lock().account_read(request.room, request.seq, now),
+            AccountValidity::Deleted => return Err(Refusal::NoUser.into()),
+            AccountValidity::Suspended => {
                 return Err(Refusal::Suspended { reason: String::new(), retry_after_ms: None }.into());
             }
         }

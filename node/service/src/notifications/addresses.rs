@@ -7,7 +7,7 @@ use madang_model::row::{PushAddress, PushDevice};
 use madang_rules::command::Op;
 use sha2::{Digest, Sha256};
 
-use crate::standing::current;
+use crate::validity::current;
 
 /// Makes the address the user's. Of two who do so at the same time, one has it.
 pub(crate) async fn claim(

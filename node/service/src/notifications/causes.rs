@@ -15,7 +15,7 @@ use madang_rules::slots::SlotMap;
 use tokio::sync::OnceCell;
 
 use super::concerned::{self, READ_BYTES_MAX};
-use crate::standing::current;
+use crate::validity::current;
 
 /// Among so many events before a cause that has ended, another one is looked for; and among all unread mentions.
 const EVENTS_BEFORE: usize = 100;

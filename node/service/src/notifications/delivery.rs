@@ -20,7 +20,7 @@ use super::due::DueNotification;
 use super::metrics::count;
 use super::review::{ReviewScope, is_too_old};
 use super::{NotificationsShared, PushMessage, PushOutcome, PushText, addresses, text};
-use crate::standing::current;
+use crate::validity::current;
 
 /// How long until the second attempt. Each pause is four times as long as the one before.
 const FIRST_PAUSE: Duration = Duration::from_secs(5);

@@ -16,7 +16,7 @@ use super::decision::{CallDecision, CallFacts, decide};
 use super::metrics::count;
 use super::quiet_hours::is_quiet;
 use super::wire::{RoomRead, UserNotice};
-use crate::standing::current;
+use crate::validity::current;
 
 /// What follows for so many users waits for its turn at the same time.
 const STORED_AT_ONCE: usize = 8;

@@ -16,7 +16,7 @@ use madang_rules::command::{InboxCorrection, NotificationOp};
 use super::causes::{Causes, InboxCause, SharedReaders};
 use super::wire::UserReview;
 use super::{CORRECTIONS_SINCE_FORMAT, NotificationsShared};
-use crate::standing::current;
+use crate::validity::current;
 
 /// How long an entry stays in an inbox.
 const ENTRY_MS_MAX: u64 = 30 * 24 * 3600 * 1_000;

@@ -26,7 +26,7 @@ use tokio::time::Instant;
 use super::{WebhookDelivery, WebhookRequest, WebhooksShared};
 use crate::caller::Caller;
 use crate::notifications::PushOutcome;
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 /// One webhook has at most this part of a node's requests, so that a slow one does not hold up the others. All bots
 /// together leave as much to the product and to the webhooks of rooms.
@@ -49,7 +49,7 @@ pub struct WebhookReplier {
 }
 
 /// Whether the owner of a webhook may hear.
-pub(crate) enum OwnerStanding {
+pub(crate) enum OwnerValidity {
     /// It may, as this caller.
     Good(Caller),
     /// The bot or its owner is suspended.
@@ -110,7 +110,7 @@ impl OwnWebhooksShared {
             return Ok(Arc::clone(known));
         }
         let (cluster, read_at) = (self.cluster(), Instant::now());
-        let list = standing::current(cluster, cluster.slots().staff_shard()).await?.own_webhooks().await?;
+        let list = validity::current(cluster, cluster.slots().staff_shard()).await?.own_webhooks().await?;
         let places_max = self.webhooks.options.requests_max.div_ceil(SHARE_OF_PLACES);
         let posted = list.webhooks.into_iter().filter(|listed| listed.posting == Switch::On).map(|listed| {
             let kept = before.as_ref().and_then(|before| before.by_owner.get(&listed.owner));
@@ -133,22 +133,22 @@ impl OwnWebhooksShared {
 pub(crate) async fn current_webhook(
     cluster: &Cluster,
     owner: &UserId,
-) -> Result<Option<(OwnWebhookRow, OwnerStanding)>, ClusterError> {
-    let staff = standing::current(cluster, cluster.slots().staff_shard()).await?;
+) -> Result<Option<(OwnWebhookRow, OwnerValidity)>, ClusterError> {
+    let staff = validity::current(cluster, cluster.slots().staff_shard()).await?;
     let Some(row) = staff.own_webhook(owner).await? else { return Ok(None) };
-    let account = standing::current(cluster, cluster.slots().of_user(owner)).await?;
+    let account = validity::current(cluster, cluster.slots().of_user(owner)).await?;
     if let Some(session) = account.session(owner, &row.session).await? {
         let (user, scopes) = (owner.clone(), session.scopes);
         let caller = Caller { user, session: row.session, scopes, token_until_ms: None };
-        let standing = if owner.is_server() {
-            AccountStanding::Good
+        let validity = if owner.is_server() {
+            AccountValidity::Good
         } else {
-            standing::of_account(cluster, owner).await?
+            validity::of_account(cluster, owner).await?
         };
-        match standing {
-            AccountStanding::Good => return Ok(Some((row, OwnerStanding::Good(caller)))),
-            AccountStanding::Suspended => return Ok(Some((row, OwnerStanding::Suspended))),
-            AccountStanding::Deleted => {}
+        match validity {
+            AccountValidity::Good => return Ok(Some((row, OwnerValidity::Good(caller)))),
+            AccountValidity::Suspended => return Ok(Some((row, OwnerValidity::Suspended))),
+            AccountValidity::Deleted => {}
         }
     }
     propose(cluster, owner, OwnWebhookOp::End(row.version)).await?;

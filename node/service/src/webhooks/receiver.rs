@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{RequestFailure, WebhookRequest, WebhooksShared};
-use crate::standing::{self, AccountStanding, RIGHTS_SINCE_FORMAT};
+use crate::validity::{self, AccountValidity, RIGHTS_SINCE_FORMAT};
 
 /// The most events of one request.
 pub(super) const EVENTS_MAX: usize = 100;
@@ -172,10 +172,10 @@ impl WebhookReceiver {
         if reader.member(&self.room, &maker).await?.is_none_or(|row| row.state != MemberState::Joined) {
             return Ok(Some("whoever made it is not in the room any more"));
         }
-        Ok(match standing::of_account(&shared.cluster, &maker).await? {
-            AccountStanding::Good => None,
-            AccountStanding::Suspended => Some("whoever made it was suspended"),
-            AccountStanding::Deleted => Some("the account of whoever made it was deleted"),
+        Ok(match validity::of_account(&shared.cluster, &maker).await? {
+            AccountValidity::Good => None,
+            AccountValidity::Suspended => Some("whoever made it was suspended"),
+            AccountValidity::Deleted => Some("the account of whoever made it was deleted"),
         })
     }
 

@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::backlog::WebhookBacklog;
 use super::{KnownWebhooks, OwnWebhooksShared, current_webhook, turn};
 use crate::feed_gathering::first_before;
-use crate::standing;
+use crate::validity;
 
 /// How often it looks at most whether this node leads, and how old the list of webhooks may be.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(500);
@@ -116,7 +116,7 @@ impl OwnWebhookFollower<'_> {
         if owners.is_empty() {
             return Ok(());
         }
-        let reader = standing::current(self.shared.cluster(), self.shard).await?;
+        let reader = validity::current(self.shared.cluster(), self.shard).await?;
         loop {
             let rooms = reader.rooms_after(after, READ_AT_ONCE).await?;
             let Some(last) = rooms.last() else { return Ok(()) };

@@ -7,9 +7,9 @@ use madang_rules::command::{DeliveredUpTo, OwnWebhookOp};
 
 use super::backlog::WebhookTurnEnd;
 use super::{
-    KnownWebhook, OwnWebhooksShared, OwnerStanding, WebhookReplier, current_webhook, hearing, propose,
+    KnownWebhook, OwnWebhooksShared, OwnerValidity, WebhookReplier, current_webhook, hearing, propose,
 };
-use crate::standing;
+use crate::validity;
 use crate::webhooks::receiver::between;
 use crate::webhooks::{RequestFailure, WebhookRequest};
 
@@ -65,7 +65,7 @@ impl WebhookTurn<'_> {
         if !cluster.leads(self.shard) {
             return Err(ClusterError::NotLeader { leader: None });
         }
-        let reader = standing::current(cluster, self.shard).await?;
+        let reader = validity::current(cluster, self.shard).await?;
         let is_alive = reader.room(&self.room).await?.is_some_and(|room| room.life != RoomLife::Deleted);
         let is_inside = self.owner.is_server()
             || reader
@@ -96,8 +96,8 @@ impl WebhookTurn<'_> {
             Some((row, _)) if row.version.id != webhook || matches!(row.state, ReceiverState::Off { .. }) => {
                 return Ok(WebhookTurnEnd::Idle);
             }
-            Some((row, OwnerStanding::Good(caller))) => (row, caller),
-            Some((_, OwnerStanding::Suspended)) => return Ok(WebhookTurnEnd::Held),
+            Some((row, OwnerValidity::Good(caller))) => (row, caller),
+            Some((_, OwnerValidity::Suspended)) => return Ok(WebhookTurnEnd::Held),
             // It may have been set with another key just before this one ended. The next list tells.
             None => return Ok(WebhookTurnEnd::Broken),
         };

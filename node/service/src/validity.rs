@@ -25,7 +25,7 @@ pub(crate) async fn current(cluster: &Cluster, shard: ShardId) -> Result<ShardRe
 
 /// What has become of an account.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum AccountStanding {
+pub(crate) enum AccountValidity {
     /// It may act.
     Good,
     /// It is suspended, or a bot of somebody who is.
@@ -34,26 +34,28 @@ pub(crate) enum AccountStanding {
     Deleted,
 }
 
+pub(crate) use AccountValidity as AccountStanding;
+
 /// What has become of the account. The owner of a bot is read too: the bot's own shard hears of them later.
-pub(crate) async fn of_account(cluster: &Cluster, user: &UserId) -> Result<AccountStanding, ClusterError> {
-    let (standing, owner) = alone(cluster, user).await?;
-    match owner.filter(|_| standing == AccountStanding::Good) {
+pub(crate) async fn of_account(cluster: &Cluster, user: &UserId) -> Result<AccountValidity, ClusterError> {
+    let (validity, owner) = alone(cluster, user).await?;
+    match owner.filter(|_| validity == AccountValidity::Good) {
         Some(owner) => Ok(alone(cluster, &owner).await?.0),
-        None => Ok(standing),
+        None => Ok(validity),
     }
 }
 
-async fn alone(cluster: &Cluster, user: &UserId) -> Result<(AccountStanding, Option<UserId>), ClusterError> {
+async fn alone(cluster: &Cluster, user: &UserId) -> Result<(AccountValidity, Option<UserId>), ClusterError> {
     let reader = current(cluster, cluster.slots().of_user(user)).await?;
     let row = reader.user(user).await?;
     let is_suspended = cluster.format_version() >= SUSPENSIONS_SINCE_FORMAT
         && reader.bot_suspensions(user).await?.iter().any(|row| row.until.holds(cluster.now_ms()));
-    let standing = match &row {
-        _ if is_suspended => AccountStanding::Suspended,
-        Some(row) if !row.is_deleted() => AccountStanding::Good,
-        _ => AccountStanding::Deleted,
+    let validity = match &row {
+        _ if is_suspended => AccountValidity::Suspended,
+        Some(row) if !row.is_deleted() => AccountValidity::Good,
+        _ => AccountValidity::Deleted,
     };
-    Ok((standing, row.and_then(|row| row.bot_owner().cloned())))
+    Ok((validity, row.and_then(|row| row.bot_owner().cloned())))
 }
 
 /// Replaces the end of a random value by a mark of the session that makes it. A new password keeps only what has the
