@@ -5,15 +5,15 @@
 //! rules make.
 //!
 //! Reading order: [`auth`] (passwords and tokens), `error`, [`caller`], `readers` with `unread_counts` and `room_summary`
-//! (reads that operations and notifications share), [`files`] (uploaded files), [`search`], [`notifications`],
-//! [`webhooks`] (posts events to programs), [`live`] (messages that are being written), and on top [`service`].
+//! (reads that operations and notifications share), [`files`] (uploaded files), `shard_follower` (the events of a shard),
+//! [`search`], [`notifications`], [`webhooks`] (posts events to programs), [`live`] (messages that are being written), and
+//! on top [`service`].
 
 #![cfg_attr(test, allow(clippy::cast_possible_truncation, clippy::too_many_lines))]
 
 pub mod auth;
 pub mod caller;
 mod error;
-mod feed_gathering;
 pub mod files;
 pub mod live;
 pub mod notifications;
@@ -21,6 +21,7 @@ mod readers;
 mod room_summary;
 pub mod search;
 pub mod service;
+mod shard_follower;
 mod splits;
 #[cfg(test)]
 mod test_values;

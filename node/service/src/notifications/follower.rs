@@ -16,11 +16,12 @@ use madang_rules::event::RoomEvent;
 use tokio::time::{Instant, timeout};
 
 use super::concerned::{self, EndedFor, ToEverybody};
-use super::gathered::{GatheredEvents, RoomReads, gather};
+use super::gathered::{GatheredEvents, RoomReads};
 use super::skipped_homes::NotifiedHomes;
 use super::wire::NotificationRequest::{Review, Take};
 use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
 use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
+use crate::shard_follower::ShardFollower;
 use crate::splits::is_being_split;
 
 /// How long until the next try after a failure, and how long to wait for events while something is left to do.
@@ -69,16 +70,14 @@ impl NotificationsShared {
 
     /// Follows the shard as long as this node leads it.
     async fn follow_shard(self: &Arc<Self>, shard: ShardId) -> Result<(), ClusterError> {
-        // Subscribed first, so that nothing is lost between the log and the feed.
-        let mut feed = self.parts.cluster.feed(shard)?;
-        let (mut changes, mut walks) = (self.parts.cluster.changes(shard)?, RoomWalks::new());
-        let homes = &NotifiedHomes::all(shard);
+        let mut follower = ShardFollower::subscribe(&self.parts.cluster, shard)?;
+        let (homes, mut walks) = (&NotifiedHomes::all(shard), RoomWalks::new());
         let mut done = self.catch_up(homes, &mut walks).await?;
         let (mut saved, mut homes_checked) = ((done, Instant::now()), Instant::now());
         while self.leads(shard) {
             let wait = if walks.is_empty() { AGAIN_AFTER } else { BETWEEN_PAGES };
-            let next_look = changes.next_look(wait, !walks.is_empty() || done > saved.0 || !homes.are_all());
-            let Some(gathered) = gather(&mut feed, next_look).await else { return Ok(()) };
+            let has_work = !walks.is_empty() || done > saved.0 || !homes.are_all();
+            let Some(gathered) = follower.next_events::<GatheredEvents>(wait, has_work).await else { break };
             let pos = gathered.pos;
             self.tell(homes, gathered, &mut walks).await?;
             if let Some((room, after)) = walks.pop_front()

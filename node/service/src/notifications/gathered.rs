@@ -8,13 +8,10 @@ use std::time::Duration;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, EventBody, Extra, MemberState, Relation};
 use madang_rules::command::MarkerMove;
-use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
-use tokio::sync::broadcast::Receiver;
-use tokio::sync::broadcast::error::RecvError;
-use tokio::time::Instant;
+use madang_rules::event::{RoomEvent, ShardEvent};
 
 use super::concerned;
-use crate::feed_gathering::{first_before, next_before};
+use crate::shard_follower::GatheredFeed;
 
 /// From so many events on, they are gathered for so long …
 const GATHERED_FOR: [(usize, Duration); 3] =
@@ -43,40 +40,40 @@ pub(super) struct GatheredEvents {
     pub(super) pos: u64,
 }
 
-impl GatheredEvents {
-    /// Returns false if the feed has skipped something.
-    fn add(&mut self, batch: &FeedBatch) -> bool {
-        for event in batch.events.iter() {
-            match event {
-                ShardEvent::Room(event) if event.row.body.is_imported() => {
-                    self.pos = self.pos.max(event.row.pos);
-                }
-                ShardEvent::Room(event) => {
-                    self.pos = self.pos.max(event.row.pos);
-                    self.keep(event);
-                }
-                // Before format 9, only reading all of a room counts.
-                ShardEvent::Read { user, room, read_seq, unread: 0, .. } => {
-                    self.read(user, room, Some(MarkerMove::All(*read_seq)));
-                }
-                ShardEvent::Read { user, room, .. }
-                | ShardEvent::UserRoom { user, room, state: None | Some(MemberState::Joined), .. } => {
-                    self.read(user, room, None);
-                }
-                ShardEvent::Marked { user, room, moved: Some(moved), .. } => {
-                    self.read(user, room, Some(*moved))
-                }
-                ShardEvent::Block { user, blocked: Blocked::Yes, .. }
-                | ShardEvent::Contact { user, relation: Relation::None | Relation::Contact, .. } => {
-                    self.users.insert(user.clone());
-                }
-                ShardEvent::Skipped => return false,
-                _ => {}
+impl GatheredFeed for GatheredEvents {
+    fn add(&mut self, event: &ShardEvent) {
+        match event {
+            ShardEvent::Room(event) if event.row.body.is_imported() => {
+                self.pos = self.pos.max(event.row.pos);
             }
+            ShardEvent::Room(event) => {
+                self.pos = self.pos.max(event.row.pos);
+                self.keep(event);
+            }
+            // Before format 9, only reading all of a room counts.
+            ShardEvent::Read { user, room, read_seq, unread: 0, .. } => {
+                self.read(user, room, Some(MarkerMove::All(*read_seq)));
+            }
+            ShardEvent::Read { user, room, .. }
+            | ShardEvent::UserRoom { user, room, state: None | Some(MemberState::Joined), .. } => {
+                self.read(user, room, None);
+            }
+            ShardEvent::Marked { user, room, moved: Some(moved), .. } => self.read(user, room, Some(*moved)),
+            ShardEvent::Block { user, blocked: Blocked::Yes, .. }
+            | ShardEvent::Contact { user, relation: Relation::None | Relation::Contact, .. } => {
+                self.users.insert(user.clone());
+            }
+            _ => {}
         }
-        true
     }
 
+    fn gathers_for(&self) -> Option<Duration> {
+        let step = GATHERED_FOR.iter().rfind(|(from, _)| self.count >= *from)?;
+        (self.events.len() + self.reads.len() + self.users.len() < GATHERED_MAX).then_some(step.1)
+    }
+}
+
+impl GatheredEvents {
     /// Adds an event. Those of a room must come in their order.
     pub(super) fn keep(&mut self, event: &Arc<RoomEvent>) {
         // Whoever writes in a room has read it, and who answers an invitation needs it no more. With a forward the marker may
@@ -109,38 +106,12 @@ impl GatheredEvents {
         events.sort_by_key(|event| event.row.pos);
         events
     }
-
-    /// How long after the first event to go on. `None`: no longer, so much is here.
-    fn gathers_for(&self) -> Option<Duration> {
-        let step = GATHERED_FOR.iter().rfind(|(from, _)| self.count >= *from)?;
-        (self.events.len() + self.reads.len() + self.users.len() < GATHERED_MAX).then_some(step.1)
-    }
-}
-
-/// The next events, gathered for a moment; none, if the first does not come before `end`. `None`: the feed has skipped some.
-pub(super) async fn gather(
-    feed: &mut Receiver<FeedBatch>,
-    end: impl Future<Output = ()>,
-) -> Option<GatheredEvents> {
-    let mut gathered = GatheredEvents::default();
-    let Some(mut next) = first_before(end, feed).await else { return Some(gathered) };
-    let begun = Instant::now();
-    loop {
-        match next {
-            Ok(batch) if gathered.add(&batch) => {}
-            Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed) => return None,
-        }
-        let Some(gathered_for) = gathered.gathers_for() else { return Some(gathered) };
-        match next_before(begun + gathered_for, feed).await {
-            Some(more) => next = more,
-            None => return Some(gathered),
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use madang_model::id::ShardId;
+    use madang_rules::event::FeedBatch;
 
     use super::*;
     use crate::test_values::{event, user};
@@ -155,7 +126,7 @@ mod tests {
     fn gathered(events: impl IntoIterator<Item = RoomEvent>) -> GatheredEvents {
         let events = events.into_iter().map(|event| ShardEvent::Room(Arc::new(event)));
         let mut gathered = GatheredEvents::default();
-        assert!(gathered.add(&FeedBatch { shard: ShardId(0), events: Arc::new(events.collect()) }));
+        assert!(gathered.add_batch(&FeedBatch { shard: ShardId(0), events: Arc::new(events.collect()) }));
         gathered
     }
 

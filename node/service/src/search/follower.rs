@@ -8,18 +8,16 @@ use std::time::{Duration, Instant};
 use madang_cluster::{ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
-use madang_rules::event::{FeedBatch, RoomEvent, ShardEvent};
+use madang_rules::event::{RoomEvent, ShardEvent};
 use madang_rules::slots::SlotMap;
 use madang_search::{IndexChange, SearchError};
-use tokio::sync::broadcast::Receiver;
-use tokio::sync::broadcast::error::RecvError;
 
 use super::SearchShared;
 use super::documents::{IndexStep, current, step};
 use super::in_step::FollowState;
 use super::inheritance::{inherit, position};
 use super::share::{SpareIndex, is_indexed_by};
-use crate::feed_gathering::{first_before, next_before};
+use crate::shard_follower::{GatheredFeed, ShardFollower};
 use crate::splits;
 
 /// How long after a failure, or while the shard is not on this node, until the next try.
@@ -50,6 +48,21 @@ enum FollowError {
 /// The node's map when positions were last handed on to new shards, and the map by which the index is fed since.
 #[derive(Debug, Default)]
 pub(super) struct FedShards(Option<(SlotMap, SlotMap)>);
+
+#[derive(Default)]
+struct EventsToIndex(Vec<Arc<RoomEvent>>);
+
+impl GatheredFeed for EventsToIndex {
+    fn add(&mut self, event: &ShardEvent) {
+        if let ShardEvent::Room(event) = event {
+            self.0.push(Arc::clone(event));
+        }
+    }
+
+    fn gathers_for(&self) -> Option<Duration> {
+        (self.0.len() < GATHERED_MAX).then_some(GATHERED_FOR)
+    }
+}
 
 /// Takes back what the follower has said of itself, also after a panic.
 struct UndoneOnDrop<F: FnMut()>(F);
@@ -131,14 +144,13 @@ impl SearchShared {
 
     /// Follows the shard as long as this node indexes it.
     async fn follow(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<(), FollowError> {
-        // Subscribed first, so that nothing is lost between the log and the feed.
-        let (mut feed, mut changes) = (self.cluster.feed(shard)?, self.cluster.changes(shard)?);
+        let mut follower = ShardFollower::subscribe(&self.cluster, shard)?;
         self.read_missed(shard).await?;
         self.in_step.lock().set(shard, FollowState::InStep);
         let _in_step = UndoneOnDrop(|| self.in_step.lock().set(shard, FollowState::Behind));
         while self.indexes(shard, spare) {
-            let next_look = changes.next_look(AGAIN_AFTER, spare.will_end());
-            let Some(events) = gather(&mut feed, next_look).await else { return Ok(()) };
+            let next = follower.next_events(AGAIN_AFTER, spare.will_end()).await;
+            let Some(EventsToIndex(events)) = next else { break };
             if !events.is_empty() {
                 self.take(shard, &events).await?;
             }
@@ -298,36 +310,4 @@ async fn changes(
         }
     }
     Ok(changes)
-}
-
-/// The next events of rooms, gathered for a moment. Empty if there were none before `end`. `None`: the feed has
-/// skipped some.
-async fn gather(
-    feed: &mut Receiver<FeedBatch>,
-    end: impl Future<Output = ()>,
-) -> Option<Vec<Arc<RoomEvent>>> {
-    let mut events = Vec::new();
-    let Some(mut next) = first_before(end, feed).await else { return Some(events) };
-    let until = tokio::time::Instant::now() + GATHERED_FOR;
-    loop {
-        match next {
-            Ok(batch) => {
-                for event in batch.events.iter() {
-                    match event {
-                        ShardEvent::Room(event) => events.push(Arc::clone(event)),
-                        ShardEvent::Skipped => return None,
-                        _ => {}
-                    }
-                }
-            }
-            Err(RecvError::Lagged(_) | RecvError::Closed) => return None,
-        }
-        if events.len() >= GATHERED_MAX {
-            return Some(events);
-        }
-        match next_before(until, feed).await {
-            Some(more) => next = more,
-            None => return Some(events),
-        }
-    }
 }

@@ -12,17 +12,15 @@ use futures_util::stream::FuturesUnordered;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::MemberState;
-use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::event::ShardEvent;
 use madang_rules::meta::MetaRow;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use tokio::sync::broadcast::Receiver;
-use tokio::sync::broadcast::error::TryRecvError;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::backlog::WebhookBacklog;
 use super::{KnownWebhooks, OwnWebhooksShared, current_webhook, turn};
-use crate::feed_gathering::first_before;
+use crate::shard_follower::{GatheredFeed, ShardFollower};
 use crate::validity;
 
 /// How often it looks at most whether this node leads, and how old the list of webhooks may be.
@@ -77,17 +75,16 @@ impl OwnWebhookFollower<'_> {
 
     /// Returns also if the feed has a gap.
     async fn follow(&self) -> Result<(), ClusterError> {
-        // Subscribed first, so that nothing is lost between the logs and the feed.
-        let mut feed = self.shared.cluster().feed(self.shard)?;
-        let mut changes = self.shared.cluster().changes(self.shard)?;
+        let mut follower = ShardFollower::subscribe(self.shared.cluster(), self.shard)?;
         let mut list = self.shared.list(Instant::now()).await?;
         self.wake_all(&list).await?;
         // Rooms with events since the list was read: it may lack a webhook that hears them.
         let mut recent = BTreeMap::new();
         while self.leads() {
             let has_work = !recent.is_empty() || !self.backlog.lock().is_empty();
-            let next_look = changes.next_look(LOOK_AGAIN_AFTER, has_work);
-            let Some(rooms) = rooms_with_events(&mut feed, next_look).await else { break };
+            let Some(ChangedRooms(rooms)) = follower.next_events(LOOK_AGAIN_AFTER, has_work).await else {
+                break;
+            };
             if rooms.is_empty() && recent.is_empty() && self.backlog.lock().is_empty() {
                 continue;
             }
@@ -198,27 +195,20 @@ fn set_since(newer: &KnownWebhooks, older: &KnownWebhooks) -> Vec<UserId> {
     newer.by_owner.keys().filter(|owner| version(newer, owner) != version(older, owner)).cloned().collect()
 }
 
-/// The rooms of all batches that wait, or of the next one if it comes before `end`. `None`: the feed has a gap, or has ended.
-async fn rooms_with_events(
-    feed: &mut Receiver<FeedBatch>,
-    end: impl Future<Output = ()>,
-) -> Option<BTreeSet<RoomId>> {
-    let mut rooms = BTreeSet::new();
-    let Some(first) = first_before(end, feed).await else { return Some(rooms) };
-    let mut batch = first.ok()?;
-    loop {
-        for event in batch.events.iter() {
-            match event {
-                ShardEvent::Room(event) => _ = rooms.insert(event.room),
-                ShardEvent::Skipped => return None,
-                _ => {}
-            }
+/// The rooms that have new events.
+#[derive(Default)]
+struct ChangedRooms(BTreeSet<RoomId>);
+
+impl GatheredFeed for ChangedRooms {
+    fn add(&mut self, event: &ShardEvent) {
+        if let ShardEvent::Room(event) = event {
+            self.0.insert(event.room);
         }
-        batch = match feed.try_recv() {
-            Ok(batch) => batch,
-            Err(TryRecvError::Empty) => return Some(rooms),
-            Err(TryRecvError::Lagged(_) | TryRecvError::Closed) => return None,
-        };
+    }
+
+    /// Takes only the batches that are already there, so the first event after a pause is posted at once.
+    fn gathers_for(&self) -> Option<Duration> {
+        Some(Duration::ZERO)
     }
 }
 
