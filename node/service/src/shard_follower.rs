@@ -10,6 +10,8 @@
 //! Not here, because it differs for each: which node is responsible, where the position is stored, and what a split does
 //! to it.
 
+mod missed_pages;
+
 use std::time::Duration;
 
 use madang_cluster::{Cluster, ClusterError, ShardChanges};
@@ -18,6 +20,8 @@ use madang_rules::event::{FeedBatch, ShardEvent};
 use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
 use tokio::time::{Instant, sleep_until};
+
+pub(crate) use missed_pages::MissedPages;
 
 /// How often the feed is polled while events are gathered. Meanwhile it keeps what arrives, up to its limit.
 const LOOK_EVERY: Duration = Duration::from_millis(25);

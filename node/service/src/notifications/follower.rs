@@ -8,7 +8,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use madang_cluster::{ClusterError, LogPage, ShardReader};
+use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, NotificationReason};
 use madang_rules::command::{MarkerMove, Op};
@@ -21,7 +21,7 @@ use super::skipped_homes::NotifiedHomes;
 use super::wire::NotificationRequest::{Review, Take};
 use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
 use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
-use crate::shard_follower::ShardFollower;
+use crate::shard_follower::{MissedPages, ShardFollower};
 use crate::splits::is_being_split;
 
 /// How long until the next try after a failure, and how long to wait for events while something is left to do.
@@ -32,10 +32,6 @@ const ASKED_WITHIN: Duration = Duration::from_secs(5);
 const SENT_AT_ONCE: usize = 200;
 /// How often the position is stored at most.
 const SAVED_EVERY: Duration = Duration::from_secs(5);
-/// Rooms, and events of one room, that are read at once.
-const READ_AT_ONCE: usize = 200;
-/// Bytes of events that are read at once.
-const READ_BYTES_MAX: usize = 1 << 20;
 /// Older events call nobody any more: the shard had no leader for so long.
 const TOO_OLD: Duration = Duration::from_secs(24 * 3600);
 /// How far back a shard is looked at for the first time.
@@ -139,41 +135,19 @@ impl NotificationsShared {
         let age_max_ms = u64::try_from(age_max.as_millis()).unwrap_or(u64::MAX);
         let oldest_ms = self.parts.cluster.now_ms().saturating_sub(age_max_ms);
         if newest > known {
-            let mut after = None;
-            loop {
-                let rooms = reader.rooms_after(after, READ_AT_ONCE).await?;
-                let Some(last) = rooms.last() else { break };
-                after = Some(*last);
-                for end in reader.log_ends(rooms).await?.rooms.into_iter().filter(|end| end.pos > known) {
-                    self.catch_up_room(homes, &reader, end.room, (known, oldest_ms), walks).await?;
+            let is_new = |event: &Arc<RoomEvent>| event.row.pos > known && event.row.at_ms >= oldest_ms;
+            let mut missed = MissedPages::after(&reader, known);
+            while let Some(page) = missed.next_page().await? {
+                let mut gathered = GatheredEvents::default();
+                page.events.iter().filter(|event| is_new(event)).for_each(|event| gathered.keep(event));
+                self.tell(homes, gathered, walks).await?;
+                if !page.events.iter().all(is_new) {
+                    missed.skip_room();
                 }
             }
             self.save(homes, newest).await?;
         }
         Ok(newest)
-    }
-
-    async fn catch_up_room(
-        self: &Arc<Self>,
-        homes: &NotifiedHomes,
-        reader: &ShardReader,
-        room: RoomId,
-        (known, oldest_ms): (u64, u64),
-        walks: &mut RoomWalks,
-    ) -> Result<(), ClusterError> {
-        let mut page = LogPage::Newest;
-        loop {
-            let read = reader.events(&room, page, READ_AT_ONCE, READ_BYTES_MAX).await?;
-            let is_new = |event: &&Arc<RoomEvent>| event.row.pos > known && event.row.at_ms >= oldest_ms;
-            let is_rest_old = !read.events.iter().all(|event| is_new(&event));
-            let mut gathered = GatheredEvents::default();
-            read.events.iter().filter(is_new).for_each(|event| gathered.keep(event));
-            self.tell(homes, gathered, walks).await?;
-            match read.events.first() {
-                Some(first) if read.more && !is_rest_old => page = LogPage::Before(first.seq),
-                _ => return Ok(()),
-            }
-        }
     }
 
     /// Tells the homes what was gathered, and waits until they have stored it.

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use madang_cluster::{ClusterError, LogPage, ShardReader};
+use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::EventBody;
 use madang_rules::event::{RoomEvent, ShardEvent};
@@ -17,7 +17,7 @@ use super::documents::{IndexStep, current, step};
 use super::in_step::FollowState;
 use super::inheritance::{inherit, position};
 use super::share::{SpareIndex, is_indexed_by};
-use crate::shard_follower::{GatheredFeed, ShardFollower};
+use crate::shard_follower::{GatheredFeed, MissedPages, ShardFollower};
 use crate::splits;
 
 /// How long after a failure, or while the shard is not on this node, until the next try.
@@ -28,10 +28,6 @@ const NEW_AGAIN_AFTER: Duration = Duration::from_millis(50);
 const GATHERED_FOR: Duration = Duration::from_millis(100);
 /// … or until there are so many.
 const GATHERED_MAX: usize = 1_000;
-/// Rooms, and events of one room, that are read at once.
-const READ_AT_ONCE: usize = 200;
-/// Bytes of events that are read at once.
-const READ_BYTES_MAX: usize = 1 << 20;
 /// On a full disk the index takes so much text, such as the last messages before. An index that is far behind would take
 /// the space that the log needs.
 const ON_FULL_DISK_BYTES_MAX: usize = 1 << 20;
@@ -248,45 +244,26 @@ impl SearchShared {
         if newest <= known {
             return Ok(());
         }
-        let mut after = None;
-        loop {
-            let rooms = reader.rooms_after(after, READ_AT_ONCE).await?;
-            let Some(last) = rooms.last() else { break };
-            after = Some(*last);
-            for end in reader.log_ends(rooms).await?.rooms.into_iter().filter(|end| end.pos > known) {
-                self.read_room(shard, &reader, end.room, known).await?;
+        let mut missed = MissedPages::after(&reader, known);
+        while let Some(page) = missed.next_page().await? {
+            let new: Vec<_> = page.events.iter().filter(|event| event.row.pos > known).cloned().collect();
+            self.remove_ranges(shard, &new, known).await?;
+            if new.iter().any(|event| event.row.body == EventBody::RoomDeleted) {
+                missed.skip_room();
+                continue;
+            }
+            let changes = changes(&reader, new.iter().map(Arc::as_ref)).await?;
+            self.apply(shard, known, changes).await?;
+            // What has expired since then, and perhaps also the notice of it, is not in the log any more.
+            if let Some(first) = page.events.first()
+                && !page.more
+                && first.row.pos > known
+                && known > 0
+            {
+                self.remove_range(shard, (first.room, 1..first.seq), known).await?;
             }
         }
         self.apply(shard, newest, Vec::new()).await
-    }
-
-    /// Reads a room's log backwards down to the position.
-    async fn read_room(
-        &self,
-        shard: ShardId,
-        reader: &ShardReader,
-        room: RoomId,
-        known: u64,
-    ) -> Result<(), FollowError> {
-        let mut page = LogPage::Newest;
-        loop {
-            let read = reader.events(&room, page, READ_AT_ONCE, READ_BYTES_MAX).await?;
-            let new: Vec<_> = read.events.iter().filter(|event| event.row.pos > known).cloned().collect();
-            self.remove_ranges(shard, &new, known).await?;
-            if new.iter().any(|event| event.row.body == EventBody::RoomDeleted) {
-                return Ok(());
-            }
-            let changes = changes(reader, new.iter().map(Arc::as_ref)).await?;
-            self.apply(shard, known, changes).await?;
-            match read.events.first() {
-                Some(first) if read.more && first.row.pos > known => page = LogPage::Before(first.seq),
-                // What has expired since then, and perhaps also the notice of it, is not in the log any more.
-                Some(first) if first.row.pos > known && known > 0 => {
-                    return self.remove_range(shard, (room, 1..first.seq), known).await;
-                }
-                _ => return Ok(()),
-            }
-        }
     }
 }
 

@@ -1,0 +1,73 @@
+//! Reads from the logs of a shard what came after a position of its feed.
+
+use std::collections::VecDeque;
+
+use madang_cluster::{ClusterError, EventPage, LogPage, ShardReader};
+use madang_model::id::RoomId;
+
+/// Rooms, and events of one room, that are read at once.
+const READ_AT_ONCE: usize = 200;
+/// Bytes of events that are read at once.
+const READ_BYTES_MAX: usize = 1 << 20;
+
+/// The pages that have events after a position. Order: room by room, the newest page of each first. So a caller may store
+/// a newer position only after the last page. The oldest page of a room may begin with events up to the position.
+pub(crate) struct MissedPages<'r> {
+    reader: &'r ShardReader,
+    pos: u64,
+    /// The last room that was listed.
+    listed: Option<RoomId>,
+    /// Listed rooms that have newer events, and are not read yet.
+    rooms: VecDeque<RoomId>,
+    /// The next page of the current room.
+    older: Option<(RoomId, LogPage)>,
+}
+
+impl<'r> MissedPages<'r> {
+    pub(crate) fn after(reader: &'r ShardReader, pos: u64) -> Self {
+        Self { reader, pos, listed: None, rooms: VecDeque::new(), older: None }
+    }
+
+    /// `None`: all rooms are read.
+    pub(crate) async fn next_page(&mut self) -> Result<Option<EventPage>, ClusterError> {
+        loop {
+            let next = self.older.take().or_else(|| Some((self.rooms.pop_front()?, LogPage::Newest)));
+            if let Some((room, page)) = next {
+                let page = self.reader.events(&room, page, READ_AT_ONCE, READ_BYTES_MAX).await?;
+                self.older = page_before(&page, self.pos).map(|older| (room, older));
+                return Ok(Some(page));
+            }
+            let rooms = self.reader.rooms_after(self.listed, READ_AT_ONCE).await?;
+            let Some(last) = rooms.last() else { return Ok(None) };
+            self.listed = Some(*last);
+            let ends = self.reader.log_ends(rooms).await?.rooms;
+            self.rooms = ends.iter().filter(|end| end.pos > self.pos).map(|end| end.room).collect();
+        }
+    }
+
+    /// Leaves out the older pages of the current room.
+    pub(crate) fn skip_room(&mut self) {
+        self.older = None;
+    }
+}
+
+/// The page before this one, if it may have events after `pos`.
+fn page_before(page: &EventPage, pos: u64) -> Option<LogPage> {
+    let first = page.events.first()?;
+    (page.more && first.row.pos > pos).then_some(LogPage::Before(first.seq))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_values::{event, user};
+
+    #[test]
+    fn a_log_is_read_backwards_down_to_the_position_or_to_its_beginning() {
+        let events = Vec::from([5, 6].map(|seq| event(RoomId([1; 16]), seq, &user("jun"), "hi")));
+        let page = EventPage { events, more: true };
+        assert_eq!(page_before(&page, 4), Some(LogPage::Before(5)));
+        assert_eq!(page_before(&page, 5), None);
+        assert_eq!(page_before(&EventPage { more: false, ..page }, 0), None);
+    }
+}
