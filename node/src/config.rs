@@ -3,16 +3,16 @@
 //! There are three layers, and later ones win: the TOML file, the environment (`MADANG_HTTP__LISTEN`), and
 //! flags (`--http-listen`). The tables in [`section`] are the single source for defaults, range checks, `madang
 //! config print` and `docs/madang.toml`. Read [`section`] first, then [`load`] (with `file`, `variable`,
-//! `value` and `doubtful`), [`check`] and [`print`].
+//! `value` and `legacy_values`), [`check`] and [`print`].
 
 pub(crate) mod address;
 mod check;
 mod choice;
-mod doubtful;
 pub mod error;
 mod file;
 #[doc(hidden)]
 pub mod fuzz;
+mod legacy_values;
 mod live;
 mod load;
 pub(crate) mod path;

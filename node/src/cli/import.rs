@@ -2,17 +2,17 @@
 //!
 //! The whole export is read first (`survey`) and compared with the cluster (`people`, `present`, `comparison`). That gives
 //! a `plan`, which `--check` only shows (`report`). If it has no open question, the rooms come one after the other
-//! (`sieve`, `send`). Everything is named after the export, so the same command goes on where an earlier one has stopped,
+//! (`dedup`, `send`). Everything is named after the export, so the same command goes on where an earlier one has stopped,
 //! and adds what a later export has more.
 
 mod args;
 mod comparison;
+mod dedup;
 mod people;
 mod plan;
 mod present;
 mod report;
 mod send;
-mod sieve;
 mod survey;
 
 use anyhow::bail;

@@ -1,14 +1,14 @@
 //! What `make fuzz` does with texts of settings.
 
 use super::section::Config;
-use super::{address, doubtful, file, value};
+use super::{address, file, legacy_values, value};
 
 /// Every setting takes a text from a file, a flag or a variable, or says what is wrong with it.
 pub fn settings(text: &str) {
     let _ = file::values(text);
     let _ = (address::host_and_port(text), address::listen(text, 1));
     for setting in Config::settings() {
-        let value = doubtful::usable(setting.key, value::from_text(setting, text).0, &mut Vec::new());
+        let value = legacy_values::usable(setting.key, value::from_text(setting, text).0, &mut Vec::new());
         let _ = value::convert(setting, value);
     }
 }

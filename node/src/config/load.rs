@@ -14,7 +14,7 @@ use super::unknown::UnknownKey;
 use super::value;
 use super::variable::Variable;
 use crate::config::error::{ConfigError, Origin};
-use crate::config::{doubtful, unknown, variable};
+use crate::config::{legacy_values, unknown, variable};
 
 /// A value from the command line. It may be a secret, so its `Debug` output only names the setting.
 #[derive(Clone)]
@@ -194,7 +194,7 @@ impl CollectedSettings {
         let (mut origins, mut wrong) = (BTreeMap::new(), Vec::new());
         let mut builder = config::Config::builder();
         for (key, (setting, value, origin)) in values {
-            match value::convert(setting, doubtful::usable(key, value, warnings)) {
+            match value::convert(setting, legacy_values::usable(key, value, warnings)) {
                 Ok(value) => builder = builder.set_override(key, value).map_err(invalid)?,
                 Err(reason) => wrong.push(format!("{key} {reason} (from {origin})")),
             }

@@ -13,9 +13,9 @@ use madang_rules::direct_room::direct_room;
 
 use super::args::ImportChoices;
 use super::comparison::ChatComparison;
+use super::dedup::{MessageDedup, NewCounts};
 use super::people::{AccountSource, ImportedPeople};
 use super::present::PresentRoom;
-use super::sieve::{MessageSieve, Sifted};
 use super::survey::{ExportSurvey, SurveyedRoom};
 use crate::cli::output::{CommandEnd, note};
 use crate::import::{
@@ -43,7 +43,7 @@ pub(super) struct RoomPlan {
     /// Its room has the id and the kind that it has here; a new direct room gets its id from the accounts.
     pub(super) surveyed: SurveyedRoom,
     /// What the room here does not have yet.
-    pub(super) new: Sifted,
+    pub(super) new: NewCounts,
     pub(super) fate: RoomFate,
 }
 
@@ -182,7 +182,7 @@ impl RoomPlanner<'_> {
         };
         let (fate, new) = match found {
             Some((present, _)) if present.head.life == RoomLife::Deleted => {
-                (RoomFate::Deleted, Sifted::default())
+                (RoomFate::Deleted, NewCounts::default())
             }
             Some((present, reworded)) => self.present_room(index, room, &present, reworded)?,
             None => (self.new_room(room), surveyed.whole),
@@ -221,15 +221,15 @@ impl RoomPlanner<'_> {
         room: &mut ExportedRoom,
         present: &PresentRoom,
         reworded: HashSet<Cid>,
-    ) -> anyhow::Result<(RoomFate, Sifted)> {
-        let mut sieve = MessageSieve::behind(&present.messages, reworded.clone())?;
+    ) -> anyhow::Result<(RoomFate, NewCounts)> {
+        let mut dedup = MessageDedup::behind(&present.messages, reworded.clone())?;
         let (first_ms, last_ms) = present.span_ms().unwrap_or_default();
         self.newest_here_ms = self.newest_here_ms.max(last_ms);
         // The node remembers what retention has removed, and does not take it again.
         let is_kept = |message: &ExportedMessage| !present.head.has_expired || message.at_ms >= first_ms;
         for part in 0..room.parts {
             let messages = self.export.messages(index, part, &mut Remarks::default())?;
-            messages.into_iter().filter(is_kept).for_each(|message| sieve.count(message));
+            messages.into_iter().filter(is_kept).for_each(|message| dedup.count(message));
         }
         room.id = present.id;
         let is_wider = present.head.kind == RoomKind::Open && room.kind != RoomKind::Open;
@@ -251,16 +251,16 @@ impl RoomPlanner<'_> {
             readers = present.head.has_expired.then(|| changes.hold_back(room, people, remarks)).flatten();
         }
         let is_accepted =
-            self.choices.keep_members || self.choices.into.is_some() || sieve.sifted.messages == 0;
+            self.choices.keep_members || self.choices.into.is_some() || dedup.counts.messages == 0;
         match readers {
             Some(why) if !is_accepted => {
                 let why = format!("{why}. `--keep-members` adds its new messages all the same");
-                return Ok((RoomFate::LeftOut(why), sieve.sifted));
+                return Ok((RoomFate::LeftOut(why), dedup.counts));
             }
             Some(why) => remarks.doubt(format!("{}: {why}", room.title)),
             None => {}
         }
-        Ok((RoomFate::Present { reworded, members: present.was_opened().then_some(changes) }, sieve.sifted))
+        Ok((RoomFate::Present { reworded, members: present.was_opened().then_some(changes) }, dedup.counts))
     }
 
     async fn read(&self, id: RoomId) -> anyhow::Result<Option<PresentRoom>> {

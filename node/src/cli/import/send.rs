@@ -8,10 +8,10 @@ use madang_model::row::RoomKind;
 use madang_rules::command::{ImportOp, ImportedMessage};
 use madang_service::service::import::client::{self, ImportOutcome};
 
+use super::dedup::MessageDedup;
 use super::people::ImportedPeople;
 use super::plan::{ImportPlan, MemberChanges, RoomFate, RoomPlan, direct_id};
 use super::present::PresentRoom;
-use super::sieve::MessageSieve;
 use crate::cli::operator::{patiently, stopped};
 use crate::cli::output::note;
 use crate::import::{ChatExport, ExportedRoom, Remarks};
@@ -68,12 +68,12 @@ impl RoomSender<'_> {
         plan: &RoomPlan,
     ) -> anyhow::Result<Option<u64>> {
         let room = &plan.surveyed.room;
-        let (mut sieve, changes) = match &plan.fate {
+        let (mut dedup, changes) = match &plan.fate {
             RoomFate::Present { reworded, members } => {
                 let present = PresentRoom::read(self.node, self.id).await?.map(|present| present.messages);
-                (MessageSieve::behind(&present.unwrap_or_default(), reworded.clone())?, members.as_ref())
+                (MessageDedup::behind(&present.unwrap_or_default(), reworded.clone())?, members.as_ref())
             }
-            _ => (MessageSieve::new()?, None),
+            _ => (MessageDedup::new()?, None),
         };
         // Before the messages, which those who go must not get.
         match changes {
@@ -83,7 +83,7 @@ impl RoomSender<'_> {
         let (mut batch, mut bytes, mut added) = (Vec::<ImportedMessage>::new(), 0, 0);
         for part in 0..room.parts {
             for message in export.messages(index, part, &mut Remarks::default())? {
-                for message in sieve.sift(message, |key| self.people.account(key)) {
+                for message in dedup.new_messages(message, |key| self.people.account(key)) {
                     let is_full =
                         batch.len() == MESSAGES_AT_ONCE || bytes + message.approx_bytes() > BYTES_AT_ONCE;
                     if is_full && !batch.is_empty() {
@@ -100,7 +100,7 @@ impl RoomSender<'_> {
             let (members, kind, life) = (self.accounts(&room.members), room.kind, room.life);
             self.change(ImportOp::Admit { members, kind, life, sort_title: String::new() }).await?;
         }
-        Ok(Some((added + new).saturating_sub(sieve.sifted.made_roots)))
+        Ok(Some((added + new).saturating_sub(dedup.counts.made_roots)))
     }
 
     fn begin(&self, plan: &RoomPlan) -> ImportOp {

@@ -7,7 +7,7 @@ use madang_model::id::UserId;
 use madang_model::row::RoomKind;
 
 use super::args::ImportChoices;
-use super::sieve::{MessageSieve, Sifted};
+use super::dedup::{MessageDedup, NewCounts};
 use crate::import::{ChatExport, ExportedPerson, ExportedRoom, PersonKind, Remarks};
 
 /// Members whom a room gets at most. Others can join by themselves or be invited.
@@ -29,7 +29,7 @@ pub(super) struct SurveyedRoom {
     /// With the members that it is to have here, the owner first.
     pub(super) room: ExportedRoom,
     /// What a new room would get.
-    pub(super) whole: Sifted,
+    pub(super) whole: NewCounts,
     /// When the first and the last message were said.
     pub(super) span_ms: Option<(u64, u64)>,
     /// Everybody who needs an account for it.
@@ -78,8 +78,8 @@ impl ExportSurvey {
 
 impl SurveyedRoom {
     fn read(export: &mut ChatExport, index: usize, remarks: &mut Remarks) -> anyhow::Result<Option<Self>> {
-        let (mut sieve, mut people, mut span_ms) =
-            (MessageSieve::new()?, BTreeSet::new(), None::<(u64, u64)>);
+        let (mut dedup, mut people, mut span_ms) =
+            (MessageDedup::new()?, BTreeSet::new(), None::<(u64, u64)>);
         for part in 0..export.rooms().get(index).map_or(0, |room| room.parts) {
             for message in export.messages(index, part, remarks)? {
                 let (first_ms, last_ms) = span_ms.unwrap_or((u64::MAX, 0));
@@ -89,11 +89,11 @@ impl SurveyedRoom {
                         people.insert(key.clone());
                     }
                 }
-                sieve.count(message);
+                dedup.count(message);
             }
         }
         // Only now, since a reader may find members among the messages.
-        Ok(export.rooms().get(index).cloned().map(|room| Self { room, whole: sieve.sifted, span_ms, people }))
+        Ok(export.rooms().get(index).cloned().map(|room| Self { room, whole: dedup.counts, span_ms, people }))
     }
 }
 

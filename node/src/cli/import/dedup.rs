@@ -14,7 +14,7 @@ const MADE_ROOT: &str = "(The beginning of this thread is not in the export.)";
 
 /// What came through.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Sifted {
+pub(super) struct NewCounts {
     /// Messages of the export.
     pub(super) messages: u64,
     /// Their reactions.
@@ -24,16 +24,16 @@ pub(super) struct Sifted {
 }
 
 /// The messages of one room so far.
-pub(super) struct MessageSieve {
+pub(super) struct MessageDedup {
     /// By cid alone, since an earlier release may have given a message another author.
     authors: HashMap<Cid, UserId>,
     /// Messages that the room has under another cid.
     reworded: HashSet<Cid>,
     operator: UserId,
-    pub(super) sifted: Sifted,
+    pub(super) counts: NewCounts,
 }
 
-impl MessageSieve {
+impl MessageDedup {
     /// For a new room.
     pub(super) fn new() -> anyhow::Result<Self> {
         Self::behind(&[], HashSet::new())
@@ -42,16 +42,16 @@ impl MessageSieve {
     /// For a room that has these messages.
     pub(super) fn behind(present: &[PresentMessage], reworded: HashSet<Cid>) -> anyhow::Result<Self> {
         let authors = present.iter().map(|message| (message.cid.clone(), message.user.clone())).collect();
-        Ok(Self { authors, reworded, operator: UserId::parse(OPERATOR_NAME)?, sifted: Sifted::default() })
+        Ok(Self { authors, reworded, operator: UserId::parse(OPERATOR_NAME)?, counts: NewCounts::default() })
     }
 
-    /// Like [`Self::sift`], where only the numbers matter.
+    /// Like [`Self::new_messages`], where only the numbers matter.
     pub(super) fn count(&mut self, message: ExportedMessage) {
-        self.sift(message, |_| None);
+        self.new_messages(message, |_| None);
     }
 
     /// What is to be sent for a message: nothing, the message, or a root and the message.
-    pub(super) fn sift(
+    pub(super) fn new_messages(
         &mut self,
         message: ExportedMessage,
         account: impl Fn(&str) -> Option<UserId>,
@@ -68,8 +68,8 @@ impl MessageSieve {
         let reactions: Vec<_> = each.map(|(emoji, key)| (emoji.clone(), account(key))).collect();
         let stands_in = if root.is_none() || is_in_room { StandsIn::Room } else { StandsIn::Thread };
         self.authors.insert(cid.clone(), user.clone());
-        self.sifted.messages += 1;
-        self.sifted.reactions += reactions.len() as u64;
+        self.counts.messages += 1;
+        self.counts.reactions += reactions.len() as u64;
         sent.push(ImportedMessage { user, cid, at_ms, text, root, stands_in, reactions });
         sent
     }
@@ -81,7 +81,7 @@ impl MessageSieve {
         }
         let (user, cid) = (self.operator.clone(), Cid::parse(&format!("{root}-root")).ok()?);
         if self.authors.insert(cid.clone(), user.clone()).is_none() {
-            self.sifted.made_roots += 1;
+            self.counts.made_roots += 1;
             let (user, cid, text) = (user.clone(), cid.clone(), MADE_ROOT.to_owned());
             sent.push(ImportedMessage {
                 user,
