@@ -2,7 +2,9 @@
 
 mod files;
 mod identity;
+mod limits;
 mod notifications;
+mod safety;
 mod storage;
 mod telemetry;
 mod webhooks;
@@ -10,7 +12,7 @@ mod webhooks;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use super::choice::{HookDown, LinkRule, SignUpRule};
+use super::choice::SignUpRule;
 use super::secret::SecretText;
 use super::setting::{Section, SettingInfo, ValueShape, number, section};
 use crate::client::{ProxyNetwork, WebOrigin};
@@ -18,7 +20,9 @@ use notifications::Notifications;
 
 pub use files::Files;
 pub use identity::{Jwt, Openid};
+pub use limits::Limits;
 pub use notifications::PushSettings;
+pub use safety::Safety;
 pub use storage::Storage;
 pub use telemetry::{Log, Traces};
 pub use webhooks::Webhooks;
@@ -249,71 +253,6 @@ section! {
 }
 
 section! {
-    /// What a client may do at most. Beyond a limit it is told so; nothing is dropped silently.
-    Limits = "limits" {
-        /// The longest WebSocket frame and HTTP body a client may send.
-        frame_bytes_max: usize = 64 * 1024, number("bytes", 2 * KIB, 16 * MIB), Restart;
-        /// The longest text of one message. Use the same on all nodes: the smallest value in the cluster counts.
-        text_bytes_max: usize = 16 * 1024, number("bytes", 1, 8 * MIB), Restart;
-        /// Commands of one connection that wait for their reply.
-        commands_in_flight_max: usize = 256, number("commands", 1, 65_536), Restart;
-        /// The most events in one page of `history`.
-        history_page_max: u32 = 200, number("events", 1, 200), Restart;
-        /// The send queue of one connection. A client that falls further behind is disconnected as a slow reader.
-        /// Results of its own commands may fill half of it; then its next commands wait.
-        outbound_bytes_max: usize = 1024 * 1024, number("bytes", 64 * KIB, GIB), Restart;
-        /// Sessions (logins) a user may have. One more ends the oldest.
-        sessions_per_user_max: usize = 16, number("sessions", 1, 1000), Restart;
-        /// Rooms a user may be in.
-        rooms_per_user_max: usize = 2_000, number("rooms", 1, 100_000), Restart;
-        /// Pending invitations to rooms that a user may have. Further ones are refused.
-        invitations_per_user_max: usize = 100, number("invitations", 1, 500), Restart;
-        /// The highest member limit that a room's admins may set.
-        room_places_max: u64 = 1_000_000, number("people", 2, 10_000_000), Restart;
-        /// Messages that one user may send to one room, on average.
-        sends_per_second: u32 = 50, number("messages per second", 1, 1_000_000), Restart;
-        /// Messages that one user may send to one room at once, after a pause.
-        sends_burst: u32 = 500, number("messages", 1, 1_000_000), Restart;
-        /// Messages that all members together may send to one room, on average. 0: no limit.
-        room_sends_per_second: u32 = 1_000, number("messages per second", 0, 1_000_000), Restart;
-        /// Commands of one user on one node, on average, not counting those with a limit of their own; ten times as
-        /// many at once, after a pause. 0: no limit.
-        commands_per_second: u32 = 1_000, number("commands per second", 0, 1_000_000), Restart;
-        /// The same for a bot, whose program may have a bug. 0: no limit.
-        bot_commands_per_second: u32 = 100, number("commands per second", 0, 1_000_000), Restart;
-        /// Parts of live messages from one user on one node, on average; all server keys are one user. 0: no limit.
-        parts_per_second: u32 = 1_000, number("parts per second", 0, 1_000_000), Restart;
-        /// How long a live message may go without a part. Then it is closed as abandoned.
-        live_idle_ms: u64 = 30_000, number("milliseconds", 100, HOUR_MS), Restart;
-        /// Bots that a user may have. 0: none.
-        bots_per_user_max: u16 = 20, number("bots", 0, 1_000), Restart;
-        /// Tokens that a bot may have. One more is refused.
-        tokens_per_bot_max: u16 = 20, number("tokens", 1, 1_000), Restart;
-        /// Searches for people and for messages by one user on one node, and as many previews of web pages. 0: no limit.
-        searches_per_minute: u32 = 120, number("searches per minute", 0, 1_000_000), Restart;
-        /// Rooms, invitations (also those that come with a new room), contact requests and profile pictures that one
-        /// user may create on one node; 100 or more at once, after a pause. 0: no limit.
-        requests_per_minute: u32 = 600, number("requests per minute", 0, 1_000_000), Restart;
-        /// Reports of one user on one node. 0: no limit.
-        reports_per_minute: u32 = 20, number("reports per minute", 0, 1_000_000), Restart;
-        /// How often one user may try to change the password on one node: each time costs as much as a login. 0:
-        /// no limit.
-        password_changes_per_minute: u32 = 5, number("changes per minute", 0, 1_000_000), Restart;
-        /// Users that may be created from one address (IPv6: one /64). 0: no limit.
-        sign_ups_per_minute: u32 = 10, number("sign-ups per minute", 0, 1_000_000), Restart, Common;
-        /// Logins that may be tried from one address (IPv6: one /64). One at an OpenID Connect provider counts as two.
-        /// Invite links may be opened without an account as often. 0: no limit.
-        logins_per_minute: u32 = 30, number("logins per minute", 0, 1_000_000), Restart, Common;
-        /// Addresses for which sign-ups and logins are counted separately. Further addresses share one count.
-        addresses_max: usize = 100_000, number("addresses", 1, 10_000_000), Restart;
-        /// Whether sign-ups and logins from this machine itself (127.0.0.0/8, ::1) are never limited. A
-        /// reverse proxy on the same machine, load tests and scripts come from there. People behind one of
-        /// `http.trusted_proxies` are always limited, each by their own address.
-        loopback_exempt: bool = true, ValueShape::Flag, Restart;
-    }
-}
-
-section! {
     /// Passwords and logging in. Passwords are hashed with argon2id (RFC 9106).
     Auth = "auth" {
         /// Memory of one hash.
@@ -435,47 +374,5 @@ section! {
         /// step `coalesced`. With many listeners, pushes are then batched and arrive up to about a second later. 0: no
         /// limit.
         room_writes_per_second: u32 = 20_000, number("writes per second", 0, 10_000_000), Restart;
-    }
-}
-
-section! {
-    /// Safety: the first admins, the content filter, and the addresses to which nodes may connect.
-    Safety = "safety" {
-        /// User ids that are admins as long as they are listed here. They appoint the rest of the staff. Let them
-        /// sign up before anybody else can take the names.
-        admins: Vec<String> = Vec::new(), ValueShape::List("user ids"), Restart, Common;
-        /// Whether users get a list of all people who let themselves be found. Without it they find them by name only. The
-        /// same on all nodes.
-        people_list: bool = true, ValueShape::Flag, Restart;
-        /// Forbidden words in messages, names, titles, topics, statuses and reactions, in any case, width or Unicode
-        /// composition. Words in Latin letters match whole words only, all others match anywhere.
-        words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Common;
-        /// Which links are allowed in what others would see, media and pictures included: all, only those to
-        /// `link_hosts`, or none.
-        links: LinkRule = LinkRule::Allow, ValueShape::Word(&["allow", "listed", "refuse"]), Restart;
-        /// Hosts to which links may lead, with their subdomains: `example.org`. `https://example.org` and
-        /// `*.example.org` are the same.
-        link_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart;
-        /// The URL (http or https) of a moderation hook, which must allow each message, name, title, topic and status:
-        /// see "Safety" in docs/operations.md. Empty: no hook.
-        hook_url: String = String::new(), ValueShape::Text("address"), Restart;
-        /// How long it may take to answer.
-        hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart;
-        /// Concurrent requests to the hook. Further ones wait, for `hook_timeout_ms` at most.
-        hook_concurrency_max: usize = 64, number("questions", 1, 10_000), Restart;
-        /// What happens to a message when the hook does not answer: `open` accepts it, `closed` refuses it as
-        /// unavailable.
-        hook_down: HookDown = HookDown::Open, ValueShape::Word(&["open", "closed"]), Restart;
-        /// Hosts in your own network (names or addresses) to which the node may connect when any user names them, such
-        /// as the receiver of a webhook, also without TLS. `ci.internal:8080` opens one port, `ci.internal` all. All
-        /// others must be on the public internet.
-        private_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Common;
-        /// Whether messages get link previews. The node then fetches addresses that users choose: see "Previews of
-        /// links" in docs/operating/webhooks.md.
-        web_previews: bool = false, ValueShape::Flag, Restart, Common;
-        /// Whether pages of `private_hosts` get link previews too. Every user can then read their titles.
-        private_previews: bool = true, ValueShape::Flag, Restart;
-        /// How long the staff can still read a reported file after its last report was closed.
-        reported_files_ms: u64 = 2_592_000_000, number("milliseconds", 0, 315_360_000_000), Restart;
     }
 }
