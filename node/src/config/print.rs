@@ -35,12 +35,12 @@ pub fn loaded_toml(loaded: &Loaded) -> String {
 
 fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> String {
     let mut out = String::from(
-        "# madang.toml: every setting with its meaning and its default, the common ones first.\n\
+        "# madang.toml: all settings with their meanings and defaults. The common ones come first.\n\
          # `http.listen = …` before the first [section] of a file is the same as `listen = …` under [http].\n\
          # Environment variables override this file (MADANG_HTTP__LISTEN for http.listen; an empty one\n\
-         # counts as not set), and flags override both (--http-listen). Variables and flags take lists as a,b\n\
-         # or as [\"a\", \"b\"]. `madang config check` checks a file, and the files that it names.\n\
-         # \"Reload\" settings change on SIGHUP, the others at the next start.\n",
+         # counts as not set), and flags override both (--http-listen). In both, write a list as a,b\n\
+         # or as [\"a\", \"b\"]. `madang config check` checks a file, and the files that it refers to.\n\
+         # A setting marked \"reload\" takes effect on SIGHUP, one marked \"restart\" at the next start.\n",
     );
     let values = serde_json::to_value(config).unwrap_or_default();
     let defaults = serde_json::to_value(Config::default()).unwrap_or_default();

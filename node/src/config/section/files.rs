@@ -7,42 +7,48 @@ use crate::config::secret::SecretText;
 use crate::config::setting::{ValueShape, number, section};
 
 section! {
-    /// Uploaded files: pictures, voice and everything else. They are kept in the data folder of the nodes that hold
-    /// the room, or, with `s3_endpoint`, in an S3-compatible store: see docs/operating/files.md.
+    /// Uploaded files, such as pictures and voice messages. They are stored in the data folders of the nodes that hold
+    /// the room or, if `s3_endpoint` is set, in an S3-compatible store. See docs/operating/files.md.
     Files = "files" {
-        /// The largest file. 0: nobody can upload any. Use the same on all nodes, also for the quotas.
+        /// The maximum size of one file. 0: uploads are switched off. Use the same value on all nodes, and the same
+        /// quotas too.
         file_bytes_max: u64 = GIB, number("bytes", 0, 1024 * GIB), Restart, Common;
         /// The quota for all files of one user. 0: no limit.
         user_bytes_max: u64 = 20 * GIB, number("bytes", 0, 1024 * 1024 * GIB), Restart, Common;
-        /// The quota for all files of the cluster, each counted once, however many nodes hold it. 0: no limit.
+        /// The quota for all files in the cluster. Each file is counted once, however many nodes store it. 0: no limit.
         cluster_bytes_max: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart;
-        /// Overrides how much disk space uploads must leave free. 0: it follows from `storage.disk_free_bytes_min`.
+        /// The node refuses uploads when its disk has less free space than this. 0: derive the value from
+        /// `storage.disk_free_bytes_min`.
         disk_free_bytes_min: u64 = 0, number("bytes", 0, 1024 * GIB), Restart;
-        /// Address of an S3-compatible store that keeps the files, without the bucket, such as
-        /// "https://s3.eu-central-1.amazonaws.com". Give every node the same store. Empty: the nodes keep them.
+        /// The URL of an S3-compatible store for the files, without the bucket, such as
+        /// "https://s3.eu-central-1.amazonaws.com". Use the same store on all nodes. Empty: the files are stored on the
+        /// nodes' disks.
         s3_endpoint: String = String::new(), ValueShape::Text("address"), Restart, Common;
-        /// The bucket. It must exist, and should be for madang alone. Each cluster has a folder of its own there.
+        /// The name of the bucket. It must already exist, and should be used only by madang. Each cluster has its own
+        /// folder in it.
         s3_bucket: String = String::new(), ValueShape::Text("name"), Restart, Common;
-        /// Put the bucket into the host name (bucket.host, virtual-hosted style), not into the path. Alibaba OSS
-        /// demands that.
+        /// Whether to put the bucket into the host name (bucket.host, virtual-hosted style) instead of the path.
+        /// Alibaba OSS requires this.
         s3_bucket_in_host: bool = false, ValueShape::Flag, Restart;
-        /// Send a checksum with each upload, as buckets with Object Lock demand. AWS always gets one.
+        /// Whether to send a checksum with each upload. Buckets with Object Lock require this. Uploads to AWS always
+        /// have one.
         s3_checksums: bool = false, ValueShape::Flag, Restart;
-        /// The region for which requests are signed. Stores without regions take any.
+        /// The region for which requests are signed. Stores that have no regions accept any value.
         s3_region: String = "us-east-1".to_owned(), ValueShape::Text("name"), Restart, Common;
-        /// The access key id. The key may list, read, write and delete objects of the bucket.
+        /// The access key id. The key must be allowed to list, read, write and delete the objects in the bucket.
         s3_access_key: String = String::new(), ValueShape::Text("key id"), Restart, Common;
-        /// The secret access key. Better kept in a file, or in the environment.
+        /// The secret access key. It is safer to keep it in `s3_secret_key_file` or in an environment variable.
         s3_secret_key: SecretText = SecretText::default(), ValueShape::Secret, Restart;
-        /// A file with the secret access key, instead of `s3_secret_key`.
+        /// A file that contains the secret access key, as an alternative to `s3_secret_key`.
         s3_secret_key_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
-        /// For how long new files also stay on the disk of the node that received them. Later they are read from the
+        /// How long a new file is also kept on the disk of the node that received it. After that it is read from the
         /// store.
         s3_local_ms: u64 = HOUR_MS, number("milliseconds", 60_000, 720 * HOUR_MS), Restart;
-        /// A file that nothing refers to any more is removed from the store after this long, at the next check. The
-        /// store is checked at the same interval.
+        /// Once nothing has referred to a file for this long, the next check deletes it from the store. This is also
+        /// the interval between those checks.
         s3_unnamed_ms: u64 = HOUR_MS, number("milliseconds", 600_000, 720 * HOUR_MS), Restart;
-        /// Memory for small files from the store, such as previews that a whole room looks at.
+        /// The size of the memory cache for small files from the store, such as previews that all members of a room
+        /// load.
         s3_cache_bytes_max: u64 = 64 * MIB, number("bytes", 0, 64 * GIB), Restart;
     }
 }

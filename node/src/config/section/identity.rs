@@ -5,55 +5,59 @@ use std::path::PathBuf;
 use crate::config::setting::{ValueShape, section};
 
 section! {
-    /// Single sign-on for a product that has accounts of its own: its users chat with its JSON Web Tokens (JWT),
-    /// without a password here. All nodes need the same. See docs/operating/single-sign-on.md.
+    /// Single sign-on for a product that has its own accounts. Its users connect with JSON Web Tokens (JWT) that the
+    /// product issues, and have no password in madang. Use the same settings on all nodes. See
+    /// docs/operating/single-sign-on.md.
     Jwt = "jwt" {
-        /// The issuer whose tokens are accepted: their `iss`. Empty: no tokens are accepted. With another issuer
-        /// everybody gets a new, empty account.
+        /// The issuer whose tokens are accepted, as it appears in their claim `iss`. Empty: no such tokens are
+        /// accepted. If you change the issuer, every user gets a new, empty account.
         issuer: String = String::new(), ValueShape::Text("issuer"), Restart, Common;
-        /// What the tokens must say in `aud`, so that those for other services do not count here.
+        /// The value that tokens must have in their claim `aud`, so that tokens for other services are not accepted.
         audience: String = String::new(), ValueShape::Text("audience"), Restart, Common;
-        /// A file with the secret that the issuer signs with (HS256), at least 32 bytes.
+        /// A file that contains the secret with which the issuer signs tokens (HS256). It must have at least 32 bytes.
         secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
-        /// A file with the issuer's public keys (RS256, ES256, EdDSA): PEM, or a JWK set.
+        /// A file that contains the issuer's public keys (RS256, ES256, EdDSA), as PEM or as a JWK set.
         keys_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
-        /// The address at which the issuer publishes its keys (JWKS). They are fetched again when they change.
+        /// The URL at which the issuer publishes its keys (JWKS). The node fetches them again when they change.
         keys_url: String = String::new(), ValueShape::Text("URL"), Restart, Common;
-        /// The claim that a new account gets its user name from. If the name is taken or not valid, a similar one is
+        /// The claim from which a new account takes its user name. If that name is taken or invalid, a similar one is
         /// generated.
         user_name_claim: String = "preferred_username".to_owned(), ValueShape::Text("claim"), Restart;
-        /// The claim that tells a user's devices apart, the same in all tokens of a device. Without it all devices of a
-        /// user are one: they log out together, and only one of them is notified.
+        /// The claim that identifies a user's device. It must be the same in all tokens for one device. If tokens lack
+        /// it, all devices of a user count as one: they are logged out together, and only one of them receives
+        /// notifications.
         device_claim: String = "sid".to_owned(), ValueShape::Text("claim"), Restart;
-        /// Claims that the tokens must have, each as "claim=value", such as "groups=chat". Of the values of one claim,
-        /// one is enough. `email` counts only with `email_verified`. Empty: everybody whom the issuer knows gets in.
+        /// Claims that a token must have, each written as "claim=value", such as "groups=chat". If a claim is listed
+        /// with several values, any one of them is enough. `email` matches only if the token also has `email_verified`.
+        /// Empty: every user of the issuer is admitted.
         required_claims: Vec<String> = Vec::new(), ValueShape::List("claims"), Restart, Common;
     }
 }
 
 section! {
-    /// Logging in on the chat page with an OpenID Connect provider, such as Keycloak, Entra ID or Google. All nodes
-    /// need the same. See docs/operating/single-sign-on.md.
+    /// Logging in to the chat page with an OpenID Connect provider, such as Keycloak, Entra ID or Google. Use the same
+    /// settings on all nodes. See docs/operating/single-sign-on.md.
     Openid = "openid" {
-        /// The provider's issuer URL. The rest is discovered at `<issuer>/.well-known/openid-configuration`.
-        /// Empty: there is no such login. With another issuer everybody gets a new, empty account.
+        /// The provider's issuer URL. The node reads the provider's other details from
+        /// `<issuer>/.well-known/openid-configuration`. Empty: this way to log in is switched off. If you change the
+        /// issuer, every user gets a new, empty account.
         issuer: String = String::new(), ValueShape::Text("URL"), Restart, Common;
-        /// The id that the provider gave this chat.
+        /// The client id that the provider has assigned to this application.
         client_id: String = String::new(), ValueShape::Text("id"), Restart, Common;
-        /// A file with the secret that belongs to it. Empty: it has none (a public client).
+        /// A file that contains the client secret. Empty: there is no secret (a public client).
         client_secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
-        /// The provider's name on the button, such as "Example Inc.".
+        /// The provider's name as it is shown on the login button, such as "Example Inc.".
         label: String = String::new(), ValueShape::Text("name"), Restart, Common;
-        /// The origin at which people open the chat page, such as "https://chat.example.org". The provider sends them
-        /// back to `<address>/v1/openid/callback`.
+        /// The origin at which users open the chat page, such as "https://chat.example.org". After the login, the
+        /// provider redirects them to `<address>/v1/openid/callback`.
         address: String = String::new(), ValueShape::Text("origin"), Restart, Common;
         /// The scopes to request, in addition to `openid`.
         scopes: Vec<String> = vec!["profile".to_owned()], ValueShape::List("scopes"), Restart;
-        /// Claims that the ID token must have, each as "claim=value", such as "groups=chat". Of the values of one
-        /// claim, one is enough. `email` counts only with `email_verified`. Empty: everybody whom the provider knows
-        /// gets in.
+        /// Claims that the ID token must have, each written as "claim=value", such as "groups=chat". If a claim is
+        /// listed with several values, any one of them is enough. `email` matches only if the token also has
+        /// `email_verified`. Empty: everybody who can log in at the provider is admitted.
         required_claims: Vec<String> = Vec::new(), ValueShape::List("claims"), Restart, Common;
-        /// The claim that a new account gets its user name from. If the name is taken or not valid, a similar one is
+        /// The claim from which a new account takes its user name. If that name is taken or invalid, a similar one is
         /// generated.
         user_name_claim: String = "preferred_username".to_owned(), ValueShape::Text("claim"), Restart;
     }

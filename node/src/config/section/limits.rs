@@ -4,66 +4,75 @@ use super::{GIB, HOUR_MS, KIB, MIB};
 use crate::config::setting::{ValueShape, number, section};
 
 section! {
-    /// What a client may do at most. Beyond a limit it is told so; nothing is dropped silently.
+    /// Limits for clients. A client that exceeds one gets an error; nothing is dropped silently.
     Limits = "limits" {
-        /// The longest WebSocket frame and HTTP body a client may send.
+        /// The maximum size of a WebSocket frame or an HTTP body that a client sends.
         frame_bytes_max: usize = 64 * 1024, number("bytes", 2 * KIB, 16 * MIB), Restart;
-        /// The longest text of one message. Use the same on all nodes: the smallest value in the cluster counts.
+        /// The maximum length of the text of a message. Use the same value on all nodes: if they differ, the smallest
+        /// one applies.
         text_bytes_max: usize = 16 * 1024, number("bytes", 1, 8 * MIB), Restart;
-        /// Commands of one connection that wait for their reply.
+        /// How many commands of one connection may be waiting for their responses.
         commands_in_flight_max: usize = 256, number("commands", 1, 65_536), Restart;
-        /// The most events in one page of `history`.
+        /// The maximum number of events in one page of `history`.
         history_page_max: u32 = 200, number("events", 1, 200), Restart;
-        /// The send queue of one connection. A client that falls further behind is disconnected as a slow reader.
-        /// Results of its own commands may fill half of it; then its next commands wait.
+        /// The size of each connection's send queue. A client that falls further behind than this is disconnected as a
+        /// slow reader. The results of a client's own commands may fill half of the queue; after that, its next
+        /// commands wait.
         outbound_bytes_max: usize = 1024 * 1024, number("bytes", 64 * KIB, GIB), Restart;
-        /// Sessions (logins) a user may have. One more ends the oldest.
+        /// How many sessions (logged-in devices) a user may have. A further login ends the oldest session.
         sessions_per_user_max: usize = 16, number("sessions", 1, 1000), Restart;
-        /// Rooms a user may be in.
+        /// How many rooms a user may be in.
         rooms_per_user_max: usize = 2_000, number("rooms", 1, 100_000), Restart;
-        /// Pending invitations to rooms that a user may have. Further ones are refused.
+        /// How many pending invitations to rooms a user may have. Further ones are refused.
         invitations_per_user_max: usize = 100, number("invitations", 1, 500), Restart;
         /// The highest member limit that a room's admins may set.
         room_places_max: u64 = 1_000_000, number("people", 2, 10_000_000), Restart;
-        /// Messages that one user may send to one room, on average.
+        /// How many messages one user may send to one room per second, on average.
         sends_per_second: u32 = 50, number("messages per second", 1, 1_000_000), Restart;
-        /// Messages that one user may send to one room at once, after a pause.
+        /// How many messages one user may send to one room in a burst.
         sends_burst: u32 = 500, number("messages", 1, 1_000_000), Restart;
-        /// Messages that all members together may send to one room, on average. 0: no limit.
+        /// How many messages all members together may send to one room per second, on average. 0: no limit.
         room_sends_per_second: u32 = 1_000, number("messages per second", 0, 1_000_000), Restart;
-        /// Commands of one user on one node, on average, not counting those with a limit of their own; ten times as
-        /// many at once, after a pause. 0: no limit.
+        /// How many commands one user may send to one node per second, on average. A burst may be ten times as large.
+        /// Commands that have their own rate limit are not counted. 0: no limit.
         commands_per_second: u32 = 1_000, number("commands per second", 0, 1_000_000), Restart;
-        /// The same for a bot, whose program may have a bug. 0: no limit.
+        /// Like `commands_per_second`, but for a bot. It is lower by default, because a bot's program may have a bug.
+        /// 0: no limit.
         bot_commands_per_second: u32 = 100, number("commands per second", 0, 1_000_000), Restart;
-        /// Parts of live messages from one user on one node, on average; all server keys are one user. 0: no limit.
+        /// How many parts of live messages one user may send to one node per second, on average. All server keys
+        /// together count as one user. 0: no limit.
         parts_per_second: u32 = 1_000, number("parts per second", 0, 1_000_000), Restart;
-        /// How long a live message may go without a part. Then it is closed as abandoned.
+        /// A live message is closed as abandoned if it receives no new part for this long.
         live_idle_ms: u64 = 30_000, number("milliseconds", 100, HOUR_MS), Restart;
-        /// Bots that a user may have. 0: none.
+        /// How many bots a user may have. 0: users cannot create bots.
         bots_per_user_max: u16 = 20, number("bots", 0, 1_000), Restart;
-        /// Tokens that a bot may have. One more is refused.
+        /// How many tokens a bot may have. Further ones are refused.
         tokens_per_bot_max: u16 = 20, number("tokens", 1, 1_000), Restart;
-        /// Searches for people and for messages by one user on one node, and as many previews of web pages. 0: no limit.
+        /// How many searches for people and messages one user may make on one node per minute. The user may also
+        /// request the same number of link previews. 0: no limit.
         searches_per_minute: u32 = 120, number("searches per minute", 0, 1_000_000), Restart;
-        /// Rooms, invitations (also those that come with a new room), contact requests and profile pictures that one
-        /// user may create on one node; 100 or more at once, after a pause. 0: no limit.
-        requests_per_minute: u32 = 600, number("requests per minute", 0, 1_000_000), Restart;
-        /// Reports of one user on one node. 0: no limit.
-        reports_per_minute: u32 = 20, number("reports per minute", 0, 1_000_000), Restart;
-        /// How often one user may try to change the password on one node: each time costs as much as a login. 0:
+        /// How many rooms, invitations, contact requests and profile pictures one user may create on one node per
+        /// minute. Invitations that are sent when a room is created count too. A burst of at least 100 is allowed. 0:
         /// no limit.
+        requests_per_minute: u32 = 600, number("requests per minute", 0, 1_000_000), Restart;
+        /// How many abuse reports one user may file on one node per minute. 0: no limit.
+        reports_per_minute: u32 = 20, number("reports per minute", 0, 1_000_000), Restart;
+        /// How often one user may try to change their password on one node per minute. Each attempt costs as much CPU
+        /// time as a login. 0: no limit.
         password_changes_per_minute: u32 = 5, number("changes per minute", 0, 1_000_000), Restart;
-        /// Users that may be created from one address (IPv6: one /64). 0: no limit.
+        /// How many accounts may be created from one IP address per minute. For IPv6, a /64 counts as one address. 0:
+        /// no limit.
         sign_ups_per_minute: u32 = 10, number("sign-ups per minute", 0, 1_000_000), Restart, Common;
-        /// Logins that may be tried from one address (IPv6: one /64). One at an OpenID Connect provider counts as two.
-        /// Invite links may be opened without an account as often. 0: no limit.
+        /// How many logins may be attempted from one IP address per minute. For IPv6, a /64 counts as one address. A
+        /// login through an OpenID Connect provider counts as two. The same limit applies to opening invite links
+        /// without an account. 0: no limit.
         logins_per_minute: u32 = 30, number("logins per minute", 0, 1_000_000), Restart, Common;
-        /// Addresses for which sign-ups and logins are counted separately. Further addresses share one count.
+        /// For how many IP addresses the node counts sign-ups and logins separately. All further addresses share one
+        /// counter.
         addresses_max: usize = 100_000, number("addresses", 1, 10_000_000), Restart;
-        /// Whether sign-ups and logins from this machine itself (127.0.0.0/8, ::1) are never limited. A
-        /// reverse proxy on the same machine, load tests and scripts come from there. People behind one of
-        /// `http.trusted_proxies` are always limited, each by their own address.
+        /// Whether sign-ups and logins from this machine (127.0.0.0/8, ::1) are exempt from rate limits. Load tests,
+        /// scripts and a reverse proxy on the same machine connect from there. Clients behind one of
+        /// `http.trusted_proxies` are never exempt: each is limited by its own address.
         loopback_exempt: bool = true, ValueShape::Flag, Restart;
     }
 }

@@ -6,50 +6,55 @@ use super::HOUR_MS;
 use crate::config::setting::{ValueShape, number, section};
 
 section! {
-    /// Notifications, for people who are not looking at a room.
+    /// Notifications about messages in rooms that the user is not looking at.
     Notifications = "notifications" {
-        /// How long a device counts as looking at a room after its user did something there.
+        /// After a user has done something in a room, the node assumes for this long that they are still looking at it
+        /// on that device.
         focus_ms: u64 = 30_000, number("milliseconds", 1_000, HOUR_MS), Restart;
-        /// The delay of a notification for somebody who seemed to be looking at the room. It is dropped if they have
-        /// read the message by then. In a hot room one notification stands for all messages of this time.
+        /// How long a notification is delayed if the user seems to be looking at the room. It is dropped if they have
+        /// read the message by then. In a hot room, all messages within this time share one notification.
         later_ms: u64 = 60_000, number("milliseconds", 100, HOUR_MS), Restart;
-        /// How long an open page may take to show a notification itself, before the push service is used.
+        /// How long the node waits for an open page to confirm that it has shown a notification. After that, the node
+        /// sends it through the push service.
         page_answer_ms: u64 = 2_000, number("milliseconds", 10, 60_000), Restart;
-        /// How often a notification is tried while a push service fails. The pauses grow from 5 seconds to an hour.
+        /// How many times the node tries to send a notification while a push service is failing. The pauses between
+        /// attempts grow from 5 seconds to an hour.
         tries_max: u32 = 8, number("tries", 1, 100), Restart;
     }
 }
 
 section! {
-    /// Notifications to devices on which the page or app is closed: by Web Push, FCM, APNs or a webhook. Give every
-    /// node the same.
+    /// Push notifications to devices on which the page or app is closed. They are sent by Web Push, FCM, APNs or a
+    /// webhook. Use the same settings on all nodes.
     PushSettings = "push" {
-        /// Your contact for the push services of browsers: an email address or an https URL. Empty: no Web Push.
+        /// An email address or https URL at which the browsers' push services can contact you. Empty: no Web Push.
         contact: String = String::new(), ValueShape::Text("address"), Restart, Common;
-        /// Where people open the chat page, such as "https://chat.example.org". Empty: `http.advertise`.
+        /// The URL at which users open the chat page, such as "https://chat.example.org". Empty: use `http.advertise`.
         page_url: String = String::new(), ValueShape::Text("address"), Restart;
-        /// The JSON file of a Google service account that may send by Firebase Cloud Messaging. Empty: no FCM.
+        /// The JSON file of a Google service account that is allowed to use Firebase Cloud Messaging. Empty: no FCM.
         fcm_account_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
-        /// Where FCM is.
+        /// The URL of FCM.
         fcm_url: String = "https://fcm.googleapis.com".to_owned(), ValueShape::Text("address"), Restart;
-        /// The key for Apple's push service (.p8). Empty: no APNs.
+        /// The key file (.p8) for Apple's push service. Empty: no APNs.
         apns_key_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart, Common;
-        /// The id of this key.
+        /// The id of that key.
         apns_key_id: String = String::new(), ValueShape::Text("id"), Restart, Common;
         /// The id of your team at Apple.
         apns_team_id: String = String::new(), ValueShape::Text("id"), Restart, Common;
         /// The bundle id of your app.
         apns_topic: String = String::new(), ValueShape::Text("id"), Restart, Common;
-        /// Where APNs is. Apps from Xcode need "https://api.sandbox.push.apple.com".
+        /// The URL of APNs. Builds from Xcode use "https://api.sandbox.push.apple.com".
         apns_url: String = "https://api.push.apple.com".to_owned(), ValueShape::Text("address"), Restart;
-        /// A webhook (Standard Webhooks 1.0) for devices of all other kinds. Empty: none.
+        /// The URL of a webhook (Standard Webhooks 1.0) that receives the notifications for all other kinds of devices.
+        /// Empty: no webhook.
         webhook_url: String = String::new(), ValueShape::Text("address"), Restart;
-        /// A file with its secret: `whsec_` and 24 to 64 bytes in base64.
+        /// A file that contains the webhook's secret: `whsec_`, followed by 24 to 64 bytes in base64.
         webhook_secret_file: PathBuf = PathBuf::new(), ValueShape::Path, Restart;
-        /// How long one attempt may take.
+        /// The timeout of one request to a push service.
         timeout_ms: u64 = 10_000, number("milliseconds", 100, 60_000), Restart;
-        /// Concurrent requests, for each of Web Push, FCM, APNs and the webhook. Further ones wait, for `timeout_ms` at
-        /// most. Push services other than those of Chrome, Firefox, Safari and Edge share a quarter.
+        /// The maximum number of concurrent requests. It applies separately to Web Push, FCM, APNs and the webhook.
+        /// Further requests wait for up to `timeout_ms`. Web Push services other than those of Chrome, Firefox, Safari
+        /// and Edge may together use a quarter of it.
         concurrency_max: usize = 64, number("attempts", 1, 10_000), Restart;
     }
 }

@@ -6,41 +6,43 @@ use crate::config::setting::{ValueShape, number, section};
 section! {
     /// Safety: the first admins, the content filter, and the addresses to which nodes may connect.
     Safety = "safety" {
-        /// User ids that are admins as long as they are listed here. They appoint the rest of the staff. Let them
-        /// sign up before anybody else can take the names.
+        /// The ids of users who are admins for as long as they are listed here. They can appoint the rest of the staff.
+        /// Make sure that they sign up before anybody else can take these names.
         admins: Vec<String> = Vec::new(), ValueShape::List("user ids"), Restart, Common;
-        /// Whether users get a list of all people who let themselves be found. Without it they find them by name only. The
-        /// same on all nodes.
+        /// Whether users can list all people who allow themselves to be found. If not, they can only search for people
+        /// by name. Use the same value on all nodes.
         people_list: bool = true, ValueShape::Flag, Restart;
-        /// Forbidden words in messages, names, titles, topics, statuses and reactions, in any case, width or Unicode
-        /// composition. Words in Latin letters match whole words only, all others match anywhere.
+        /// Words that are forbidden in messages, names, titles, topics, statuses and reactions. Matching ignores case,
+        /// character width and Unicode composition. A word in Latin letters matches only as a whole word; other words
+        /// also match inside longer ones.
         words: Vec<String> = Vec::new(), ValueShape::List("words"), Restart, Common;
-        /// Which links are allowed in what others would see, media and pictures included: all, only those to
-        /// `link_hosts`, or none.
+        /// Which links are allowed in content that other users can see, including links to media and pictures. `allow`:
+        /// all links. `listed`: only links to `link_hosts`. `refuse`: none.
         links: LinkRule = LinkRule::Allow, ValueShape::Word(&["allow", "listed", "refuse"]), Restart;
-        /// Hosts to which links may lead, with their subdomains: `example.org`. `https://example.org` and
-        /// `*.example.org` are the same.
+        /// The hosts to which links may point if `links` is `listed`, such as `example.org`. Subdomains are included.
+        /// `https://example.org` and `*.example.org` mean the same.
         link_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart;
-        /// The URL (http or https) of a moderation hook, which must allow each message, name, title, topic and status:
-        /// see "Safety" in docs/operations.md. Empty: no hook.
+        /// The URL (http or https) of a moderation hook, which must approve each message, name, title, topic and
+        /// status. See docs/operations.md#safety. Empty: no hook.
         hook_url: String = String::new(), ValueShape::Text("address"), Restart;
-        /// How long it may take to answer.
+        /// How long the moderation hook may take to respond.
         hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart;
-        /// Concurrent requests to the hook. Further ones wait, for `hook_timeout_ms` at most.
-        hook_concurrency_max: usize = 64, number("questions", 1, 10_000), Restart;
-        /// What happens to a message when the hook does not answer: `open` accepts it, `closed` refuses it as
-        /// unavailable.
+        /// The maximum number of concurrent requests to the moderation hook. Further ones wait for up to
+        /// `hook_timeout_ms`.
+        hook_concurrency_max: usize = 64, number("requests", 1, 10_000), Restart;
+        /// What happens to a message if the moderation hook does not respond. `open` accepts it, and `closed` refuses
+        /// it as unavailable.
         hook_down: HookDown = HookDown::Open, ValueShape::Word(&["open", "closed"]), Restart;
-        /// Hosts in your own network (names or addresses) to which the node may connect when any user names them, such
-        /// as the receiver of a webhook, also without TLS. `ci.internal:8080` opens one port, `ci.internal` all. All
-        /// others must be on the public internet.
+        /// Hosts in your own network (names or IP addresses) to which any user can make the node connect, for example
+        /// by giving one as the URL of a webhook. These connections do not need TLS. `ci.internal:8080` allows one
+        /// port, and `ci.internal` allows all ports. All other hosts that users give must be on the public internet.
         private_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart, Common;
-        /// Whether messages get link previews. The node then fetches addresses that users choose: see "Previews of
-        /// links" in docs/operating/webhooks.md.
+        /// Whether messages get link previews. The node then fetches URLs that users choose: see "Previews of links" in
+        /// docs/operating/webhooks.md.
         web_previews: bool = false, ValueShape::Flag, Restart, Common;
-        /// Whether pages of `private_hosts` get link previews too. Every user can then read their titles.
+        /// Whether pages on `private_hosts` get link previews too. Every user can then read the titles of those pages.
         private_previews: bool = true, ValueShape::Flag, Restart;
-        /// How long the staff can still read a reported file after its last report was closed.
+        /// How long the staff can still open a reported file after the last report about it was closed.
         reported_files_ms: u64 = 2_592_000_000, number("milliseconds", 0, 315_360_000_000), Restart;
     }
 }

@@ -4,22 +4,23 @@ use super::{GIB, HOUR_MS, KIB, MIB};
 use crate::config::setting::{number, section};
 
 section! {
-    /// Disk.
+    /// The database on disk.
     Storage = "storage" {
-        /// Memory for blocks read from disk, shared by everything the node keeps.
+        /// The size of the block cache, which all of the node's data shares.
         cache_bytes: usize = 128 * 1024 * 1024, number("bytes", MIB, 1024 * GIB), Restart, Common;
-        /// Memory for writes that are not yet in sorted files, for log and state together.
+        /// Memory for writes that have not yet been flushed to sorted files (memtables), for the raft log and the state
+        /// together.
         write_buffer_bytes: usize = 64 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
         /// Memory for the newest raft entries of all shards, which are read again during replication.
         log_tail_bytes: usize = 8 * 1024 * 1024, number("bytes", MIB, 64 * GIB), Restart;
-        /// With less free space the disk counts as full, and takes no more messages. Uploads stop earlier: see
-        /// docs/operating/disks.md. 0: a tenth of the disk, but at most 512 MiB.
+        /// If the disk has less free space than this, it counts as full, and the node stores no more messages. Uploads
+        /// stop earlier: see docs/operating/disks.md. 0: a tenth of the disk, but at most 512 MiB.
         disk_free_bytes_min: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart;
-        /// How often all rows are read from the disk to find corruption (a scrub). 0: never.
+        /// How often the node reads its whole database from disk to detect corruption (a scrub). 0: never.
         check_every_ms: u64 = 24 * HOUR_MS, number("milliseconds", 0, 31_536_000_000), Restart;
-        /// How fast that check reads.
+        /// The maximum rate at which that check reads.
         check_bytes_per_second: usize = 8 * 1024 * 1024, number("bytes per second", 64 * KIB, GIB), Restart;
-        /// How often each replica of this node is compared with those of other nodes. 0: never.
+        /// How often each replica on this node is compared with the same shard's replicas on other nodes. 0: never.
         compare_every_ms: u64 = 60_000, number("milliseconds", 0, 31_536_000_000), Restart;
     }
 }

@@ -6,11 +6,11 @@ use crate::config::setting::{ValueShape, number, section};
 section! {
     /// Logging, to standard error.
     Log = "log" {
-        /// What is logged: levels (error, warn, info, debug, trace), for everything or by module, separated
-        /// by commas. Whatever it says, nothing that people write is logged.
+        /// What to log: a comma-separated list of levels (error, warn, info, debug, trace), each either for everything
+        /// or for one module. Nothing that users write is logged at any level.
         filter: String = "info,ractor=warn,ractor_cluster=error,openraft=off,actix_server=warn".to_owned(), ValueShape::Text("filter"), Reload, Common;
-        /// Lines that may wait for a slow reader of the log. Further ones are dropped, and counted in
-        /// `madang_log_lines_dropped_total`: a reader that stops does not stop the node.
+        /// How many log lines may be buffered if the program that reads the log is slow. Further lines are dropped, so
+        /// that a stalled reader cannot block the node. `madang_log_lines_dropped_total` counts them.
         lines_waiting_max: usize = 8_192, number("lines", 16, 1_000_000), Restart;
         /// `text` for people, `json` for machines.
         format: LogFormat = LogFormat::Text, ValueShape::Word(&["text", "json"]), Restart, Common;
@@ -18,12 +18,13 @@ section! {
 }
 
 section! {
-    /// Traces of requests, for OpenTelemetry. They have names of operations, times and errors, and nothing that people
-    /// write.
+    /// Traces of requests, for OpenTelemetry. They contain the names of operations, times and errors, but nothing that
+    /// users write.
     Traces = "traces" {
-        /// The collector's URL for OTLP over HTTP: `http://localhost:4318/v1/traces`. Empty: no traces.
+        /// The collector's URL for OTLP over HTTP, such as `http://localhost:4318/v1/traces`. Empty: no traces.
         collector_url: String = String::new(), ValueShape::Text("address"), Restart;
-        /// The share of requests that is sampled. A request with a `traceparent` header follows its caller's decision.
+        /// The percentage of requests that is sampled. If a request has a `traceparent` header, the sampling decision
+        /// in that header applies instead.
         percent: u32 = 10, number("percent", 1, 100), Restart;
     }
 }
