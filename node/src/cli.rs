@@ -47,9 +47,11 @@ const EXIT_DISK_FAILED: i32 = 74;
 /// A whole chat backend in one program.
 #[derive(Debug, Parser)]
 #[command(name = "madang", version, arg_required_else_help = true, propagate_version = true)]
-#[command(after_help = "`madang serve` is all it takes: it listens on 127.0.0.1:7300 and keeps its data in \
-                        ./madang-data. `madang dev` starts three nodes that are one cluster. `madang config \
-                        print` shows every setting.")]
+#[command(
+    after_help = "To get started, run `madang serve`: it listens on 127.0.0.1:7300 and keeps its data in \
+                        ./madang-data. `madang dev` starts a cluster of three nodes. `madang config print` \
+                        shows every setting."
+)]
 struct Cli {
     #[command(subcommand)]
     command: CliCommand,
@@ -61,45 +63,45 @@ enum CliCommand {
     Serve(serve::ServeArgs),
     /// Start a cluster of three nodes on this machine, to try things out.
     Dev(dev::args::DevArgs),
-    /// Show the state of the cluster; exits with 0 if it is healthy, else with 1.
+    /// Show the state of the cluster. Exits with 0 if it is healthy, and with 1 if not.
     Status(operator::status::StatusArgs),
-    /// Show which nodes hold each shard: leader, voters, learners, lag.
+    /// Show which nodes hold each shard: its leader, voters and learners, and their lag.
     Ring(operator::ring::RingArgs),
-    /// Show the shards with their size and load; `madang shards 32` splits them until there are so many.
+    /// Show the shards with their size and load; `madang shards 32` splits them until there are 32.
     Shards(operator::shards::ShardsArgs),
-    /// Show the busiest rooms and their requests per second; `--hot`: only overloaded ones.
+    /// Show the busiest rooms and their requests per second; `--hot` shows only overloaded ones.
     Rooms(operator::rooms::RoomsArgs),
-    /// Hand over a node's leaderships and disconnect its clients, as before a restart.
+    /// Move leadership and clients off a node, for example before a restart.
     Drain(operator::node_steps::StepArgs),
     /// Let a drained node serve again.
     Undrain(operator::node_steps::StepArgs),
-    /// Move everything away from a node and remove it from the cluster permanently.
+    /// Move all data off a running node, then remove it from the cluster permanently.
     Leave(operator::node_steps::LeaveArgs),
     /// Remove a dead node that will not come back.
     Remove(operator::remove::RemoveArgs),
-    /// Show or change the settings of the running cluster: `madang tune shed.typing=500`.
+    /// Show or change the settings that need no restart: `madang tune shed.typing=500`.
     Tune(operator::tune::TuneArgs),
-    /// Show wrong clocks, and whether retention is paused; `--agree`: the clocks are right, let it go on.
+    /// Show which clocks are wrong, and whether retention is paused; `--agree` resumes it after a clock jump.
     Clock(operator::clock::ClockArgs),
-    /// Show which nodes an upgrade still waits for; `--finish`: complete it, which makes a downgrade
-    /// impossible.
+    /// Show which nodes still have to be upgraded; `--finish` completes the upgrade, after which no downgrade is
+    /// possible.
     Upgrade(operator::upgrade::UpgradeArgs),
-    /// Order a new certificate for clients now (http.acme_names), with a new key.
+    /// Order a new TLS certificate for clients now (http.acme_names), with a new key.
     RenewCertificate(operator::contact::ContactFlags),
-    /// Copy everything that the running cluster has into a folder.
+    /// Back up the running cluster into a folder.
     Backup(backup::BackupArgs),
-    /// Read a whole backup and say what is wrong with it; needs no cluster.
+    /// Read a whole backup and report any problems; needs no running cluster.
     Verify(backup::ChosenBackup),
-    /// Write a backup into this node's empty data folder, to begin a new cluster with it.
+    /// Restore a backup into this node's empty data folder, to start a new cluster from it.
     Restore(backup::RestoreArgs),
-    /// Begin a new cluster with the data folders of stopped nodes, when most nodes are permanently lost.
+    /// Start a new cluster from the data folders of stopped nodes, after the majority of the nodes was lost.
     Recover(recover::RecoverArgs),
-    /// Bring the export of another chat program into the running cluster: Slack or KakaoTalk.
+    /// Import an export of Slack or KakaoTalk into the running cluster.
     Import(import::ImportArgs),
-    /// List accounts, give new passwords, suspend users, appoint admins.
+    /// List accounts, reset passwords, suspend users, appoint admins.
     #[command(subcommand)]
     User(operator::user::UserAction),
-    /// Make, list and end the keys by which a product's server acts.
+    /// Create, list and revoke server keys, with which a product's server calls the API.
     #[command(subcommand)]
     Key(operator::key::KeyAction),
     /// Print or check the settings.
@@ -116,7 +118,7 @@ enum CliCommand {
         /// The folder.
         folder: PathBuf,
     },
-    /// Print the version, and the newest data format that it reads and writes.
+    /// Print the version, and the newest data format that this program supports.
     Version,
 }
 

@@ -11,18 +11,18 @@ use crate::telemetry::start_logging;
 /// The subcommands of `madang config`.
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Action {
-    /// Print every setting with its meaning, its value and the source of the value, as a complete file. The common ones
-    /// come first.
+    /// Print a complete settings file, with the meaning of each setting, its value and where the value comes from. The
+    /// common settings come first.
     Print {
-        /// Print the defaults; ignore file, environment and flags.
+        /// Print the defaults, ignoring the settings file, environment variables and flags.
         #[arg(long)]
         defaults: bool,
         #[command(flatten)]
         settings: SettingFlags,
     },
-    /// Check the settings that `serve` would use, and the files they name, without starting anything.
+    /// Check the settings that `serve` would use, and the files that they refer to, without starting a node.
     Check {
-        /// The file to check [default: as `serve`].
+        /// The file to check [default: the one that `serve` would use].
         #[arg(value_parser = path())]
         file: Option<PathBuf>,
         #[command(flatten)]

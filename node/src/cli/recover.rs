@@ -26,15 +26,16 @@ const PIECE_BYTES: usize = 1 << 20;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RecoverArgs {
-    /// The data folders of the nodes that are left, or copies of them. The nodes must be stopped
+    /// The data folders of the remaining nodes, or copies of them. The nodes must be stopped
     #[arg(value_name = "FOLDER", required = true, value_parser = path())]
     folders: Vec<PathBuf>,
 
-    /// Go on although none of the folders has some shards: their rooms and accounts are lost
+    /// Continue even if some shards are missing from all folders. Their rooms and accounts are then lost
     #[arg(long)]
     without_lost_shards: bool,
 
-    /// Do not fetch uploaded files from the S3-compatible store: you copy them there to the new cluster's name
+    /// Do not download uploaded files from the S3-compatible store. You must then copy them within the store, to the
+    /// folder of the new cluster
     #[arg(long)]
     leave_files_in_store: bool,
 

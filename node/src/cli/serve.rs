@@ -12,12 +12,12 @@ use crate::telemetry::{LogFilter, start_logging};
 /// What a service manager must know.
 const EXIT_CODES: &str = "\
 Exit codes:
-  0    stopped as asked, or left the cluster
+  0    stopped by a signal, or left the cluster
   1    failed; start it again
   2    wrong arguments or settings
   69   removed from the cluster. With an empty data folder it joins as a new node
-  74   the disk did not store what was written. Do not start it again: the system's cache may
-       show data that is not on the disk. Restart the machine and look at the disk first
+  74   the disk did not store what was written. Do not restart the node yet: the page cache may
+       show data that is not on the disk. Check the disk and reboot the machine first
   130  stopped at once by a second signal";
 
 #[derive(Debug, clap::Args)]
@@ -31,8 +31,8 @@ pub(super) struct ServeArgs {
     #[arg(long, value_name = "FILE", env = "MADANG_READY_FILE", value_parser = path())]
     ready_file: Option<PathBuf>,
 
-    /// Exit with 1 if the node has not started after this time, such as 10m: it may wait for other nodes [default: no
-    /// limit]
+    /// Exit with 1 if the node has not started within this time, such as 10m, for example because it is still waiting
+    /// for other nodes [default: no limit]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     start_timeout: Option<Duration>,
 }

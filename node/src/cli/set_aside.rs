@@ -8,7 +8,7 @@ use crate::serve::set_data_aside;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct SetAsideFlag {
-    /// Move the data in node.data_dir into a new folder old-TIME within it first. The node must be stopped
+    /// First move the existing data in node.data_dir into a new subfolder old-TIME. The node must be stopped
     #[arg(long)]
     pub(super) set_aside: bool,
 }

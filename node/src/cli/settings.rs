@@ -35,11 +35,11 @@ pub(super) struct SettingFlags {
     #[arg(long, value_name = "HOST:PORT")]
     peer_advertise: Option<String>,
 
-    /// Nodes of the cluster, or those that form it, separated by commas (peer.seeds)
+    /// Some members of the cluster to join, or all nodes of a new cluster, separated by commas (peer.seeds)
     #[arg(long, value_name = "HOST:PORT,…")]
     seeds: Option<String>,
 
-    /// Form a cluster of one node, even when listening beyond loopback (peer.single)
+    /// Form a cluster of one node, even when listening on an address other than loopback (peer.single)
     #[arg(long)]
     single: bool,
 

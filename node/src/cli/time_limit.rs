@@ -7,7 +7,7 @@ use anyhow::anyhow;
 /// How long a command may wait.
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub(super) struct TimeLimit {
-    /// Exit with 1 if the wait is not over after this time, such as 90s or 10m [default: no limit]
+    /// Stop waiting and exit with 1 after this time, such as 90s or 10m [default: no limit]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     timeout: Option<Duration>,
 }

@@ -32,12 +32,12 @@ const OBJECTS_AT_ONCE: usize = 4;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct BackupArgs {
-    /// Folder for backups, or s3://BUCKET/FOLDER in the store of files.s3_endpoint; the next backup into it stores only
-    /// what is new
+    /// Folder for backups, or s3://BUCKET/FOLDER in the store of files.s3_endpoint. Later backups into the same folder
+    /// are incremental
     #[arg(value_name = "FOLDER")]
     place: String,
 
-    /// Then remove all backups of this cluster in the folder but the newest N [default: all stay]
+    /// Afterwards, delete all but the newest N backups of this cluster from the folder [default: keep all]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     keep: Option<u16>,
 

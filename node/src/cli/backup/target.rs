@@ -30,7 +30,7 @@ pub(in crate::cli) struct ChosenBackup {
     #[arg(value_name = "FOLDER")]
     pub(super) place: String,
 
-    /// Take the newest backup whose name has this text, such as 2026-12-23 [default: the newest]
+    /// Use the newest backup whose name contains this text, such as 2026-12-23 [default: the newest]
     #[arg(long, value_name = "TIME")]
     pub(super) at: Option<String>,
 

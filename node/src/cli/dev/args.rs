@@ -23,23 +23,23 @@ pub(crate) struct DevArgs {
     #[arg(long, value_name = "FOLDER", default_value = "./madang-dev", value_parser = path())]
     pub(crate) data_dir: PathBuf,
 
-    /// Port for clients of the first node; the others use the following ports
+    /// The first node's port for clients; the other nodes use the following ports
     #[arg(long, value_name = "PORT", default_value_t = 7300, value_parser = base_port())]
     pub(crate) http_port: u16,
 
-    /// Port for other nodes of the first node; the others use the following ports
+    /// The first node's port for connections between nodes; the other nodes use the following ports
     #[arg(long, value_name = "PORT", default_value_t = 7400, value_parser = base_port())]
     pub(crate) peer_port: u16,
 
-    /// How long to wait before a node that ended is restarted, such as 3s or 500ms
+    /// How long to wait before restarting a node that has exited, such as 3s or 500ms
     #[arg(long, value_name = "TIME", default_value = "3s", value_parser = plan::duration)]
     pub(crate) restart_after: Duration,
 
-    /// Do not restart nodes that ended
+    /// Do not restart nodes that have exited
     #[arg(long, conflicts_with = "restart_after")]
     pub(crate) no_restart: bool,
 
-    /// Write the log of each node to a file next to its folder instead of the terminal
+    /// Write each node's log to a file next to its data folder, instead of to the terminal
     #[arg(long)]
     pub(crate) log_files: bool,
 

@@ -11,15 +11,16 @@ use crate::import::ReadOptions;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ImportArgs {
-    /// The export: the ZIP file or folder of a Slack workspace, or the text, CSV or ZIP files of one chat of KakaoTalk
+    /// The export: the ZIP file or folder of a Slack workspace, or the text, CSV or ZIP files of one KakaoTalk chat
     #[arg(value_name = "FILE", required = true)]
     pub(super) files: Vec<PathBuf>,
 
-    /// Change nothing: say what would be imported and left out, who would own each room and get which account
+    /// Change nothing, but report what would be imported or skipped, who would own each room, and which account each
+    /// person would get
     #[arg(long)]
     pub(super) check: bool,
 
-    /// Do not ask for confirmation if something was guessed, or retention would remove imported messages
+    /// Do not ask for confirmation if the import had to guess something, or if retention would delete imported messages
     #[arg(long)]
     pub(super) yes: bool,
 
@@ -38,35 +39,39 @@ pub(super) struct ImportChoices {
     #[arg(long = "user", value_name = "NAME=ACCOUNT", value_parser = person_and_account)]
     pub(super) users: Vec<(String, UserId)>,
 
-    /// What to do if accounts here have the user names of people in the export [default: stop and say so]
+    /// What to do if existing accounts have the same user names as people in the export [default: stop and list them]
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(super) taken_names: Option<TakenNamesChoice>,
 
-    /// Who in the export owns the chat of KakaoTalk, or the public channels of Slack in which nobody is left
+    /// The person in the export who becomes the owner of the KakaoTalk chat, or of public Slack channels that have no
+    /// members left
     #[arg(long, value_name = "NAME")]
     pub(super) owner: Option<String>,
 
-    /// Add the chat of KakaoTalk to the room with this id. Everybody in that room can read it
+    /// Import the KakaoTalk chat into the existing room with this id. All members of that room can then read it
     #[arg(long, value_name = "ROOM", value_parser = RoomId::parse, conflicts_with = "new_room")]
     pub(super) into: Option<RoomId>,
 
-    /// Recreate rooms that were deleted here; give a KakaoTalk chat a new room even if an existing one begins alike
+    /// Recreate rooms that were deleted in madang. Also create a new room for a KakaoTalk chat even if an existing room
+    /// begins with the same message
     #[arg(long)]
     pub(super) new_room: bool,
 
-    /// Change no members of rooms that are here, and add messages also where more people can read them than there
+    /// Do not change the members of existing rooms, and import new messages even if more people can read them in madang
+    /// than in the source
     #[arg(long)]
     pub(super) keep_members: bool,
 
-    /// The time zone of the device that saved the file of KakaoTalk, such as Asia/Seoul. Dates are shown in it
+    /// The time zone of the device that saved the KakaoTalk file, such as Asia/Seoul. Dates are also shown in this time
+    /// zone
     #[arg(long, value_name = "ZONE", value_parser = time_zone)]
     pub(super) time_zone: Option<TimeZone>,
 
-    /// The room's title, for a chat of KakaoTalk [default: the title in the file]
+    /// The title of the room for a KakaoTalk chat [default: the title in the file]
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
 
-    /// The largest file that is read, in MiB after it is unpacked
+    /// The maximum unpacked size of one file of the export, in MiB
     #[arg(long, value_name = "MIB", default_value_t = 256, value_parser = clap::value_parser!(u64).range(1..=65_536))]
     unpacked_max: u64,
 }
@@ -76,7 +81,7 @@ pub(super) struct ImportChoices {
 pub(super) enum TakenNamesChoice {
     /// They are the same people: use their accounts
     Use,
-    /// They are others: create accounts with other names
+    /// They are different people: create new accounts with other names
     Avoid,
 }
 

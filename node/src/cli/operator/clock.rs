@@ -13,7 +13,7 @@ pub(in crate::cli) struct ClockArgs {
     #[arg(long)]
     agree: bool,
 
-    /// The clocks were behind before the jump, so no message has become older by it
+    /// The clocks were behind before the jump, so do not count the jump towards the age of messages
     #[arg(long, requires = "agree")]
     was_behind: bool,
 

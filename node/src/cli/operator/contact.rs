@@ -20,7 +20,7 @@ use crate::serve::{SecretForms, link_client};
 #[derive(Debug, clap::Args)]
 #[command(mut_args = hide_flag_of_serve)]
 pub(in crate::cli) struct ContactFlags {
-    /// Node to ask, at its port for other nodes [default: peer.listen, then the seeds]
+    /// The node to contact, at its peer port [default: peer.listen, then the seeds]
     #[arg(long, value_name = "HOST:PORT")]
     node: Option<String>,
 

@@ -19,13 +19,13 @@ const NAME_CHARS_MAX: usize = 64;
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum KeyAction {
-    /// Make a key for a product's server. Prints it once.
+    /// Create a key for a product's server. The key is printed only once.
     Create {
-        /// What the audit log calls it, such as `shop`
+        /// The key's name in the audit log, such as `shop`
         #[arg(value_name = "NAME", value_parser = name)]
         name: String,
 
-        /// What it may do, separated by commas
+        /// What the key may do, as a comma-separated list
         #[arg(long, value_name = "SCOPES", value_enum, value_delimiter = ',', required = true)]
         scopes: Vec<GivenScope>,
 
@@ -37,9 +37,9 @@ pub(in crate::cli) enum KeyAction {
         #[command(flatten)]
         output: Output,
     },
-    /// End a key on all nodes, with its connections and the webhook that it has set.
+    /// Revoke a key on all nodes. This also closes its connections and removes the webhook that it has set.
     Revoke {
-        /// Its id, as `madang key list` shows it
+        /// The key's id, as `madang key list` shows it
         #[arg(value_name = "ID", value_parser = key_id)]
         id: SessionId,
 
@@ -57,11 +57,11 @@ pub(in crate::cli) enum KeyAction {
 pub(in crate::cli) enum GivenScope {
     /// Create and update users
     Users,
-    /// Make and change rooms, add and remove members
+    /// Create and change rooms, add and remove members
     Rooms,
-    /// Send as any member, or as the system
+    /// Send messages on behalf of any member, or as the system
     Send,
-    /// Set the webhook that hears all rooms, direct ones too
+    /// Set a webhook that receives the events of all rooms, including direct rooms
     Webhook,
 }
 

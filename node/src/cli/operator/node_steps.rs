@@ -16,7 +16,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct StepArgs {
-    /// Id of the node [default: the node that is asked]
+    /// Id of the node [default: the node that this command contacts]
     #[arg(value_name = "NODE")]
     id: Option<u64>,
 

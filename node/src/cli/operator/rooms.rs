@@ -19,7 +19,7 @@ pub(in crate::cli) struct RoomsArgs {
     #[arg(long)]
     hot: bool,
 
-    /// Number of rooms, the hottest first
+    /// Number of rooms to show, beginning with the busiest
     #[arg(long, value_name = "ROOMS", default_value_t = SHOWN, value_parser = many)]
     limit: usize,
 

@@ -23,7 +23,8 @@ const COUNTED_FOR: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ShardsArgs {
-    /// Split shards until there are so many, which cannot be undone; the number that there is stops the splits
+    /// Split shards until there are this many. This cannot be undone. Give the current number to cancel the remaining
+    /// splits
     #[arg(value_name = "NUMBER")]
     shards: Option<u16>,
 
@@ -38,7 +39,7 @@ pub(in crate::cli) struct ShardsArgs {
     #[command(flatten)]
     limit: TimeLimit,
 
-    /// Print a JSON array with one object per shard, for programs; with a number, at the end
+    /// Print a JSON array with one object per shard, for programs. When splitting, print it at the end
     #[arg(long)]
     json: bool,
 

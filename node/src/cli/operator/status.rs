@@ -24,7 +24,7 @@ pub(in crate::cli) struct StatusArgs {
     #[arg(long)]
     watch: bool,
 
-    /// Wait until the cluster is healthy, then exit with 0: now the next node may be restarted
+    /// Wait until the cluster is healthy, then exit with 0. At that point it is safe to restart the next node
     #[arg(long)]
     exit_when_healthy: bool,
 

@@ -9,7 +9,7 @@ use crate::cli::output::{CommandEnd, print};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct UpgradeArgs {
-    /// Switch to the newest format now; after that no node can go back to the previous release
+    /// Switch to the newest data format now. After that, no node can be rolled back to the previous release
     #[arg(long)]
     finish: bool,
 

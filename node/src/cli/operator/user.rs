@@ -31,17 +31,17 @@ const REASON_BYTES_MAX: usize = 200;
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum UserAction {
-    /// List accounts, all or those whose names begin with a text.
+    /// List all accounts, or those whose name begins with a given text.
     List {
         /// The beginning of a user name, or of a word of a display name
         search: Option<String>,
 
-        /// Accounts to show, 200 at most
+        /// Number of accounts to show, at most 200
         #[arg(long, value_name = "ACCOUNTS", default_value_t = SHOWN,
               value_parser = clap::value_parser!(u32).range(1..=i64::from(SHOWN_MAX)))]
         limit: u32,
 
-        /// Continue a list: the text that its end shows
+        /// Show the next page of a list. The previous page ends with the value to pass
         #[arg(long, value_name = "TEXT")]
         next: Option<String>,
 
@@ -56,7 +56,7 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         output: Output,
     },
-    /// Give somebody who forgot the password a new one, and end all sessions of the account. Prints it once.
+    /// Reset a user's password, and log out all their devices. The new password is printed only once.
     Password {
         #[command(flatten)]
         user: UserName,
@@ -64,7 +64,7 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         output: Output,
     },
-    /// Create an account, even if sign-up is closed. Prints its password once.
+    /// Create an account, even if sign-up is closed. Its password is printed only once.
     Add {
         /// The user name
         #[arg(value_name = "NAME", value_parser = new_name)]
@@ -77,7 +77,7 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         output: Output,
     },
-    /// Make an invitation to sign up, and print its link.
+    /// Create an invitation to sign up, and print its link.
     Invite {
         /// How many people may sign up with it
         #[arg(long, value_name = "PEOPLE", default_value_t = 1,
@@ -93,14 +93,14 @@ pub(in crate::cli) enum UserAction {
     },
     /// List the valid invitations to sign up, or revoke one.
     Invitations {
-        /// Revoke this one
+        /// Revoke the invitation with this id
         #[arg(long, value_name = "INVITATION", value_parser = LinkId::parse, conflicts_with = "json")]
         revoke: Option<LinkId>,
 
         #[command(flatten)]
         output: Output,
     },
-    /// Suspend a user: all sessions end, and no login works until then.
+    /// Suspend a user: log out all their devices, and refuse logins until the suspension ends.
     Suspend {
         #[command(flatten)]
         user: UserName,
@@ -109,14 +109,14 @@ pub(in crate::cli) enum UserAction {
         #[arg(long = "for", value_name = "TIME", value_parser = lasting)]
         lasting: Option<Duration>,
 
-        /// The reason; the user reads it at the next login
+        /// The reason, which the user sees when trying to log in
         #[arg(long, value_name = "TEXT", default_value = "", value_parser = reason)]
         reason: String,
 
         #[command(flatten)]
         contact: ContactFlags,
     },
-    /// End the suspension of a user.
+    /// Lift the suspension of a user.
     Restore {
         #[command(flatten)]
         user: UserName,
@@ -124,7 +124,7 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         contact: ContactFlags,
     },
-    /// Delete an account permanently. Its messages stay, as those of a deleted user; nobody else gets the name.
+    /// Delete an account permanently. Its messages remain, shown as from a deleted user, and its name is never reused.
     Delete {
         #[command(flatten)]
         user: UserName,
@@ -136,7 +136,7 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         contact: ContactFlags,
     },
-    /// Let a user of single sign-on come back after `madang user delete`: with a new, empty account.
+    /// After `madang user delete`, let a user of single sign-on log in again, with a new, empty account.
     Readmit {
         #[command(flatten)]
         user: UserName,
@@ -144,7 +144,7 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         contact: ContactFlags,
     },
-    /// Make a user an admin, or give or take another role in the staff.
+    /// Make a user an admin or a moderator, or remove them from the staff.
     Admin {
         #[command(flatten)]
         user: UserName,
