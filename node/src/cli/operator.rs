@@ -57,5 +57,5 @@ pub(super) async fn patiently<T>(
 
 /// What to do after an error in the middle of a long command.
 pub(super) fn stopped(error: ClusterError) -> anyhow::Error {
-    anyhow::anyhow!("{error}\nThe same command goes on where this one has stopped")
+    anyhow::anyhow!("{error}\nRun the same command again to resume")
 }

@@ -66,8 +66,8 @@ pub(super) fn run(args: RecoverArgs) -> anyhow::Result<()> {
     let lost = shards_that(recovery.shards(), |shard| *shard == RecoveredShard::Lost);
     if let Some(lost) = lost.filter(|_| !args.without_lost_shards) {
         bail!(
-            "{lost} can be read in none of these folders; nothing was written. Name the folders of all nodes that are left, or \
-             restore a backup. `--without-lost-shards` goes on without those rooms and accounts"
+            "{lost} can be read in none of these folders; nothing was written. Name the folders of all nodes that \
+             are left, or restore a backup. `--without-lost-shards` continues without those rooms and accounts"
         );
     }
     // The data is moved only now, so that a refusal leaves the node as it was.
@@ -237,7 +237,7 @@ fn report(
     }
     let _ = writeln!(text, "  uploaded files: {missing} of {files} are missing");
     if !repairs.is_empty() {
-        text += "Changed, so that shards of different ages agree:\n";
+        text += "Changed, to make shards from different points in time consistent:\n";
     }
     for (repair, count) in repairs {
         let _ = writeln!(text, "  {}: {count}", repaired(*repair));
@@ -268,7 +268,7 @@ mod tests {
   shards 1, 2, 3: what only the other nodes stored after 1970-01-01 00:00:05 UTC may be missing
   shard 4: lost, with all rooms and accounts. Give new backups a new folder
   uploaded files: 2 of 7 are missing
-Changed, so that shards of different ages agree:
+Changed, to make shards from different points in time consistent:
   contacts: 3
 The newest bans, blocks, removals from rooms and deletions of accounts may be undone: repeat them.
 ";

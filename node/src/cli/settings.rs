@@ -107,7 +107,7 @@ impl SettingFlags {
 /// Parses `KEY=VALUE`.
 fn any_setting(pair: &str) -> anyhow::Result<Flag> {
     let Some((key, value)) = pair.split_once('=') else {
-        bail!(ConfigError::Invalid(vec![format!("--set {pair}: KEY=VALUE is wanted")]));
+        bail!(ConfigError::Invalid(vec![format!("--set {pair}: expected KEY=VALUE")]));
     };
     match Config::settings().find(|setting| setting.key == key) {
         Some(setting) => Ok(Flag { key: setting.key, flag: "--set", value: value.to_owned() }),

@@ -21,7 +21,7 @@ impl TimeLimit {
     ) -> anyhow::Result<T> {
         let Some(limit) = self.timeout else { return work.await };
         let ended = tokio::time::timeout(limit, work).await;
-        ended.unwrap_or_else(|_| Err(anyhow!("the time of --timeout ({limit:?}) is over: {missing}")))
+        ended.unwrap_or_else(|_| Err(anyhow!("--timeout ({limit:?}) has expired: {missing}")))
     }
 }
 

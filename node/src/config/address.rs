@@ -11,7 +11,7 @@ pub(crate) fn host_and_port(text: &str) -> Result<(&str, u16), &'static str> {
         return Err("has no port; write host:port, such as \"a.example.org:7400\"");
     };
     let port = match port.parse::<u16>() {
-        Ok(0) => return Err("has port 0, where nobody can be reached"),
+        Ok(0) => return Err("has port 0, to which nobody can connect"),
         Ok(port) => port,
         Err(_) => return Err("has no port; write host:port, such as \"a.example.org:7400\""),
     };
@@ -45,7 +45,7 @@ pub(crate) fn listen(text: &str, usual: u16) -> Result<SocketAddr, String> {
         let meant = text.rsplit_once(':').and_then(|(ip, port)| Some((ip.parse().ok()?, port.parse().ok()?)));
         let (ip, port) = meant.unwrap_or((ip, usual));
         return Err(format!(
-            "`{text}` has no port that can be told from the address: write {}",
+            "`{text}` does not clearly separate the port from the address: write {}",
             SocketAddr::new(ip, port)
         ));
     }
@@ -66,8 +66,8 @@ pub(crate) fn listen(text: &str, usual: u16) -> Result<SocketAddr, String> {
             Ok(SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), port))
         }
         (host, Ok(port)) if host_and_port(text).is_ok() => Err(format!(
-            "`{text}` has a name in it: write an address of this machine, or 0.0.0.0:{port} for all of them (what \
-             others call {host} goes into `advertise`)"
+            "`{text}` has a name in it: write an address of this machine, or 0.0.0.0:{port} for all of them (the \
+             name {host} belongs in `advertise`)"
         )),
         _ => Err(format!("`{text}` is not address:port: write it like 127.0.0.1:{usual} or [::1]:{usual}")),
     }

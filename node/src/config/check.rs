@@ -63,7 +63,7 @@ pub fn check(config: &Config) -> Result<(), Vec<String>> {
     wrong.extend(identity::errors(jwt, openid));
     for name in &safety.admins {
         if let Err(error) = UserId::typed(name) {
-            wrong.push(format!("safety.admins: `{name}` is no user id: {error}"));
+            wrong.push(format!("safety.admins: `{name}` is not a user id: {error}"));
         }
     }
     if let Err(error) = ContentFilter::new(safety) {

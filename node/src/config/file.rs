@@ -45,7 +45,7 @@ impl SettingsFile {
             Ok(text) => (text, None),
             // Often it is only a comment.
             Err(why @ TextProblem::NotUtf8 { .. }) => {
-                let warning = format!("{}: {why}. Until then such letters are lost", path.display());
+                let warning = format!("{}: {why}. Until you do, these characters are lost", path.display());
                 (madang_text::decode_lossy(&bytes), Some(warning))
             }
             Err(why) => return Err(ConfigError::Unreadable(format!("{}: {why}", path.display()))),

@@ -16,7 +16,9 @@ fn in_home(path: &str, home: Option<PathBuf>) -> Result<PathBuf, String> {
         // An existing folder with this literal name is used as it is: it may hold a node's data.
         Some(rest) if (rest.is_empty() || rest.starts_with('/')) && !as_written.exists() => match home {
             Some(home) if home.is_absolute() => Ok(home.join(rest.trim_start_matches('/'))),
-            _ => Err(format!("`{path}` is in the home folder, and HOME names none: write the whole path")),
+            _ => Err(format!(
+                "`{path}` is in the home folder, but HOME is not set to an absolute path: write the whole path"
+            )),
         },
         _ => Ok(as_written.to_owned()),
     }

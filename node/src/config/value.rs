@@ -28,7 +28,7 @@ fn list(text: &str, what: &str) -> (Value, Option<String>) {
     let items = text.split(',').map(trim).filter(|item| !item.is_empty());
     let doubt = is_like_array.then(|| {
         format!(
-            "is split at its commas, brackets included: `{text}` is no list of {what} like `[\"a\", \"b\"]`"
+            "is split at its commas, brackets included: `{text}` is not a list of {what} like `[\"a\", \"b\"]`"
         )
     });
     (Value::from(items.map(str::to_owned).collect::<Vec<_>>()), doubt)

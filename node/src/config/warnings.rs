@@ -16,13 +16,13 @@ pub fn setting_warnings(config: &Config) -> Vec<String> {
     let rules = [
         (
             limits.outbound_bytes_max >= limits.frame_bytes_max,
-            "limits.outbound_bytes_max is below limits.frame_bytes_max: of a frame full of messages some are answered \
-             with `overloaded`, since all of it comes back as events",
+            "limits.outbound_bytes_max is below limits.frame_bytes_max: if a client fills a frame with messages, \
+             some fail with `overloaded`, since their events do not fit into its send queue",
         ),
         (
             limits.outbound_bytes_max / 2 >= limits.commands_in_flight_max.saturating_mul(ANSWER_BYTES),
-            "limits.outbound_bytes_max is below 1024 times limits.commands_in_flight_max: so many commands are never \
-             in flight, since there would be no room for their answers",
+            "limits.outbound_bytes_max is below 1024 times limits.commands_in_flight_max: that many commands can \
+             never be in flight, since their responses would not fit into the send queue",
         ),
         (
             limits.room_sends_per_second == 0 || limits.room_sends_per_second >= limits.sends_per_second,

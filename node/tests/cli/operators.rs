@@ -54,7 +54,7 @@ fn wrong_arguments_and_settings_end_with_2() {
     for (line, said) in [
         (&["status", "--node", "here"][..], "has no port"),
         (&["status", "--peer-listen", "0.0.0.0:7400"], "needs peer.secret or peer.secret_file"),
-        (&["status", "--peer-listen", "127.0.0.1:0"], "say --node HOST:PORT"),
+        (&["status", "--peer-listen", "127.0.0.1:0"], "add --node HOST:PORT"),
         (&["remove"], "<NODE>"),
         (&["rooms", "--limit", "101"], "a number from 1 to 100"),
         (&["drain", "first"], "invalid value"),
@@ -95,7 +95,7 @@ fn shards_are_listed_and_split_and_a_number_that_cannot_be_reached_is_refused_wi
     check("shards 1", 1, "refused: this cluster has 2 shards, and their number can only grow");
     check("shards 1025", 1, "must be between 2 and 1024");
     check("tune moves_at_once=0", 0, "-> 0");
-    check("shards 5 --no-wait", 0, "it goes on with that if this command is ended");
+    check("shards 5 --no-wait", 0, "it continues even if you interrupt this command");
     check("status", 1, "2 of 5 are there; paused, since `madang tune` has moves_at_once=0");
     check("shards 2", 0, "the cluster has 2 shards");
     check("tune moves_at_once=4", 0, "-> 4");
@@ -154,7 +154,7 @@ fn what_can_be_tuned_is_shown_and_changed_while_the_node_runs() {
     assert!(tune(&["joins.per_s=7"]).out.starts_with("Nothing changes"));
     for (wrong, said) in [
         ("shed.heads", "NAME=VALUE"),
-        ("shed.heads=many", "`many` is no whole number"),
+        ("shed.heads=many", "`many` is not a whole number"),
         ("shed.head=1", "there is no `shed.head` to tune; there are moves_at_once, "),
         ("heat.cool_percent=91", "`heat.cool_percent` is a number from 0 to 90"),
     ] {

@@ -146,7 +146,10 @@ async fn nothing_is_pruned_while_a_manifest_cannot_be_read() {
     fs::write(folder.path().join(&first), "{").unwrap();
     let before = files(folder.path());
     let said = back_up(&node, &folder, 1).unwrap_err();
-    assert!(said.contains("older backups stay") && said.contains(&format!("{first} is damaged")), "{said}");
+    assert!(
+        said.contains("older backups could not be removed") && said.contains(&format!("{first} is damaged")),
+        "{said}"
+    );
     assert!(before.keys().all(|path| path.exists()));
     run(&["verify", text(&folder)]).unwrap();
 }

@@ -25,7 +25,7 @@ impl BackupBucket {
             Some((bucket, folder)) if !bucket.is_empty() && !folder.trim_matches('/').is_empty() => {
                 (bucket.to_owned(), folder.trim_matches('/').to_owned())
             }
-            _ => bail!("{name} has no folder: s3://BUCKET/FOLDER is wanted"),
+            _ => bail!("{name} has no folder: write it as s3://BUCKET/FOLDER"),
         };
         Ok(Self { bucket: Bucket::patient(&BucketOptions { bucket, folder, ..options })?, name })
     }

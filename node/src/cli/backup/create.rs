@@ -73,7 +73,8 @@ pub(in crate::cli) fn back_up(args: BackupArgs) -> anyhow::Result<CommandEnd> {
         print(&backup.summary(&name))?;
         if let Some(keep) = args.keep {
             let removed = prune(&target, &mut lineage, &name, usize::from(keep)).await;
-            let removed = removed.with_context(|| format!("{name} is made, but older backups stay"))?;
+            let removed = removed
+                .with_context(|| format!("{name} is complete, but older backups could not be removed"))?;
             note(&format!("{removed} older backups were removed\n"));
         }
         Ok(if backup.manifest.missing.is_empty() { CommandEnd::Done } else { CommandEnd::Unhealthy })

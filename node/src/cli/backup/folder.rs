@@ -47,7 +47,8 @@ impl BackupFolder {
             }
             Err((ErrorKind::PermissionDenied, _)) => {
                 bail!(
-                    "only the user who made the backups in {name} may read them: `chown -R` gives them to another"
+                    "only the user who made the backups in {name} may read them: use `chown -R` to give them to \
+                     another user"
                 )
             }
             Err((_, error)) => Err(error).with_context(|| format!("cannot read {name}")),

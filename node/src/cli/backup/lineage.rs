@@ -60,9 +60,9 @@ impl BackupLineage {
                 Ok(false) => anyhow!(
                     "{place} has the backups of another cluster, such as {name}, and this one was not restored from \
                      it. Nothing was changed\nIf this cluster began with an empty data folder by mistake, `madang \
-                     restore` brings the data back. Otherwise take another folder"
+                     restore` brings the data back. Otherwise use another folder"
                 ),
-                Err(error) => error.context(format!("cannot tell whether {name} in {place} is of this cluster")),
+                Err(error) => error.context(format!("cannot tell whether {name} in {place} belongs to this cluster")),
             });
         }
         refusal.map_or(Ok(()), Err)

@@ -24,7 +24,11 @@ pub(super) async fn prune(
 ) -> anyhow::Result<usize> {
     let catalog = target.catalog().await?;
     let backups = catalog.backups();
-    ensure!(backups.first() == Some(&newest), "{} does not list it as its newest backup", target.name());
+    ensure!(
+        backups.first() == Some(&newest),
+        "{} does not list the new backup as its newest one",
+        target.name()
+    );
     let (mut needed, mut kept, mut old) = (BTreeSet::<FileHash>::new(), 0, Vec::new());
     for name in backups {
         let backup = BackupManifest::parse(name, &target.read_manifest(name).await?)
@@ -35,8 +39,8 @@ pub(super) async fn prune(
                 continue;
             }
             Ok(true) => kept += 1,
-            Ok(false) => note(&format!("{name} stays: it is of another cluster\n")),
-            Err(error) => note(&format!("{name} stays: it may be of another cluster: {error:#}\n")),
+            Ok(false) => note(&format!("{name} is kept: it belongs to another cluster\n")),
+            Err(error) => note(&format!("{name} is kept: it may belong to another cluster: {error:#}\n")),
         }
         // Of a file that the cluster has lost, a damaged copy is the best that there is.
         needed.extend(backup.objects().into_keys().chain(backup.missing.iter().map(|file| file.sha256)));

@@ -105,7 +105,7 @@ impl BackupTarget {
         let catalog = self.catalog().await?;
         if let Some(name) = catalog.unfinished() {
             note(&format!(
-                "the last backup, {name}, broke off or is still running: `madang backup` goes on with it\n"
+                "the last backup, {name}, was interrupted or is still running: `madang backup` resumes it\n"
             ));
         }
         let backups = catalog.backups();
@@ -117,7 +117,8 @@ impl BackupTarget {
         };
         if let Some(other) = catalog.dated_after(name).filter(|_| wanted.is_none()) {
             note(&format!(
-                "{other}, of an older release, has a later date: if that is right, `--at` takes it\n"
+                "{other}, which an older release made, has a later date: if that date is right, choose it with \
+                 `--at`\n"
             ));
         }
         Ok(((*name).to_owned(), BackupManifest::parse(name, &self.read_manifest(name).await?)?))
@@ -253,7 +254,7 @@ fn in_bucket(place: &str, config: &Config) -> anyhow::Result<Box<BackupBucket>> 
     let Some(options) = bucket_options(&config.files)? else {
         bail!(
             "{IN_STORE}{place} needs the store and its key in files.s3_endpoint, files.s3_access_key and \
-               files.s3_secret_key_file; `--set` or another `--config` names a store for backups alone"
+             files.s3_secret_key_file; `--set` or another `--config` can set a separate store for backups"
         );
     };
     Ok(Box::new(BackupBucket::new(place, options)?))

@@ -93,7 +93,8 @@ impl ObjectCheck<'_> {
                 self.wrong.push(match self.target.note(&damaged_note(name)).await {
                     Ok(()) => error.to_string(),
                     Err(why) => {
-                        format!("{error}; no backup replaces it until `verify` can note that: {why:#}")
+                        let effect = "the next backup will not replace it, because `verify` could not record the damage";
+                        format!("{error}; {effect}: {why:#}")
                     }
                 });
             }
@@ -131,8 +132,8 @@ fn report(name: &str, manifest: &BackupManifest, wrong: &[String], unread: &[Str
         )
     } else if !unread.is_empty() {
         format!(
-            "{name} is NOT VERIFIED:\n{list}Nothing was changed; try again. If a disk cannot read an object any more, \
-             move that one away: the next backup stores it again\n"
+            "{name} is NOT VERIFIED:\n{list}Nothing was changed; try again. If a disk cannot read an object any \
+             more, move that object out of the folder: the next backup stores it again\n"
         )
     } else {
         format!("{name} is good: {rows} rows and {files} files\n{list}")

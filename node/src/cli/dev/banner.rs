@@ -53,7 +53,7 @@ pub(super) fn text(
         "An admin:   {program} user admin NAME --node {}   (once NAME has signed up)",
         plan.peer(1)
     );
-    text.push_str("Ctrl-C stops them all; what was acknowledged stays.\n\n");
+    text.push_str("Ctrl-C stops all nodes. Acknowledged writes are kept.\n\n");
     text
 }
 
@@ -86,7 +86,7 @@ Kill one:   kill -9 43   (node 3; it starts again after 3000 ms)
 Watch:      madang status --watch --node 127.0.0.1:7400
 From 2:     madang status --watch --node 127.0.0.1:7401
 An admin:   madang user admin NAME --node 127.0.0.1:7400   (once NAME has signed up)
-Ctrl-C stops them all; what was acknowledged stays.
+Ctrl-C stops all nodes. Acknowledged writes are kept.
 
 ";
         assert_eq!(text, expected);

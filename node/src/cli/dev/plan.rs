@@ -26,8 +26,8 @@ impl DevPlan {
         let DevArgs { nodes, data_dir, http_port, peer_port, config, set, .. } = args;
         if http_port.abs_diff(peer_port) < nodes {
             let why = format!(
-                "--http-port {http_port} and --peer-port {peer_port} are too close: {nodes} nodes take {nodes} \
-                 ports from each"
+                "--http-port {http_port} and --peer-port {peer_port} are too close: {nodes} nodes need {nodes} \
+                 consecutive ports from each of them"
             );
             return Err(ConfigError::Invalid(vec![why]));
         }

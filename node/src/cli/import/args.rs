@@ -97,12 +97,12 @@ impl ImportChoices {
 
 /// `NAME=ACCOUNT`. A name may have `=` itself, an account has not.
 fn person_and_account(text: &str) -> Result<(String, UserId), String> {
-    let (name, account) = text.rsplit_once('=').ok_or("NAME=ACCOUNT is wanted, such as 회원님=minji")?;
+    let (name, account) = text.rsplit_once('=').ok_or("expected NAME=ACCOUNT, such as 회원님=minji")?;
     Ok((name.to_owned(), UserId::typed(account).map_err(|error| error.to_string())?))
 }
 
 fn time_zone(name: &str) -> Result<TimeZone, String> {
-    TimeZone::get(name).map_err(|_| format!("`{name}` is no time zone; one is Asia/Seoul"))
+    TimeZone::get(name).map_err(|_| format!("`{name}` is not a time zone; write it like Asia/Seoul"))
 }
 
 #[cfg(test)]

@@ -117,7 +117,7 @@ impl ImportPlan {
                 ));
             } else if changes.is_any() && room.kind == RoomKind::Group {
                 let what =
-                    "its members change. If this export is older than the one before, say `--keep-members`";
+                    "its members change. If this export is older than the previous one, add `--keep-members`";
                 self.remarks.doubt(format!("{}: {what}", room.title));
             }
         }
@@ -129,9 +129,9 @@ impl ImportPlan {
         let names: BTreeSet<&str> = undecided.map(|planned| planned.account.as_str()).collect();
         if !names.is_empty() {
             self.questions.push(format!(
-                "accounts here have the user names of people in the export: {}\nAre they the same people? Say \
-                 `--taken-names use`, else `--taken-names avoid`. `--user NAME=ACCOUNT` says it of one person, and is \
-                 needed where several have one name",
+                "accounts here have the user names of people in the export: {}\nAre they the same people? If so, add \
+                 `--taken-names use`; if not, `--taken-names avoid`. `--user NAME=ACCOUNT` decides it for one \
+                 person, and is required if several people have the same name",
                 some_of(names)
             ));
         }
@@ -191,7 +191,7 @@ impl RoomPlanner<'_> {
         if plan.is_imported() && new.made_roots > 0 {
             let (title, roots) = (&plan.surveyed.room.title, new.made_roots);
             self.plan.remarks.doubt(format!(
-                "{title}: {roots} threads began before the export, and get a root that says so"
+                "{title}: {roots} threads began before the export, and get a placeholder as their first message"
             ));
         }
         Ok(plan)
@@ -243,9 +243,12 @@ impl RoomPlanner<'_> {
         let ImportPlan { people, remarks, .. } = &mut self.plan;
         let (mut changes, mut readers) = (MemberChanges::default(), None);
         if is_wider && present.was_opened() {
-            readers = Some(format!("it is open to everybody here, and was private there. {ANEW}"));
+            readers =
+                Some(format!("it is open to everybody in madang, but was private in the source. {ANEW}"));
         } else if has_third {
-            readers = Some("it has more members here, and was between two there".to_owned());
+            readers = Some(
+                "it has more members in madang than the two people of the original conversation".to_owned(),
+            );
         } else if !self.choices.keep_members && present.was_opened() {
             changes = MemberChanges::between(room, present, people);
             readers = present.head.has_expired.then(|| changes.hold_back(room, people, remarks)).flatten();
@@ -254,7 +257,7 @@ impl RoomPlanner<'_> {
             self.choices.keep_members || self.choices.into.is_some() || dedup.counts.messages == 0;
         match readers {
             Some(why) if !is_accepted => {
-                let why = format!("{why}. `--keep-members` adds its new messages all the same");
+                let why = format!("{why}. `--keep-members` imports its new messages anyway");
                 return Ok((RoomFate::LeftOut(why), dedup.counts));
             }
             Some(why) => remarks.doubt(format!("{}: {why}", room.title)),
@@ -317,7 +320,7 @@ impl RoomPlanner<'_> {
         }
         let (comparison, present) = compared.swap_remove(same.or(living).unwrap_or_default());
         if present.head.life == RoomLife::Deleted {
-            let what = "a room that began with the same message was deleted here; if that was another chat, say `--new-room`";
+            let what = "a room that began with the same message was deleted here; if that was another chat, add `--new-room`";
             self.plan.remarks.doubt(what.to_owned());
         } else {
             self.tell_differences(&comparison, &present, is_open);
@@ -336,7 +339,7 @@ impl RoomPlanner<'_> {
             alike.push(present);
             room.id = other_room_id(first, number);
         }
-        bail!("{ALIKE_MAX} rooms were made in the place of `{}`, and no more can", room.title)
+        bail!("{ALIKE_MAX} rooms were already created for `{}`, which is the maximum", room.title)
     }
 
     /// `is_open`: whether the room may hold another chat.
@@ -344,24 +347,28 @@ impl RoomPlanner<'_> {
         let (id, title) = (present.id, &present.head.title);
         let ChatComparison { renamed, only_there, only_here, .. } = comparison;
         let differ = format!(
-            "{only_there} messages of the export are not among those of their time in the room, and {only_here} of the \
-             room are not in the export"
+            "{only_there} messages of the export are missing from the room although it covers their time, and \
+             {only_here} messages of the room are not in the export"
         );
         if is_open && renamed.is_empty() {
             self.plan.questions.push(format!(
-                "the room `{title}` ({id}) begins with the same message, but may be another chat: {differ}.\nIf it is \
-                 the same chat, say `--into {id}`; else `--new-room`"
+                "the room `{title}` ({id}) begins with the same message, but may be another chat: {differ}.\nIf it \
+                 is the same chat, add `--into {id}`; otherwise add `--new-room`"
             ));
         } else if only_there + only_here > 0 {
-            self.plan.remarks.doubt(format!("{title}: {differ}. New ones come behind all others; an earlier version may have imported them under another date. {ANEW}"));
+            self.plan.remarks.doubt(format!(
+                "{title}: {differ}. New messages are added at the end of the room; an earlier version may have \
+                 imported them under another date. {ANEW}"
+            ));
         }
         for (key, user) in renamed {
             let name = self.plan.people.0.get(key).map_or(key, |planned| &planned.person.display_name);
             let what = format!("the room `{title}` has the messages of `{name}` from the account {user}");
             match self.choices.into {
-                Some(_) => self.plan.remarks.doubt(format!("{what}; they do not come again")),
+                Some(_) => self.plan.remarks.doubt(format!("{what}; they are not imported again")),
                 None => self.plan.questions.push(format!(
-                    "{what}.\nIf that is the same person, say `--user '{name}={user}'`, or `--into {id}` for two accounts. If it is another chat, say `--new-room`"
+                    "{what}.\nIf that is the same person, add `--user '{name}={user}'`, or `--into {id}` to keep two \
+                     accounts. If it is another chat, add `--new-room`"
                 )),
             }
         }

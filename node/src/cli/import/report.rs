@@ -155,7 +155,7 @@ fn left_out(plan: &ImportPlan) -> Vec<String> {
         }),
     );
     if remarks.lost_reactions > 0 {
-        let why = "the export does not say whose they are, or their message has too many";
+        let why = "the export does not say who added them, or their message has too many reactions";
         lines.push(format!("{} reactions: {why}", remarks.lost_reactions));
     }
     let needed = plan.needed();

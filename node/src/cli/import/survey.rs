@@ -110,7 +110,7 @@ fn choose_members(room: &mut ExportedRoom, people: &BTreeMap<String, ExportedPer
     if room.members.len() > MEMBERS_MAX {
         let more = room.members.len() - MEMBERS_MAX;
         remarks.doubt(format!(
-            "{}: {more} people are no members, since an import makes {MEMBERS_MAX} at most",
+            "{}: {more} people are not made members, since an import adds at most {MEMBERS_MAX}",
             room.title
         ));
         room.members.truncate(MEMBERS_MAX);

@@ -9,8 +9,8 @@ pub(in crate::cli) fn run(contact: ContactFlags) -> anyhow::Result<CommandEnd> {
     let mut contact = contact.open()?;
     wait(async { Ok(contact.node().await?.request_certificate().await?) })?;
     print(
-        "The cluster orders a new certificate for http.acme_names, with a new key. The log of the node that leads META \
-         says how that ends.\n",
+        "The cluster orders a new certificate for http.acme_names, with a new key. The result appears in the log of \
+         the node that leads META.\n",
     )?;
     Ok(CommandEnd::Done)
 }

@@ -48,8 +48,7 @@ fn hide_flag_of_serve(flag: clap::Arg) -> clap::Arg {
 pub(in crate::cli) enum ContactError {
     /// No address answers.
     #[error(
-        "no node answers: {}\nIs it running? `--node HOST:PORT` asks another node, at its port for other nodes \
-         (peer.listen)",
+        "no node answers: {}\nIs it running? `--node HOST:PORT` contacts another node, at its peer port (peer.listen)",
         tried.join("; ")
     )]
     NoAnswer {
@@ -58,8 +57,8 @@ pub(in crate::cli) enum ContactError {
     },
     /// Something answers at the address but refuses this program.
     #[error(
-        "{address} does not answer this program: {why}\nSecret and TLS files come from the same settings as \
-         the node's: `--config FILE`, or MADANG_PEER__SECRET"
+        "{address} does not accept this command's connection: {why}\nSecret and TLS files come from the same \
+         settings as the node's: `--config FILE`, or MADANG_PEER__SECRET"
     )]
     Refused {
         /// The address.
@@ -120,7 +119,7 @@ impl ContactFlags {
             None => addresses(&config),
         };
         if addresses.is_empty() {
-            let why = "peer.listen has no fixed port and there are no seeds: say --node HOST:PORT".to_owned();
+            let why = "peer.listen has no fixed port and there are no seeds: add --node HOST:PORT".to_owned();
             return Err(ConfigError::Invalid(vec![why]).into());
         }
         let SecretForms { plain, older: before } = SecretForms::read(&config)?;

@@ -107,7 +107,7 @@ pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
             let ended = shown(json, &report, |report| format!("{}\n", report.key))?;
             let id = report.about.id;
             note(&format!(
-                "This key is shown only now. Keep it on your server. `madang key revoke {id}` ends it.\n"
+                "This key is shown only now. Keep it on your server. `madang key revoke {id}` revokes it.\n"
             ));
             Ok(ended)
         }
@@ -123,7 +123,7 @@ pub(in crate::cli) fn run(action: KeyAction) -> anyhow::Result<CommandEnd> {
                 return Ok(CommandEnd::Unhealthy);
             }
             wait(async { Ok(contact.account(async |node| client::revoke_key(&node, id).await).await?) })?;
-            said(&format!("key {id} has ended\n"))
+            said(&format!("key {id} is revoked\n"))
         }
     }
 }
@@ -135,8 +135,8 @@ fn list(contact: &mut OperatorContact) -> anyhow::Result<ServerKeys> {
 
 fn revocation_text(key: &ServerKeyInfo) -> String {
     format!(
-        "The key `{}` (last used {}) would end, with its connections and the webhook that it has set. This cannot be \
-         undone: its server needs a new key.",
+        "The key `{}` (last used {}) would be revoked, its connections closed, and the webhook that it has set \
+         removed. This cannot be undone: its server needs a new key.",
         key.name,
         date(key.seen_ms)
     )

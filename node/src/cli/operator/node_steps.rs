@@ -101,7 +101,7 @@ fn run_if(
             contact.ask_last(&node.peer);
         }
         if !args.no_wait {
-            let missing = format!("node {id} stays {state}, and the cluster goes on with it");
+            let missing = format!("node {id} stays {state}, and the cluster continues in the background");
             args.limit.wait_for(&missing, finish(&mut contact, step, id)).await?;
         }
         Ok(CommandEnd::Done)
@@ -169,7 +169,7 @@ fn left_to_move(node: &NodeView, overview: &Overview) -> String {
         .filter(|group| group.voters.contains(&node.node) || group.learners.contains(&node.node))
         .count();
     match held {
-        0 => "  it holds no shard any more, and goes once others have its uploaded files".to_owned(),
+        0 => "  it holds no shard any more, and leaves once other nodes have its uploaded files".to_owned(),
         held => format!("  it still holds {}", groups(held)),
     }
 }
@@ -208,7 +208,7 @@ mod tests {
         assert_eq!(
             progress(NodeStep::Leave, 3, &overview),
             StepProgress::Remaining(
-                "  it holds no shard any more, and goes once others have its uploaded files".into()
+                "  it holds no shard any more, and leaves once other nodes have its uploaded files".into()
             )
         );
         overview.nodes.retain(|node| node.node != 3);

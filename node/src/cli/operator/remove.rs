@@ -32,8 +32,8 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
     };
     if node.reachable && (args.yes || !std::io::stdin().is_terminal()) {
         note(&format!(
-            "node {0} at {1} is alive: what only it has is lost if it is removed. `madang leave {0}` moves everything away \
-             first\n",
+            "node {0} at {1} is alive: removing it loses any data that no other node has. `madang leave {0}` moves \
+             everything away first\n",
             args.id, node.peer
         ));
     }
@@ -56,7 +56,8 @@ pub(in crate::cli) fn run(args: RemoveArgs) -> anyhow::Result<CommandEnd> {
     }
     wait(async { Ok(contact.remove(args.id).await?) })?;
     print(&format!(
-        "node {} is removed. Its shards get new replicas where there are nodes enough: `madang status --watch` shows them.\n",
+        "node {} is removed. Its shards get new replicas if there are enough nodes: `madang status --watch` shows \
+         them.\n",
         args.id
     ))?;
     Ok(CommandEnd::Done)
@@ -79,9 +80,9 @@ fn confirmation_text(node: &NodeView, overview: &Overview) -> String {
     let NodeView { node: id, state, reachable, votes, peer, .. } = node;
     let (nodes, wanted) = (overview.nodes.len().saturating_sub(1), usize::from(overview.replication));
     let mut text = format!(
-        "Removing node {id} at {peer} ({state}) gives it up: its {votes} replicas are rebuilt on the other nodes from \
-         what they hold,\nand its data folder can never join again; a machine at its address joins as a new \
-         node, with an empty folder.\n"
+        "Removing node {id} at {peer} ({state}) is permanent: its {votes} replicas are rebuilt from the data on the \
+         other nodes,\nand its data folder can never join again; a machine at its address joins as a new node, with \
+         an empty folder.\n"
     );
     if *reachable {
         text.push_str(&format!(

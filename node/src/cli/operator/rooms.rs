@@ -128,7 +128,9 @@ pub(super) fn text(report: &RoomsReport, which: RoomFilter) -> String {
         (true, RoomFilter::Busy) => "No room gets as much as one request per second.\n".to_owned(),
     };
     for node in &report.silent {
-        text.push_str(&format!("node {node} did not answer: the requests to rooms there are missing\n"));
+        text.push_str(&format!(
+            "node {node} did not respond: requests to the rooms on that node are not counted\n"
+        ));
     }
     text
 }

@@ -79,10 +79,11 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
             }
             contact.want_shards(shards).await?;
             say(&format!(
-                "the cluster is to have {shards} shards; it goes on with that if this command is ended\n"
+                "the cluster will have {shards} shards; it continues even if you interrupt this command\n"
             ))?;
             if !no_wait {
-                let missing = "the cluster goes on with it, and `madang status` shows how far it is";
+                let missing =
+                    "the cluster continues in the background, and `madang status` shows the progress";
                 limit.wait_for(missing, finish(&mut contact, shards, &say)).await?;
             }
         }
@@ -131,8 +132,8 @@ async fn finish(
                     };
                     what
                 }
-                Some(wanted) if was_wanted => bail!("somebody has asked for {wanted} shards meanwhile"),
-                _ => format!("node {} has not heard of it yet", overview.node),
+                Some(wanted) if was_wanted => bail!("somebody has requested {wanted} shards in the meantime"),
+                _ => format!("node {} has not received the change yet", overview.node),
             },
             Err(error) if error.may_pass() => error.to_string().lines().next().unwrap_or_default().to_owned(),
             Err(error) => return Err(error.into()),

@@ -60,9 +60,9 @@ fn an_upgrade_names_who_holds_it_back_and_how_long_the_way_back_is_open() {
     let text = format(1, &[2, 3], None);
     assert!(text.contains("Nodes that run an older release: 2,3."), "{text}");
     let text = format(1, &[], Some(3_600_000));
-    assert!(text.contains("switches in 1 h 0 min; `madang upgrade --finish` does it now"), "{text}");
+    assert!(text.contains("switches in 1 h 0 min; `madang upgrade --finish` switches it now"), "{text}");
     assert!(text.contains("Until it has switched, one full disk stops the messages"), "{text}");
-    assert!(format(1, &[], None).contains("when told"));
+    assert!(format(1, &[], None).contains("does not switch automatically"));
     assert_eq!(format(2, &[], None), "The cluster writes format 2, the newest that its nodes know.\n");
 }
 
@@ -212,7 +212,7 @@ fn rooms_are_shown_with_what_is_asked_of_them_and_who_did_not_say() {
  room                        kind  members  leader  sends/s  fetches/s  joins/s  deliveries/s  shed      hot for
  01K9ZZZZZZZZZZZZZZZZZZZZZZ  open     5000       2      104         31        0        520000  heads  1 min 23 s
  01K9YYYYYYYYYYYYYYYYYYYYYY  -           -       -       12          0        1             0  -               -
-node 3 did not answer: the requests to rooms there are missing
+node 3 did not respond: requests to the rooms on that node are not counted
 ";
     assert_eq!(text(&example::rooms(), RoomFilter::Busy), expected);
 }
@@ -238,7 +238,7 @@ fn times_are_told_in_their_two_largest_units() {
 fn what_was_tuned_is_shown_before_and_after() {
     let report = |moves_at_once| TunablesReport::new(&Tunables { moves_at_once, ..Tunables::default() });
     assert_eq!(tables::changed(&report(4), &report(7)), "moves_at_once: 4 -> 7\n");
-    assert_eq!(tables::changed(&report(4), &report(4)), "Nothing changes: it is so already.\n");
+    assert_eq!(tables::changed(&report(4), &report(4)), "Nothing changes: these values are already set.\n");
     let shown = tables::tunables(&report(7));
     let words: Vec<&str> = shown.lines().nth(1).unwrap().split_whitespace().take(5).collect();
     assert_eq!(words, ["moves_at_once", "7", "4", "0", "64"], "{shown}");

@@ -32,7 +32,8 @@ pub(super) fn status(overview: &Overview) -> String {
     text.push_str(&ailments(overview));
     if is_alone {
         text.push_str(
-            "There is one copy only: what this disk loses is lost. Add two nodes, or run `madang backup`.\n",
+            "There is only one copy of the data: if this disk fails, it is lost. Add two nodes, or run `madang \
+             backup`.\n",
         );
     }
     text
@@ -44,11 +45,16 @@ pub(super) fn format(format: &FormatView) -> String {
     if version >= newest {
         return format!("The cluster writes format {version}, the newest that its nodes know.\n");
     }
-    let when = if held_back_by.is_empty() { "now" } else { "as soon as they are new" };
+    let when = if held_back_by.is_empty() { "now" } else { "as soon as they are upgraded" };
     let waits = match (held_back_by.as_slice(), switches_in_ms) {
-        ([], Some(in_ms)) => format!("All nodes run the new release. It switches in {}", time(*in_ms)),
-        ([], None) => "All nodes run the new release. It switches when told".to_owned(),
-        (nodes, _) => format!("Nodes that run an older release: {}. It switches after them", join_ids(nodes)),
+        ([], Some(in_ms)) => {
+            format!("All nodes run the new release. The format switches in {}", time(*in_ms))
+        }
+        ([], None) => "All nodes run the new release. The format does not switch automatically".to_owned(),
+        (nodes, _) => format!(
+            "Nodes that run an older release: {}. The format switches after they are upgraded",
+            join_ids(nodes)
+        ),
     };
     let full_disks = if *version < WITHOUT_FULL_NODES_SINCE_FORMAT {
         "Until it has switched, one full disk stops the messages of all shards on that node.\n"
@@ -56,8 +62,9 @@ pub(super) fn format(format: &FormatView) -> String {
         ""
     };
     format!(
-        "The cluster writes format {version}, so that nodes can go back to the release before; the newest is {newest}.\n\
-         {waits}; `madang upgrade --finish` does it {when}, and closes the way back.\n{full_disks}"
+        "The cluster writes format {version}, so that nodes can be rolled back to the previous release; the newest \
+         is {newest}.\n{waits}; `madang upgrade --finish` switches it {when}, after which no rollback is possible.\n\
+         {full_disks}"
     )
 }
 

@@ -127,7 +127,7 @@ pub(super) fn changed(before: &TunablesReport, now: &TunablesReport) -> String {
     let different = both.filter(|(before, now)| before.value != now.value);
     let lines = different.map(|(before, now)| format!("{}: {} -> {}\n", now.name, before.value, now.value));
     let text: String = lines.collect();
-    if text.is_empty() { "Nothing changes: it is so already.\n".to_owned() } else { text }
+    if text.is_empty() { "Nothing changes: these values are already set.\n".to_owned() } else { text }
 }
 
 /// A table of these rows, with the columns `numbers` aligned to the right.

@@ -28,8 +28,8 @@ pub(in crate::cli) struct TuneArgs {
 }
 
 fn pair(text: &str) -> Result<(String, u64), String> {
-    let (name, value) = text.split_once('=').ok_or("say NAME=VALUE, such as shed.typing=500")?;
-    let value = value.parse().map_err(|_| format!("`{value}` is no whole number"))?;
+    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE, such as shed.typing=500")?;
+    let value = value.parse().map_err(|_| format!("`{value}` is not a whole number"))?;
     Ok((name.to_owned(), value))
 }
 
@@ -75,7 +75,7 @@ mod tests {
         assert_eq!(pair("shed.typing=500"), Ok(("shed.typing".to_owned(), 500)));
         assert!(pair("shed.typing").unwrap_err().contains("NAME=VALUE"));
         for wrong in ["a=", "a=-1", "a=1.5", "a=many"] {
-            assert!(pair(wrong).unwrap_err().contains("is no whole number"), "{wrong}");
+            assert!(pair(wrong).unwrap_err().contains("is not a whole number"), "{wrong}");
         }
     }
 }

@@ -34,7 +34,7 @@ pub(super) fn errors(files: &Files) -> Vec<String> {
     let is_name = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
     if !files.s3_bucket.chars().all(is_name) {
         wrong.push(format!(
-            "files.s3_bucket: `{}` is no name of a bucket: it has letters, digits, `-`, `.` and `_` only",
+            "files.s3_bucket: `{}` is not a bucket name, which has letters, digits, `-`, `.` and `_` only",
             files.s3_bucket
         ));
     }
@@ -73,6 +73,6 @@ mod tests {
             "needs files.s3_secret_key or files.s3_secret_key_file",
         );
         check(|files| files.s3_secret_key_file = "/key".into(), "both set: keep one");
-        check(|files| files.s3_bucket = "files/cats".into(), "`files/cats` is no name of a bucket");
+        check(|files| files.s3_bucket = "files/cats".into(), "`files/cats` is not a bucket name");
     }
 }

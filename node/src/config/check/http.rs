@@ -54,7 +54,7 @@ fn acme_error(http: &Http) -> Option<String> {
     };
     let wrong = http.acme_names.iter().find(|name| !is_name(name))?;
     Some(format!(
-        "http.acme_names: `{wrong}` is no host name that a certificate authority can check: write it like \
+        "http.acme_names: `{wrong}` is not a host name that a certificate authority can check: write it like \
          \"chat.example.org\", without a scheme, port or `*`; other alphabets as `xn--…`"
     ))
 }

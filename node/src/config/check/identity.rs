@@ -19,7 +19,7 @@ fn claim_errors(section: &str, claims: &[String]) -> impl Iterator<Item = String
         text.split_once('=').is_some_and(|(name, value)| !name.trim().is_empty() && !value.trim().is_empty())
     };
     claims.iter().filter(move |text| !is_pair(text)).map(move |text| {
-        format!("{section}.required_claims: `{text}` is no claim with a value, such as \"hd=example.org\"")
+        format!("{section}.required_claims: `{text}` is not a claim with a value, such as \"hd=example.org\"")
     })
 }
 
@@ -32,7 +32,8 @@ fn jwt_errors(jwt: &Jwt) -> Vec<String> {
         (true, _) => wrong.push("jwt.issuer is missing: what the tokens say in `iss`".to_owned()),
         (false, 1) => {}
         (false, _) => wrong.push(
-            "jwt needs the keys of its issuer once: set one of jwt.secret_file, jwt.keys_file and jwt.keys_url"
+            "jwt needs exactly one source of its issuer's keys: set one of jwt.secret_file, jwt.keys_file and \
+             jwt.keys_url"
                 .to_owned(),
         ),
     }
@@ -56,7 +57,7 @@ fn openid_errors(openid: &Openid) -> Vec<String> {
     }
     if openid.address.parse::<WebOrigin>().is_err() {
         wrong.push(format!(
-            "openid.address: `{}` is no origin, such as \"https://chat.example.org\"",
+            "openid.address: `{}` is not an origin, such as \"https://chat.example.org\"",
             openid.address
         ));
     }

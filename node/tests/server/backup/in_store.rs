@@ -94,12 +94,12 @@ async fn verify_says_that_the_last_run_broke_off() {
     };
     break_off();
     assert_eq!(last_backup_s(&both.node).await, 0);
-    assert!(both.run(&["verify", "s3://b/m"]).unwrap_err().contains("broke off"));
+    assert!(both.run(&["verify", "s3://b/m"]).unwrap_err().contains("was interrupted"));
     // A key that may not remove leaves the notes of all runs.
     both.store.fail("DELETE", "begun-", 403, 9);
     both.back_up("s3://b/m").unwrap();
-    assert!(!both.run(&["verify", "s3://b/m"]).unwrap().contains("broke off"));
+    assert!(!both.run(&["verify", "s3://b/m"]).unwrap().contains("was interrupted"));
     break_off();
     let said = both.run(&["verify", "s3://b/m"]).unwrap();
-    assert!(said.contains("is good") && said.contains("broke off"), "{said}");
+    assert!(said.contains("is good") && said.contains("was interrupted"), "{said}");
 }

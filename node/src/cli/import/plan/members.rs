@@ -63,12 +63,13 @@ impl MemberChanges {
         remarks: &mut Remarks,
     ) -> Option<String> {
         let Self { entering, leaving, .. } = std::mem::take(self);
-        let why = "retention has removed the record of who came and went here";
+        let why = "retention has removed the record of who joined and left this room";
         if !entering.is_empty() {
             let names = some_of(entering.iter().filter_map(|key| Some(people.account(key)?.to_string())));
             remarks.doubt(format!("{}: not made members, since {why}: {names}", room.title));
         }
         let names = some_of(leaving.iter().map(UserId::as_str));
-        (!leaving.is_empty()).then(|| format!("members here who are none there stay, since {why}: {names}"))
+        (!leaving.is_empty())
+            .then(|| format!("members whom the export does not list stay in the room, since {why}: {names}"))
     }
 }

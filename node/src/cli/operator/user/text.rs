@@ -148,8 +148,8 @@ pub(super) fn delete_question(report: &DetailsReport) -> String {
     format!(
         "Deleting {user} ({}) logs all devices out, and removes the profile, the contacts and the memberships in {} \
          rooms. Rooms that {user} owns get another owner.\n\
-         Messages and files stay in their rooms, as those of a deleted user. Nobody else gets the name {user}. There \
-         is no way back; `madang user suspend {user}` has one.\n\
+         Messages and files stay in their rooms, as those of a deleted user. Nobody else gets the name {user}. This \
+         cannot be undone, unlike `madang user suspend {user}`.\n\
          Delete {user}? [y/N] ",
         printable(display_name),
         report.rooms
