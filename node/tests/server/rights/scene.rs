@@ -149,7 +149,7 @@ impl<'a> Scene<'a> {
             }
             "suspension" => ("root", "suspend", jun),
             "deletion" => ("jun", "delete_account", json!({ "password": PASSWORD })),
-            "the room's end" => ("minji", "delete_room", self.in_room(json!({}))),
+            "room deletion" => ("minji", "delete_room", self.in_room(json!({}))),
             _ => panic!("say here how `{loss}` is done"),
         };
         if fields.get("room").is_some() {
@@ -170,7 +170,7 @@ impl<'a> Scene<'a> {
         match thing {
             "session" => self.may("phone", "me", json!({})).await,
             "ticket" => self.opens(&format!("/v1/stream?ticket={}", text(&self.kept["ticket"]))).await,
-            "address of a file" => self.opens(&text(&self.kept["file"])).await,
+            "URL of a file" => self.opens(&text(&self.kept["file"])).await,
             "followed thread" => {
                 self.answer("jun", "threads", json!({})).await.is_some_and(|it| it["threads"] != json!([]))
             }
@@ -178,8 +178,8 @@ impl<'a> Scene<'a> {
                 let saved = self.answer("jun", "saved_messages", json!({})).await;
                 saved.is_some_and(|page| page["saved"][0].get("message").is_some())
             }
-            "link" => self.may("stranger", "join_link", json!({ "code": self.kept["link"] })).await,
-            "link: signs up" => self.signs_up("linked", &self.kept["link"]).await.is_some(),
+            "invite link" => self.may("stranger", "join_link", json!({ "code": self.kept["link"] })).await,
+            "invite link: allows a sign-up" => self.signs_up("linked", &self.kept["link"]).await.is_some(),
             "default room" => {
                 let listed = self.ask("root", "default_rooms", json!({})).await;
                 let mut rooms = listed["rooms"].as_array().unwrap().iter();
@@ -187,11 +187,11 @@ impl<'a> Scene<'a> {
             }
             "invitation to the room" => self.may("guest", "join", room).await,
             "invitation to sign up" => self.signs_up("new", &self.kept["invitation"]).await.is_some(),
-            "webhook: posts" => {
+            "webhook: posts to the room" => {
                 let post = Http::new().post(text(&self.kept["webhook"])).body("text=hello");
                 is_granted(&post.send().await.unwrap())
             }
-            "webhook: hears" => self.webhook_hears().await,
+            "webhook: receives events" => self.webhook_hears().await,
             "push address" => self.phone_rings(expected).await,
             "bot's token" => self.bot_may("token", "me", json!({})).await,
             "bot: reads the room" => self.bot_may("bot", "history", room).await,
@@ -213,7 +213,7 @@ impl<'a> Scene<'a> {
                 let direct = json!({ "kind": "direct", "with": minji });
                 attempt(self.node, token.as_str(), "create_room", direct).await.is_some()
             }
-            "poll: takes votes" => {
+            "poll: accepts votes" => {
                 self.may("ara", "vote", self.in_room(json!({ "seq": self.kept["poll"], "answers": [1] })))
                     .await
             }
@@ -231,7 +231,7 @@ impl<'a> Scene<'a> {
                 self.is_of_staff().await
             }
             "role in the room" => self.holder_of("admin").await == Some(self.name("jun")),
-            "room to inherit" => {
+            "right to inherit the room" => {
                 self.ask("minji", "delete_account", json!({ "password": PASSWORD })).await;
                 let is_handed_over = async || self.holder_of("owner").await.as_ref() != Some(&minji);
                 ask_until("another owner", LIMIT, is_handed_over).await;

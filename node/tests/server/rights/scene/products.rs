@@ -58,15 +58,17 @@ impl Scene<'_> {
         let (part, press) = (json!({ "offset": 0, "text": "a" }), json!({ "cid": "press", "button": "yes" }));
         match thing {
             "server key" => self.may("key", "server_room", json!({ "title": "Order" })).await,
-            "key: sends as the member" => {
+            "server key: sends as the member" => {
                 let message = json!({ "user": self.name("jun"), "cid": "key", "text": "hello" });
                 self.may("key", "server_send", self.in_room(message)).await
             }
-            "product's webhook: hears the room" => self.product_hears("0").await.is_some(),
-            "bot's webhook: hears the room" => self.bot_hears(expected).await,
-            "live message: takes parts" => self.may("jun", "append", at("live", part)).await,
-            "live message: is finished" => self.may("jun", "finish", at("live", part)).await,
-            "bot's live message: takes parts" => self.bot_may("bot", "append", at("bot's live", part)).await,
+            "product's webhook: receives the room's events" => self.product_hears("0").await.is_some(),
+            "bot's webhook: receives the room's events" => self.bot_hears(expected).await,
+            "live message: accepts parts" => self.may("jun", "append", at("live", part)).await,
+            "live message: can be finished" => self.may("jun", "finish", at("live", part)).await,
+            "bot's live message: accepts parts" => {
+                self.bot_may("bot", "append", at("bot's live", part)).await
+            }
             "bot's live message: the member reads it" => {
                 self.may("jun", "live_text", at("bot's live", json!({}))).await
             }
