@@ -28,5 +28,3 @@ mod test_values;
 mod unread_counts;
 mod validity;
 pub mod webhooks;
-
-use validity as standing;

@@ -53,7 +53,7 @@ use crate::notifications::Notifications;
 pub(crate) use crate::readers;
 use crate::search::{ClusterSearch, SearchMetrics};
 use crate::splits;
-use crate::standing::RIGHTS_SINCE_FORMAT;
+use crate::validity::RIGHTS_SINCE_FORMAT;
 use crate::webhooks::WebhookDelivery;
 use accounts::deletion::AccountRemoval;
 use accounts::identities::KnownIdentities;

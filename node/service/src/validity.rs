@@ -34,8 +34,6 @@ pub(crate) enum AccountValidity {
     Deleted,
 }
 
-pub(crate) use AccountValidity as AccountStanding;
-
 /// What has become of the account. The owner of a bot is read too: the bot's own shard hears of them later.
 pub(crate) async fn of_account(cluster: &Cluster, user: &UserId) -> Result<AccountValidity, ClusterError> {
     let (validity, owner) = alone(cluster, user).await?;

@@ -14,7 +14,7 @@ use madang_supervision::TaskGuard;
 use super::accounts::sessions::WRONG_TOKEN;
 use super::caller::Caller;
 use super::{Service, ServiceError, fresh_id, responses};
-use crate::standing;
+use crate::validity;
 use crate::webhooks::OwnWebhookGateway;
 use crate::webhooks::own::current_webhook;
 
@@ -82,7 +82,7 @@ impl Service {
             return caller.check_scope(BotScope::Read).map(|()| None);
         }
         caller.check_scope(BotScope::Webhook)?;
-        let reader = standing::current(&self.0.cluster, self.0.cluster.slots().of_user(&caller.user)).await?;
+        let reader = validity::current(&self.0.cluster, self.0.cluster.slots().of_user(&caller.user)).await?;
         let key = reader.session(&caller.user, &caller.session).await?;
         Ok(Some(key.ok_or(ServiceError::Unauthenticated(WRONG_TOKEN))?.device))
     }

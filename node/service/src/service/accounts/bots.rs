@@ -13,7 +13,7 @@ use super::sessions::WRONG_TOKEN;
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id, responses};
-use crate::standing;
+use crate::validity;
 
 /// The scopes of bots, as rows store them and as clients name them.
 const SCOPES: [(BotScope, Scope); 3] =
@@ -91,7 +91,7 @@ impl Service {
             .filter_map(|(stored, named)| scopes.contains(&named).then_some(stored))
             .collect();
         self.check_owns(caller, &bot).await?;
-        let session = SessionId(standing::marked(fresh_id(self.now_ms()), &caller.session));
+        let session = SessionId(validity::marked(fresh_id(self.now_ms()), &caller.session));
         let token = SessionToken::new(bot.clone(), session);
         let (token_hash, tokens_max) = (token.hash(), self.0.options.tokens_per_bot_max);
         let add = BotOp::AddToken { session, token_hash, name, scopes, tokens_max };
@@ -106,7 +106,7 @@ impl Service {
 
     /// Whether the caller's session still exists.
     pub(in crate::service) async fn is_logged_in(&self, caller: &Caller) -> Result<bool, ServiceError> {
-        let reader = standing::current(&self.0.cluster, self.0.cluster.slots().of_user(&caller.user)).await?;
+        let reader = validity::current(&self.0.cluster, self.0.cluster.slots().of_user(&caller.user)).await?;
         Ok(reader.session(&caller.user, &caller.session).await?.is_some())
     }
 
@@ -134,7 +134,7 @@ impl Service {
         for bot in self.bots_of(user).await? {
             let tokens = self.readers().of_user(&bot).await?.user(&bot).await?.map(|row| row.sessions);
             let (kept, ended): (Vec<_>, Vec<_>) =
-                tokens.into_iter().flatten().partition(|token| standing::is_made_by(token.0, keep));
+                tokens.into_iter().flatten().partition(|token| validity::is_made_by(token.0, keep));
             for token in ended {
                 self.change_user(&bot, AccountOp::CloseSession(token)).await?;
             }
@@ -148,7 +148,7 @@ impl Service {
         if self.check_accounts_format().is_err() {
             return Ok(Vec::new());
         }
-        let listed = standing::current(&self.0.cluster, self.0.cluster.slots().of_user(user))
+        let listed = validity::current(&self.0.cluster, self.0.cluster.slots().of_user(user))
             .await?
             .bots(user)
             .await?;

@@ -25,7 +25,7 @@ use crate::service::readers::ShardReaders;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError};
 use crate::splits;
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 /// How often a leader looks for deleted accounts.
 const TURN: Duration = Duration::from_secs(1);
@@ -234,7 +234,7 @@ impl Removal<'_> {
                 let candidate = if !is_person {
                     Successor::Program(row.role)
                 } else if row.muted.holds(self.cluster.now_ms())
-                    || standing::of_account(self.cluster, &user).await? != AccountStanding::Good
+                    || validity::of_account(self.cluster, &user).await? != AccountValidity::Good
                 {
                     Successor::Restricted(row.role)
                 } else {

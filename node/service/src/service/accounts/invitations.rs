@@ -18,7 +18,7 @@ use madang_rules::staff::sign_up_links::admitting;
 use crate::service::caller::Caller;
 use crate::service::rooms::links::hide_room;
 use crate::service::{Service, ServiceError};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 impl Service {
     /// Who may sign up. With a ticket: refuses if it admits nobody now.
@@ -112,10 +112,10 @@ impl Service {
             return Ok(true);
         }
         let cluster = &self.0.cluster;
-        let listed = standing::current(cluster, cluster.slots().staff_shard()).await?.staff(maker).await?;
+        let listed = validity::current(cluster, cluster.slots().staff_shard()).await?.staff(maker).await?;
         let is_admin =
             self.options().admins.contains(maker) || listed.is_some_and(|row| row.role == StaffRole::Admin);
-        Ok(is_admin && standing::of_account(cluster, maker).await? == AccountStanding::Good)
+        Ok(is_admin && validity::of_account(cluster, maker).await? == AccountValidity::Good)
     }
 
     /// Refuses an invitation whose maker could not make it anew.

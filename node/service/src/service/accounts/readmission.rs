@@ -12,7 +12,7 @@ use madang_rules::command::AccountOp;
 use super::ISSUE_TIMES_SINCE_FORMAT;
 use crate::service::{Service, ServiceError};
 use crate::splits::lineage;
-use crate::standing::current;
+use crate::validity::current;
 
 /// Entries of the audit log that are read at once. Those of one millisecond are needed.
 const ENTRIES_AT_ONCE: usize = 8;

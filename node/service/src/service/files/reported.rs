@@ -12,7 +12,7 @@ use madang_rules::room::evidence_room;
 use madang_supervision::TaskGuard;
 use tokio::time::sleep;
 
-use crate::standing::{RIGHTS_SINCE_FORMAT, current};
+use crate::validity::{RIGHTS_SINCE_FORMAT, current};
 
 /// The shortest and the longest time between two rounds.
 const PAUSE_MIN: Duration = Duration::from_millis(200);

@@ -10,7 +10,7 @@ use madang_rules::room::keyed_room;
 
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, responses};
-use crate::standing;
+use crate::validity;
 
 /// Rooms that one key can name, one after the other. Each that was deleted costs a read whenever the key is asked for.
 const GENERATIONS_MAX: u32 = 1_000;
@@ -29,7 +29,7 @@ impl Service {
         for generation in 0..GENERATIONS_MAX {
             let room = keyed_room(room_key, generation);
             let room_row =
-                standing::current(cluster, cluster.slots().of_room(&room)).await?.room(&room).await?;
+                validity::current(cluster, cluster.slots().of_room(&room)).await?.room(&room).await?;
             match room_row {
                 Some(room_row) if room_row.life == RoomLife::Deleted => continue,
                 Some(_) => {}

@@ -9,7 +9,7 @@ use madang_rules::command::Refusal;
 use crate::service::caller::Caller;
 use crate::service::messages::send::NewMessage;
 use crate::service::{Service, ServiceError};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 impl Service {
     /// Sends a message as `user`, with that member's rights, or else as the system.
@@ -57,10 +57,10 @@ impl Service {
 
     /// Refuses an account that is suspended, deleted or unknown.
     pub(crate) async fn check_may_act(&self, user: &UserId) -> Result<(), ServiceError> {
-        match standing::of_account(&self.0.cluster, user).await? {
-            AccountStanding::Good => Ok(()),
-            AccountStanding::Deleted => Err(ServiceError::NoUser(user.clone())),
-            AccountStanding::Suspended => Err(ServiceError::RefusedBecause {
+        match validity::of_account(&self.0.cluster, user).await? {
+            AccountValidity::Good => Ok(()),
+            AccountValidity::Deleted => Err(ServiceError::NoUser(user.clone())),
+            AccountValidity::Suspended => Err(ServiceError::RefusedBecause {
                 refusal: Refusal::Suspended { reason: String::new(), retry_after_ms: None },
                 why: "that user is suspended: nothing is sent in their name",
             }),

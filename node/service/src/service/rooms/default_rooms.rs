@@ -24,7 +24,7 @@ use tokio::time::{Instant, sleep};
 use crate::service::accounts::NEWCOMERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, ServiceShared};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 /// How often the leader looks whether a round is due.
 const TURN: Duration = Duration::from_secs(1);
@@ -130,7 +130,7 @@ impl Service {
         let ban = readers.of_room(&room).await?.ban(&room, user).await?;
         if listed.is_some_and(|row| row.state != Some(MemberState::Invited))
             || ban.is_some_and(|ban| ban.until.holds(self.now_ms()))
-            || standing::of_account(&self.0.cluster, user).await? != AccountStanding::Good
+            || validity::of_account(&self.0.cluster, user).await? != AccountValidity::Good
         {
             return Ok(false);
         }

@@ -12,7 +12,7 @@ use tokio::task::coop;
 
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, responses};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 /// Rows of one list that are read at the same time.
 const READS_AT_ONCE: usize = 32;
@@ -70,7 +70,7 @@ impl Service {
             .member(&room, &by)
             .await?
             .is_some_and(|row| allows(&room_row, &row, RoomAction::Use(Right::Invite)));
-        if may_invite && standing::of_account(&self.0.cluster, &by).await? == AccountStanding::Good {
+        if may_invite && validity::of_account(&self.0.cluster, &by).await? == AccountValidity::Good {
             return Ok(false);
         }
         match self.change_room(room, user, RoomOp::Decline).await {

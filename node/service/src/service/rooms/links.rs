@@ -21,7 +21,7 @@ use super::moderation::Expiry;
 use crate::service::accounts::NEWCOMERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 
 impl Service {
     /// Creates a link to a room. With `sign_up` it is also an invitation to sign up.
@@ -152,7 +152,7 @@ impl Service {
     ) -> Result<(), ServiceError> {
         let maker = self.readers().of_room(&room).await?.member(&room, &link.by).await?;
         if !admits(room_row, link, maker.as_ref(), self.now_ms())
-            || standing::of_account(&self.0.cluster, &link.by).await? != AccountStanding::Good
+            || validity::of_account(&self.0.cluster, &link.by).await? != AccountValidity::Good
         {
             return Err(Refusal::LinkExpired.into());
         }

@@ -21,7 +21,7 @@ use crate::service::caller::Caller;
 use crate::service::messages::send::sent_response;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, responses};
-use crate::standing::{self, AccountStanding};
+use crate::validity::{self, AccountValidity};
 use crate::webhooks::{WEBHOOKS_SINCE_FORMAT, WebhookMetrics};
 
 /// A message that a program posts.
@@ -59,7 +59,7 @@ impl Service {
             self.0.webhooks.check(address).map_err(wrong)?;
         }
         let (secret, signing) =
-            (LinkSecret(rand::random()), SigningSecret(standing::marked(rand::random(), &caller.session)));
+            (LinkSecret(rand::random()), SigningSecret(validity::marked(rand::random(), &caller.session)));
         let webhook = link_id(&secret);
         // A bot does not hear itself.
         let bot = caller.scopes.map(|_| caller.user.clone());
@@ -153,8 +153,8 @@ impl Service {
         if let Some(known) = webhooks.into_iter().find(|known| known.webhook == webhook) {
             let (cluster, maker) = (&self.0.cluster, known.by);
             let member_row = cluster.reader_of_room(&room).await?.member(&room, &maker).await?;
-            if member_row.is_none() || standing::of_account(cluster, &maker).await? != AccountStanding::Good {
-                self.check_format(standing::RIGHTS_SINCE_FORMAT)?;
+            if member_row.is_none() || validity::of_account(cluster, &maker).await? != AccountValidity::Good {
+                self.check_format(validity::RIGHTS_SINCE_FORMAT)?;
             }
         }
         self.change_webhook(caller, room, WebhookOp::Resume(webhook)).await
@@ -185,7 +185,7 @@ impl Service {
         self.check_webhooks_format()?;
         let WebhookMessage { text, name, mentions, key } = message;
         let webhook = link_id(&code.secret);
-        let reader = standing::current(&self.0.cluster, self.0.cluster.slots().of_room(&code.room)).await?;
+        let reader = validity::current(&self.0.cluster, self.0.cluster.slots().of_room(&code.room)).await?;
         if let Some(known) =
             reader.webhooks(&code.room).await?.webhooks.iter().find(|known| known.id == webhook)
             && self.why_it_cannot_post(&reader, &code.room, known).await?.is_some()
@@ -218,7 +218,7 @@ impl Service {
                 Some(PUT_OUT)
             } else if reader.member(room, maker).await?.is_some_and(|row| row.muted.holds(now_ms)) {
                 Some("whoever made it is muted")
-            } else if standing::of_account(&self.0.cluster, maker).await? == AccountStanding::Suspended {
+            } else if validity::of_account(&self.0.cluster, maker).await? == AccountValidity::Suspended {
                 Some("whoever made it is suspended")
             } else {
                 None
@@ -281,7 +281,7 @@ impl Service {
                 && reader
                     .webhook_target(&room, &webhook)
                     .await?
-                    .is_some_and(|row| !standing::is_made_by(row.secret.0, kept))
+                    .is_some_and(|row| !validity::is_made_by(row.secret.0, kept))
             {
                 let why = "whoever made it has a new password: resume it if they meant to make it".to_owned();
                 let fail = RoomOp::Webhook(WebhookOp::Fail { webhook, why, off_after_ms: 0 });

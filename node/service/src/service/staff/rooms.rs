@@ -20,7 +20,7 @@ use crate::service::page_cursor::SharedRoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError, page_cursor};
-use crate::standing::RIGHTS_SINCE_FORMAT;
+use crate::validity::RIGHTS_SINCE_FORMAT;
 
 /// Rooms that each shard is asked for at least. It reads some times as many, where most rooms are direct ones.
 const OF_EACH_MIN: usize = 50;
