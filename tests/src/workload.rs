@@ -218,7 +218,7 @@ impl Workload {
         let (rooms, clients) =
             (locked(&company.rooms).clone(), std::mem::take(&mut *locked(&company.records)));
         let mut settled = Settled {
-            record: ChatRecord { rooms, clients, first_shards: None },
+            record: ChatRecord { rooms, clients, ..ChatRecord::default() },
             unanswered: Vec::new(),
             complaints: locked(&company.complaints).clone(),
             took: Duration::ZERO,

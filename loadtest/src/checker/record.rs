@@ -16,6 +16,8 @@ pub struct ChatRecord {
     pub clients: Vec<ClientRecord>,
     /// The number of shards with which the cluster began; `None`: it keeps its number.
     pub first_shards: Option<u16>,
+    /// For how long a shard had no majority on purpose. Its position in cursors does not advance meanwhile.
+    pub outage: std::time::Duration,
 }
 
 /// What one client was told.

@@ -18,7 +18,7 @@ use super::violation::{Spot, Violation};
 
 /// What was written this long before an `ok` resume began does not come again from that connection's cursors.
 const OLD_AFTER_OK: Duration = Duration::from_secs(5);
-/// The same for a connection that began anew: its node may be behind by the longest fault.
+/// The same for a connection that began anew: its node may be behind by the longest fault, or by an outage.
 const OLD_AFTER_ANEW: Duration = Duration::from_secs(15);
 
 /// One client on its way through its record.
@@ -196,7 +196,8 @@ impl<'a> Following<'a> {
     /// What an `ok` resume has pushed is not what its cursor has long covered.
     fn repeats(&mut self, answer: &RecordEntry, named: HeldCursor<'_>, early: &[&RecordEntry]) {
         let resumed = named.resume == Some(ClientResume::Ok);
-        let age_max = if resumed { OLD_AFTER_OK } else { OLD_AFTER_ANEW };
+        let age_max =
+            if resumed { OLD_AFTER_OK } else { OLD_AFTER_ANEW.max(OLD_AFTER_OK + self.index.record.outage) };
         // A room that is added may come with all since its entering. Each of the others is reported once.
         let mut passed = BTreeSet::new();
         for entry in early {

@@ -71,7 +71,8 @@ pub(super) fn check_log(events: &[ClientEvent], told: &[AckedPosition]) -> LogFa
         let ((user, _), _) = attempts.first()?;
         Some(ClientRecord { user: user.to_string(), entries: attempts.iter().map(entry).collect() })
     });
-    let record = ChatRecord { rooms: vec![String::new()], clients: clients.collect(), first_shards: None };
+    let record =
+        ChatRecord { rooms: vec![String::new()], clients: clients.collect(), ..ChatRecord::default() };
     let mut faults = LogFaults::default();
     for violation in violations(&record, &ReadBack(vec![log])) {
         *match violation {

@@ -7,7 +7,7 @@ use madang_model::id::ShardId;
 use madang_tests::people::Person;
 use madang_tests::schedule::Dice;
 use serde_json::Value;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::machine::Machine;
 use crate::script::{SimCluster, get};
@@ -18,7 +18,8 @@ use crate::world::World;
 const NOTICED_WITHIN: Duration = Duration::from_secs(16);
 
 /// Kills a majority of one shard, checks the other nodes, and starts the killed ones again. The cluster must be whole.
-pub(crate) async fn run(world: &'static World, user: &Person, rooms: &[String]) {
+/// Returns for how long they were down.
+pub(crate) async fn run(world: &'static World, user: &Person, rooms: &[String]) -> Duration {
     let (cluster, dice) = (SimCluster::new(world), &mut Dice::new(world.plan.seed));
     let voters: Vec<_> = cluster.slots().all().map(|shard| cluster.voters_of(shard)).collect();
     let shard = cluster.shard_of_room(dice.pick(&rooms.iter().map(String::as_str).collect::<Vec<_>>()));
@@ -30,6 +31,7 @@ pub(crate) async fn run(world: &'static World, user: &Person, rooms: &[String]) 
     };
     count_fault("Outage", format_args!("shard {shard} loses its majority"));
     killed.iter().for_each(|node| node.kill(world));
+    let began = Instant::now();
     sleep(NOTICED_WITHIN).await;
 
     let left = cluster.running();
@@ -47,6 +49,7 @@ pub(crate) async fn run(world: &'static World, user: &Person, rooms: &[String]) 
     }
     killed.iter().for_each(|node| node.start(world));
     note(format_args!("== the outage is over"));
+    began.elapsed()
 }
 
 /// `rooms`: each of the user's rooms, and whether its shard has a majority.

@@ -41,6 +41,7 @@ pub(crate) async fn run(world: &'static World) {
     note(format_args!("== people chat"));
     let struck = join_all(plan.episodes.iter().map(|episode| faults::run(world, *episode)));
     let (speaker, rooms) = neighbours.speaker_with_rooms();
+    let mut outage = Duration::ZERO;
     let mended = async {
         tokio::join!(struck, operator.work(), sleep(Duration::from_millis(plan.lasts_ms)));
         note(format_args!("== the faults are over"));
@@ -48,7 +49,7 @@ pub(crate) async fn run(world: &'static World) {
         if !(is_whole && plan.has_outage) {
             return is_whole;
         }
-        outage::run(world, &speaker, &rooms).await;
+        outage = outage::run(world, &speaker, &rooms).await;
         operator.wait_until_whole().await
     };
     let (is_whole, (), ()) = tokio::join!(mended, neighbours.talk(), shop.trade());
@@ -64,6 +65,7 @@ pub(crate) async fn run(world: &'static World) {
     let nodes: Vec<_> = world.in_service().into_iter().map(place).collect();
     let (logs, ()) = tokio::join!(settled.read_back(&nodes), calm::check(world, &neighbours, &shop));
     settled.record.first_shards = Some(plan.first_shards());
+    settled.record.outage = outage;
     let verdict = checker::check(&settled.record, &logs);
     timeline::add_record(&settled.record, verdict.acked);
     if !verdict.is_clean() {

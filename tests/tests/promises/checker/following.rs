@@ -156,4 +156,7 @@ fn what_is_much_older_than_the_cursor_does_not_come_again() {
     let anew = |seconds| Story::away("jmmm").waits(seconds).answered(ClientResume::Limited).parts("jun");
     anew(6).pushed(&[3, 4]).ok().is_clean();
     anew(16).pushed(&[3, 4]).ok().is_found(&["pushed seq 3", "before its cursor"]);
+    anew(16).with_outage(18).pushed(&[3, 4]).ok().is_clean();
+    anew(24).with_outage(18).pushed(&[3, 4]).ok().is_found(&["pushed seq 3", "before its cursor"]);
+    resumed(6).with_outage(18).pushed(&[3, 4]).ok().is_found(&["pushed seq 3", "before its cursor"]);
 }

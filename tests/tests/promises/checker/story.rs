@@ -58,7 +58,11 @@ impl Story {
     /// Two nodes whose log of the one room is this.
     pub(crate) fn with_log(log: &[Seen]) -> Self {
         Self {
-            record: ChatRecord { rooms: vec!["yard".to_owned()], clients: Vec::new(), first_shards: None },
+            record: ChatRecord {
+                rooms: vec!["yard".to_owned()],
+                clients: Vec::new(),
+                ..ChatRecord::default()
+            },
             logs: vec![log.to_vec(), log.to_vec()],
             now: 0,
         }
@@ -67,6 +71,11 @@ impl Story {
     /// The cluster began with so many shards, and has split some.
     pub(crate) fn grown_from(mut self, shards: u16) -> Self {
         self.record.first_shards = Some(shards);
+        self
+    }
+
+    pub(crate) fn with_outage(mut self, seconds: u64) -> Self {
+        self.record.outage = std::time::Duration::from_secs(seconds);
         self
     }
 
