@@ -45,7 +45,7 @@ async fn a_node_that_a_majority_needs_is_not_removed() {
     chat.goes_on(20).await;
     let waited =
         cluster.node(0).try_operate(&["status", "--exit-when-healthy", "--timeout", "3s"]).unwrap_err();
-    assert!(waited.contains("waiting: ") && waited.contains("--timeout (3s) is over"), "{waited}");
+    assert!(waited.contains("waiting: ") && waited.contains("--timeout (3s) has expired"), "{waited}");
     let living = cluster.urls();
     let count = async |name| {
         wait_for("the nodes show metrics", LIMIT, || counted(living[..2].iter().map(String::as_str), name))
