@@ -151,16 +151,17 @@ fn check_entries(log: &LogStore, acked: u64) {
 }
 
 fn state_says_full_and_stays_readable(disk: &SmallDisk) {
+    // With 19 unmerged files RocksDB lets a flush wait for space. Files of this size fill the disk before that.
+    const ROWS_IN_A_FILE: u64 = 384;
     let path = disk.mount.join("state");
-    let options = StateOptions { memtable_bytes: 1 << 20, ..StateOptions::default() };
+    let options = StateOptions { memtable_bytes: 4 << 20, ..StateOptions::default() };
     let state = StateStore::open(&path, &options).expect("open the state");
     let mut written = 0_u64;
     let error = loop {
         let mut batch = StateBatch::new();
         batch.put(&written.to_be_bytes(), &noise(written));
-        if let Err(error) =
-            state.write(batch).and_then(|()| if written % 64 == 63 { state.flush() } else { Ok(()) })
-        {
+        let ends_file = (written + 1).is_multiple_of(ROWS_IN_A_FILE);
+        if let Err(error) = state.write(batch).and_then(|()| if ends_file { state.flush() } else { Ok(()) }) {
             break error;
         }
         written += 1;
