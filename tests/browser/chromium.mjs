@@ -46,9 +46,10 @@ const FLAGS = [
 /** Actions and the console are always traced. The DOM at each action and the network cost too much for that. */
 const TRACE = { snapshots: MADANG_TRACE === 'full', screenshots: MADANG_TRACE === 'full' };
 
-/** `more` are further flags. */
-export async function launch(more = []) {
-  const browser = await (await playwright()).launch(optionsWith(more, existsSync(SHELL) ? SHELL : CHROMIUM));
+/** `more` are further flags. `whole`: do not use the headless shell. */
+export async function launch(more = [], { whole = false } = {}) {
+  const program = !whole && existsSync(SHELL) ? SHELL : CHROMIUM;
+  const browser = await (await playwright()).launch(optionsWith(more, program));
   const newContext = browser.newContext.bind(browser);
   // `browser.newPage` calls it too.
   browser.newContext = async (options) => traced(await newContext(options));

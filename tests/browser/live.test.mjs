@@ -17,7 +17,8 @@ let bot;
 let messages;
 
 before(async () => {
-  scene = await startTwoPeople({ id, titles: [TITLE], settings: [`limits.live_idle_ms=${IDLE_MS}`] });
+  // The headless shell places text at other fractions of a pixel, and these tests compare positions exactly.
+  scene = await startTwoPeople({ id, titles: [TITLE], settings: [`limits.live_idle_ms=${IDLE_MS}`], whole: true });
   ({ minji } = scene);
   messages = `rooms/${scene.rooms[0]}/messages`;
   bot = await botIn(scene.url, scene.host, scene.rooms[0], id('helper'), 'Helper');

@@ -8,7 +8,7 @@ import { personAt } from './person.mjs';
 
 /**
  * Minji creates the rooms. Haru joins them, or is only invited if `joins` is false. `host` and `guest` are their API
- * clients, in the same sessions. `rooms` has the ids in the order of `titles`. `flags` are those of the browser. The
+ * clients, in the same sessions. `rooms` has the ids in the order of `titles`. `flags` and `whole` are for `launch`. The
  * caller must call `end`.
  */
 export async function startTwoPeople({
@@ -19,6 +19,7 @@ export async function startTwoPeople({
   locales: [minjis, harus] = ['en-US', 'en-US'],
   settings = [],
   flags = [],
+  whole = false,
 }) {
   const node = await startNode({ settings });
   const { url } = node;
@@ -31,7 +32,7 @@ export async function startTwoPeople({
     }
   };
   try {
-    browser = await launch(flags);
+    browser = await launch(flags, { whole });
     const host = await signedUp(url, id('minji'), '민지');
     const guest = await signedUp(url, id('haru'), 'Haru');
     const rooms = [];
