@@ -34,7 +34,7 @@ pub(crate) fn set_data_aside(config: &Config) -> anyhow::Result<Option<PathBuf>>
         return Ok(None);
     }
     drop(open_stopped_node(config, data_dir)?);
-    let aside = data_dir.join(jiff::Timestamp::now().strftime("old-%Y-%m-%d-%H%M%S").to_string());
+    let aside = unused_folder(data_dir, &jiff::Timestamp::now().strftime("old-%Y-%m-%d-%H%M%S").to_string());
     let moved = || {
         fs::DirBuilder::new().mode(0o700).create(&aside)?;
         for name in DATA.into_iter().chain(renewal::FILES).filter(|name| data_dir.join(name).exists()) {
@@ -47,6 +47,31 @@ pub(crate) fn set_data_aside(config: &Config) -> anyhow::Result<Option<PathBuf>>
     Ok(Some(aside))
 }
 
+/// The folder `name` within `parent`, with a number appended if that name is taken.
+fn unused_folder(parent: &Path, name: &str) -> PathBuf {
+    let (mut folder, mut number) = (parent.join(name), 1);
+    while folder.exists() {
+        number += 1;
+        folder = parent.join(format!("{name}-{number}"));
+    }
+    folder
+}
+
 fn has_stores(folder: &Path) -> bool {
     folder.join("log").is_dir() || folder.join("state").is_dir()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn data_that_is_set_aside_twice_in_a_second_gets_two_folders() {
+        let parent = tempfile::tempdir().unwrap();
+        for expected in ["old-1", "old-1-2", "old-1-3"] {
+            let folder = unused_folder(parent.path(), "old-1");
+            assert_eq!(folder, parent.path().join(expected));
+            fs::create_dir(folder).unwrap();
+        }
+    }
 }
