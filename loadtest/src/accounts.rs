@@ -2,7 +2,7 @@
 //!
 //! The server hashes passwords slowly on purpose, so only some requests run at the same time.
 
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use futures_util::StreamExt;
 
@@ -28,6 +28,19 @@ impl Applicant {
     pub fn password(&self) -> String {
         format!("loadtest-{}", self.user)
     }
+}
+
+/// Different every tenth of a second for years: `r` and six characters.
+pub(crate) fn fresh_run_id() -> String {
+    const DIGITS: u128 = 36;
+    let mut rest = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() / 100;
+    let mut id = String::from("r");
+    for _ in 0..6 {
+        let digit = u32::try_from(rest % DIGITS).unwrap_or(0);
+        id.push(char::from_digit(digit, 36).unwrap_or('0'));
+        rest /= DIGITS;
+    }
+    id
 }
 
 /// Sessions for all, in the same order; at most `at_once` requests at a time. Each begins at a node of its own.

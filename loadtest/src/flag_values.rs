@@ -1,6 +1,24 @@
 //! Reads the values of flags.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
+
+use clap::builder::{RangedI64ValueParser, TypedValueParser};
+
+/// A whole number within `range`.
+pub(crate) fn number(range: RangeInclusive<i64>) -> RangedI64ValueParser<usize> {
+    RangedI64ValueParser::new().range(range)
+}
+
+/// A whole number of seconds within `range`.
+pub(crate) fn whole_seconds(range: RangeInclusive<u64>) -> impl TypedValueParser<Value = Duration> {
+    clap::value_parser!(u64).range(range).map(Duration::from_secs)
+}
+
+/// A whole number of milliseconds within `range`.
+pub(crate) fn whole_ms(range: RangeInclusive<u64>) -> impl TypedValueParser<Value = Duration> {
+    clap::value_parser!(u64).range(range).map(Duration::from_millis)
+}
 
 /// Seconds of a knob.
 pub(crate) fn seconds(text: &str) -> Result<Duration, String> {

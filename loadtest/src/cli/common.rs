@@ -1,13 +1,13 @@
 //! What the command lines of all scenarios have in common: the nodes, the users, and where the result goes.
 
 use std::path::PathBuf;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
 use clap::Args;
 
 use super::own_nodes::OwnNodesArgs;
 use super::row::RowArgs;
+use crate::accounts::fresh_run_id;
 use crate::client::NodeUrls;
 use crate::goose_attack::{AttackOptions, Tables};
 use crate::local::LocalCluster;
@@ -127,19 +127,6 @@ fn run_id(text: &str) -> Result<String, String> {
     } else {
         Err("1 to 8 characters of a-z 0-9".to_owned())
     }
-}
-
-/// Different every tenth of a second for years: `r` and six characters.
-pub(super) fn fresh_run_id() -> String {
-    const DIGITS: u128 = 36;
-    let mut rest = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() / 100;
-    let mut id = String::from("r");
-    for _ in 0..6 {
-        let digit = u32::try_from(rest % DIGITS).unwrap_or(0);
-        id.push(char::from_digit(digit, 36).unwrap_or('0'));
-        rest /= DIGITS;
-    }
-    id
 }
 
 #[cfg(test)]

@@ -1,35 +1,15 @@
 //! The command line of the drills.
 
-pub(crate) mod common_args;
-mod connections;
-mod live;
-mod members;
-mod notifications;
-mod recovery;
-mod shards;
-mod steady;
-
 use std::path::PathBuf;
-use std::time::Duration;
 
+use anyhow::bail;
 use clap::{Args, Subcommand};
 
-use self::connections::{IdleDrillArgs, SlowArgs, StormArgs};
-use self::live::LiveDrillArgs;
-use self::members::MembersArgs;
-use self::notifications::NotificationsArgs;
-use self::recovery::RecoveryArgs;
-use self::shards::{ScaleArgs, SplitDrillArgs};
-use self::steady::SteadyArgs;
-use super::common::fresh_run_id;
 use super::row::RowArgs;
-use crate::chat::Plan;
-use crate::cli::drill::common_args::{DrillCommonArgs, size};
-use crate::drill;
 use crate::drill::{
-    CostOptions, CrowdOptions, Drill, FailoverOptions, GrowOptions, ListsOptions, RollingOptions,
+    DrillFigures, DrillReport, DrillSetting, cost, failover, grow, idle, lists, live, members, notifications,
+    recovery, rolling, scale, slow, split, steady, storm,
 };
-use crate::flag_values::rate;
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
 
@@ -43,232 +23,89 @@ pub(super) struct DrillArgs {
 
 #[derive(Debug, Subcommand)]
 enum DrillName {
-    /// Kill the node that holds all sockets with -9, again and again; everybody comes back at another
-    Failover(FailoverArgs),
-    /// Stop every node in turn with SIGTERM and start it again, while people talk
-    Rolling(RollingArgs),
-    /// Let one node become three, five, and three again, while people talk
-    Grow(GrowArgs),
-    /// Put the same load on one node and on three: what does the ring cost? And what does it cost when idle?
-    Cost(CostArgs),
-    /// Keep a node busy for ten minutes, overload it, and go on as before: do acks still come evenly?
-    Steady(SteadyArgs),
-    /// Let somebody in a thousand rooms connect, in turns with somebody in ten: how much longer does it take?
-    Lists(ListsArgs),
-    /// Let a room grow to a hundred thousand members: what do entering, sending and a look at the members cost there?
-    Members(MembersArgs),
-    /// Let many people be connected and say nothing: what does each of them cost in memory?
-    Idle(IdleDrillArgs),
-    /// Let everybody lose the connection and come back at once
-    Storm(StormArgs),
-    /// Let many members of a busy room never read
-    Slow(SlowArgs),
-    /// Call many people through a push service that is slow and often fails
-    Notifications(NotificationsArgs),
-    /// Fill a node, kill it with -9 in the midst of sends and start it again: how long until it serves, and how does
-    /// that grow with what it holds?
-    Recovery(RecoveryArgs),
-    /// Fill a shard and split it while people talk: how long is the pause, and does it grow with the messages?
-    Split(SplitDrillArgs),
-    /// Put the same load on more and more nodes: what does a message cost in CPU time, and in bytes between them?
-    Scale(ScaleArgs),
-    /// Write many answers at once, live and by edits: how late is a part, and what does an answer cost?
-    Live(LiveDrillArgs),
+    /// Kill the node that has all clients with -9, repeatedly, and measure how soon they reconnect to the others
+    Failover(DrillCommand<failover::FailoverArgs>),
+    /// Stop each node in turn with SIGTERM and start it again, under load
+    Rolling(DrillCommand<rolling::RollingArgs>),
+    /// Grow a cluster from one node to three and five, and shrink it to three, under load
+    Grow(DrillCommand<grow::GrowArgs>),
+    /// Compare the CPU time and memory of one node and of three, under the same load and when idle
+    Cost(DrillCommand<cost::CostArgs>),
+    /// Keep a node busy for ten minutes, overload it, and return to the first load. Measures the latency of acks
+    Steady(DrillCommand<steady::SteadyArgs>),
+    /// Compare how long it takes to connect and list rooms for a user in a thousand rooms and for one in ten
+    Lists(DrillCommand<lists::ListsArgs>),
+    /// Grow a room to a hundred thousand members, and measure joining, sending and listing the members
+    Members(DrillCommand<members::MembersArgs>),
+    /// Open many idle connections, and measure the memory of each
+    Idle(DrillCommand<idle::IdleDrillArgs>),
+    /// Cut all connections at once, and measure how soon the clients reconnect
+    Storm(DrillCommand<storm::StormArgs>),
+    /// Measure what members of a busy room cost who never read from their connections
+    Slow(DrillCommand<slow::SlowArgs>),
+    /// Send many notifications through a push service that is slow and often fails
+    Notifications(DrillCommand<notifications::NotificationsArgs>),
+    /// Fill a node, kill it with -9 while clients send, and measure how long its restart takes at each size
+    Recovery(DrillCommand<recovery::RecoveryArgs>),
+    /// Fill a shard, split it under load, and measure the pause for a small and a large shard
+    Split(DrillCommand<split::SplitDrillArgs>),
+    /// Put the same load on larger and larger clusters, and measure the CPU time and the bytes between nodes per message
+    Scale(DrillCommand<scale::ScaleArgs>),
+    /// Write many answers at once, as live messages and by edits, and measure the delay of a part and the cost of an answer
+    Live(DrillCommand<live::LiveDrillArgs>),
 }
 
+// A drill's own flags, and those that all drills have.
 #[derive(Debug, Args)]
-struct CrowdArgs {
-    /// Clients, each with a socket
-    #[arg(long, default_value_t = 2_000, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=18_000))]
-    sockets: u32,
-    /// Rooms
-    #[arg(long, default_value_t = 100, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=18_000))]
-    rooms: u32,
-    /// Messages per second of all together; each room has one sender, in `cost` everybody sends
-    #[arg(long, default_value_t = 100.0, value_name = "R", value_parser = rate)]
-    rate: f64,
-    /// Bytes of a message
-    #[arg(long, default_value_t = 200, value_name = "BYTES", value_parser = clap::value_parser!(u32).range(1..=16_384))]
-    text_bytes: u32,
-    /// Limit of one attempt of a command, in milliseconds
-    #[arg(long, default_value_t = 5_000, value_name = "MS", value_parser = clap::value_parser!(u64).range(100..=60_000))]
-    timeout_ms: u64,
-    /// Give up a command, or coming back, after so many seconds of trying
-    #[arg(long, default_value_t = 30, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=600))]
-    give_up_after: u64,
+struct DrillCommand<A: Args> {
     #[command(flatten)]
-    common: DrillCommonArgs,
-}
-
-#[derive(Debug, Args)]
-struct FailoverArgs {
-    /// How often a node is killed
-    #[arg(long, default_value_t = 6, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100))]
-    kills: u32,
-    /// How often a leader is killed afterwards, while a few people send at the other nodes
-    #[arg(long, default_value_t = 15, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    leader_kills: u32,
-    /// Seconds for which all cores are kept busy at the end, while elections are counted
-    #[arg(long, default_value_t = 30, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=3_600))]
-    busy: u64,
-    /// Seconds of quiet talk before each kill, and after everybody is back
-    #[arg(long, default_value_t = 3, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=600))]
-    settle: u64,
+    own: A,
     #[command(flatten)]
-    crowd: CrowdArgs,
-}
-
-#[derive(Debug, Args)]
-struct RollingArgs {
-    /// How often all nodes are restarted
-    #[arg(long, default_value_t = 2, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100))]
-    rounds: u32,
-    /// Seconds of quiet talk before each stop, and at the end
-    #[arg(long, default_value_t = 3, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=600))]
-    settle: u64,
-    #[command(flatten)]
-    crowd: CrowdArgs,
-}
-
-#[derive(Debug, Args)]
-struct GrowArgs {
-    /// Seconds of talk before the first step: what there is to move
-    #[arg(long, default_value_t = 20, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=3_600))]
-    fill: u64,
-    /// Seconds of talk after each step
-    #[arg(long, default_value_t = 3, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=600))]
-    settle: u64,
-    #[command(flatten)]
-    crowd: CrowdArgs,
-}
-
-#[derive(Debug, Args)]
-struct CostArgs {
-    /// Seconds before it counts
-    #[arg(long, default_value_t = 3, value_name = "S", value_parser = clap::value_parser!(u64).range(0..=600))]
-    warm_up: u64,
-    /// Seconds that each load is measured
-    #[arg(long, default_value_t = 10, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=600))]
-    duration: u64,
-    /// Seconds that idle nodes are watched
-    #[arg(long, default_value_t = 20, value_name = "S", value_parser = clap::value_parser!(u64).range(1..=600))]
-    idle: u64,
-    #[command(flatten)]
-    crowd: CrowdArgs,
-}
-
-#[derive(Debug, Args)]
-struct ListsArgs {
-    /// Rooms of the one who is in few
-    #[arg(long, default_value_t = 10, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    few: u32,
-    /// Rooms of the one who is in many
-    #[arg(long, default_value_t = 1_000, value_name = "N", value_parser = clap::value_parser!(u32).range(2..=2_000))]
-    many: u32,
-    /// How often each of them connects
-    #[arg(long, default_value_t = 300, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
-    rounds: u32,
-    #[command(flatten)]
-    common: DrillCommonArgs,
+    setting: DrillSetting,
+    /// Write the result as JSON
+    #[arg(long, value_name = "FILE")]
+    report_json: Option<PathBuf>,
 }
 
 impl DrillArgs {
-    /// Runs the drill and prints its report.
     pub(super) async fn run(self) -> anyhow::Result<RunOutcome> {
-        let (drill, report_json) = self.drill.chosen();
-        let report = drill::run(&drill).await?;
+        let row = &self.row;
+        match self.drill {
+            DrillName::Failover(command) => command.run(row, failover::run).await,
+            DrillName::Rolling(command) => command.run(row, rolling::run).await,
+            DrillName::Grow(command) => command.run(row, grow::run).await,
+            DrillName::Cost(command) => command.run(row, cost::run).await,
+            DrillName::Steady(command) => command.run(row, steady::run).await,
+            DrillName::Lists(command) => command.run(row, lists::run).await,
+            DrillName::Members(command) => command.run(row, members::run).await,
+            DrillName::Idle(command) => command.run(row, idle::run).await,
+            DrillName::Storm(command) => command.run(row, storm::run).await,
+            DrillName::Slow(command) => command.run(row, slow::run).await,
+            DrillName::Notifications(command) => command.run(row, notifications::run).await,
+            DrillName::Recovery(command) => command.run(row, recovery::run).await,
+            DrillName::Split(command) => command.run(row, split::run).await,
+            DrillName::Scale(command) => command.run(row, scale::run).await,
+            DrillName::Live(command) => command.run(row, live::run).await,
+        }
+    }
+}
+
+impl<A: Args> DrillCommand<A> {
+    /// Runs the drill and prints its report. Its nodes end with it, also at Ctrl-C.
+    async fn run<F: DrillFigures>(
+        self,
+        row: &RowArgs,
+        drill: impl AsyncFnOnce(&A, &DrillSetting) -> anyhow::Result<DrillReport<F>>,
+    ) -> anyhow::Result<RunOutcome> {
+        let report = tokio::select! {
+            report = drill(&self.own, &self.setting) => report?,
+            _ = tokio::signal::ctrl_c() => bail!("interrupted"),
+        };
         print!("{}", report.text());
-        if let Some(path) = &report_json {
+        if let Some(path) = &self.report_json {
             write_json(path, &report)?;
         }
-        self.row.write(report.name(), || report.headline())?;
-        Ok(if report.wrong().total() == 0 { RunOutcome::Clean } else { RunOutcome::Faulty })
-    }
-}
-
-impl DrillName {
-    /// The drill, and where its result is to be written.
-    fn chosen(self) -> (Drill, Option<PathBuf>) {
-        match self {
-            Self::Failover(args) => {
-                let options = FailoverOptions {
-                    crowd: args.crowd.options(),
-                    kills: size(args.kills),
-                    leader_kills: size(args.leader_kills),
-                    busy: Duration::from_secs(args.busy),
-                    settle: Duration::from_secs(args.settle),
-                };
-                (Drill::Failover(options), args.crowd.common.report_json)
-            }
-            Self::Rolling(args) => {
-                let options = RollingOptions {
-                    crowd: args.crowd.options(),
-                    rounds: size(args.rounds),
-                    settle: Duration::from_secs(args.settle),
-                };
-                (Drill::Rolling(options), args.crowd.common.report_json)
-            }
-            Self::Grow(args) => {
-                let options = GrowOptions {
-                    crowd: args.crowd.options(),
-                    fill: Duration::from_secs(args.fill),
-                    settle: Duration::from_secs(args.settle),
-                };
-                (Drill::Grow(options), args.crowd.common.report_json)
-            }
-            Self::Cost(args) => {
-                let mut crowd = args.crowd.options();
-                // Everybody sends.
-                crowd.plan = Plan::new(crowd.plan.users, crowd.plan.room_size, None);
-                let options = CostOptions {
-                    crowd,
-                    warm_up: Duration::from_secs(args.warm_up),
-                    duration: Duration::from_secs(args.duration),
-                    idle: Duration::from_secs(args.idle),
-                };
-                (Drill::Cost(options), args.crowd.common.report_json)
-            }
-            Self::Lists(args) => (Drill::Lists(args.options()), args.common.report_json),
-            Self::Steady(args) => args.chosen(),
-            Self::Members(args) => args.chosen(),
-            Self::Idle(args) => args.chosen(),
-            Self::Storm(args) => args.chosen(),
-            Self::Slow(args) => args.chosen(),
-            Self::Notifications(args) => args.chosen(),
-            Self::Recovery(args) => args.chosen(),
-            Self::Split(args) => args.chosen(),
-            Self::Scale(args) => args.chosen(),
-            Self::Live(args) => args.chosen(),
-        }
-    }
-}
-
-impl ListsArgs {
-    fn options(&self) -> ListsOptions {
-        ListsOptions {
-            madang: self.common.madang(),
-            files: self.common.files(),
-            few: size(self.few),
-            many: size(self.many),
-            rounds: size(self.rounds),
-            run_id: fresh_run_id(),
-        }
-    }
-}
-
-impl CrowdArgs {
-    fn options(&self) -> CrowdOptions {
-        let (sockets, rooms) = (size(self.sockets), size(self.rooms.min(self.sockets)));
-        CrowdOptions {
-            madang: self.common.madang(),
-            files: self.common.files(),
-            plan: Plan::new(sockets, sockets.div_ceil(rooms), Some(rooms)),
-            rate: self.rate,
-            text_bytes: size(self.text_bytes),
-            sign_ups_at_once: 8,
-            command_timeout: Duration::from_millis(self.timeout_ms),
-            give_up_after: Duration::from_secs(self.give_up_after),
-            run_id: fresh_run_id(),
-        }
+        row.write(report.drill, || report.figures.headline())?;
+        Ok(if report.wrong.total() == 0 { RunOutcome::Clean } else { RunOutcome::Faulty })
     }
 }

@@ -1,11 +1,11 @@
 //! All clients of a drill: makes accounts and rooms, connects everybody, and at the end compares every room's log
 //! with the acks.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use clap::Args;
 use futures_util::{StreamExt, TryStreamExt};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -21,7 +21,7 @@ use crate::chat::{ChatStage, Plan};
 use crate::client::{
     Backoff, ClientError, ClientEvent, HttpClient, NodeUrls, PAGE_MAX, RetryPolicy, read_log_forwards,
 };
-use crate::local::KeepFiles;
+use crate::flag_values::{number, rate, whole_ms, whole_seconds};
 
 /// How long everybody may take to get where they are told to go.
 const THERE_WITHIN: Duration = Duration::from_secs(120);
@@ -33,32 +33,41 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// Rooms read back at the same time.
 const READS_AT_ONCE: usize = 4;
 
-/// What all drills have in common.
-#[derive(Debug, Clone)]
-pub struct CrowdOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// Whether the nodes' logs and data stay.
-    pub files: KeepFiles,
-    /// Who is in which room, and who sends.
-    pub plan: Plan,
-    /// Messages per second of all together.
-    pub rate: f64,
-    /// Bytes of a text.
-    pub text_bytes: usize,
-    /// Sign-ups at a time.
-    pub sign_ups_at_once: usize,
-    /// Limit of one attempt.
-    pub command_timeout: Duration,
-    /// Limit of all attempts of one command, and of coming back.
-    pub give_up_after: Duration,
-    /// Prefix of users and titles.
-    pub run_id: String,
+#[derive(Debug, Clone, Copy, Args)]
+pub(super) struct CrowdArgs {
+    /// Clients, each with a WebSocket
+    #[arg(long, default_value_t = 2_000, value_name = "N", value_parser = number(1..=18_000))]
+    pub(super) sockets: usize,
+    /// Rooms
+    #[arg(long, default_value_t = 100, value_name = "N", value_parser = number(1..=18_000))]
+    pub(super) rooms: usize,
+    /// Messages per second in total. Each room has one sender, but in `cost` all clients send
+    #[arg(long, default_value_t = 100.0, value_name = "R", value_parser = rate)]
+    pub(super) rate: f64,
+    /// Bytes of a message
+    #[arg(long, default_value_t = 200, value_name = "BYTES", value_parser = number(1..=16_384))]
+    pub(super) text_bytes: usize,
+    /// Timeout of one attempt of a request, in milliseconds
+    #[arg(long = "timeout-ms", default_value = "5000", value_name = "MS", value_parser = whole_ms(100..=60_000))]
+    pub(super) command_timeout: Duration,
+    /// Give up a request, or reconnecting, after this many seconds of attempts
+    #[arg(long, default_value = "30", value_name = "S", value_parser = whole_seconds(1..=600))]
+    pub(super) give_up_after: Duration,
+    #[arg(skip = 8_usize)]
+    pub(super) sign_ups_at_once: usize,
+}
+
+impl CrowdArgs {
+    /// Each room has one sender.
+    pub(super) fn plan(&self) -> Plan {
+        let rooms = self.rooms.min(self.sockets);
+        Plan::new(self.sockets, self.sockets.div_ceil(rooms), Some(rooms))
+    }
 }
 
 /// Running clients. Dropping it ends them.
 pub(super) struct DrillCrowd {
-    options: CrowdOptions,
+    args: CrowdArgs,
     http: HttpClient,
     stage: ChatStage,
     orders: watch::Sender<Orders>,
@@ -75,23 +84,22 @@ pub(super) struct Aftermath {
 
 impl DrillCrowd {
     /// Signs everybody up and connects them.
-    pub(super) async fn gather(options: &CrowdOptions, orders: Orders) -> anyhow::Result<Self> {
-        let http = HttpClient::among(&orders.nodes, options.command_timeout)?;
-        eprintln!("{} clients sign up and make {} rooms", options.plan.users, options.plan.rooms());
-        let stage = ChatStage::set(&http, &options.run_id, options.plan, options.sign_ups_at_once).await?;
-        let board = Arc::new(ClientBoard::new(options.plan.users));
+    pub(super) async fn gather(args: &CrowdArgs, run_id: &str, orders: Orders) -> anyhow::Result<Self> {
+        let http = HttpClient::among(&orders.nodes, args.command_timeout)?;
+        eprintln!("{} clients sign up and make {} rooms", args.sockets, args.plan().rooms());
+        let stage = ChatStage::set(&http, run_id, args.plan(), args.sign_ups_at_once).await?;
+        let board = Arc::new(ClientBoard::new(args.sockets));
         let (orders, _) = watch::channel(orders);
         let began = Instant::now();
-        let mut crowd =
-            Self { options: options.clone(), http, stage, orders, board, running: JoinSet::new(), began };
-        let users = u32::try_from(options.plan.users).unwrap_or(u32::MAX).max(1);
-        for user in 0..options.plan.users {
+        let mut crowd = Self { args: *args, http, stage, orders, board, running: JoinSet::new(), began };
+        let users = u32::try_from(args.sockets).unwrap_or(u32::MAX).max(1);
+        for user in 0..args.sockets {
             let role = crowd.role(user, began)?;
             let client = DrillClient::new(role, crowd.orders.subscribe(), Arc::clone(&crowd.board));
             crowd.running.spawn(client.live());
             tokio::time::sleep(ARRIVE_WITHIN / users).await;
         }
-        crowd.wait("everybody is connected", |board| board.level() == options.plan.users).await?;
+        crowd.wait("everybody is connected", |board| board.level() == args.sockets).await?;
         Ok(crowd)
     }
 
@@ -119,7 +127,7 @@ impl DrillCrowd {
             orders.gathering = to;
             orders.marches += 1;
         });
-        let all = self.options.plan.users;
+        let all = self.args.sockets;
         self.wait("everybody is where they were told to go", |board| match to {
             Some(node) => board.level_at(node) == all,
             None => board.level() == all,
@@ -130,7 +138,7 @@ impl DrillCrowd {
     /// Waits until everybody is connected and knows what was missed; at most so long. Answers how many are.
     pub(super) async fn all_level(&self, limit: Duration) -> usize {
         let deadline = Instant::now() + limit;
-        while self.board.level() < self.options.plan.users && Instant::now() < deadline {
+        while self.board.level() < self.args.sockets && Instant::now() < deadline {
             tokio::time::sleep(LOOK_EVERY).await;
         }
         self.board.level()
@@ -139,7 +147,7 @@ impl DrillCrowd {
     /// Lets everybody finish, reads all rooms back, and sends everybody home.
     pub(super) async fn disperse(mut self) -> anyhow::Result<Aftermath> {
         self.orders.send_modify(|orders| orders.hush = true);
-        let patience = self.options.give_up_after + HEARD_WITHIN;
+        let patience = self.args.give_up_after + HEARD_WITHIN;
         let deadline = Instant::now() + patience;
         while self.board.talking() > 0 && Instant::now() < deadline {
             tokio::time::sleep(LOOK_EVERY).await;
@@ -160,21 +168,21 @@ impl DrillCrowd {
     }
 
     fn role(&self, user: usize, epoch: Instant) -> anyhow::Result<DrillRole> {
-        let plan = self.options.plan;
+        let plan = self.args.plan();
         let session = self.stage.sessions.get(user).context("a user without a session")?;
         let room = self.stage.rooms.get(plan.room_of(user)).context("a user without a room")?;
-        let schedule = |sender| SendSchedule { rate: self.options.rate, senders: plan.senders, sender };
+        let schedule = |sender| SendSchedule { rate: self.args.rate, senders: plan.senders, sender };
         Ok(DrillRole {
             user,
             token: session.token.clone(),
             room: room.room.clone(),
             room_starts_after: room.last_seq,
             schedule: plan.sender_number(user).map(schedule),
-            text_bytes: self.options.text_bytes,
+            text_bytes: self.args.text_bytes,
             policy: RetryPolicy {
-                give_up_after: self.options.give_up_after,
+                give_up_after: self.args.give_up_after,
                 backoff: Backoff { cap: Duration::from_secs(3), ..Backoff::default() },
-                ..RetryPolicy::patient(self.options.command_timeout)
+                ..RetryPolicy::patient(self.args.command_timeout)
             },
             epoch,
         })
@@ -193,7 +201,7 @@ impl DrillCrowd {
 
     /// The whole log of every room, by number.
     async fn read_back(&self) -> anyhow::Result<Vec<Vec<ClientEvent>>> {
-        let plan = self.options.plan;
+        let plan = self.args.plan();
         let reads = self.stage.rooms.iter().enumerate().map(|(number, room)| {
             let user = plan.members_of(number).start;
             let token = self.stage.sessions.get(user).map_or("", |session| &session.token);
@@ -207,12 +215,12 @@ impl DrillCrowd {
     fn has_heard(&self, logs: &[Vec<ClientEvent>]) -> bool {
         logs.iter().enumerate().all(|(room, log)| {
             let last = last_of(log);
-            self.options.plan.members_of(room).all(|user| self.board.known(user) >= last)
+            self.args.plan().members_of(room).all(|user| self.board.known(user) >= last)
         })
     }
 
     fn compare(&self, logs: &[Vec<ClientEvent>], diaries: &[ClientDiary]) -> Wrong {
-        let plan = self.options.plan;
+        let plan = self.args.plan();
         let mut wrong = Wrong::default();
         let mut told: Vec<Vec<AckedPosition>> = vec![Vec::new(); logs.len()];
         for diary in diaries {

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::all_clients::CrowdOptions;
+use super::DrillSetting;
 use super::faults::Wrong;
-use crate::chat::{ChatOptions, ChatReport, Faults, Load};
+use crate::chat::{ChatOptions, ChatReport, Faults, Load, Plan};
 use crate::client::ClientRoomKind;
 use crate::goose_attack::{AttackOptions, Tables};
 use crate::local::LocalCluster;
@@ -17,6 +17,7 @@ const HEAR_EVERY: u64 = 1_000;
 pub(super) struct ChatLoad {
     /// A letter that sets its users and rooms apart from those of the other loads.
     pub(super) letter: char,
+    pub(super) plan: Plan,
     pub(super) load: Load,
     /// Not counted.
     pub(super) warm_up: Duration,
@@ -24,29 +25,28 @@ pub(super) struct ChatLoad {
 }
 
 impl ChatLoad {
-    /// The load of `crowd`, spread over the first `nodes` nodes.
+    /// The load in open rooms, spread over all nodes.
     pub(super) fn options(
         self,
-        crowd: &CrowdOptions,
+        setting: &DrillSetting,
         cluster: &LocalCluster,
-        nodes: usize,
     ) -> anyhow::Result<ChatOptions> {
-        let list = cluster.nodes(nodes)?;
+        let list = cluster.nodes(cluster.len())?;
         let url = list.first().to_owned();
         Ok(ChatOptions {
             nodes: list,
-            plan: crowd.plan,
+            plan: self.plan,
             room_kind: ClientRoomKind::Open,
             load: self.load,
-            text_bytes: crowd.text_bytes,
+            text_bytes: 200,
             warm_up: self.warm_up,
             duration: self.duration,
             drain: Duration::from_secs(10),
             hear_every: HEAR_EVERY,
             server_pids: cluster.pids(),
-            run_id: format!("{}{}", crowd.run_id, self.letter),
-            sign_ups_at_once: crowd.sign_ups_at_once,
-            command_timeout: crowd.command_timeout,
+            run_id: format!("{}{}", setting.run_id, self.letter),
+            sign_ups_at_once: 8,
+            command_timeout: Duration::from_secs(30),
             attack: AttackOptions {
                 url,
                 users: 0,

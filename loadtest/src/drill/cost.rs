@@ -4,16 +4,19 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use clap::Args;
 use serde::Serialize;
 
-use super::all_clients::CrowdOptions;
+use super::all_clients::CrowdArgs;
 use super::chat_load::ChatLoad;
 use super::faults::Wrong;
-use crate::chat::{self, ChatReport, Load};
+use super::{DrillFigures, DrillReport, DrillSetting};
+use crate::chat::{self, ChatOptions, ChatReport, Load, Plan};
+use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::local::LocalCluster;
 use crate::process::{cpu_time, file_memory_bytes, memory_bytes};
-use crate::report::{milliseconds, table};
+use crate::report::{count, milliseconds, table};
 
 /// The goal for a node with nothing to do, in percent of a core.
 const IDLE_PERCENT: f64 = 3.0;
@@ -22,17 +25,19 @@ const RING_TIMES: f64 = 2.5;
 /// How long the nodes may calm down.
 const CALM: Duration = Duration::from_secs(5);
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct CostOptions {
-    /// Common to all drills; its rate is that of the open loop.
-    pub crowd: CrowdOptions,
-    /// Not counted.
-    pub warm_up: Duration,
-    /// How long each load is measured.
-    pub duration: Duration,
-    /// How long idle nodes are watched.
-    pub idle: Duration,
+#[derive(Debug, Args)]
+pub struct CostArgs {
+    /// Seconds of each load that are not measured
+    #[arg(long, default_value = "3", value_name = "S", value_parser = whole_seconds(0..=600))]
+    warm_up: Duration,
+    /// Seconds for which each load is measured
+    #[arg(long, default_value = "10", value_name = "S", value_parser = whole_seconds(1..=600))]
+    duration: Duration,
+    /// Seconds for which the idle nodes are measured
+    #[arg(long, default_value = "20", value_name = "S", value_parser = whole_seconds(1..=600))]
+    idle: Duration,
+    #[command(flatten)]
+    crowd: CrowdArgs,
 }
 
 /// One load on one size of cluster.
@@ -61,11 +66,8 @@ pub struct IdleReport {
     pub used_bytes: Vec<u64>,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct CostReport {
-    /// `cost`.
-    pub drill: &'static str,
+pub struct CostFigures {
     /// Users, each with a socket and, in the closed loop, a message under way.
     pub users: usize,
     /// Members of a room.
@@ -76,24 +78,23 @@ pub struct CostReport {
     pub loads: Vec<LoadReport>,
     /// Without any load.
     pub idle: Vec<IdleReport>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &CostOptions) -> anyhow::Result<CostReport> {
+pub async fn run(args: &CostArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<CostFigures>> {
     let (mut loads, mut idle, mut wrong) = (Vec::new(), Vec::new(), Wrong::default());
+    let CrowdArgs { text_bytes, command_timeout, .. } = args.crowd;
+    // Everybody sends.
+    let plan = Plan { senders: args.crowd.sockets, ..args.crowd.plan() };
     for nodes in [1, 3] {
-        let cluster = LocalCluster::form(&options.crowd.madang, nodes, options.crowd.files).await?;
-        idle.push(rest(&cluster, options).await?);
+        let cluster = setting.start(nodes, &[]).await?;
+        idle.push(rest(&cluster, args).await?);
         for (loop_kind, letter, load) in [
             ("closed", 'c', Load::Closed { in_flight: 1 }),
-            ("open", 'o', Load::Open { rate: options.crowd.rate }),
+            ("open", 'o', Load::Open { rate: args.crowd.rate }),
         ] {
-            let load = ChatLoad { letter, load, warm_up: options.warm_up, duration: options.duration };
-            let chat = chat::run(&load.options(&options.crowd, &cluster, nodes)?).await?;
+            let load = ChatLoad { letter, plan, load, warm_up: args.warm_up, duration: args.duration };
+            let options = ChatOptions { text_bytes, command_timeout, ..load.options(setting, &cluster)? };
+            let chat = chat::run(&options).await?;
             eprintln!("{nodes} nodes, {loop_kind} loop: {:.0} acks/s", chat.acks_per_s);
             wrong.add_chat(&chat);
             loads.push(LoadReport { nodes, loop_kind, chat });
@@ -102,7 +103,6 @@ pub(super) async fn run(options: &CostOptions) -> anyhow::Result<CostReport> {
             idle.used_bytes = memory_of_all(&cluster);
         }
     }
-    let plan = options.crowd.plan;
     let busiest = idle.iter().flat_map(|idle| &idle.cpu_percent).copied().fold(0.0, f64::max);
     let mut goals = vec![Goal::below("CPU of an idle node", IDLE_PERCENT, busiest, "% of a core")];
     let mut closed = loads.iter().filter(|load| load.loop_kind == "closed");
@@ -110,25 +110,17 @@ pub(super) async fn run(options: &CostOptions) -> anyhow::Result<CostReport> {
     if let (Some(one), Some(three)) = (cpu(), cpu()) {
         goals.push(Goal::below("CPU of a send on three nodes", RING_TIMES, three / one, "times that on one"));
     }
-    Ok(CostReport {
-        drill: "cost",
-        users: plan.users,
-        room_size: plan.room_size,
-        text_bytes: options.crowd.text_bytes,
-        loads,
-        idle,
-        wrong,
-        goals,
-    })
+    let figures = CostFigures { users: plan.users, room_size: plan.room_size, text_bytes, loads, idle };
+    Ok(DrillReport { drill: "cost", figures, wrong, goals })
 }
 
 /// Watches nodes that have nothing to do.
-async fn rest(cluster: &LocalCluster, options: &CostOptions) -> anyhow::Result<IdleReport> {
+async fn rest(cluster: &LocalCluster, args: &CostArgs) -> anyhow::Result<IdleReport> {
     tokio::time::sleep(CALM).await;
     let used = || -> Option<Vec<Duration>> { cluster.pids().into_iter().map(cpu_time).collect() };
     let before = used().context("no CPU times of processes on this machine")?;
     let begun = Instant::now();
-    tokio::time::sleep(options.idle).await;
+    tokio::time::sleep(args.idle).await;
     let after = used().context("no CPU times of processes on this machine")?;
     let watched = begun.elapsed().as_secs_f64();
     let percent = |(after, before): (&Duration, &Duration)| {
@@ -145,9 +137,26 @@ fn memory_of_all(cluster: &LocalCluster) -> Vec<u64> {
     cluster.pids().into_iter().filter_map(memory_bytes).collect()
 }
 
-impl CostReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for CostFigures {
+    fn headline(&self) -> String {
+        let closed = self.loads.iter().filter(|load| load.loop_kind == "closed").map(|load| {
+            let cpu = load.chat.server_cpu_s_per_million_acks.unwrap_or_default();
+            format!("{}: {:.0} acks/s, {cpu:.0} µs CPU each", count(load.nodes, "node"), load.chat.acks_per_s)
+        });
+        let idle = self.idle.iter().flat_map(|idle| &idle.cpu_percent).copied().fold(0.0, f64::max);
+        let fresh =
+            self.idle.first().and_then(|idle| idle.fresh_bytes.first().zip(idle.fresh_file_bytes.first()));
+        let fresh = fresh.map_or_else(String::new, |(all, files)| {
+            format!(
+                "; a fresh node {:.0} MB, of which {:.0} MB are program files",
+                *all as f64 / 1e6,
+                *files as f64 / 1e6
+            )
+        });
+        format!("{}; an idle node {idle:.1} % of a core{fresh}", closed.collect::<Vec<_>>().join("; "))
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "{} users in rooms of {}, spread over all nodes, all send {} bytes\n\n",
             self.users, self.room_size, self.text_bytes

@@ -7,13 +7,17 @@ mod report;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-pub use report::{ElectionReport, FailoverReport, KillReport};
+pub use report::{ElectionReport, FailoverFigures, KillReport};
 
-use super::all_clients::{Aftermath, CrowdOptions, DrillCrowd};
+use clap::Args;
+
+use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
 use super::shard_of_room::shard_of;
 use super::time_away::Absence;
+use super::{DrillReport, DrillSetting};
+use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::Latencies;
 use crate::local::LocalCluster;
@@ -24,19 +28,22 @@ const FIRST_ACK_S: f64 = 3.0;
 /// The goal for a send whose leader is killed, while its sender stays connected.
 const SEND_TO_ACK_S: f64 = 1.2;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct FailoverOptions {
-    /// Common to all drills.
-    pub crowd: CrowdOptions,
-    /// How often a node is killed.
-    pub kills: usize,
-    /// How often a leader is killed afterwards, while a few people send at the other nodes.
-    pub leader_kills: usize,
-    /// How long all cores are kept busy at the end.
-    pub busy: Duration,
-    /// How long the talk goes on before each kill and after everybody is back.
-    pub settle: Duration,
+#[derive(Debug, Args)]
+pub struct FailoverArgs {
+    /// How many times the node with all clients is killed
+    #[arg(long, default_value_t = 6, value_name = "N", value_parser = number(1..=100))]
+    kills: usize,
+    /// How many times a leader is killed afterwards, while a few clients of the other nodes send
+    #[arg(long, default_value_t = 15, value_name = "N", value_parser = number(1..=1_000))]
+    leader_kills: usize,
+    /// Seconds for which all cores are kept busy at the end, while elections are counted
+    #[arg(long, default_value = "30", value_name = "S", value_parser = whole_seconds(1..=3_600))]
+    busy: Duration,
+    /// Seconds of undisturbed load before each kill, and after all clients have reconnected
+    #[arg(long, default_value = "3", value_name = "S", value_parser = whole_seconds(1..=600))]
+    settle: Duration,
+    #[command(flatten)]
+    crowd: CrowdArgs,
 }
 
 /// A kill, as it was done.
@@ -47,47 +54,49 @@ struct Kill {
     back: usize,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &FailoverOptions) -> anyhow::Result<FailoverReport> {
-    let mut cluster = LocalCluster::form(&options.crowd.madang, NODES, options.crowd.files).await?;
+pub async fn run(
+    args: &FailoverArgs,
+    setting: &DrillSetting,
+) -> anyhow::Result<DrillReport<FailoverFigures>> {
+    let mut cluster = setting.start(NODES, &[]).await?;
     let mut orders = Orders::new(cluster.nodes(NODES)?);
     orders.gathering = Some(0);
-    let crowd = DrillCrowd::gather(&options.crowd, orders).await?;
+    let crowd = DrillCrowd::gather(&args.crowd, &setting.run_id, orders).await?;
     crowd.talk();
     let mut kills = Vec::new();
-    for round in 0..options.kills.max(1) {
+    for round in 0..args.kills {
         let node = round % NODES;
         if round > 0 {
             crowd.march(Some(node)).await?;
         }
-        let kill = strike(options, &mut cluster, &crowd, node).await?;
-        eprintln!("node {} was killed: {} of {} are back", node + 1, kill.back, options.crowd.plan.users);
+        let kill = strike(args, &mut cluster, &crowd, node).await?;
+        eprintln!("node {} was killed: {} of {} are back", node + 1, kill.back, args.crowd.sockets);
         kills.push(kill);
         let seeds = cluster.peers();
         cluster.start(node, &seeds)?;
         cluster.wait_well(NODES).await?;
     }
     let aftermath = crowd.disperse().await?;
-    let elections = elections::run(options, &mut cluster).await?;
-    Ok(report(options, &kills, aftermath, elections))
+    let elections = elections::run(args, &setting.run_id, &mut cluster).await?;
+    Ok(report(args, &kills, aftermath, elections))
 }
 
 /// Kills a node and waits until everybody is back.
 async fn strike(
-    options: &FailoverOptions,
+    args: &FailoverArgs,
     cluster: &mut LocalCluster,
     crowd: &DrillCrowd,
     node: usize,
 ) -> anyhow::Result<Kill> {
-    tokio::time::sleep(options.settle).await;
+    tokio::time::sleep(args.settle).await;
     let (shards_led, shards) = cluster.led_by(node).await?;
     let is_led = |room: &str| shard_of(room, shards).is_some_and(|shard| shards_led.contains(&shard));
     let led = (0..).zip(crowd.rooms()).filter(|(_, room)| is_led(room)).map(|(number, _)| number).collect();
     // From now on whoever is level is so somewhere else.
     crowd.board.clear_places();
     let at = cluster.kill(node)?;
-    let back = crowd.all_level(options.crowd.give_up_after).await;
-    tokio::time::sleep(options.settle).await;
+    let back = crowd.all_level(args.crowd.give_up_after).await;
+    tokio::time::sleep(args.settle).await;
     Ok(Kill { node, at, led, back })
 }
 
@@ -103,10 +112,10 @@ struct KillTimes {
 }
 
 impl KillTimes {
-    fn of(kill: &Kill, until: Option<Instant>, options: &FailoverOptions, diaries: &[ClientDiary]) -> Self {
+    fn of(kill: &Kill, until: Option<Instant>, args: &FailoverArgs, diaries: &[ClientDiary]) -> Self {
         let mut times = Self::default();
         let is_of_kill = |at: Instant| at >= kill.at && until.is_none_or(|until| at < until);
-        let mut first_acks: Vec<Option<Instant>> = vec![None; options.crowd.plan.rooms()];
+        let mut first_acks: Vec<Option<Instant>> = vec![None; args.crowd.plan().rooms()];
         for diary in diaries {
             if let Some(absence) = diary.absences.iter().find(|absence| is_of_kill(absence.since)) {
                 times.come_back(kill.at, absence);
@@ -114,7 +123,7 @@ impl KillTimes {
             // A connection that was made after the kill is to another node.
             let first = diary.acks.iter().find(|ack| is_of_kill(ack.connected));
             if let (Some(ack), Some(place)) =
-                (first, first_acks.get_mut(options.crowd.plan.room_of(diary.user)))
+                (first, first_acks.get_mut(args.crowd.plan().room_of(diary.user)))
             {
                 *place = Some(place.map_or(ack.at, |known| known.min(ack.at)));
             }
@@ -152,17 +161,17 @@ impl KillTimes {
 }
 
 fn report(
-    options: &FailoverOptions,
+    args: &FailoverArgs,
     kills: &[Kill],
     aftermath: Aftermath,
     elections: ElectionReport,
-) -> FailoverReport {
+) -> DrillReport<FailoverFigures> {
     let Aftermath { diaries, wrong } = aftermath;
     let mut all = KillTimes::default();
     let mut reports = Vec::new();
     for (number, kill) in kills.iter().enumerate() {
         let until = kills.get(number + 1).map(|next| next.at);
-        let times = KillTimes::of(kill, until, options, &diaries);
+        let times = KillTimes::of(kill, until, args, &diaries);
         reports.push(KillReport {
             node: kill.node + 1,
             rooms_led: kill.led.len(),
@@ -176,7 +185,7 @@ fn report(
         });
         all.merge(&times);
     }
-    let plan = options.crowd.plan;
+    let plan = args.crowd.plan();
     let away = kills.iter().map(|kill| plan.users.saturating_sub(kill.back) as u64).sum();
     let first_ack_led = all.first_ack_led.summary();
     let send_to_ack_s = seconds(elections.send_to_ack_led.p99_us);
@@ -193,11 +202,10 @@ fn report(
         Goal::below("send to ack when the leader is killed, p99", SEND_TO_ACK_S, send_to_ack_s, "s"),
     ];
     goals.extend(elections.elections_while_busy.map(|count| Goal::none_of("elections while busy", count)));
-    FailoverReport {
-        drill: "failover",
+    let figures = FailoverFigures {
         sockets: plan.users,
         rooms: plan.rooms(),
-        rate: options.crowd.rate,
+        rate: args.crowd.rate,
         acked: diaries.iter().map(|diary| diary.acks.len() as u64).sum(),
         failed_sends: diaries.iter().map(|diary| diary.given_up).sum(),
         repeats: diaries.iter().map(ClientDiary::repeats).sum(),
@@ -209,9 +217,8 @@ fn report(
         first_ack_other: all.first_ack_other.summary(),
         kills: reports,
         elections,
-        wrong,
-        goals,
-    }
+    };
+    DrillReport { drill: "failover", figures, wrong, goals }
 }
 
 fn seconds(us: u64) -> f64 {

@@ -4,11 +4,13 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use clap::Args;
 use serde::Serialize;
 
-use super::all_clients::{Aftermath, CrowdOptions, DrillCrowd};
+use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
-use super::faults::Wrong;
+use super::{DrillFigures, DrillReport, DrillSetting};
+use crate::flag_values::whole_seconds;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
 use crate::local::LocalCluster;
@@ -23,15 +25,16 @@ const STEP_WITHIN: Duration = Duration::from_secs(300);
 /// How often the nodes are asked what they have sent: one that leaves takes its last words along.
 const ASK_EVERY: Duration = Duration::from_millis(200);
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct GrowOptions {
-    /// Common to all drills.
-    pub crowd: CrowdOptions,
-    /// How long the talk goes on before the first step: what there is to move.
-    pub fill: Duration,
-    /// The same after each step.
-    pub settle: Duration,
+#[derive(Debug, Args)]
+pub struct GrowArgs {
+    /// Seconds of load before the first step, so that there is data to move
+    #[arg(long, default_value = "20", value_name = "S", value_parser = whole_seconds(1..=3_600))]
+    fill: Duration,
+    /// Seconds of load after each step
+    #[arg(long, default_value = "3", value_name = "S", value_parser = whole_seconds(1..=600))]
+    settle: Duration,
+    #[command(flatten)]
+    crowd: CrowdArgs,
 }
 
 /// One step.
@@ -51,11 +54,8 @@ pub struct StepReport {
     pub acks: LatencySummary,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct GrowReport {
-    /// `grow`.
-    pub drill: &'static str,
+pub struct GrowFigures {
     /// Sockets.
     pub sockets: usize,
     /// Rooms.
@@ -72,10 +72,6 @@ pub struct GrowReport {
     pub failed_sends: u64,
     /// Each step.
     pub steps: Vec<StepReport>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 /// A step, as it was done.
@@ -87,14 +83,12 @@ struct GrowStep {
     sent: LinkBytes,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &GrowOptions) -> anyhow::Result<GrowReport> {
-    let mut cluster = LocalCluster::prepare(&options.crowd.madang, NODES, options.crowd.files)?;
-    cluster.start(0, &[])?;
-    cluster.wait_well(1).await?;
-    let crowd = DrillCrowd::gather(&options.crowd, Orders::new(cluster.nodes(1)?)).await?;
+pub async fn run(args: &GrowArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<GrowFigures>> {
+    let mut cluster = setting.prepare(NODES, &[])?;
+    cluster.start_first(1).await?;
+    let crowd = DrillCrowd::gather(&args.crowd, &setting.run_id, Orders::new(cluster.nodes(1)?)).await?;
     crowd.talk();
-    tokio::time::sleep(options.fill).await;
+    tokio::time::sleep(args.fill).await;
     let before = crowd.board.acked();
     let mut steps = Vec::new();
     for (from, to) in SIZES.into_iter().zip(SIZES.into_iter().skip(1)) {
@@ -110,11 +104,11 @@ pub(super) async fn run(options: &GrowOptions) -> anyhow::Result<GrowReport> {
         };
         eprintln!("{from} → {to} nodes in {:.1} s", (step.done - step.begun).as_secs_f64());
         steps.push(step);
-        tokio::time::sleep(options.settle).await;
+        tokio::time::sleep(args.settle).await;
     }
-    crowd.all_level(options.crowd.give_up_after).await;
+    crowd.all_level(args.crowd.give_up_after).await;
     let aftermath = crowd.disperse().await?;
-    Ok(report(options, before, &steps, aftermath))
+    Ok(report(args, before, &steps, aftermath))
 }
 
 async fn grow(cluster: &mut LocalCluster, from: usize, to: usize) -> anyhow::Result<GrowStep> {
@@ -189,7 +183,12 @@ impl LinkMeter {
     }
 }
 
-fn report(options: &GrowOptions, before: u64, steps: &[GrowStep], aftermath: Aftermath) -> GrowReport {
+fn report(
+    args: &GrowArgs,
+    before: u64,
+    steps: &[GrowStep],
+    aftermath: Aftermath,
+) -> DrillReport<GrowFigures> {
     let Aftermath { diaries, wrong } = aftermath;
     let acks = || diaries.iter().flat_map(|diary| &diary.acks);
     let reports = steps.iter().map(|step| {
@@ -214,24 +213,34 @@ fn report(options: &GrowOptions, before: u64, steps: &[GrowStep], aftermath: Aft
         Goal::none_of("acknowledged messages that are not in the log exactly once, in order", wrong.total()),
         Goal::none_of("failed sends after retries", failed_sends),
     ];
-    GrowReport {
-        drill: "grow",
-        sockets: options.crowd.plan.users,
-        rooms: options.crowd.plan.rooms(),
-        rate: options.crowd.rate,
-        text_bytes: options.crowd.text_bytes,
+    let figures = GrowFigures {
+        sockets: args.crowd.sockets,
+        rooms: args.crowd.plan().rooms(),
+        rate: args.crowd.rate,
+        text_bytes: args.crowd.text_bytes,
         before,
         acked: acks().count() as u64,
         failed_sends,
         steps,
-        wrong,
-        goals,
-    }
+    };
+    DrillReport { drill: "grow", figures, wrong, goals }
 }
 
-impl GrowReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for GrowFigures {
+    fn headline(&self) -> String {
+        let steps = self.steps.iter().map(|step| {
+            let seconds = step.took_ms as f64 / 1e3;
+            format!(
+                "{} → {} nodes {seconds:.1} s, ack p99 {}",
+                step.from,
+                step.to,
+                milliseconds(step.acks.p99_us)
+            )
+        });
+        steps.collect::<Vec<_>>().join("; ")
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "{} sockets in {} rooms, {} messages/s of {} bytes; {} messages before the first step\n\n",
             self.sockets, self.rooms, self.rate, self.text_bytes, self.before

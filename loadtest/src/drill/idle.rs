@@ -11,13 +11,16 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use clap::Args;
 use serde::Serialize;
 
 use super::faults::Wrong;
 use super::holder_process::HolderProcess;
-use super::populated_cluster::{Neighbourhood, inhabited};
+use super::populated_cluster::{PopulationArgs, inhabited};
+use super::{DrillFigures, DrillReport, DrillSetting};
+use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
-use crate::local::{KeepFiles, LocalCluster};
+use crate::local::LocalCluster;
 use crate::process::{cpu_time, memory_bytes};
 use crate::report::table;
 
@@ -34,24 +37,6 @@ const AT_ONCE: usize = 64;
 /// How long the next of many connections may take.
 const OPENED_WITHIN: Duration = Duration::from_secs(60);
 
-/// Whether connections under TLS are looked at too.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum IdleTls {
-    /// They are not.
-    Not,
-    /// They are, after those without it.
-    Too,
-}
-
-/// Whether event streams are looked at too.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum IdleStreams {
-    /// They are not.
-    Not,
-    /// They are, after the WebSockets.
-    Too,
-}
-
 /// What is held open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum HeldKind {
@@ -59,29 +44,22 @@ enum HeldKind {
     EventStream,
 }
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct IdleOptions {
-    /// The server's binary.
-    pub madang: std::path::PathBuf,
-    /// Whether the nodes' logs and data stay.
-    pub files: KeepFiles,
-    /// Nodes.
-    pub nodes: usize,
-    /// Connections of each node, a step after the other.
-    pub steps: Vec<usize>,
-    /// Whether TLS is looked at too.
-    pub tls: IdleTls,
-    /// Whether event streams are looked at too.
-    pub streams: IdleStreams,
-    /// Rooms that everybody is in.
-    pub rooms_each: usize,
-    /// Members of a room.
-    pub room_size: usize,
-    /// How long everybody rests before memory is read.
-    pub rest: Duration,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct IdleDrillArgs {
+    /// The numbers of connections per node at which memory is read, in rising order
+    #[arg(long, default_value = "2000,6000,18000", value_name = "N,…", value_delimiter = ',', value_parser = number(1..=100_000))]
+    connections: Vec<usize>,
+    /// Seconds to wait before memory is read
+    #[arg(long, default_value = "30", value_name = "S", value_parser = whole_seconds(1..=600))]
+    rest: Duration,
+    /// Measure connections with TLS as well. Every node gets a certificate
+    #[arg(long)]
+    tls: bool,
+    /// Measure event streams (GET /v1/stream) as well as WebSockets
+    #[arg(long)]
+    streams: bool,
+    #[command(flatten)]
+    population: PopulationArgs,
 }
 
 /// What there was after one step.
@@ -112,11 +90,8 @@ pub struct IdleCost {
     pub kernel_bytes_each: Option<f64>,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct IdleDrillReport {
-    /// `idle`.
-    pub drill: &'static str,
+pub struct IdleFigures {
     /// Nodes.
     pub nodes: usize,
     /// Rooms that everybody is in.
@@ -130,64 +105,53 @@ pub struct IdleDrillReport {
     pub tls: Option<IdleCost>,
     /// Event streams without TLS.
     pub streams: Option<IdleCost>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &IdleOptions) -> anyhow::Result<IdleDrillReport> {
-    let most = options.steps.iter().copied().max().unwrap_or(0);
-    let plan = Neighbourhood {
-        users: most * options.nodes,
-        room_size: options.room_size,
-        rooms_each: options.rooms_each,
-    };
-    let size = (options.nodes, options.files);
-    let (mut cluster, tokens) = inhabited(&options.madang, size, &options.run_id, plan).await?;
-    let mut wrong = Wrong::default();
-    let plain = measure(options, HeldKind::WebSocket, &mut cluster, &tokens, &mut wrong).await?;
-    let streams = match options.streams {
-        IdleStreams::Not => None,
-        IdleStreams::Too => {
-            eprintln!("the same with event streams");
-            Some(measure(options, HeldKind::EventStream, &mut cluster, &tokens, &mut wrong).await?)
-        }
-    };
-    let tls = match options.tls {
-        IdleTls::Not => None,
-        IdleTls::Too => {
-            eprintln!("the same under TLS");
-            cluster.secure()?;
-            Some(measure(options, HeldKind::WebSocket, &mut cluster, &tokens, &mut wrong).await?)
-        }
-    };
-    Ok(report(options, plain, (tls, streams), wrong))
+pub async fn run(args: &IdleDrillArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<IdleFigures>> {
+    let most = args.connections.iter().copied().max().unwrap_or(0);
+    let (mut cluster, tokens) = inhabited(args.population, most, setting).await?;
+    let (mut wrong, mut streams, mut tls) = (Wrong::default(), None, None);
+    let plain = measure(args, HeldKind::WebSocket, &mut cluster, &tokens, &mut wrong).await?;
+    if args.streams {
+        eprintln!("the same with event streams");
+        streams = Some(measure(args, HeldKind::EventStream, &mut cluster, &tokens, &mut wrong).await?);
+    }
+    if args.tls {
+        eprintln!("the same under TLS");
+        cluster.secure()?;
+        tls = Some(measure(args, HeldKind::WebSocket, &mut cluster, &tokens, &mut wrong).await?);
+    }
+    let goal = |what, most, cost: &IdleCost| Goal::below(what, most, cost.bytes_each / 1024.0, "KiB");
+    let mut goals = vec![goal("memory of a connection", KIB_EACH, &plain)];
+    goals.extend(tls.as_ref().map(|tls| goal("memory of a connection under TLS", TLS_KIB_EACH, tls)));
+    goals.extend(streams.as_ref().map(|each| goal("memory of an event stream", STREAM_KIB_EACH, each)));
+    let PopulationArgs { nodes, rooms_each, room_size } = args.population;
+    let figures = IdleFigures { nodes, rooms_each, room_size, plain, tls, streams };
+    Ok(DrillReport { drill: "idle", figures, wrong, goals })
 }
 
 /// Opens connections in steps, to nodes that have just begun.
 async fn measure(
-    options: &IdleOptions,
+    args: &IdleDrillArgs,
     kind: HeldKind,
     cluster: &mut LocalCluster,
     tokens: &[String],
     wrong: &mut Wrong,
 ) -> anyhow::Result<IdleCost> {
-    start_anew(cluster, options.nodes).await?;
-    let urls: Vec<String> = cluster.nodes(options.nodes)?.iter().map(str::to_owned).collect();
+    let nodes = cluster.len();
+    start_anew(cluster, nodes).await?;
+    let urls: Vec<String> = cluster.nodes(nodes)?.iter().map(str::to_owned).collect();
     let mut holders: Vec<HolderProcess> =
-        (0..options.nodes).map(|_| HolderProcess::start(AT_ONCE)).collect::<anyhow::Result<_>>()?;
+        (0..nodes).map(|_| HolderProcess::start(AT_ONCE)).collect::<anyhow::Result<_>>()?;
     let (mut steps, mut open) = (Vec::new(), 0);
-    for connections in options.steps.iter().copied() {
+    for connections in args.connections.iter().copied() {
         if connections < open {
             bail!("the steps must grow: {connections} comes after {open}");
         }
         for index in open..connections {
             for (place, (holder, url)) in holders.iter_mut().zip(&urls).enumerate() {
                 // Neighbours are at different nodes.
-                let token =
-                    tokens.get(index * options.nodes + place).context("a connection without a user")?;
+                let token = tokens.get(index * nodes + place).context("a connection without a user")?;
                 match kind {
                     HeldKind::WebSocket => holder.open(url, token)?,
                     HeldKind::EventStream => holder.open_stream(url, token)?,
@@ -198,12 +162,12 @@ async fn measure(
             wrong.add_complaints(&holder.opened(connections - open, OPENED_WITHIN).await?.complaints);
         }
         open = connections;
-        let step = rest(cluster, connections, options.rest).await?;
+        let step = rest(cluster, connections, args.rest).await?;
         eprintln!("{connections} connections a node: {}", megabytes(&step.node_bytes));
         steps.push(step);
         holders.iter_mut().for_each(|holder| wrong.add_complaints(&holder.news().complaints));
     }
-    cost(options, steps)
+    cost(nodes, steps)
 }
 
 /// Stops and starts every node: what signing up and entering rooms has left in memory would hide what
@@ -239,7 +203,7 @@ async fn rest(cluster: &LocalCluster, connections: usize, rest: Duration) -> any
     })
 }
 
-fn cost(options: &IdleOptions, steps: Vec<IdleStep>) -> anyhow::Result<IdleCost> {
+fn cost(nodes: usize, steps: Vec<IdleStep>) -> anyhow::Result<IdleCost> {
     let slope = |value: &dyn Fn(&IdleStep) -> Option<f64>| {
         let points: Option<Vec<(f64, f64)>> =
             steps.iter().map(|step| Some((step.connections as f64, value(step)?))).collect();
@@ -248,37 +212,31 @@ fn cost(options: &IdleOptions, steps: Vec<IdleStep>) -> anyhow::Result<IdleCost>
     let mean = |bytes: &[u64]| bytes.iter().sum::<u64>() as f64 / bytes.len() as f64;
     let bytes_each = slope(&|step| Some(mean(&step.node_bytes))).context("one step has no slope")?;
     let stores_each = slope(&|step| Some(mean(&step.store_bytes))).unwrap_or_default();
-    let all_nodes = |step: &IdleStep| Some(step.kernel?.total() as f64 / options.nodes as f64);
+    let all_nodes = |step: &IdleStep| Some(step.kernel?.total() as f64 / nodes as f64);
     let own_bytes_each = bytes_each - stores_each;
     Ok(IdleCost { bytes_each, own_bytes_each, kernel_bytes_each: slope(&all_nodes), steps })
 }
 
-fn report(
-    options: &IdleOptions,
-    plain: IdleCost,
-    (tls, streams): (Option<IdleCost>, Option<IdleCost>),
-    wrong: Wrong,
-) -> IdleDrillReport {
-    let goal = |what, most, cost: &IdleCost| Goal::below(what, most, cost.bytes_each / 1024.0, "KiB");
-    let mut goals = vec![goal("memory of a connection", KIB_EACH, &plain)];
-    goals.extend(tls.as_ref().map(|tls| goal("memory of a connection under TLS", TLS_KIB_EACH, tls)));
-    goals.extend(streams.as_ref().map(|each| goal("memory of an event stream", STREAM_KIB_EACH, each)));
-    IdleDrillReport {
-        drill: "idle",
-        nodes: options.nodes,
-        rooms_each: options.rooms_each,
-        room_size: options.room_size,
-        plain,
-        tls,
-        streams,
-        wrong,
-        goals,
+impl DrillFigures for IdleFigures {
+    fn headline(&self) -> String {
+        let kib = |bytes: f64| format!("{:.2} KiB", bytes / 1024.0);
+        let kernel = self
+            .plain
+            .kernel_bytes_each
+            .map_or_else(String::new, |each| format!(", {} of the kernel", kib(each)));
+        let tls =
+            self.tls.as_ref().map_or_else(String::new, |tls| format!("; under TLS {}", kib(tls.bytes_each)));
+        let streams = self.streams.as_ref();
+        let streams =
+            streams.map_or_else(String::new, |each| format!("; an event stream {}", kib(each.bytes_each)));
+        let rows = kib(self.plain.bytes_each - self.plain.own_bytes_each);
+        format!(
+            "{}, of which {rows} are rows that the stores keep in memory{kernel}{tls}{streams}",
+            kib(self.plain.bytes_each)
+        )
     }
-}
 
-impl IdleDrillReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+    fn text(&self) -> String {
         let mut text = format!(
             "{} nodes; everybody is in {} rooms of {}\n\n",
             self.nodes, self.rooms_each, self.room_size

@@ -2,23 +2,24 @@
 //! rooms, on one node and on three.
 
 use std::fmt::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use clap::Args;
 use futures_util::{StreamExt, TryStreamExt};
 use serde::Serialize;
 use serde_json::json;
 
 use super::faults::Wrong;
+use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::accounts::{Applicant, enter_all, patiently};
 use crate::client::{
     ClientConnection, ClientError, ClientRoomPage, HttpClient, NewRoomOptions, NodeUrls, Pushes, SendMessage,
 };
+use crate::flag_values::number;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
-use crate::local::{KeepFiles, LocalCluster};
-use crate::report::{milliseconds, table};
+use crate::report::{count, milliseconds, table};
 
 /// The goal: so many times as long for somebody in many rooms.
 const TIMES_MAX: f64 = 5.0;
@@ -32,21 +33,17 @@ const AT_ONCE: usize = 16;
 /// Rounds that do not count: what is read for the first time comes from the disk.
 const WARM_UP_ROUNDS: usize = 5;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct ListsOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// What becomes of the nodes' folders.
-    pub files: KeepFiles,
-    /// Rooms of the one who is in few.
-    pub few: usize,
-    /// Rooms of the one who is in many.
-    pub many: usize,
-    /// How often each connects.
-    pub rounds: usize,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct ListsArgs {
+    /// Rooms of the user who is in few rooms
+    #[arg(long, default_value_t = 10, value_name = "N", value_parser = number(1..=1_000))]
+    few: usize,
+    /// Rooms of the user who is in many rooms
+    #[arg(long, default_value_t = 1_000, value_name = "N", value_parser = number(2..=2_000))]
+    many: usize,
+    /// How many times each of the two connects
+    #[arg(long, default_value_t = 300, value_name = "N", value_parser = number(1..=100_000))]
+    rounds: usize,
 }
 
 /// What one of the two saw.
@@ -64,17 +61,10 @@ pub struct ListsRow {
     pub both: LatencySummary,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct ListsReport {
-    /// `lists`.
-    pub drill: &'static str,
+pub struct ListsFigures {
     /// One for each number of nodes and each of the two.
     pub rows: Vec<ListsRow>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 /// Somebody who connects again and again.
@@ -86,15 +76,14 @@ struct Visitor {
     both: Latencies,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &ListsOptions) -> anyhow::Result<ListsReport> {
-    ensure!(0 < options.few && options.few < options.many, "few rooms must be fewer than many");
+pub async fn run(args: &ListsArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<ListsFigures>> {
+    ensure!(args.few < args.many, "few rooms must be fewer than many");
     let (mut rows, mut goals) = (Vec::new(), Vec::new());
     for nodes in [1, 3] {
-        let cluster = LocalCluster::form(&options.madang, nodes, options.files).await?;
+        let cluster = setting.start(nodes, &[]).await?;
         let list = cluster.nodes(nodes)?;
-        let mut visitors = settle(&list, options).await?;
-        for round in 0..WARM_UP_ROUNDS + options.rounds {
+        let mut visitors = settle(&list, args, &setting.run_id).await?;
+        for round in 0..WARM_UP_ROUNDS + args.rounds {
             let counts = round >= WARM_UP_ROUNDS;
             for visitor in &mut visitors {
                 visitor.visit(&list, round, counts).await?;
@@ -107,17 +96,15 @@ pub(super) async fn run(options: &ListsOptions) -> anyhow::Result<ListsReport> {
         goals.push(Goal::below(&what, TIMES_MAX, times, "times as long"));
         rows.extend([few, many]);
     }
-    Ok(ListsReport { drill: "lists", rows, wrong: Wrong::default(), goals })
+    let figures = ListsFigures { rows };
+    Ok(DrillReport { drill: "lists", figures, wrong: Wrong::default(), goals })
 }
 
 /// Makes rooms with a message in each; one person joins the first few of them, another one all.
-async fn settle(nodes: &NodeUrls, options: &ListsOptions) -> anyhow::Result<[Visitor; 2]> {
+async fn settle(nodes: &NodeUrls, args: &ListsArgs, run_id: &str) -> anyhow::Result<[Visitor; 2]> {
     let http = HttpClient::among(nodes, COMMAND)?;
     let names = ["host", "few", "many"];
-    let name = |name: &&str| Applicant {
-        user: format!("{}-{name}", options.run_id),
-        display_name: (*name).to_owned(),
-    };
+    let name = |name: &&str| Applicant { user: format!("{run_id}-{name}"), display_name: (*name).to_owned() };
     let applicants: Vec<Applicant> = names.iter().map(name).collect();
     let tokens: Vec<String> = enter_all(&http, &applicants, AT_ONCE, PATIENCE)
         .await?
@@ -125,17 +112,14 @@ async fn settle(nodes: &NodeUrls, options: &ListsOptions) -> anyhow::Result<[Vis
         .map(|session| session.token)
         .collect();
     let [host, few, many] = tokens.try_into().ok().context("three sessions")?;
-    let making = (0..options.many).map(|number| {
+    let making = (0..args.many).map(|number| {
         let as_person = |token: &str| http.numbered(number).with_token(token);
-        let guests: Vec<HttpClient> = if number < options.few {
-            vec![as_person(&few), as_person(&many)]
-        } else {
-            vec![as_person(&many)]
-        };
+        let guests: Vec<HttpClient> =
+            if number < args.few { vec![as_person(&few), as_person(&many)] } else { vec![as_person(&many)] };
         make_room(as_person(&host), guests, number)
     });
     futures_util::stream::iter(making).buffer_unordered(AT_ONCE).try_collect::<Vec<()>>().await?;
-    Ok([Visitor::new(options.few, few), Visitor::new(options.many, many)])
+    Ok([Visitor::new(args.few, few), Visitor::new(args.many, many)])
 }
 
 async fn make_room(host: HttpClient, guests: Vec<HttpClient>, number: usize) -> Result<(), ClientError> {
@@ -181,9 +165,15 @@ impl Visitor {
     }
 }
 
-impl ListsReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for ListsFigures {
+    fn headline(&self) -> String {
+        let rows = self.rows.iter().map(|row| {
+            format!("{}, {} rooms {}", count(row.nodes, "node"), row.rooms, milliseconds(row.both.p50_us))
+        });
+        rows.collect::<Vec<_>>().join("; ")
+    }
+
+    fn text(&self) -> String {
         let header = ["nodes, rooms", "connect p50", "p99", "list p50", "p99", "both p50", "p99"];
         let mut rows = vec![header.map(str::to_owned).to_vec()];
         for row in &self.rows {

@@ -4,10 +4,10 @@
 mod answer;
 mod room;
 
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use clap::Args;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 use tokio::task::JoinSet;
@@ -16,11 +16,13 @@ pub use self::answer::AnswerPace;
 use self::answer::{AnswerWay, PartsHeard};
 use self::room::AnsweredRoom;
 use super::faults::Wrong;
+use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::accounts::{Applicant, enter_all};
 use crate::client::{HttpClient, NodeUrls};
+use crate::flag_values::number;
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
-use crate::local::{KeepFiles, LocalCluster};
+use crate::local::LocalCluster;
 use crate::meters::{commands, counted};
 use crate::process::{cpu_time, own_cpu_time};
 use crate::report::{count, milliseconds, table};
@@ -34,23 +36,32 @@ const DELAY_MS: f64 = 100.0;
 /// The goal for the raft entries of a live answer, as a share of those by edits.
 const ENTRIES_SHARE: f64 = 0.1;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct LiveDrillOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// Whether the nodes' logs and data stay.
-    pub files: KeepFiles,
-    /// Nodes.
+#[derive(Debug, Args)]
+pub struct LiveDrillArgs {
+    /// Nodes
+    #[arg(long, default_value_t = 3, value_name = "N", value_parser = number(1..=12))]
     pub nodes: usize,
-    /// Answers at once, each in a room of its own.
+    /// Answers that are written at the same time, each in a room of its own
+    #[arg(long, default_value_t = 200, value_name = "N", value_parser = number(1..=2_000))]
     pub answers: usize,
-    /// Listeners in each room.
+    /// Listeners in each room
+    #[arg(long, default_value_t = 5, value_name = "N", value_parser = number(1..=100))]
     pub listeners: usize,
-    /// How each room gets its answers.
-    pub pace: AnswerPace,
-    /// Begins the names.
-    pub run_id: String,
+    /// Parts of an answer; a message can be edited 100 times
+    #[arg(long, default_value_t = 100, value_name = "N", value_parser = number(1..=100))]
+    pub parts: usize,
+    /// Parts per second of each answer
+    #[arg(long, default_value_t = 50, value_name = "R", value_parser = number(1..=500))]
+    pub rate: usize,
+    /// Answers in each room, one after the other
+    #[arg(long, default_value_t = 10, value_name = "N", value_parser = number(1..=100))]
+    pub rounds: usize,
+}
+
+impl LiveDrillArgs {
+    fn pace(&self) -> AnswerPace {
+        AnswerPace { rounds: self.rounds, parts: self.parts, parts_per_s: self.rate as f64 }
+    }
 }
 
 /// What one way of writing came to. Costs are those of one answer, on all nodes together.
@@ -74,11 +85,8 @@ pub struct AnswerCost {
     pub own_cores: f64,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct LiveDrillReport {
-    /// `live`.
-    pub drill: &'static str,
+pub struct LiveFigures {
     /// Nodes.
     pub nodes: usize,
     /// Answers at once.
@@ -91,19 +99,14 @@ pub struct LiveDrillReport {
     pub live: AnswerCost,
     /// By `edit`.
     pub edits: AnswerCost,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &LiveDrillOptions) -> anyhow::Result<LiveDrillReport> {
-    let cluster = LocalCluster::form(&options.madang, options.nodes, options.files).await?;
-    let nodes = cluster.nodes(options.nodes)?;
-    let (mut rooms, mut wrong) = (gather(&nodes, options).await?, Wrong::default());
-    let live = measure(&cluster, options, AnswerWay::Live, &mut rooms, &mut wrong).await?;
-    let edits = measure(&cluster, options, AnswerWay::Edits, &mut rooms, &mut wrong).await?;
+pub async fn run(args: &LiveDrillArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<LiveFigures>> {
+    let cluster = setting.start(args.nodes, &[]).await?;
+    let nodes = cluster.nodes(args.nodes)?;
+    let (mut rooms, mut wrong) = (gather(&nodes, args, &setting.run_id).await?, Wrong::default());
+    let live = measure(&cluster, args, AnswerWay::Live, &mut rooms, &mut wrong).await?;
+    let edits = measure(&cluster, args, AnswerWay::Edits, &mut rooms, &mut wrong).await?;
     let goals = vec![
         Goal::below("delay of a part, p99", DELAY_MS, live.delay.p99_us as f64 / 1e3, "ms"),
         Goal::below(
@@ -113,14 +116,15 @@ pub(super) async fn run(options: &LiveDrillOptions) -> anyhow::Result<LiveDrillR
             "of those by edits",
         ),
     ];
-    let LiveDrillOptions { nodes, answers, listeners, pace, .. } = *options;
-    Ok(LiveDrillReport { drill: "live", nodes, answers, listeners, pace, live, edits, wrong, goals })
+    let LiveDrillArgs { nodes, answers, listeners, .. } = *args;
+    let figures = LiveFigures { nodes, answers, listeners, pace: args.pace(), live, edits };
+    Ok(DrillReport { drill: "live", figures, wrong, goals })
 }
 
 /// The rooms, with everybody connected.
-async fn gather(nodes: &NodeUrls, options: &LiveDrillOptions) -> anyhow::Result<Vec<AnsweredRoom>> {
-    let (http, size) = (HttpClient::among(nodes, PATIENCE)?, 1 + options.listeners);
-    let people = Applicant::crowd(&options.run_id, options.answers * size);
+async fn gather(nodes: &NodeUrls, args: &LiveDrillArgs, run_id: &str) -> anyhow::Result<Vec<AnsweredRoom>> {
+    let (http, size) = (HttpClient::among(nodes, PATIENCE)?, 1 + args.listeners);
+    let people = Applicant::crowd(run_id, args.answers * size);
     let sessions = enter_all(&http, &people, AT_ONCE, PATIENCE).await.context("cannot sign everybody up")?;
     let rooms = sessions.chunks(size).enumerate();
     let opened = rooms.map(|(number, members)| AnsweredRoom::open(&http, nodes, number, members));
@@ -130,17 +134,17 @@ async fn gather(nodes: &NodeUrls, options: &LiveDrillOptions) -> anyhow::Result<
 /// Has all rooms get their answers in one way.
 async fn measure(
     cluster: &LocalCluster,
-    options: &LiveDrillOptions,
+    args: &LiveDrillArgs,
     way: AnswerWay,
     rooms: &mut Vec<AnsweredRoom>,
     wrong: &mut Wrong,
 ) -> anyhow::Result<AnswerCost> {
     tokio::time::sleep(CALM).await;
-    let (pace, before) = (options.pace, SpentSoFar::of(cluster).await?);
+    let (pace, before) = (args.pace(), SpentSoFar::of(cluster).await?);
     let mut running = JoinSet::new();
     for (number, mut room) in rooms.drain(..).enumerate() {
         // Answers do not begin and end all in the same moment.
-        let after = pace.due(pace.parts).mul_f64(number as f64 / options.answers as f64);
+        let after = pace.due(pace.parts).mul_f64(number as f64 / args.answers as f64);
         running.spawn(async move {
             tokio::time::sleep(after).await;
             room.answer(way, pace).await.map(|done| (room, done))
@@ -157,7 +161,7 @@ async fn measure(
     let after = SpentSoFar::of(cluster).await?;
     wrong.gaps += heard.never_whole;
     wrong.changed += heard.changed;
-    let (answers, took) = ((options.answers * pace.rounds) as f64, (after.at - before.at).as_secs_f64());
+    let (answers, took) = ((args.answers * pace.rounds) as f64, (after.at - before.at).as_secs_f64());
     let cpu_s = after.cpu.saturating_sub(before.cpu).as_secs_f64();
     Ok(AnswerCost {
         delay: heard.delays.summary(),
@@ -194,9 +198,22 @@ impl SpentSoFar {
     }
 }
 
-impl LiveDrillReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for LiveFigures {
+    fn headline(&self) -> String {
+        let [live, edits] = [&self.live, &self.edits].map(|cost| {
+            format!(
+                "a part p50 {}, p99 {}, an answer {:.1} raft entries, {:.1} commands and {:.1} ms of CPU",
+                milliseconds(cost.delay.p50_us),
+                milliseconds(cost.delay.p99_us),
+                cost.entries,
+                cost.commands,
+                cost.cpu_ms
+            )
+        });
+        format!("{} at once: {live}; by edits: {edits}", self.answers)
+    }
+
+    fn text(&self) -> String {
         let header = [
             "way",
             "part p50",

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use clap::Args;
 use futures_util::{StreamExt, TryStreamExt};
 use reqwest::Method;
 use serde::{Deserialize, Serialize};
@@ -14,14 +14,16 @@ use serde_json::{Map, Value, json};
 use tokio::sync::watch;
 
 use super::faults::Wrong;
+use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::accounts::{Applicant, enter_all, patiently};
 use crate::client::{
     ClientConnection, ClientError, HttpClient, NewRoomOptions, PushFeed, Pushes, SendAck, SendMessage,
     ServerPush,
 };
+use crate::flag_values::number;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
-use crate::local::{KeepFiles, LocalCluster, SECRET};
+use crate::local::{LocalCluster, SECRET};
 use crate::process::{cpu_time, memory_bytes};
 use crate::report::{milliseconds, table};
 
@@ -42,19 +44,14 @@ const TOLD_EVERY: usize = 10_000;
 /// Pushes that may wait for the one who listens.
 const FEED_MAX: usize = 100_000;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct MembersOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// What becomes of the node's folder.
-    pub files: KeepFiles,
-    /// Members of the room, a step after the other.
-    pub sizes: Vec<usize>,
-    /// How often each thing is done at each size.
-    pub rounds: usize,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct MembersArgs {
+    /// The numbers of members at which the room is measured, in rising order
+    #[arg(long, default_value = "1000,10000,100000", value_name = "N,…", value_delimiter = ',', value_parser = number(3..=100_000))]
+    sizes: Vec<usize>,
+    /// How many times each operation is measured at each size
+    #[arg(long, default_value_t = 300, value_name = "N", value_parser = number(1..=100_000))]
+    rounds: usize,
 }
 
 /// One thing that was done again and again, one after the other.
@@ -89,17 +86,10 @@ pub struct MembersStep {
     pub no_name: MembersCost,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct MembersReport {
-    /// `members`.
-    pub drill: &'static str,
+pub struct MembersFigures {
     /// Step after step.
     pub steps: Vec<MembersStep>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 #[derive(Deserialize)]
@@ -115,7 +105,8 @@ struct MemberPage {
 
 /// The room, and who looks at it.
 struct LargeRoom<'a> {
-    options: &'a MembersOptions,
+    rounds: usize,
+    run_id: &'a str,
     http: HttpClient,
     room: String,
     host: ClientConnection,
@@ -127,23 +118,19 @@ struct LargeRoom<'a> {
     pid: u32,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &MembersOptions) -> anyhow::Result<MembersReport> {
-    ensure!(
-        options.sizes.is_sorted_by(|one, next| one < next),
-        "each step must be larger than the one before"
-    );
-    ensure!(options.sizes.first().is_some_and(|size| *size >= 3), "a room has three members at least");
-    let cluster = LocalCluster::form(&options.madang, 1, options.files).await?;
-    let mut hall = LargeRoom::open(options, &cluster).await?;
+pub async fn run(args: &MembersArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<MembersFigures>> {
+    ensure!(args.sizes.is_sorted_by(|one, next| one < next), "each step must be larger than the one before");
+    let cluster = setting.start(1, &[]).await?;
+    let mut hall = LargeRoom::open(args.rounds, &setting.run_id, &cluster).await?;
     let (mut steps, mut wrong) = (Vec::new(), Wrong::default());
-    for size in &options.sizes {
+    for size in &args.sizes {
         let step = hall.step(*size, &mut wrong).await?;
         eprintln!("{size} members: {} for a send", milliseconds(step.send.took.p50_us));
         steps.push(step);
     }
     let goals = goals(&steps);
-    Ok(MembersReport { drill: "members", steps, wrong, goals })
+    let figures = MembersFigures { steps };
+    Ok(DrillReport { drill: "members", figures, wrong, goals })
 }
 
 /// Everybody may enter as fast as they come: this is no storm.
@@ -159,11 +146,11 @@ async fn open_the_door(http: &HttpClient) -> anyhow::Result<()> {
 }
 
 impl<'a> LargeRoom<'a> {
-    async fn open(options: &'a MembersOptions, cluster: &LocalCluster) -> anyhow::Result<Self> {
+    async fn open(rounds: usize, run_id: &'a str, cluster: &LocalCluster) -> anyhow::Result<Self> {
         let nodes = cluster.nodes(1)?;
         let (http, pid) = (HttpClient::among(&nodes, COMMAND)?, *cluster.pids().first().context("no node")?);
         open_the_door(&http).await?;
-        let people = sign_up(&http, options, 0, 2).await?;
+        let people = sign_up(&http, run_id, 0, 2).await?;
         let [(_, host), (_, listener)] = people.as_slice() else { anyhow::bail!("two people to begin with") };
         let as_host = http.with_token(host);
         let wanted = NewRoomOptions::open("a big room");
@@ -176,7 +163,7 @@ impl<'a> LargeRoom<'a> {
         let pushes = Pushes::Places { max: FEED_MAX };
         let (ears, feed, _) = ClientConnection::connect(&url, listener, pushes, COMMAND).await?;
         let heard = listen(feed, known);
-        Ok(Self { options, http, room, host, people, _ears: ears, heard, pid })
+        Ok(Self { rounds, run_id, http, room, host, people, _ears: ears, heard, pid })
     }
 
     /// Lets the room grow, then does everything in turn.
@@ -205,7 +192,7 @@ impl<'a> LargeRoom<'a> {
     /// How many have entered in a second.
     async fn grow(&mut self, size: usize) -> anyhow::Result<f64> {
         let known = self.people.len();
-        let come = sign_up(&self.http, self.options, known, size).await?;
+        let come = sign_up(&self.http, self.run_id, known, size).await?;
         let begun = Instant::now();
         let entering = come.iter().map(|(_, token)| {
             let person = self.http.with_token(token);
@@ -228,7 +215,7 @@ impl<'a> LargeRoom<'a> {
 
     async fn enter_again(&self) -> anyhow::Result<MembersCost> {
         let mut took = CostMeter::begin(self.pid)?;
-        for round in 0..self.options.rounds {
+        for round in 0..self.rounds {
             let person = self.person(round)?;
             patiently(PATIENCE, || person.leave(&self.room)).await?;
             took.time(async { patiently(PATIENCE, || person.join(&self.room)).await }).await?;
@@ -238,7 +225,7 @@ impl<'a> LargeRoom<'a> {
 
     async fn send(&mut self, wrong: &mut Wrong) -> anyhow::Result<MembersCost> {
         let (mut took, mut last) = (CostMeter::begin(self.pid)?, 0);
-        for round in 0..self.options.rounds {
+        for round in 0..self.rounds {
             let cid = format!("{}-{round}", self.people.len());
             let message = SendMessage { room: &self.room, cid: &cid, text: "to all of you", after: None };
             let ack: SendAck = took.time(self.host.send(message, COMMAND)).await?;
@@ -280,7 +267,7 @@ impl<'a> LargeRoom<'a> {
 
     async fn search(&self, name: impl Fn(usize) -> String, found: Found) -> anyhow::Result<MembersCost> {
         let mut took = CostMeter::begin(self.pid)?;
-        for round in 0..self.options.rounds {
+        for round in 0..self.rounds {
             let name = name(round);
             let page = took.time(self.members(Some(&name), None)).await?;
             let is_found = if page.members.is_empty() { Found::None } else { Found::Some };
@@ -326,11 +313,11 @@ fn listen(mut feed: PushFeed, known: u64) -> watch::Receiver<u64> {
 /// The people from one number to another: their ids and tokens.
 async fn sign_up(
     http: &HttpClient,
-    options: &MembersOptions,
+    run_id: &str,
     from: usize,
     to: usize,
 ) -> anyhow::Result<Vec<(String, String)>> {
-    let (applicants, mut people) = (Applicant::crowd(&options.run_id, to).split_off(from), Vec::new());
+    let (applicants, mut people) = (Applicant::crowd(run_id, to).split_off(from), Vec::new());
     for some in applicants.chunks(TOLD_EVERY) {
         let sessions = enter_all(http, some, AT_ONCE, PATIENCE).await.context("cannot sign everybody up")?;
         people.extend(some.iter().zip(sessions).map(|(who, session)| (who.user.clone(), session.token)));
@@ -395,9 +382,19 @@ fn goals(steps: &[MembersStep]) -> Vec<Goal> {
     pairs.map(goal).collect()
 }
 
-impl MembersReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for MembersFigures {
+    fn headline(&self) -> String {
+        // What lies between the smallest and the largest room is in the drill's own self.
+        let ends = self.steps.first().into_iter().chain(self.steps.iter().skip(1).last());
+        let steps = ends.map(|step| {
+            let [enter, send, page] =
+                [&step.enter, &step.send, &step.page].map(|cost| milliseconds(cost.took.p50_us));
+            format!("{} members: enter {enter}, send {send}, page {page}", step.members)
+        });
+        steps.collect::<Vec<_>>().join("; ")
+    }
+
+    fn text(&self) -> String {
         let mut text = String::new();
         for step in &self.steps {
             let mb = step.node_bytes as f64 / 1e6;

@@ -2,23 +2,24 @@
 //! notice, what does the node need, and does everything arrive?
 
 use std::fmt::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use clap::Args;
 use reqwest::Method;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::background_senders::Talkers;
 use super::faults::Wrong;
-use super::push_service::{PushServiceStub, StubAnswers};
+use super::push_service::{PushServiceStub, StubArgs};
+use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::accounts::{Applicant, enter_all};
 use crate::chat::make_room;
 use crate::client::{HttpClient, NodeUrls};
+use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
-use crate::local::{KeepFiles, LOAD_SETTINGS, LocalCluster};
 use crate::process::memory_bytes;
 use crate::report::{milliseconds, table};
 
@@ -33,30 +34,23 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A secret of a webhook that exists only here.
 const SECRET: &str = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct NotificationsOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// Whether the node's logs and data stay.
-    pub files: KeepFiles,
-    /// How many notifications there are.
-    pub notifications: usize,
-    /// How the push service answers.
-    pub answers: StubAnswers,
-    /// How long the others talk undisturbed before.
-    pub rest: Duration,
-    /// How long all may take.
-    pub limit: Duration,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct NotificationsArgs {
+    /// Notifications to send
+    #[arg(long, default_value_t = 100_000, value_name = "N", value_parser = number(50..=1_000_000))]
+    notifications: usize,
+    #[command(flatten)]
+    push_service: StubArgs,
+    /// Seconds for which other users send before the notifications begin
+    #[arg(long, default_value = "20", value_name = "S", value_parser = whole_seconds(1..=600))]
+    rest: Duration,
+    /// Give up after this many seconds
+    #[arg(long, default_value = "1200", value_name = "S", value_parser = whole_seconds(1..=36_000))]
+    limit: Duration,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct NotificationsReport {
-    /// `notifications`.
-    pub drill: &'static str,
+pub struct NotificationsFigures {
     /// How many there were.
     pub notifications: usize,
     /// How many never arrived.
@@ -73,36 +67,32 @@ pub struct NotificationsReport {
     pub others_before: LatencySummary,
     /// Acks of others meanwhile.
     pub others: LatencySummary,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &NotificationsOptions) -> anyhow::Result<NotificationsReport> {
-    let service = PushServiceStub::start(options.answers).await?;
+pub async fn run(
+    args: &NotificationsArgs,
+    setting: &DrillSetting,
+) -> anyhow::Result<DrillReport<NotificationsFigures>> {
+    let service = PushServiceStub::start(args.push_service).await?;
     let secret = tempfile::NamedTempFile::new()?;
     std::fs::write(secret.path(), SECRET)?;
     let (url, path) = (service.url(), secret.path().display().to_string());
     let own =
         [("MADANG_PUSH__WEBHOOK_URL", url.as_str()), ("MADANG_PUSH__WEBHOOK_SECRET_FILE", path.as_str())];
-    let settings: Vec<(&str, &str)> = LOAD_SETTINGS.into_iter().chain(own).collect();
-    let mut cluster = LocalCluster::prepare_with(&options.madang, 1, options.files, &settings)?;
-    cluster.start_all().await?;
+    let cluster = setting.start(1, &own).await?;
     let nodes = cluster.nodes(1)?;
     let node = cluster.pids().first().copied().context("a node without a process")?;
-    let (clients, room) = gather(&nodes, &options.run_id).await?;
-    let talkers = Talkers::begin(&nodes, &options.run_id, TALKERS, TALK_EVERY, &[]).await?;
+    let (clients, room) = gather(&nodes, &setting.run_id).await?;
+    let talkers = Talkers::begin(&nodes, &setting.run_id, TALKERS, TALK_EVERY, &[]).await?;
 
     let rest = Instant::now();
-    tokio::time::sleep(options.rest).await;
+    tokio::time::sleep(args.rest).await;
     let rest_bytes = memory_bytes(node).context("no memory of the node")?;
     let begun = Instant::now();
-    let messages = options.notifications.div_ceil(PEOPLE);
+    let messages = args.notifications.div_ceil(PEOPLE);
     let calling = tokio::spawn(call_all(clients, room, messages));
     let wanted = messages * PEOPLE;
-    let (mut peak_bytes, until) = (rest_bytes, begun + options.limit);
+    let (mut peak_bytes, until) = (rest_bytes, begun + args.limit);
     while service.taken() < wanted && Instant::now() < until {
         tokio::time::sleep(LOOK_EVERY).await;
         peak_bytes = peak_bytes.max(memory_bytes(node).unwrap_or_default());
@@ -114,8 +104,7 @@ pub(super) async fn run(options: &NotificationsOptions) -> anyhow::Result<Notifi
     let (others_before, others) = (acks.next().unwrap_or_default(), acks.next().unwrap_or_default());
     let missing = wanted.saturating_sub(service.taken());
     let ratio = others.p99_us as f64 / others_before.p99_us.max(1) as f64;
-    Ok(NotificationsReport {
-        drill: "notifications",
+    let figures = NotificationsFigures {
         notifications: wanted,
         missing,
         took_ms: u64::try_from((ended - begun).as_millis()).unwrap_or(u64::MAX),
@@ -124,12 +113,12 @@ pub(super) async fn run(options: &NotificationsOptions) -> anyhow::Result<Notifi
         peak_bytes,
         others_before,
         others,
-        wrong: Wrong::default(),
-        goals: vec![
-            Goal::none_of("notifications that never arrived", missing as u64),
-            Goal::below("others' ack p99 against before", 1.1, ratio, "times"),
-        ],
-    })
+    };
+    let goals = vec![
+        Goal::none_of("notifications that never arrived", missing as u64),
+        Goal::below("others' ack p99 against before", 1.1, ratio, "times"),
+    ];
+    Ok(DrillReport { drill: "notifications", figures, wrong: Wrong::default(), goals })
 }
 
 /// People in one room, each with a device.
@@ -164,9 +153,21 @@ async fn call_all(clients: Vec<HttpClient>, room: String, messages: usize) -> an
     Ok(())
 }
 
-impl NotificationsReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for NotificationsFigures {
+    fn headline(&self) -> String {
+        format!(
+            "{} in {:.0} s, {} attempts refused, {} lost; at most {} MB of memory; others' acks p99 {} → {}",
+            self.notifications,
+            self.took_ms as f64 / 1e3,
+            self.refused,
+            self.missing,
+            self.peak_bytes / 1_000_000,
+            milliseconds(self.others_before.p99_us),
+            milliseconds(self.others.p99_us)
+        )
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "{} notifications in {:.0} s; the push service refused {} attempts; {} never arrived\n\n",
             self.notifications,

@@ -1,15 +1,17 @@
 //! A cluster with many accounts, each in several rooms with other people, for drills that need many connections.
 
-use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context;
+use clap::Args;
 use futures_util::{StreamExt, TryStreamExt};
 
+use super::DrillSetting;
 use crate::accounts::{Applicant, enter_all};
 use crate::chat::make_room;
 use crate::client::HttpClient;
-use crate::local::{KeepFiles, LocalCluster};
+use crate::flag_values::number;
+use crate::local::LocalCluster;
 
 /// How long each step may take.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -18,15 +20,26 @@ const REQUEST_WITHIN: Duration = Duration::from_secs(30);
 /// Requests at the same time.
 const AT_ONCE: usize = 16;
 
-/// Who is in which room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Neighbourhood {
-    /// People.
-    pub(super) users: usize,
-    /// Members of a room; some rooms have fewer.
-    pub(super) room_size: usize,
-    /// Rooms that everybody is in.
+#[derive(Debug, Clone, Copy, Args)]
+pub(super) struct PopulationArgs {
+    /// Nodes
+    #[arg(long, default_value_t = 1, value_name = "N", value_parser = number(1..=9))]
+    pub(super) nodes: usize,
+    /// Rooms of each user
+    #[arg(long, default_value_t = 5, value_name = "N", value_parser = number(1..=100))]
     pub(super) rooms_each: usize,
+    /// Members of a room
+    #[arg(long, default_value_t = 20, value_name = "N", value_parser = number(1..=1_000))]
+    pub(super) room_size: usize,
+}
+
+/// Who is in which room.
+#[derive(Debug, Clone, Copy)]
+struct Neighbourhood {
+    users: usize,
+    /// Some rooms have fewer members.
+    room_size: usize,
+    rooms_each: usize,
 }
 
 impl Neighbourhood {
@@ -52,16 +65,16 @@ impl Neighbourhood {
 /// So many nodes that are one cluster, with everybody in it; the tokens of all. The first node is alone while people
 /// come, and the others take their copies afterwards: among several nodes each command costs many times as much.
 pub(super) async fn inhabited(
-    madang: &Path,
-    (nodes, files): (usize, KeepFiles),
-    run_id: &str,
-    plan: Neighbourhood,
+    PopulationArgs { nodes, rooms_each, room_size }: PopulationArgs,
+    users_per_node: usize,
+    setting: &DrillSetting,
 ) -> anyhow::Result<(LocalCluster, Vec<String>)> {
-    let mut cluster = LocalCluster::prepare(madang, nodes, files)?;
-    cluster.start(0, &[])?;
-    cluster.wait_well(1).await?;
+    let plan = Neighbourhood { users: users_per_node * nodes, room_size, rooms_each };
+    let mut cluster = setting.prepare(nodes, &[])?;
+    cluster.start_first(1).await?;
     eprintln!("{} people sign up and enter {} rooms each", plan.users, plan.rooms_each);
-    let tokens = settle(&HttpClient::among(&cluster.nodes(1)?, REQUEST_WITHIN)?, run_id, plan).await?;
+    let tokens =
+        settle(&HttpClient::among(&cluster.nodes(1)?, REQUEST_WITHIN)?, &setting.run_id, plan).await?;
     if nodes > 1 {
         eprintln!("one node becomes {nodes}");
         cluster.join(1..nodes)?;

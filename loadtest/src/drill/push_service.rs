@@ -1,4 +1,4 @@
-//! A webhook for notifications that answers late and sometimes fails, as push services do.
+//! A webhook for notifications that responds late and sometimes fails, as push services do.
 
 use std::collections::{HashMap, HashSet};
 use std::convert::Infallible;
@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use clap::Args;
 use http_body_util::{BodyExt, Empty};
 use hyper::body::{Bytes, Incoming};
 use hyper::service::service_fn;
@@ -18,16 +19,19 @@ use serde_json::Value;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
+use crate::flag_values::whole_ms;
+
 /// A notification that was refused so often is taken: the third pause of a node is over a minute long.
 const REFUSALS_MAX: u32 = 2;
 
-/// How the service answers.
-#[derive(Debug, Clone, Copy)]
-pub struct StubAnswers {
-    /// How long each answer takes.
-    pub after: Duration,
-    /// Every so many attempts fail; 0: none.
-    pub fails_every: u64,
+#[derive(Debug, Clone, Copy, Args)]
+pub(super) struct StubArgs {
+    /// Milliseconds that the push service takes to respond
+    #[arg(long = "answer-ms", default_value = "50", value_name = "MS", value_parser = whole_ms(0..=10_000))]
+    delay: Duration,
+    /// Every Nth request to the push service fails; with 0 none does
+    #[arg(long, default_value_t = 10, value_name = "N")]
+    fails_every: u64,
 }
 
 /// The service. Dropping it ends it.
@@ -48,7 +52,7 @@ struct Counts {
 }
 
 impl PushServiceStub {
-    pub(super) async fn start(answers: StubAnswers) -> anyhow::Result<Self> {
+    pub(super) async fn start(args: StubArgs) -> anyhow::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let (address, counts) = (listener.local_addr()?, Arc::new(Counts::default()));
         let shared = Arc::clone(&counts);
@@ -57,7 +61,7 @@ impl PushServiceStub {
                 let shared = Arc::clone(&shared);
                 let service = service_fn(move |request| {
                     let shared = Arc::clone(&shared);
-                    async move { Ok::<_, Infallible>(shared.answer(request, answers).await) }
+                    async move { Ok::<_, Infallible>(shared.respond(request, args).await) }
                 });
                 tokio::spawn(async move {
                     // A client may close its connection at any time.
@@ -99,13 +103,13 @@ impl Counts {
         *count <= REFUSALS_MAX
     }
 
-    async fn answer(&self, request: Request<Incoming>, answers: StubAnswers) -> Response<Empty<Bytes>> {
+    async fn respond(&self, request: Request<Incoming>, args: StubArgs) -> Response<Empty<Bytes>> {
         let id = request.headers().get("webhook-id").and_then(|id| id.to_str().ok()).map(str::to_owned);
         let body = request.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
-        tokio::time::sleep(answers.after).await;
+        tokio::time::sleep(args.delay).await;
         let number = 1 + self.attempts.fetch_add(1, Ordering::Relaxed);
         let mut response = Response::new(Empty::new());
-        let fails = answers.fails_every > 0 && number.is_multiple_of(answers.fails_every);
+        let fails = args.fails_every > 0 && number.is_multiple_of(args.fails_every);
         if fails && self.may_refuse(id.as_deref().unwrap_or_default()) {
             self.refused.fetch_add(1, Ordering::Relaxed);
             *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;

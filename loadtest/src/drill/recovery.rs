@@ -7,22 +7,24 @@ mod filler;
 mod report;
 mod writer;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use clap::Args;
 use futures_util::future::try_join_all;
 
 use self::filler::Filler;
 use self::report::goals;
 use self::writer::{FillingWriter, Writing};
 use super::faults::Wrong;
+use super::{DrillReport, DrillSetting};
 use crate::client::HttpClient;
+use crate::flag_values::number;
 use crate::folder_size::folder_bytes;
-use crate::local::{KeepFiles, LocalCluster};
+use crate::local::LocalCluster;
 
-pub use self::report::{RecoveryReport, RecoveryStep, Return};
+pub use self::report::{RecoveryFigures, RecoveryStep, Return};
 
 /// Bytes of texts that are written between a start in good order, which leaves nothing to replay, and a kill. Twice as
 /// much, for the log and for the state, fits into the memory of a node for writes: so the log since the start is what
@@ -40,23 +42,25 @@ const COUNT_EVERY: Duration = Duration::from_millis(10);
 const ASK_EVERY: Duration = Duration::from_millis(10);
 const GB: f64 = 1e9;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct RecoveryOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// Whether the node's log and data stay.
-    pub files: KeepFiles,
-    /// What the node holds on the disk when it is killed, in GB, one size after the other.
-    pub sizes_gb: Vec<f64>,
-    /// How often it is killed at each size.
-    pub kills: usize,
-    /// Rooms that are written to.
-    pub rooms: usize,
-    /// Bytes of a message.
-    pub text_bytes: usize,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct RecoveryArgs {
+    /// The sizes of the node's data on disk at which it is killed, in rising order
+    #[arg(long, default_value = "1,2,5", value_name = "GB,…", value_delimiter = ',', value_parser = gigabytes)]
+    sizes: Vec<f64>,
+    /// How many times the node is killed at each size
+    #[arg(long, default_value_t = 3, value_name = "N", value_parser = number(1..=100))]
+    kills: usize,
+    /// Rooms, each with one sender
+    #[arg(long, default_value_t = 32, value_name = "N", value_parser = number(1..=1_000))]
+    rooms: usize,
+    /// Bytes of a message
+    #[arg(long, default_value_t = 16_000, value_name = "BYTES", value_parser = number(100..=16_384))]
+    text_bytes: usize,
+}
+
+fn gigabytes(text: &str) -> Result<f64, String> {
+    let size: f64 = text.parse().map_err(|_| "a number of GB".to_owned())?;
+    if (0.001..=10_000.0).contains(&size) { Ok(size) } else { Err("0.001 to 10000".to_owned()) }
 }
 
 /// The node, and those who write to it.
@@ -68,27 +72,26 @@ struct FilledNode {
     wrong: Wrong,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &RecoveryOptions) -> anyhow::Result<RecoveryReport> {
-    ensure!(
-        options.sizes_gb.is_sorted_by(|one, next| one < next),
-        "every size must be more than the one before"
-    );
-    let cluster = LocalCluster::form(&options.madang, 1, options.files).await?;
+pub async fn run(
+    args: &RecoveryArgs,
+    setting: &DrillSetting,
+) -> anyhow::Result<DrillReport<RecoveryFigures>> {
+    ensure!(args.sizes.is_sorted_by(|one, next| one < next), "every size must be more than the one before");
+    let cluster = setting.start(1, &[]).await?;
     let nodes = cluster.nodes(1)?;
     let http = HttpClient::among(&nodes, REQUEST_WITHIN)?;
-    let mut writers = FillingWriter::crowd(&http, &options.run_id, options.rooms).await?;
-    let filler = Arc::new(Filler::new(options.text_bytes));
+    let mut writers = FillingWriter::crowd(&http, &setting.run_id, args.rooms).await?;
+    let filler = Arc::new(Filler::new(args.text_bytes));
     let mut yard =
         FilledNode { cluster, url: nodes.first().to_owned(), http, filler, wrong: Wrong::default() };
     yard.cluster.stop(0).await?;
     let mut steps = Vec::new();
-    for wanted_gb in options.sizes_gb.iter().copied() {
+    for wanted_gb in args.sizes.iter().copied() {
         let begun = Instant::now();
         writers = yard.fill(writers, wanted_gb).await?;
         let (filled_s, mut returns) = (begun.elapsed().as_secs_f64(), Vec::new());
         eprintln!("{wanted_gb} GB after {filled_s:.0} s");
-        for _ in 0..options.kills {
+        for _ in 0..args.kills {
             let (back, who) = yard.kill(writers).await?;
             eprintln!(
                 "killed; ready after {:.0} ms, first ack after {:.0} ms",
@@ -99,8 +102,9 @@ pub(super) async fn run(options: &RecoveryOptions) -> anyhow::Result<RecoveryRep
         }
         steps.push(RecoveryStep { wanted_gb, filled_s, returns });
     }
-    let (rooms, text_bytes, goals) = (options.rooms, options.text_bytes, goals(&steps));
-    Ok(RecoveryReport { drill: "recovery", rooms, text_bytes, steps, wrong: yard.wrong, goals })
+    let (rooms, text_bytes, goals) = (args.rooms, args.text_bytes, goals(&steps));
+    let figures = RecoveryFigures { rooms, text_bytes, steps };
+    Ok(DrillReport { drill: "recovery", figures, wrong: yard.wrong, goals })
 }
 
 impl FilledNode {

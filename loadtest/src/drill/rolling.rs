@@ -4,29 +4,31 @@
 use std::fmt::Write;
 use std::time::{Duration, Instant};
 
+use clap::Args;
 use serde::Serialize;
 
-use super::all_clients::{Aftermath, CrowdOptions, DrillCrowd};
+use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
-use super::faults::Wrong;
 use super::time_away::Cause;
+use super::{DrillFigures, DrillReport, DrillSetting};
+use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
-use crate::local::LocalCluster;
 use crate::report::{milliseconds, table};
 
 const NODES: usize = 3;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct RollingOptions {
-    /// Common to all drills.
-    pub crowd: CrowdOptions,
-    /// How often all nodes are restarted.
-    pub rounds: usize,
-    /// How long the talk goes on before each stop, and at the end.
-    pub settle: Duration,
+#[derive(Debug, Args)]
+pub struct RollingArgs {
+    /// How many times each node is restarted
+    #[arg(long, default_value_t = 2, value_name = "N", value_parser = number(1..=100))]
+    rounds: usize,
+    /// Seconds of undisturbed load before each restart, and at the end
+    #[arg(long, default_value = "3", value_name = "S", value_parser = whole_seconds(1..=600))]
+    settle: Duration,
+    #[command(flatten)]
+    crowd: CrowdArgs,
 }
 
 /// One restart.
@@ -45,11 +47,8 @@ pub struct RestartReport {
     pub reconnects: u64,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct RollingReport {
-    /// `rolling`.
-    pub drill: &'static str,
+pub struct RollingFigures {
     /// Sockets, spread over all nodes.
     pub sockets: usize,
     /// Rooms.
@@ -78,10 +77,6 @@ pub struct RollingReport {
     pub resyncs: u64,
     /// Each restart.
     pub restarts: Vec<RestartReport>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 /// A restart, as it was done.
@@ -92,15 +87,14 @@ struct Restart {
     well: Instant,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &RollingOptions) -> anyhow::Result<RollingReport> {
-    let mut cluster = LocalCluster::form(&options.crowd.madang, NODES, options.crowd.files).await?;
-    let crowd = DrillCrowd::gather(&options.crowd, Orders::new(cluster.nodes(NODES)?)).await?;
+pub async fn run(args: &RollingArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<RollingFigures>> {
+    let mut cluster = setting.start(NODES, &[]).await?;
+    let crowd = DrillCrowd::gather(&args.crowd, &setting.run_id, Orders::new(cluster.nodes(NODES)?)).await?;
     crowd.talk();
     let mut restarts = Vec::new();
-    for _ in 0..options.rounds.max(1) {
+    for _ in 0..args.rounds {
         for node in 0..NODES {
-            tokio::time::sleep(options.settle).await;
+            tokio::time::sleep(args.settle).await;
             let asked = cluster.stop(node).await?;
             let stopped = Instant::now();
             let seeds = cluster.peers();
@@ -111,13 +105,13 @@ pub(super) async fn run(options: &RollingOptions) -> anyhow::Result<RollingRepor
         }
     }
     // Nobody is left behind by the last one.
-    crowd.all_level(options.crowd.give_up_after).await;
-    tokio::time::sleep(options.settle).await;
+    crowd.all_level(args.crowd.give_up_after).await;
+    tokio::time::sleep(args.settle).await;
     let aftermath = crowd.disperse().await?;
-    Ok(report(options, &restarts, aftermath))
+    Ok(report(args, &restarts, aftermath))
 }
 
-fn report(options: &RollingOptions, restarts: &[Restart], aftermath: Aftermath) -> RollingReport {
+fn report(args: &RollingArgs, restarts: &[Restart], aftermath: Aftermath) -> DrillReport<RollingFigures> {
     let Aftermath { diaries, wrong } = aftermath;
     let mut pause = Latencies::default();
     let mut reports = Vec::new();
@@ -161,11 +155,10 @@ fn report(options: &RollingOptions, restarts: &[Restart], aftermath: Aftermath) 
         Goal::none_of("full resyncs", resyncs),
     ];
     let acks = || diaries.iter().flat_map(|diary| &diary.acks);
-    RollingReport {
-        drill: "rolling",
-        sockets: options.crowd.plan.users,
-        rooms: options.crowd.plan.rooms(),
-        rate: options.crowd.rate,
+    let figures = RollingFigures {
+        sockets: args.crowd.sockets,
+        rooms: args.crowd.plan().rooms(),
+        rate: args.crowd.rate,
         acked: acks().count() as u64,
         retried_sends: acks().filter(|ack| ack.attempts > 1).count() as u64,
         failed_sends,
@@ -177,9 +170,8 @@ fn report(options: &RollingOptions, restarts: &[Restart], aftermath: Aftermath) 
         level: level.summary(),
         resyncs,
         restarts: reports,
-        wrong,
-        goals,
-    }
+    };
+    DrillReport { drill: "rolling", figures, wrong, goals }
 }
 
 /// For each sender, the longest wait for an acknowledgement among the messages that were due within a time.
@@ -198,9 +190,17 @@ fn milliseconds_between(from: Instant, to: Instant) -> u64 {
     u64::try_from(to.saturating_duration_since(from).as_millis()).unwrap_or(u64::MAX)
 }
 
-impl RollingReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for RollingFigures {
+    fn headline(&self) -> String {
+        format!(
+            "longest wait of a sender for an ack: p50 {}, p99 {}; {} sends given up",
+            milliseconds(self.pause.p50_us),
+            milliseconds(self.pause.p99_us),
+            self.failed_sends
+        )
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "{} sockets in {} rooms on 3 nodes, {} messages/s, {} restarts\n\n",
             self.sockets,

@@ -4,13 +4,15 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use clap::Args;
 use serde::Serialize;
 
-use super::all_clients::CrowdOptions;
 use super::chat_load::ChatLoad;
 use super::faults::Wrong;
+use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::chat::{self, ChatOptions, ChatReport, Load, Plan};
 use crate::client::ClientRoomKind;
+use crate::flag_values::{number, rate, whole_seconds};
 use crate::goal::Goal;
 use crate::local::LocalCluster;
 use crate::meters::LinkBytes;
@@ -28,19 +30,26 @@ const WARM_UP: Duration = Duration::from_secs(2);
 const CPU_TIMES: f64 = 1.2;
 const BYTES_TIMES: f64 = 0.5;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct ScaleOptions {
-    /// Common to all drills; of its plan only the number of users counts.
-    pub crowd: CrowdOptions,
-    /// The nodes of each cluster.
-    pub nodes: Vec<usize>,
-    /// The shards of all of them.
-    pub shards: u16,
-    /// How long idle nodes are watched, and each load.
-    pub duration: Duration,
-    /// The folder for the plots, if they are wanted.
-    pub plots: Option<PathBuf>,
+#[derive(Debug, Args)]
+pub struct ScaleArgs {
+    /// The sizes of the clusters, which are measured one after the other
+    #[arg(long, default_value = "3,6,12", value_name = "N,…", value_delimiter = ',', value_parser = number(2..=64))]
+    nodes: Vec<usize>,
+    /// Shards of each cluster
+    #[arg(long, default_value_t = 12, value_name = "N", value_parser = number(1..=1_024))]
+    shards: usize,
+    /// Users, spread over all nodes; all of them send
+    #[arg(long, default_value_t = 1_000, value_name = "N", value_parser = number(10..=18_000))]
+    people: usize,
+    /// Messages per second in total
+    #[arg(long, default_value_t = 300.0, value_name = "R", value_parser = rate)]
+    rate: f64,
+    /// Seconds for which the idle nodes and each load are measured
+    #[arg(long, default_value = "7", value_name = "S", value_parser = whole_seconds(1..=600))]
+    duration: Duration,
+    /// Write plots into this folder
+    #[arg(long, value_name = "FOLDER")]
+    plots: Option<PathBuf>,
 }
 
 /// One load on one cluster.
@@ -62,19 +71,12 @@ pub struct ScalePoint {
     pub chat: ChatReport,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct ScaleReport {
-    /// `scale`.
-    pub drill: &'static str,
+pub struct ScaleFigures {
     /// Shards of each cluster.
-    pub shards: u16,
+    pub shards: usize,
     /// For each load its figures, cluster by cluster.
     pub loads: [Vec<ScalePoint>; 2],
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 /// What nodes without clients use.
@@ -85,20 +87,19 @@ struct IdleUse {
     bytes_per_s: f64,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &ScaleOptions) -> anyhow::Result<ScaleReport> {
-    let (crowd, mut wrong, mut loads) = (&options.crowd, Wrong::default(), [Vec::new(), Vec::new()]);
-    for nodes in options.nodes.iter().copied() {
-        let cluster =
-            LocalCluster::form_with_shards(&crowd.madang, nodes, options.shards, crowd.files).await?;
-        let idle = IdleUse::watch(&cluster, options.duration).await?;
+pub async fn run(args: &ScaleArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<ScaleFigures>> {
+    let (mut wrong, mut loads) = (Wrong::default(), [Vec::new(), Vec::new()]);
+    for nodes in args.nodes.iter().copied() {
+        let cluster = setting.start(nodes, &[("MADANG_RAFT__SHARDS", &args.shards.to_string())]).await?;
+        let idle = IdleUse::watch(&cluster, args.duration).await?;
         for ((name, letter, room_kind, room_size), points) in LOADS.into_iter().zip(&mut loads) {
             eprintln!("{nodes} nodes, {name}");
-            let load = Load::Open { rate: crowd.rate };
-            let load = ChatLoad { letter, load, warm_up: WARM_UP, duration: options.duration };
-            let plan = Plan::new(crowd.plan.users, room_size, None);
+            let (plan, load) = (Plan::new(args.people, room_size, None), Load::Open { rate: args.rate });
+            let load = ChatLoad { letter, plan, load, warm_up: WARM_UP, duration: args.duration };
+            let (options, command_timeout) = (load.options(setting, &cluster)?, Duration::from_secs(10));
             let chat =
-                chat::run(&ChatOptions { plan, room_kind, ..load.options(crowd, &cluster, nodes)? }).await?;
+                chat::run(&ChatOptions { room_kind, sign_ups_at_once: 32, command_timeout, ..options })
+                    .await?;
             wrong.add_chat(&chat);
             points.push(idle.taken_off(name, chat)?);
         }
@@ -120,11 +121,11 @@ pub(super) async fn run(options: &ScaleOptions) -> anyhow::Result<ScaleReport> {
         }
         _ => Vec::new(),
     };
-    let report = ScaleReport { drill: "scale", shards: options.shards, loads, wrong, goals };
-    if let Some(folder) = &options.plots {
-        report.draw(folder).with_context(|| format!("cannot write the plots into {}", folder.display()))?;
+    let figures = ScaleFigures { shards: args.shards, loads };
+    if let Some(folder) = &args.plots {
+        figures.draw(folder).with_context(|| format!("cannot write the plots into {}", folder.display()))?;
     }
-    Ok(report)
+    Ok(DrillReport { drill: "scale", figures, wrong, goals })
 }
 
 impl IdleUse {
@@ -172,9 +173,47 @@ impl IdleUse {
     }
 }
 
-impl ScaleReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl ScaleFigures {
+    /// A plot for each figure, with a line for each load.
+    fn draw(&self, folder: &Path) -> anyhow::Result<()> {
+        std::fs::create_dir_all(folder)?;
+        let draw = |name: &str, title: &str, unit: &str, figure: fn(&ScalePoint) -> f64| {
+            let lines = LOADS.iter().zip(&self.loads).map(|((name, ..), points)| ChartLine {
+                name: (*name).to_owned(),
+                points: points.iter().map(|point| (point.nodes as f64, figure(point))).collect(),
+            });
+            let [title, unit, across] = [title, unit, "nodes"].map(str::to_owned);
+            let drawn = plot(&Chart { title, unit, across, lines: lines.collect() }, Across::Even);
+            let file = folder.join(format!("scale-{name}.svg"));
+            anyhow::Ok(std::fs::write(file, drawn.context("there is no point to draw")?)?)
+        };
+        draw("cpu", "CPU of a message", "µs", |point| point.cpu_us)?;
+        draw("bytes", "What a node receives for a message", "bytes", |point| point.received_bytes)?;
+        draw("busiest", "Share of the busiest node", "%", |point| point.busiest_percent)?;
+        eprintln!("the plots are in {}", folder.display());
+        Ok(())
+    }
+}
+
+impl DrillFigures for ScaleFigures {
+    fn headline(&self) -> String {
+        let loads = self.loads.iter().map(|points| {
+            let all = |figure: fn(&ScalePoint) -> f64| {
+                points.iter().map(|point| format!("{:.0}", figure(point))).collect::<Vec<_>>().join(" → ")
+            };
+            format!(
+                "{} on {} nodes: CPU of a message {} µs, a node receives {} bytes, the busiest has {} %",
+                points.first().map_or("", |point| point.load),
+                all(|point| point.nodes as f64),
+                all(|point| point.cpu_us),
+                all(|point| point.received_bytes),
+                all(|point| point.busiest_percent)
+            )
+        });
+        loads.collect::<Vec<_>>().join("; ")
+    }
+
+    fn text(&self) -> String {
         let header = [
             "load",
             "nodes",
@@ -199,25 +238,5 @@ impl ScaleReport {
             ]
         }));
         format!("{} shards; what idle nodes use is taken off\n\n{}\n", self.shards, table(&rows))
-    }
-
-    /// A plot for each figure, with a line for each load.
-    fn draw(&self, folder: &Path) -> anyhow::Result<()> {
-        std::fs::create_dir_all(folder)?;
-        let draw = |name: &str, title: &str, unit: &str, figure: fn(&ScalePoint) -> f64| {
-            let lines = LOADS.iter().zip(&self.loads).map(|((name, ..), points)| ChartLine {
-                name: (*name).to_owned(),
-                points: points.iter().map(|point| (point.nodes as f64, figure(point))).collect(),
-            });
-            let [title, unit, across] = [title, unit, "nodes"].map(str::to_owned);
-            let drawn = plot(&Chart { title, unit, across, lines: lines.collect() }, Across::Even);
-            let file = folder.join(format!("scale-{name}.svg"));
-            anyhow::Ok(std::fs::write(file, drawn.context("there is no point to draw")?)?)
-        };
-        draw("cpu", "CPU of a message", "µs", |point| point.cpu_us)?;
-        draw("bytes", "What a node receives for a message", "bytes", |point| point.received_bytes)?;
-        draw("busiest", "Share of the busiest node", "%", |point| point.busiest_percent)?;
-        eprintln!("the plots are in {}", folder.display());
-        Ok(())
     }
 }

@@ -1,22 +1,23 @@
 //! Drill `slow`: many members of a busy room never read. What do they cost, and do others notice?
 
 use std::fmt::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use clap::Args;
 use serde::Serialize;
 
 use super::background_senders::Talkers;
 use super::faults::Wrong;
 use super::holder_process::HolderProcess;
 use super::idle::KernelMemory;
+use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::accounts::{Applicant, enter_all};
 use crate::chat::make_room;
 use crate::client::{ClientConnection, HttpClient, NodeUrls, Pushes, SendMessage};
+use crate::flag_values::{number, rate, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
-use crate::local::{KeepFiles, LocalCluster};
 use crate::meters::counted;
 use crate::process::memory_bytes;
 use crate::report::{milliseconds, table};
@@ -32,23 +33,20 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// The goal for one that never reads, in KiB of the node's memory. Its queue may hold more: what is in it is shared.
 const KIB_EACH: f64 = 64.0;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct SlowOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// Whether the node's logs and data stay.
-    pub files: KeepFiles,
-    /// Members who never read.
-    pub readers: usize,
-    /// Messages per second in their room.
-    pub rate: f64,
-    /// Bytes of a message there.
-    pub text_bytes: usize,
-    /// How long the room is busy, without them and again with them.
-    pub duration: Duration,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct SlowArgs {
+    /// Members who never read from their connections
+    #[arg(long, default_value_t = 1_000, value_name = "N", value_parser = number(1..=10_000))]
+    readers: usize,
+    /// Messages per second in their room
+    #[arg(long, default_value_t = 20.0, value_name = "R", value_parser = rate)]
+    rate: f64,
+    /// Bytes of a message in that room
+    #[arg(long, default_value_t = 4_000, value_name = "BYTES", value_parser = number(1..=16_384))]
+    text_bytes: usize,
+    /// Seconds of load in the room, first without those members and then again with them
+    #[arg(long, default_value = "20", value_name = "S", value_parser = whole_seconds(1..=600))]
+    duration: Duration,
 }
 
 /// Memory beyond what there was before somebody did not read.
@@ -60,11 +58,8 @@ pub struct Growth {
     pub kernel_bytes: u64,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct SlowReport {
-    /// `slow`.
-    pub drill: &'static str,
+pub struct SlowFigures {
     /// Members who never read.
     pub readers: usize,
     /// Messages per second in their room.
@@ -81,20 +76,15 @@ pub struct SlowReport {
     pub others: LatencySummary,
     /// Of those who never read, how many were still connected at the end.
     pub still_open: u64,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &SlowOptions) -> anyhow::Result<SlowReport> {
-    let cluster = LocalCluster::form(&options.madang, 1, options.files).await?;
+pub async fn run(args: &SlowArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<SlowFigures>> {
+    let cluster = setting.start(1, &[]).await?;
     let nodes = cluster.nodes(1)?;
     let node = cluster.pids().first().copied().context("a node without a process")?;
-    let members = 1 + ATTENTIVE + options.readers;
+    let members = 1 + ATTENTIVE + args.readers;
     eprintln!("{members} people sign up and enter a room");
-    let (tokens, room) = gather(&nodes, &options.run_id, members).await?;
+    let (tokens, room) = gather(&nodes, &setting.run_id, members).await?;
     let (speaker, others) = tokens.split_first().context("nobody to speak")?;
     let (attentive, stalled) = others.split_at(ATTENTIVE);
     let mut holder = HolderProcess::start(AT_ONCE)?;
@@ -103,12 +93,11 @@ pub(super) async fn run(options: &SlowOptions) -> anyhow::Result<SlowReport> {
     }
     let mut wrong = Wrong::default();
     wrong.add_complaints(&holder.opened(ATTENTIVE, PATIENCE).await?.complaints);
-    let talkers = Talkers::begin(&nodes, &options.run_id, TALKERS, TALK_EVERY, &[]).await?;
+    let talkers = Talkers::begin(&nodes, &setting.run_id, TALKERS, TALK_EVERY, &[]).await?;
     let speaking = ClientConnection::connect(nodes.first(), speaker, Pushes::Ignored, PATIENCE).await?;
-    let busy =
-        Busy { connection: speaking.0, room, text: "x".repeat(options.text_bytes), rate: options.rate };
+    let busy = Busy { connection: speaking.0, room, text: "x".repeat(args.text_bytes), rate: args.rate };
 
-    let first = busy.for_a_while(0, options.duration, &mut || ()).await?;
+    let first = busy.for_a_while(0, args.duration, &mut || ()).await?;
     let known = sessions(&nodes).await?;
     for token in stalled {
         holder.open_deaf(nodes.first(), token)?;
@@ -123,27 +112,26 @@ pub(super) async fn run(options: &SlowOptions) -> anyhow::Result<SlowReport> {
             peak.kernel_bytes = peak.kernel_bytes.max(end.kernel_bytes);
         }
     };
-    let second = busy.for_a_while(1, options.duration, &mut look).await?;
+    let second = busy.for_a_while(1, args.duration, &mut look).await?;
     wrong.add_complaints(&holder.news().complaints);
     let still_open = sessions(&nodes).await?.saturating_sub(known);
     let mut acks = talkers.end(&[first, second]).await?.acks.into_iter();
-    let each = peak.node_bytes as f64 / 1024.0 / options.readers as f64;
-    Ok(SlowReport {
-        drill: "slow",
-        readers: options.readers,
-        rate: options.rate,
-        text_bytes: options.text_bytes,
+    let each = peak.node_bytes as f64 / 1024.0 / args.readers as f64;
+    let figures = SlowFigures {
+        readers: args.readers,
+        rate: args.rate,
+        text_bytes: args.text_bytes,
         peak,
         end,
         others_before: acks.next().unwrap_or_default(),
         others: acks.next().unwrap_or_default(),
         still_open,
-        wrong,
-        goals: vec![
-            Goal::below("memory of one that never reads", KIB_EACH, each, "KiB"),
-            Goal::none_of("of them whose connections are still open at the end", still_open),
-        ],
-    })
+    };
+    let goals = vec![
+        Goal::below("memory of one that never reads", KIB_EACH, each, "KiB"),
+        Goal::none_of("of them whose connections are still open at the end", still_open),
+    ];
+    Ok(DrillReport { drill: "slow", figures, wrong, goals })
 }
 
 /// Connections that the node holds of people who are signed in.
@@ -215,9 +203,17 @@ impl Memory {
     }
 }
 
-impl SlowReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for SlowFigures {
+    fn headline(&self) -> String {
+        let kib = self.peak.node_bytes as f64 / self.readers.max(1) as f64 / 1024.0;
+        format!(
+            "at most {kib:.1} KiB of the node each; others' acks p99 {} → {}",
+            milliseconds(self.others_before.p99_us),
+            milliseconds(self.others.p99_us)
+        )
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "{} members of a room never read, {} do; {} messages of {} bytes a second there\n\n",
             self.readers, ATTENTIVE, self.rate, self.text_bytes

@@ -7,13 +7,16 @@ use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use anyhow::ensure;
+use clap::Args;
 use serde::Serialize;
 
-use super::all_clients::{Aftermath, CrowdOptions, DrillCrowd};
+use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
 use super::faults::Wrong;
 use super::shard_of_room::shard_of;
+use super::{DrillFigures, DrillReport, DrillSetting};
+use crate::flag_values::{number, rate, whole_seconds};
 use crate::folder_size::folder_bytes;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
@@ -30,15 +33,20 @@ const PAUSE_MS: f64 = 1_000.0;
 /// The goal for the pause with ten times the messages, in times that with a tenth: elections take a random time.
 const PAUSE_TIMES: f64 = 2.0;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct SplitDrillOptions {
-    /// Common to all drills.
-    pub crowd: CrowdOptions,
-    /// What the larger shard holds.
-    pub messages: usize,
-    /// How long people talk before the split, and after it.
-    pub settle: Duration,
+#[derive(Debug, Args)]
+pub struct SplitDrillArgs {
+    /// Messages in the shard; a shard with a tenth of them is split first
+    #[arg(long, default_value_t = 1_000_000, value_name = "N", value_parser = number(10..=100_000_000))]
+    messages: usize,
+    /// Rooms with load during the split, each with a sender and a listener
+    #[arg(long, default_value_t = 100, value_name = "N", value_parser = number(20..=9_000))]
+    rooms: usize,
+    /// Messages per second in total
+    #[arg(long, default_value_t = 200.0, value_name = "R", value_parser = rate)]
+    rate: f64,
+    /// Seconds of load before the split, and after it
+    #[arg(long, default_value = "5", value_name = "S", value_parser = whole_seconds(1..=600))]
+    settle: Duration,
 }
 
 /// One split. Acks count from when their messages were due; *during* is from the command until `settle` after the end.
@@ -62,26 +70,18 @@ pub struct MeasuredSplit {
     pub failed_sends: u64,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct SplitDrillReport {
-    /// `split`.
-    pub drill: &'static str,
+pub struct SplitFigures {
     /// Messages per second of all together.
     pub rate: f64,
     /// The small shard, and the large one.
     pub splits: [MeasuredSplit; 2],
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &SplitDrillOptions) -> anyhow::Result<SplitDrillReport> {
+pub async fn run(args: &SplitDrillArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<SplitFigures>> {
     let mut wrong = Wrong::default();
-    let small = measure(options, options.messages / 10, &mut wrong).await?;
-    let large = measure(options, options.messages, &mut wrong).await?;
+    let small = measure(args, setting, args.messages / 10, &mut wrong).await?;
+    let large = measure(args, setting, args.messages, &mut wrong).await?;
     let [small_ms, large_ms] = [&small, &large].map(|split| split.moved.max_us as f64 / 1e3);
     let goals = vec![
         Goal::none_of("failed sends after retries", small.failed_sends + large.failed_sends),
@@ -93,33 +93,41 @@ pub(super) async fn run(options: &SplitDrillOptions) -> anyhow::Result<SplitDril
             "times as long",
         ),
     ];
-    Ok(SplitDrillReport { drill: "split", rate: options.crowd.rate, splits: [small, large], wrong, goals })
+    let figures = SplitFigures { rate: args.rate, splits: [small, large] };
+    Ok(DrillReport { drill: "split", figures, wrong, goals })
 }
 
 async fn measure(
-    options: &SplitDrillOptions,
+    args: &SplitDrillArgs,
+    setting: &DrillSetting,
     messages: usize,
     wrong: &mut Wrong,
 ) -> anyhow::Result<MeasuredSplit> {
-    let mut cluster =
-        LocalCluster::form_with_shards(&options.crowd.madang, NODES, 1, options.crowd.files).await?;
+    let mut cluster = setting.start(NODES, &[("MADANG_RAFT__SHARDS", "1")]).await?;
     fill(&cluster, messages).await?;
-    let crowd = DrillCrowd::gather(&options.crowd, Orders::new(cluster.nodes(NODES)?)).await?;
+    let clients = CrowdArgs {
+        sockets: 2 * args.rooms,
+        rooms: args.rooms,
+        rate: args.rate,
+        text_bytes: 200,
+        command_timeout: Duration::from_secs(10),
+        give_up_after: Duration::from_secs(30),
+        sign_ups_at_once: 32,
+    };
+    let crowd = DrillCrowd::gather(&clients, &setting.run_id, Orders::new(cluster.nodes(NODES)?)).await?;
     // The new shard takes the upper half of the slots.
     let room_moves: Vec<bool> = crowd.rooms().map(|room| shard_of(room, 2) == Some(1)).collect();
     let talk_since = Instant::now();
     crowd.talk();
-    tokio::time::sleep(options.settle).await;
+    tokio::time::sleep(args.settle).await;
     let (disk_bytes, begun) = (disk_of(&cluster)?, Instant::now());
     let command = cluster.command(0, &["shards", "2"])?;
-    let ((), (took, most_bytes)) =
-        tokio::try_join!(command.run(), watch(&mut cluster, begun, options.settle))?;
+    let ((), (took, most_bytes)) = tokio::try_join!(command.run(), watch(&mut cluster, begun, args.settle))?;
     let (before, during) = (talk_since..begun, begun..Instant::now());
     let Aftermath { diaries, wrong: found } = crowd.disperse().await?;
     wrong.add(found);
-    let (moved, others): (Vec<_>, Vec<_>) = diaries
-        .iter()
-        .partition(|diary| room_moves.get(options.crowd.plan.room_of(diary.user)) == Some(&true));
+    let (moved, others): (Vec<_>, Vec<_>) =
+        diaries.iter().partition(|diary| room_moves.get(clients.plan().room_of(diary.user)) == Some(&true));
     Ok(MeasuredSplit {
         messages,
         took_ms: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
@@ -175,9 +183,24 @@ fn waits(diaries: &[&ClientDiary], span: &Range<Instant>) -> LatencySummary {
     times.summary()
 }
 
-impl SplitDrillReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for SplitFigures {
+    fn headline(&self) -> String {
+        let splits = self.splits.iter().map(|split| {
+        format!(
+            "{} messages: {} ms, longest ack that moves {}, others' p99 {} → {}, {:.1} MB more on disks with {:.0} MB",
+            split.messages,
+            split.took_ms,
+            milliseconds(split.moved.max_us),
+            milliseconds(split.others_before.p99_us),
+            milliseconds(split.others.p99_us),
+            split.extra_disk_bytes as f64 / 1e6,
+            split.disk_bytes as f64 / 1e6
+        )
+    });
+        splits.collect::<Vec<_>>().join("; ")
+    }
+
+    fn text(&self) -> String {
         let header = [
             "messages",
             "split in",

@@ -4,20 +4,22 @@
 //! the drill `rolling`.
 
 use std::fmt::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use clap::Args;
 use serde::Serialize;
 
 use super::background_senders::Talkers;
 use super::caught_up::Level;
 use super::faults::Wrong;
 use super::holder_process::{HeldConnections, HolderProcess};
-use super::populated_cluster::{Neighbourhood, inhabited};
+use super::populated_cluster::{PopulationArgs, inhabited};
+use super::{DrillFigures, DrillReport, DrillSetting};
+use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
-use crate::local::{KeepFiles, LocalCluster};
+use crate::local::LocalCluster;
 use crate::process::cpu_time;
 use crate::report::{milliseconds, table};
 
@@ -30,27 +32,19 @@ const TALK_EVERY: Duration = Duration::from_millis(200);
 /// People in the room of each of them, who lose the connection like everybody.
 const LISTENERS_EACH: usize = 20;
 
-/// What the command line says.
-#[derive(Debug, Clone)]
-pub struct StormOptions {
-    /// The server's binary.
-    pub madang: PathBuf,
-    /// Whether the nodes' logs and data stay.
-    pub files: KeepFiles,
-    /// Nodes.
-    pub nodes: usize,
-    /// Connections of each node.
-    pub connections: usize,
-    /// How often everybody loses the connection.
-    pub storms: usize,
-    /// Rooms that everybody is in.
-    pub rooms_each: usize,
-    /// Members of a room.
-    pub room_size: usize,
-    /// How long it is quiet before each storm.
-    pub rest: Duration,
-    /// Begins the names.
-    pub run_id: String,
+#[derive(Debug, Args)]
+pub struct StormArgs {
+    /// Connections per node
+    #[arg(long, default_value_t = 18_000, value_name = "N", value_parser = number(1..=100_000))]
+    connections: usize,
+    /// How many times all connections are cut
+    #[arg(long, default_value_t = 3, value_name = "N", value_parser = number(1..=100))]
+    storms: usize,
+    /// Seconds to wait before each cut
+    #[arg(long, default_value = "10", value_name = "S", value_parser = whole_seconds(1..=600))]
+    rest: Duration,
+    #[command(flatten)]
+    population: PopulationArgs,
 }
 
 /// One storm.
@@ -66,11 +60,8 @@ pub struct OneStorm {
     pub others: LatencySummary,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct StormReport {
-    /// `storm`.
-    pub drill: &'static str,
+pub struct StormFigures {
     /// Nodes.
     pub nodes: usize,
     /// Connections of each node.
@@ -83,10 +74,6 @@ pub struct StormReport {
     pub resyncs: u64,
     /// Those in whose rooms somebody talked all the time, after the last storm.
     pub level: Level,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 /// One storm, before the talkers have told what they noticed.
@@ -97,35 +84,28 @@ struct Blown {
     cpu: Duration,
 }
 
-/// Runs the drill.
-pub(super) async fn run(options: &StormOptions) -> anyhow::Result<StormReport> {
-    let plan = Neighbourhood {
-        users: options.connections * options.nodes,
-        room_size: options.room_size,
-        rooms_each: options.rooms_each,
-    };
+pub async fn run(args: &StormArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<StormFigures>> {
     let settling = Instant::now();
-    let size = (options.nodes, options.files);
-    let (cluster, tokens) = inhabited(&options.madang, size, &options.run_id, plan).await?;
-    let nodes = cluster.nodes(options.nodes)?;
+    let (cluster, tokens) = inhabited(args.population, args.connections, setting).await?;
+    let nodes = cluster.nodes(cluster.len())?;
     let mut holders: Vec<HolderProcess> =
-        (0..options.nodes).map(|_| HolderProcess::start(AT_ONCE_BEFORE)).collect::<anyhow::Result<_>>()?;
+        (0..cluster.len()).map(|_| HolderProcess::start(AT_ONCE_BEFORE)).collect::<anyhow::Result<_>>()?;
     let urls: Vec<String> = nodes.iter().map(str::to_owned).collect();
     for (number, token) in tokens.iter().enumerate() {
-        let place = number % options.nodes;
+        let place = number % cluster.len();
         let url = urls.get(place).context("a node without an address")?;
         holders.get_mut(place).context("a node without a holder")?.open(url, token)?;
     }
     let mut wrong = Wrong::default();
-    wrong.add_complaints(&all_opened(&mut holders, options.connections).await?.complaints);
+    wrong.add_complaints(&all_opened(&mut holders, args.connections).await?.complaints);
     eprintln!("everybody is connected, after {:.0} s", settling.elapsed().as_secs_f64());
     let listeners: Vec<&[String]> = tokens.chunks(LISTENERS_EACH).take(TALKERS).collect();
-    let talkers = Talkers::begin(&nodes, &options.run_id, TALKERS, TALK_EVERY, &listeners).await?;
+    let talkers = Talkers::begin(&nodes, &setting.run_id, TALKERS, TALK_EVERY, &listeners).await?;
     let begun = Instant::now();
     let mut blown = Vec::new();
-    for _ in 0..options.storms {
-        tokio::time::sleep(options.rest).await;
-        blown.push(blow(&cluster, &mut holders, options.connections).await?);
+    for _ in 0..args.storms {
+        tokio::time::sleep(args.rest).await;
+        blown.push(blow(&cluster, &mut holders, args.connections).await?);
     }
     let first = blown.first().map_or_else(Instant::now, |storm| storm.from);
     let mut spans = vec![(begun, first)];
@@ -134,28 +114,22 @@ pub(super) async fn run(options: &StormOptions) -> anyhow::Result<StormReport> {
     let listeners = listeners.iter().map(|some| some.len() as u64).sum();
     let level = Level::wait(&mut holders, &talked.ends, listeners).await?;
     let mut others = talked.acks.into_iter();
-    let mut report = StormReport {
-        drill: "storm",
-        nodes: options.nodes,
-        connections: options.connections,
-        storms: Vec::new(),
-        others_before: others.next().unwrap_or_default(),
-        resyncs: blown.iter().map(|storm| storm.heard.resyncs).sum(),
-        level,
-        wrong,
-        goals: Vec::new(),
-    };
+    let others_before = others.next().unwrap_or_default();
+    let resyncs = blown.iter().map(|storm| storm.heard.resyncs).sum();
+    let (mut storms, mut goals) = (Vec::new(), Vec::new());
     for (storm, others) in blown.into_iter().zip(others) {
-        report.wrong.add_complaints(&storm.heard.complaints);
+        wrong.add_complaints(&storm.heard.complaints);
         let took = storm.heard.opened.summary();
-        report.goals.push(Goal::below("everybody is back", 10.0, took.max_us as f64 / 1e6, "s"));
+        goals.push(Goal::below("everybody is back", 10.0, took.max_us as f64 / 1e6, "s"));
         let cpu_us_each = storm.cpu.as_secs_f64() * 1e6 / storm.heard.count.max(1) as f64;
-        report.storms.push(OneStorm { back: storm.heard.count, took, cpu_us_each, others });
+        storms.push(OneStorm { back: storm.heard.count, took, cpu_us_each, others });
     }
-    report.goals.push(Goal::none_of("full resyncs", report.resyncs));
-    report.goals.push(Goal::none_of("listeners behind the end of the log", level.behind));
-    report.goals.push(Goal::none_of("events that a listener missed", level.missed));
-    Ok(report)
+    goals.push(Goal::none_of("full resyncs", resyncs));
+    goals.push(Goal::none_of("listeners behind the end of the log", level.behind));
+    goals.push(Goal::none_of("events that a listener missed", level.missed));
+    let (nodes, connections) = (cluster.len(), args.connections);
+    let figures = StormFigures { nodes, connections, storms, others_before, resyncs, level };
+    Ok(DrillReport { drill: "storm", figures, wrong, goals })
 }
 
 /// Waits until all connections of all nodes have been opened, or could not be.
@@ -178,9 +152,19 @@ async fn blow(cluster: &LocalCluster, holders: &mut [HolderProcess], each: usize
     Ok(Blown { from, to: Instant::now(), heard, cpu: used().saturating_sub(before) })
 }
 
-impl StormReport {
-    /// For people.
-    pub(super) fn text(&self) -> String {
+impl DrillFigures for StormFigures {
+    fn headline(&self) -> String {
+        let most = |figure: fn(&OneStorm) -> u64| self.storms.iter().map(figure).max().unwrap_or_default();
+        format!(
+            "{} clients back: p50 {}, all {}; others' acks p99 {}",
+            self.connections * self.nodes,
+            milliseconds(most(|storm| storm.took.p50_us)),
+            milliseconds(most(|storm| storm.took.max_us)),
+            milliseconds(most(|storm| storm.others.p99_us))
+        )
+    }
+
+    fn text(&self) -> String {
         let mut text = format!("{} nodes with {} connections each\n\n", self.nodes, self.connections);
         let header = ["", "back", "after p50", "p99", "max", "CPU each", "others' acks p50", "p99", "max"];
         let mut rows = vec![header.map(str::to_owned).to_vec()];

@@ -45,12 +45,7 @@ pub struct LocalCluster {
 }
 
 impl LocalCluster {
-    /// Addresses and folders for so many nodes, none of them started.
-    pub fn prepare(madang: &Path, nodes: usize, files: KeepFiles) -> anyhow::Result<Self> {
-        Self::prepare_with(madang, nodes, files, &LOAD_SETTINGS)
-    }
-
-    /// As [`LocalCluster::prepare`], with these settings for all nodes instead of [`LOAD_SETTINGS`].
+    /// Addresses and folders for so many nodes, all with these settings. None of them is started.
     pub fn prepare_with(
         madang: &Path,
         nodes: usize,
@@ -90,22 +85,7 @@ impl LocalCluster {
 
     /// So many nodes that are one cluster, and well.
     pub async fn form(madang: &Path, nodes: usize, files: KeepFiles) -> anyhow::Result<Self> {
-        let mut cluster = Self::prepare(madang, nodes, files)?;
-        cluster.start_all().await?;
-        Ok(cluster)
-    }
-
-    /// As [`LocalCluster::form`], with so many shards.
-    pub async fn form_with_shards(
-        madang: &Path,
-        nodes: usize,
-        shards: u16,
-        files: KeepFiles,
-    ) -> anyhow::Result<Self> {
-        let shards = shards.to_string();
-        let mut settings: Vec<(&str, &str)> = LOAD_SETTINGS.to_vec();
-        settings.push(("MADANG_RAFT__SHARDS", shards.as_str()));
-        let mut cluster = Self::prepare_with(madang, nodes, files, &settings)?;
+        let mut cluster = Self::prepare_with(madang, nodes, files, &LOAD_SETTINGS)?;
         cluster.start_all().await?;
         Ok(cluster)
     }

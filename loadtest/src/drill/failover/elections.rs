@@ -11,7 +11,7 @@ use futures_util::future::try_join_all;
 use tokio::time::{sleep, sleep_until};
 
 use super::report::ElectionReport;
-use super::{FailoverOptions, NODES};
+use super::{FailoverArgs, NODES};
 use crate::accounts::{Applicant, enter_all};
 use crate::chat::make_room;
 use crate::client::{HttpClient, NodeUrls, ReconnectingClient, RetryPolicy, SendAck, SendMessage};
@@ -34,15 +34,16 @@ struct LoneSender {
 
 /// Runs it on a cluster that is well.
 pub(super) async fn run(
-    options: &FailoverOptions,
+    args: &FailoverArgs,
+    run_id: &str,
     cluster: &mut LocalCluster,
 ) -> anyhow::Result<ElectionReport> {
     let nodes = cluster.nodes(NODES)?;
-    let senders = sign_up(options, &nodes).await?;
+    let senders = sign_up(args, run_id, &nodes).await?;
     let (mut led, mut other) = (Latencies::default(), Latencies::default());
-    for round in 0..options.leader_kills {
+    for round in 0..args.leader_kills {
         // The node that came back gets its share of the leaderships.
-        sleep(options.settle).await;
+        sleep(args.settle).await;
         let mut node = round % NODES;
         while cluster.led_by(node).await?.0.is_empty() {
             node = (node + 1) % NODES;
@@ -54,7 +55,7 @@ pub(super) async fn run(
             let shards = cluster.led_by(node).await?;
             anyhow::Ok((shards, cluster.kill(node)?))
         };
-        let sent = all_send(options, &senders, &staying, &prefix, BEFORE_KILL + options.settle);
+        let sent = all_send(args, &senders, &staying, &prefix, BEFORE_KILL + args.settle);
         let (((shards_led, shards), killed), sent) = tokio::try_join!(kill, sent)?;
         for (sender, sends) in senders.iter().zip(sent) {
             let is_led = shard_of(&sender.room, shards).is_some_and(|shard| shards_led.contains(&shard));
@@ -72,21 +73,18 @@ pub(super) async fn run(
         cluster.wait_well(NODES).await?;
     }
     Ok(ElectionReport {
-        kills: options.leader_kills,
+        kills: args.leader_kills,
         send_to_ack_led: led.summary(),
         send_to_ack_other: other.summary(),
-        busy_s: options.busy.as_secs(),
-        elections_while_busy: elections_while_busy(options, &nodes, &senders).await?,
+        busy_s: args.busy.as_secs(),
+        elections_while_busy: elections_while_busy(args, &nodes, &senders).await?,
     })
 }
 
-async fn sign_up(options: &FailoverOptions, nodes: &NodeUrls) -> anyhow::Result<Vec<LoneSender>> {
-    let crowd = &options.crowd;
+async fn sign_up(args: &FailoverArgs, run_id: &str, nodes: &NodeUrls) -> anyhow::Result<Vec<LoneSender>> {
+    let crowd = &args.crowd;
     let http = HttpClient::among(nodes, crowd.give_up_after)?;
-    let name = |user| Applicant {
-        user: format!("{}-e{user}", crowd.run_id),
-        display_name: format!("Sender {user}"),
-    };
+    let name = |user| Applicant { user: format!("{run_id}-e{user}"), display_name: format!("Sender {user}") };
     let applicants: Vec<Applicant> = (0..SENDERS).map(name).collect();
     let mut senders = Vec::new();
     for session in enter_all(&http, &applicants, crowd.sign_ups_at_once, crowd.give_up_after).await? {
@@ -99,14 +97,14 @@ async fn sign_up(options: &FailoverOptions, nodes: &NodeUrls) -> anyhow::Result<
 /// All send at these nodes for so long, and retry as the protocol says. Answers for each sender when its messages were
 /// first sent, and acknowledged. Their `cid`s begin with `prefix`.
 async fn all_send(
-    options: &FailoverOptions,
+    args: &FailoverArgs,
     senders: &[LoneSender],
     nodes: &[&str],
     prefix: &str,
     time: Duration,
 ) -> anyhow::Result<Vec<Vec<(Instant, Instant)>>> {
-    let (begun, give_up_after) = (Instant::now(), options.crowd.give_up_after);
-    let policy = RetryPolicy { give_up_after, ..RetryPolicy::patient(options.crowd.command_timeout) };
+    let (begun, give_up_after) = (Instant::now(), args.crowd.give_up_after);
+    let policy = RetryPolicy { give_up_after, ..RetryPolicy::patient(args.crowd.command_timeout) };
     let each =
         (0..SENDERS).zip(senders).zip(nodes.iter().cycle()).map(|((number, sender), url)| async move {
             let client = ReconnectingClient::new(&NodeUrls::one(url), 0, &sender.token, policy);
@@ -128,7 +126,7 @@ async fn all_send(
 
 /// `None`: the nodes do not say their terms.
 async fn elections_while_busy(
-    options: &FailoverOptions,
+    args: &FailoverArgs,
     nodes: &NodeUrls,
     senders: &[LoneSender],
 ) -> anyhow::Result<Option<u64>> {
@@ -139,10 +137,10 @@ async fn elections_while_busy(
         if std::mem::replace(&mut before, now) == now {
             break;
         }
-        sleep(options.settle).await;
+        sleep(args.settle).await;
     }
     let busy = BusyCores::start();
-    all_send(options, senders, &nodes.iter().collect::<Vec<_>>(), "busy", options.busy).await?;
+    all_send(args, senders, &nodes.iter().collect::<Vec<_>>(), "busy", args.busy).await?;
     drop(busy);
     Ok(raft_terms(nodes.iter()).await.zip(before).map(|(after, before)| after.saturating_sub(before)))
 }

@@ -4,8 +4,7 @@ use std::fmt::Write;
 
 use serde::Serialize;
 
-use crate::drill::faults::Wrong;
-use crate::goal::Goal;
+use crate::drill::DrillFigures;
 use crate::latency::LatencySummary;
 use crate::report::{milliseconds, table};
 
@@ -48,11 +47,8 @@ pub struct ElectionReport {
     pub elections_while_busy: Option<u64>,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct FailoverReport {
-    /// `failover`.
-    pub drill: &'static str,
+pub struct FailoverFigures {
     /// Sockets, all on the node that is killed.
     pub sockets: usize,
     /// Rooms.
@@ -81,15 +77,21 @@ pub struct FailoverReport {
     pub kills: Vec<KillReport>,
     /// The second part.
     pub elections: ElectionReport,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
-impl FailoverReport {
-    /// For people.
-    pub(in crate::drill) fn text(&self) -> String {
+impl DrillFigures for FailoverFigures {
+    fn headline(&self) -> String {
+        format!(
+            "{} clients back: p50 {}, p99 {}; acks in rooms that the node led: p99 {}; from send to ack at other nodes: p99 {}",
+            self.sockets,
+            milliseconds(self.connected.p50_us),
+            milliseconds(self.connected.p99_us),
+            milliseconds(self.first_ack_led.p99_us),
+            milliseconds(self.elections.send_to_ack_led.p99_us)
+        )
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "{} sockets in {} rooms on one node, {} messages/s, {} kills\n\n",
             self.sockets,

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde::Serialize;
 
 use super::GB;
-use crate::drill::faults::Wrong;
+use crate::drill::DrillFigures;
 use crate::goal::Goal;
 use crate::report::table;
 
@@ -33,21 +33,14 @@ pub struct RecoveryStep {
     pub returns: Vec<Return>,
 }
 
-/// The drill's result.
 #[derive(Debug, Clone, Serialize)]
-pub struct RecoveryReport {
-    /// `recovery`.
-    pub drill: &'static str,
+pub struct RecoveryFigures {
     /// Rooms that were written to.
     pub rooms: usize,
     /// Bytes of a message.
     pub text_bytes: usize,
     /// Size after size.
     pub steps: Vec<RecoveryStep>,
-    /// What must not happen.
-    pub wrong: Wrong,
-    /// What was wanted.
-    pub goals: Vec<Goal>,
 }
 
 /// At the largest size a return takes at most as many times as long as at the smallest as there is more data.
@@ -72,14 +65,14 @@ pub(super) fn goals(steps: &[RecoveryStep]) -> Vec<Goal> {
 
 impl Return {
     /// What the node held, in GB.
-    pub(in crate::drill) fn data_gb(&self) -> f64 {
+    fn data_gb(&self) -> f64 {
         self.data_bytes as f64 / GB
     }
 }
 
 impl RecoveryStep {
     /// The figure of the return in the middle.
-    pub(in crate::drill) fn middle(&self, figure: impl Fn(&Return) -> f64) -> f64 {
+    fn middle(&self, figure: impl Fn(&Return) -> f64) -> f64 {
         let mut figures: Vec<f64> = self.returns.iter().map(figure).collect();
         figures.sort_unstable_by(f64::total_cmp);
         figures.get(figures.len() / 2).copied().unwrap_or_default()
@@ -90,9 +83,16 @@ impl RecoveryStep {
     }
 }
 
-impl RecoveryReport {
-    /// For people.
-    pub(in crate::drill) fn text(&self) -> String {
+impl DrillFigures for RecoveryFigures {
+    fn headline(&self) -> String {
+        let steps = self.steps.iter().map(|step| {
+            let ready = step.middle(|one| one.ready_ms);
+            format!("{:.1} GB {ready:.0} ms", step.middle(Return::data_gb))
+        });
+        steps.collect::<Vec<_>>().join(", ")
+    }
+
+    fn text(&self) -> String {
         let mut text = format!(
             "one node, {} rooms, messages of {} bytes; from the start of the process\n\n",
             self.rooms, self.text_bytes
@@ -155,10 +155,15 @@ mod tests {
     }
 
     #[test]
+    fn the_headline_has_the_median_of_each_size() {
+        let steps = vec![step(1.0, [900.0, 700.0, 800.0])];
+        assert_eq!(RecoveryFigures { rooms: 1, text_bytes: 1, steps }.headline(), "1.0 GB 800 ms");
+    }
+
+    #[test]
     fn people_see_the_middle_and_the_worst() {
         let steps = vec![step(1.0, [700.0, 300.0, 400.0])];
-        let (wrong, goals) = (Wrong::default(), Vec::new());
-        let text = RecoveryReport { drill: "recovery", rooms: 2, text_bytes: 9, steps, wrong, goals }.text();
+        let text = RecoveryFigures { rooms: 2, text_bytes: 9, steps }.text();
         let row: Vec<&str> =
             text.lines().nth(3).unwrap().split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
         assert_eq!(
