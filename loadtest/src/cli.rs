@@ -161,7 +161,7 @@ impl ScenarioArgs {
             Self::MixedDay(scene) => scene.run(knobs, mixed_day::run).await,
             Self::Media(scene) => scene.run(knobs, media::run).await,
             Self::Search(scene) => scene.run(knobs, search::run).await,
-            Self::Drill(args) => args.run().await,
+            Self::Drill(args) => args.run(knobs).await,
             Self::Measure(args) => args.run().await,
             Self::Compare(args) => args.run(),
             Self::Manual(args) => args.run(),

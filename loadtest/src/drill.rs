@@ -45,5 +45,6 @@ pub mod steady;
 pub mod storm;
 
 pub use faults::Wrong;
-pub use report::{DrillFigures, DrillReport};
+pub(crate) use report::headline;
+pub use report::{DrillFigures, DrillReport, FigureRow};
 pub use setting::DrillSetting;

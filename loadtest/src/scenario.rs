@@ -42,7 +42,7 @@ pub(crate) use parts::{Part, PartReporter};
 pub(crate) use people::{Crowd, Hall};
 pub(crate) use reader::{Reader, Subscription};
 pub use record::{Better, Chart, ChartLine, Figure, Knob, Mark, Record};
-pub(crate) use record::{figure, knob, shown, times};
+pub(crate) use record::{figure, heading, knob, shown, times, with_unit};
 pub(crate) use resource_use::WatchedProcesses;
 pub use run_options::Setting;
 pub(crate) use run_options::{Findings, Played, chart};

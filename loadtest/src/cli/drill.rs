@@ -7,11 +7,12 @@ use clap::{Args, Subcommand};
 
 use super::row::RowArgs;
 use crate::drill::{
-    DrillFigures, DrillReport, DrillSetting, cost, failover, grow, idle, lists, live, members, notifications,
-    recovery, rolling, scale, slow, split, steady, storm,
+    DrillFigures, DrillReport, DrillSetting, cost, failover, grow, headline, idle, lists, live, members,
+    notifications, recovery, rolling, scale, slow, split, steady, storm,
 };
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
+use crate::scenario::{Knob, heading};
 
 #[derive(Debug, Args)]
 pub(super) struct DrillArgs {
@@ -68,24 +69,24 @@ struct DrillCommand<A: Args> {
 }
 
 impl DrillArgs {
-    pub(super) async fn run(self) -> anyhow::Result<RunOutcome> {
+    pub(super) async fn run(self, knobs: Vec<Knob>) -> anyhow::Result<RunOutcome> {
         let row = &self.row;
         match self.drill {
-            DrillName::Failover(command) => command.run(row, failover::run).await,
-            DrillName::Rolling(command) => command.run(row, rolling::run).await,
-            DrillName::Grow(command) => command.run(row, grow::run).await,
-            DrillName::Cost(command) => command.run(row, cost::run).await,
-            DrillName::Steady(command) => command.run(row, steady::run).await,
-            DrillName::Lists(command) => command.run(row, lists::run).await,
-            DrillName::Members(command) => command.run(row, members::run).await,
-            DrillName::Idle(command) => command.run(row, idle::run).await,
-            DrillName::Storm(command) => command.run(row, storm::run).await,
-            DrillName::Slow(command) => command.run(row, slow::run).await,
-            DrillName::Notifications(command) => command.run(row, notifications::run).await,
-            DrillName::Recovery(command) => command.run(row, recovery::run).await,
-            DrillName::Split(command) => command.run(row, split::run).await,
-            DrillName::Scale(command) => command.run(row, scale::run).await,
-            DrillName::Live(command) => command.run(row, live::run).await,
+            DrillName::Failover(command) => command.run(row, knobs, failover::run).await,
+            DrillName::Rolling(command) => command.run(row, knobs, rolling::run).await,
+            DrillName::Grow(command) => command.run(row, knobs, grow::run).await,
+            DrillName::Cost(command) => command.run(row, knobs, cost::run).await,
+            DrillName::Steady(command) => command.run(row, knobs, steady::run).await,
+            DrillName::Lists(command) => command.run(row, knobs, lists::run).await,
+            DrillName::Members(command) => command.run(row, knobs, members::run).await,
+            DrillName::Idle(command) => command.run(row, knobs, idle::run).await,
+            DrillName::Storm(command) => command.run(row, knobs, storm::run).await,
+            DrillName::Slow(command) => command.run(row, knobs, slow::run).await,
+            DrillName::Notifications(command) => command.run(row, knobs, notifications::run).await,
+            DrillName::Recovery(command) => command.run(row, knobs, recovery::run).await,
+            DrillName::Split(command) => command.run(row, knobs, split::run).await,
+            DrillName::Scale(command) => command.run(row, knobs, scale::run).await,
+            DrillName::Live(command) => command.run(row, knobs, live::run).await,
         }
     }
 }
@@ -95,17 +96,18 @@ impl<A: Args> DrillCommand<A> {
     async fn run<F: DrillFigures>(
         self,
         row: &RowArgs,
+        knobs: Vec<Knob>,
         drill: impl AsyncFnOnce(&A, &DrillSetting) -> anyhow::Result<DrillReport<F>>,
     ) -> anyhow::Result<RunOutcome> {
         let report = tokio::select! {
             report = drill(&self.own, &self.setting) => report?,
             _ = tokio::signal::ctrl_c() => bail!("interrupted"),
         };
-        print!("{}", report.text());
+        print!("{}{}", heading(report.drill, &self.setting.run_id, &knobs), report.text());
         if let Some(path) = &self.report_json {
             write_json(path, &report)?;
         }
-        row.write(report.drill, || report.figures.headline())?;
+        row.write(report.drill, || headline(&report.figures.rows()))?;
         Ok(if report.wrong.total() == 0 { RunOutcome::Clean } else { RunOutcome::Faulty })
     }
 }

@@ -7,12 +7,15 @@ use crate::client::NodeUrls;
 use crate::scenario::{Knob, Steering, knob};
 
 /// Of what is run, not how: it differs between runs that are to be compared.
-const NOT_KNOBS: [&str; 4] = ["server_pid", "ca", "help", "version"];
+const NOT_KNOBS: [&str; 5] = ["server_pid", "keep", "ca", "help", "version"];
 
-/// All knobs of the scenario that was chosen, in their order.
+/// All knobs of the scenario or drill that was chosen, in their order.
 pub(super) fn knobs(cli: &Command, matches: &ArgMatches) -> Vec<Knob> {
     let Some((name, matches)) = matches.subcommand() else { return Vec::new() };
     let Some(scenario) = cli.find_subcommand(name) else { return Vec::new() };
+    if name == "drill" {
+        return knobs(scenario, matches);
+    }
     let common = CommonArgs::augment_args(Command::new("common"));
     let is_common = |id: &str| common.get_arguments().any(|arg| arg.get_id() == id);
     // The default of a flag that goose's steering stands in for says nothing about the run.

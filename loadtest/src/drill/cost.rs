@@ -1,22 +1,22 @@
 //! Drill `cost`: the same load on one node and on three of the same machine, then nodes without any load.
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::all_clients::CrowdArgs;
 use super::chat_load::ChatLoad;
 use super::faults::Wrong;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::chat::{self, ChatOptions, ChatReport, Load, Plan};
-use crate::flag_values::{number, whole_seconds};
+use crate::flag_values::whole_seconds;
 use crate::goal::Goal;
 use crate::local::LocalCluster;
 use crate::process::{cpu_time, file_memory_bytes, memory_bytes};
-use crate::report::{count, milliseconds, table};
+use crate::report::count;
 
 /// The goal for a node with nothing to do, in percent of a core.
 const IDLE_PERCENT: f64 = 3.0;
@@ -138,76 +138,34 @@ fn memory_of_all(cluster: &LocalCluster) -> Vec<u64> {
 }
 
 impl DrillFigures for CostFigures {
-    fn headline(&self) -> String {
-        let closed = self.loads.iter().filter(|load| load.loop_kind == "closed").map(|load| {
-            let cpu = load.chat.server_cpu_s_per_million_acks.unwrap_or_default();
-            format!("{}: {:.0} acks/s, {cpu:.0} µs CPU each", count(load.nodes, "node"), load.chat.acks_per_s)
+    fn rows(&self) -> Vec<FigureRow> {
+        let loads = self.loads.iter().map(|LoadReport { nodes, loop_kind, chat }| {
+            row(format!("{}, {loop_kind} loop", count(*nodes, "node")))
+                .figure("acks", chat.acks_per_s, "/s")
+                .figure("deliveries", chat.heard_per_s, "/s")
+                .times("ack", &chat.send)
+                .figure("CPU/ack", chat.server_cpu_s_per_million_acks, "µs")
+                .figure("CPU/delivery", chat.server_cpu_s_per_million_heard, "µs")
+                .figure("raft/ack", chat.link_raft_bytes_per_ack, "B")
+                .figure("bulk/ack", chat.link_bulk_bytes_per_ack, "B")
+                .figure("client CPU/ack", chat.own_cpu_s_per_million_acks, "µs")
+                .headline(if *loop_kind == "closed" { &["acks", "CPU/ack"] } else { &[] })
         });
-        let idle = self.idle.iter().flat_map(|idle| &idle.cpu_percent).copied().fold(0.0, f64::max);
-        let fresh =
-            self.idle.first().and_then(|idle| idle.fresh_bytes.first().zip(idle.fresh_file_bytes.first()));
-        let fresh = fresh.map_or_else(String::new, |(all, files)| {
-            format!(
-                "; a fresh node {:.0} MB, of which {:.0} MB are program files",
-                *all as f64 / 1e6,
-                *files as f64 / 1e6
-            )
+        let idle = self.idle.iter().flat_map(|idle| {
+            idle.cpu_percent.iter().enumerate().map(move |(node, percent)| {
+                let mb = |bytes: &[u64]| bytes.get(node).map(|bytes| *bytes as f64 / 1e6);
+                row(format!("idle node {} of {}", node + 1, idle.nodes))
+                    .figure("CPU", *percent, "% of a core")
+                    .figure("fresh memory", mb(&idle.fresh_bytes), "MB")
+                    .figure("of which program files", mb(&idle.fresh_file_bytes), "MB")
+                    .figure("memory after the loads", mb(&idle.used_bytes), "MB")
+                    .headline(if idle.nodes == 1 {
+                        &["CPU", "fresh memory", "of which program files"]
+                    } else {
+                        &["CPU"]
+                    })
+            })
         });
-        format!("{}; an idle node {idle:.1} % of a core{fresh}", closed.collect::<Vec<_>>().join("; "))
+        loads.chain(idle).collect()
     }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} users in rooms of {}, spread over all nodes, all send {} bytes\n\n",
-            self.users, self.room_size, self.text_bytes
-        );
-        let header = [
-            "nodes, loop",
-            "acks/s",
-            "heard/s",
-            "ack p50",
-            "ack p99",
-            "CPU s/M acks",
-            "CPU s/M heard",
-            "raft B/ack",
-            "bulk B/ack",
-            "client CPU s/M acks",
-        ];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        for load in &self.loads {
-            let chat = &load.chat;
-            let number = |value: Option<f64>| value.map_or("-".to_owned(), |value| format!("{value:.1}"));
-            rows.push(vec![
-                format!("{} {}", load.nodes, load.loop_kind),
-                format!("{:.0}", chat.acks_per_s),
-                format!("{:.0}", chat.heard_per_s),
-                milliseconds(chat.send.p50_us),
-                milliseconds(chat.send.p99_us),
-                number(chat.server_cpu_s_per_million_acks),
-                number(chat.server_cpu_s_per_million_heard),
-                number(chat.link_raft_bytes_per_ack),
-                number(chat.link_bulk_bytes_per_ack),
-                number(chat.own_cpu_s_per_million_acks),
-            ]);
-        }
-        text.push_str(&table(&rows));
-        text.push('\n');
-        for idle in &self.idle {
-            let cpu: Vec<String> = idle.cpu_percent.iter().map(|percent| format!("{percent:.1} %")).collect();
-            let _ = writeln!(
-                text,
-                "{} idle: CPU {} of a core; memory {} when fresh, {} after the loads",
-                idle.nodes,
-                cpu.join(", "),
-                megabytes(&idle.fresh_bytes),
-                megabytes(&idle.used_bytes)
-            );
-        }
-        text
-    }
-}
-
-fn megabytes(all: &[u64]) -> String {
-    let all: Vec<String> = all.iter().map(|bytes| format!("{:.0} MB", *bytes as f64 / 1e6)).collect();
-    all.join(", ")
 }

@@ -1,21 +1,20 @@
 //! Drill `grow`: a cluster of one node grows to three and five and shrinks to three while people talk.
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::flag_values::whole_seconds;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
 use crate::local::LocalCluster;
 use crate::meters::LinkBytes;
-use crate::report::{milliseconds, table};
 
 /// The nodes at the beginning, and after each step.
 const SIZES: [usize; 4] = [1, 3, 5, 3];
@@ -227,44 +226,20 @@ fn report(
 }
 
 impl DrillFigures for GrowFigures {
-    fn headline(&self) -> String {
+    fn rows(&self) -> Vec<FigureRow> {
         let steps = self.steps.iter().map(|step| {
-            let seconds = step.took_ms as f64 / 1e3;
-            format!(
-                "{} → {} nodes {seconds:.1} s, ack p99 {}",
-                step.from,
-                step.to,
-                milliseconds(step.acks.p99_us)
-            )
+            row(format!("{} → {} nodes", step.from, step.to))
+                .figure("took", step.took_ms as f64 / 1e3, "s")
+                .megabytes("bulk lane", step.sent.bulk)
+                .megabytes("raft lane", step.sent.raft)
+                .cell("acks", step.acked)
+                .times("ack", &step.acks)
+                .headline(&["took", "ack p99"])
         });
-        steps.collect::<Vec<_>>().join("; ")
+        let total = row("total")
+            .cell("acks before the first step", self.before)
+            .cell("acks", self.acked)
+            .cell("failed sends", self.failed_sends);
+        steps.chain([total]).collect()
     }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} sockets in {} rooms, {} messages/s of {} bytes; {} messages before the first step\n\n",
-            self.sockets, self.rooms, self.rate, self.text_bytes, self.before
-        );
-        let header = ["nodes", "took", "bulk lane", "raft lane", "acks", "ack p50", "ack p99", "ack max"];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        for step in &self.steps {
-            rows.push(vec![
-                format!("{} → {}", step.from, step.to),
-                format!("{:.1} s", step.took_ms as f64 / 1000.0),
-                megabytes(step.sent.bulk),
-                megabytes(step.sent.raft),
-                step.acked.to_string(),
-                milliseconds(step.acks.p50_us),
-                milliseconds(step.acks.p99_us),
-                milliseconds(step.acks.max_us),
-            ]);
-        }
-        text.push_str(&table(&rows));
-        let _ = writeln!(text, "\n{} acknowledged, {} given up", self.acked, self.failed_sends);
-        text
-    }
-}
-
-fn megabytes(bytes: u64) -> String {
-    format!("{:.2} MB", bytes as f64 / 1e6)
 }

@@ -7,22 +7,21 @@
 mod kernel;
 mod line;
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::faults::Wrong;
 use super::holder_process::HolderProcess;
 use super::populated_cluster::{PopulationArgs, inhabited};
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::local::LocalCluster;
 use crate::process::{cpu_time, memory_bytes};
-use crate::report::table;
 
 pub use kernel::KernelMemory;
 
@@ -218,77 +217,38 @@ fn cost(nodes: usize, steps: Vec<IdleStep>) -> anyhow::Result<IdleCost> {
 }
 
 impl DrillFigures for IdleFigures {
-    fn headline(&self) -> String {
-        let kib = |bytes: f64| format!("{:.2} KiB", bytes / 1024.0);
-        let kernel = self
-            .plain
-            .kernel_bytes_each
-            .map_or_else(String::new, |each| format!(", {} of the kernel", kib(each)));
-        let tls =
-            self.tls.as_ref().map_or_else(String::new, |tls| format!("; under TLS {}", kib(tls.bytes_each)));
-        let streams = self.streams.as_ref();
-        let streams =
-            streams.map_or_else(String::new, |each| format!("; an event stream {}", kib(each.bytes_each)));
-        let rows = kib(self.plain.bytes_each - self.plain.own_bytes_each);
-        format!(
-            "{}, of which {rows} are rows that the stores keep in memory{kernel}{tls}{streams}",
-            kib(self.plain.bytes_each)
-        )
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} nodes; everybody is in {} rooms of {}\n\n",
-            self.nodes, self.rooms_each, self.room_size
-        );
-        text.push_str(&self.plain.text("a connection"));
-        if let Some(streams) = &self.streams {
-            text.push_str(&streams.text("an event stream"));
-            let times = streams.bytes_each / self.plain.bytes_each;
-            let _ = writeln!(text, "{times:.2} times as much as a WebSocket\n");
-        }
-        if let Some(tls) = &self.tls {
-            text.push_str(&tls.text("a connection under TLS"));
-            let times = tls.bytes_each / self.plain.bytes_each;
-            let _ = writeln!(text, "{times:.2} times as much as without\n");
-        }
-        text
-    }
-}
-
-impl IdleCost {
-    fn text(&self, what: &str) -> String {
-        let header = [
-            "connections a node",
-            "memory of the nodes",
-            "of it, the stores'",
-            "CPU of a core",
-            "kernel, both ends",
+    fn rows(&self) -> Vec<FigureRow> {
+        let kinds = [
+            ("WebSocket", Some(&self.plain)),
+            ("event stream", self.streams.as_ref()),
+            ("with TLS", self.tls.as_ref()),
         ];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        for step in &self.steps {
-            let cpu: Vec<String> = step.cpu_percent.iter().map(|percent| format!("{percent:.1} %")).collect();
-            rows.push(vec![
-                step.connections.to_string(),
-                megabytes(&step.node_bytes),
-                megabytes(&step.store_bytes),
-                cpu.join(", "),
-                step.kernel.map_or("-".to_owned(), |kernel| megabytes(&[kernel.total()])),
-            ]);
+        let (mut steps, mut slopes) = (Vec::new(), Vec::new());
+        for (kind, cost) in kinds {
+            let Some(cost) = cost else { continue };
+            steps.extend(cost.steps.iter().map(|step| {
+                let cpu: Vec<String> =
+                    step.cpu_percent.iter().map(|percent| format!("{percent:.1} %")).collect();
+                row(format!("{kind}, {} per node", step.connections))
+                    .cell("memory of the nodes", megabytes(&step.node_bytes))
+                    .cell("of which stores", megabytes(&step.store_bytes))
+                    .cell("CPU of a core", cpu.join(", "))
+                    .figure("kernel, both ends", step.kernel.map(|kernel| kernel.total() as f64 / 1e6), "MB")
+            }));
+            slopes.push(
+                row(kind)
+                    .figure("each", cost.bytes_each / 1024.0, "KiB")
+                    .figure("of which stores", (cost.bytes_each - cost.own_bytes_each) / 1024.0, "KiB")
+                    .figure("kernel", cost.kernel_bytes_each.map(|bytes| bytes / 1024.0), "KiB")
+                    .figure("against a WebSocket", cost.bytes_each / self.plain.bytes_each, "times")
+                    .headline(if slopes.is_empty() {
+                        &["each", "of which stores", "kernel"]
+                    } else {
+                        &["each"]
+                    }),
+            );
         }
-        let mut text = table(&rows);
-        let kib = |bytes: f64| format!("{:.2} KiB", bytes / 1024.0);
-        let _ = writeln!(
-            text,
-            "\n{what} adds {} to its node's memory, {} without what the stores keep",
-            kib(self.bytes_each),
-            kib(self.own_bytes_each)
-        );
-        if let Some(kernel) = self.kernel_bytes_each {
-            let _ = writeln!(text, "both its ends add {} to the kernel's", kib(kernel));
-        }
-        text.push('\n');
-        text
+        steps.into_iter().chain(slopes).collect()
     }
 }
 

@@ -1,7 +1,6 @@
 //! Drill `lists`: users in a thousand rooms and in ten connect in turns and read the first page of their list of
 //! rooms, on one node and on three.
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -10,8 +9,9 @@ use futures_util::{StreamExt, TryStreamExt};
 use serde::Serialize;
 use serde_json::json;
 
+use super::DrillSetting;
 use super::faults::Wrong;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::accounts::{Applicant, enter_all, patiently};
 use crate::client::{
     ClientConnection, ClientError, ClientRoomPage, HttpClient, NewRoomOptions, NodeUrls, Pushes, SendMessage,
@@ -19,7 +19,7 @@ use crate::client::{
 use crate::flag_values::number;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
-use crate::report::{count, milliseconds, table};
+use crate::report::count;
 
 /// The goal: so many times as long for somebody in many rooms.
 const TIMES_MAX: f64 = 5.0;
@@ -166,26 +166,14 @@ impl Visitor {
 }
 
 impl DrillFigures for ListsFigures {
-    fn headline(&self) -> String {
-        let rows = self.rows.iter().map(|row| {
-            format!("{}, {} rooms {}", count(row.nodes, "node"), row.rooms, milliseconds(row.both.p50_us))
-        });
-        rows.collect::<Vec<_>>().join("; ")
-    }
-
-    fn text(&self) -> String {
-        let header = ["nodes, rooms", "connect p50", "p99", "list p50", "p99", "both p50", "p99"];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        for row in &self.rows {
-            let mut cells = vec![format!("{}, {}", row.nodes, row.rooms)];
-            for summary in [&row.connect, &row.list, &row.both] {
-                cells.extend([milliseconds(summary.p50_us), milliseconds(summary.p99_us)]);
-            }
-            rows.push(cells);
-        }
-        let mut text = table(&rows);
-        let visits = self.rows.first().map_or(0, |row| row.both.count);
-        let _ = writeln!(text, "\neach connected {visits} times, in turns, to one node after the other\n");
-        text
+    fn rows(&self) -> Vec<FigureRow> {
+        let of_user = |user: &ListsRow| {
+            row(format!("{}, {} rooms", count(user.nodes, "node"), user.rooms))
+                .times("connect", &user.connect)
+                .times("list", &user.list)
+                .times("both", &user.both)
+                .headline(&["both p50"])
+        };
+        self.rows.iter().map(of_user).collect()
     }
 }

@@ -15,8 +15,9 @@ use tokio::task::JoinSet;
 pub use self::answer::AnswerPace;
 use self::answer::{AnswerWay, PartsHeard};
 use self::room::AnsweredRoom;
+use super::DrillSetting;
 use super::faults::Wrong;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::accounts::{Applicant, enter_all};
 use crate::client::{HttpClient, NodeUrls};
 use crate::flag_values::number;
@@ -25,7 +26,7 @@ use crate::latency::LatencySummary;
 use crate::local::LocalCluster;
 use crate::meters::{commands, counted};
 use crate::process::{cpu_time, own_cpu_time};
-use crate::report::{count, milliseconds, table};
+use crate::report::count;
 
 const AT_ONCE: usize = 16;
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -199,50 +200,19 @@ impl SpentSoFar {
 }
 
 impl DrillFigures for LiveFigures {
-    fn headline(&self) -> String {
-        let [live, edits] = [&self.live, &self.edits].map(|cost| {
-            format!(
-                "a part p50 {}, p99 {}, an answer {:.1} raft entries, {:.1} commands and {:.1} ms of CPU",
-                milliseconds(cost.delay.p50_us),
-                milliseconds(cost.delay.p99_us),
-                cost.entries,
-                cost.commands,
-                cost.cpu_ms
-            )
-        });
-        format!("{} at once: {live}; by edits: {edits}", self.answers)
-    }
-
-    fn text(&self) -> String {
-        let header = [
-            "way",
-            "part p50",
-            "part p99",
-            "behind gaps",
-            "calls",
-            "commands",
-            "entries",
-            "CPU ms",
-            "cores",
-            "own cores",
-        ];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        for (way, cost) in [("live", &self.live), ("edits", &self.edits)] {
-            let mut row =
-                vec![way.to_owned(), milliseconds(cost.delay.p50_us), milliseconds(cost.delay.p99_us)];
-            row.push(cost.behind_gaps.to_string());
-            let figures = [cost.calls, cost.commands, cost.entries, cost.cpu_ms, cost.cores, cost.own_cores];
-            row.extend(figures.map(|figure| format!("{figure:.2}")));
-            rows.push(row);
-        }
-        format!(
-            "{} at once on {}, each of {} parts at {} a second to {}; calls, commands, entries and CPU are of one answer\n\n{}\n",
-            count(self.answers, "answer"),
-            count(self.nodes, "node"),
-            self.pace.parts,
-            self.pace.parts_per_s,
-            count(self.listeners, "listener"),
-            table(&rows)
-        )
+    fn rows(&self) -> Vec<FigureRow> {
+        let of_way = |(way, cost): (&str, &AnswerCost)| {
+            row(format!("{} at once, {way}", count(self.answers, "answer")))
+                .times("part", &cost.delay)
+                .cell("behind gaps", cost.behind_gaps)
+                .figure("calls/answer", cost.calls, "")
+                .figure("commands/answer", cost.commands, "")
+                .figure("raft entries/answer", cost.entries, "")
+                .figure("CPU/answer", cost.cpu_ms, "ms")
+                .figure("cores", cost.cores, "")
+                .figure("own cores", cost.own_cores, "")
+                .headline(&["part p50", "part p99", "commands/answer", "raft entries/answer", "CPU/answer"])
+        };
+        [("live", &self.live), ("by edits", &self.edits)].map(of_way).into()
     }
 }

@@ -2,7 +2,6 @@
 //! members and searching it at each size; everybody must be on the list once.
 
 use std::collections::BTreeSet;
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -13,8 +12,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use tokio::sync::watch;
 
+use super::DrillSetting;
 use super::faults::Wrong;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::accounts::{Applicant, enter_all, patiently};
 use crate::client::{
     ClientConnection, ClientError, HttpClient, NewRoomOptions, PushFeed, Pushes, SendAck, SendMessage,
@@ -25,7 +25,7 @@ use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
 use crate::local::{LocalCluster, SECRET};
 use crate::process::{cpu_time, memory_bytes};
-use crate::report::{milliseconds, table};
+use crate::report::milliseconds;
 
 /// The goal: so many times as much in the largest room as in the smallest.
 const TIMES_MAX: f64 = 2.0;
@@ -383,38 +383,21 @@ fn goals(steps: &[MembersStep]) -> Vec<Goal> {
 }
 
 impl DrillFigures for MembersFigures {
-    fn headline(&self) -> String {
-        // What lies between the smallest and the largest room is in the drill's own self.
-        let ends = self.steps.first().into_iter().chain(self.steps.iter().skip(1).last());
-        let steps = ends.map(|step| {
-            let [enter, send, page] =
-                [&step.enter, &step.send, &step.page].map(|cost| milliseconds(cost.took.p50_us));
-            format!("{} members: enter {enter}, send {send}, page {page}", step.members)
-        });
-        steps.collect::<Vec<_>>().join("; ")
-    }
-
-    fn text(&self) -> String {
-        let mut text = String::new();
-        for step in &self.steps {
-            let mb = step.node_bytes as f64 / 1e6;
-            let _ = writeln!(
-                text,
-                "{} members; {:.0} entered in a second; the node takes {mb:.0} MB\n",
-                step.members, step.entered_per_s
+    fn rows(&self) -> Vec<FigureRow> {
+        let (mut sizes, mut costs) = (Vec::new(), Vec::new());
+        for (index, step) in self.steps.iter().enumerate() {
+            let size = format!("{} members", step.members);
+            sizes.push(
+                row(&size).figure("joins", step.entered_per_s, "/s").megabytes("memory", step.node_bytes),
             );
-            let mut rows = vec![["", "times", "p50", "p99", "CPU each"].map(str::to_owned).to_vec()];
-            rows.extend(step.costs().into_iter().map(|(name, cost)| {
-                vec![
-                    name.to_owned(),
-                    cost.took.count.to_string(),
-                    milliseconds(cost.took.p50_us),
-                    milliseconds(cost.took.p99_us),
-                    format!("{:.0} µs", cost.cpu_us),
-                ]
+            let is_first_or_last = index == 0 || index + 1 == self.steps.len();
+            costs.extend(step.costs().map(|(name, cost)| {
+                let is_main = is_first_or_last && matches!(name, "enter" | "send" | "page");
+                times_row(&format!("{size}, {name}"), &cost.took)
+                    .figure("CPU each", cost.cpu_us, "µs")
+                    .headline(if is_main { &["p50"] } else { &[] })
             }));
-            let _ = writeln!(text, "{}", table(&rows));
         }
-        text
+        sizes.into_iter().chain(costs).collect()
     }
 }

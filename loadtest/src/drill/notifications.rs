@@ -1,7 +1,6 @@
 //! Drill `notifications`: many people are called through a push service that is slow and often fails. Do others
 //! notice, what does the node need, and does everything arrive?
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -10,10 +9,11 @@ use reqwest::Method;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::DrillSetting;
 use super::background_senders::Talkers;
 use super::faults::Wrong;
 use super::push_service::{PushServiceStub, StubArgs};
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::accounts::{Applicant, enter_all};
 use crate::chat::make_room;
 use crate::client::{HttpClient, NodeUrls};
@@ -21,7 +21,6 @@ use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::process::memory_bytes;
-use crate::report::{milliseconds, table};
 
 /// People who are called. As many as one message may mention.
 const PEOPLE: usize = 50;
@@ -154,37 +153,17 @@ async fn call_all(clients: Vec<HttpClient>, room: String, messages: usize) -> an
 }
 
 impl DrillFigures for NotificationsFigures {
-    fn headline(&self) -> String {
-        format!(
-            "{} in {:.0} s, {} attempts refused, {} lost; at most {} MB of memory; others' acks p99 {} → {}",
-            self.notifications,
-            self.took_ms as f64 / 1e3,
-            self.refused,
-            self.missing,
-            self.peak_bytes / 1_000_000,
-            milliseconds(self.others_before.p99_us),
-            milliseconds(self.others.p99_us)
-        )
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} notifications in {:.0} s; the push service refused {} attempts; {} never arrived\n\n",
-            self.notifications,
-            self.took_ms as f64 / 1e3,
-            self.refused,
-            self.missing
-        );
-        let mut rows = vec![["acks of others", "p50", "p99", "max"].map(str::to_owned).to_vec()];
-        for (name, acks) in [("before", &self.others_before), ("meanwhile", &self.others)] {
-            let mut row = vec![name.to_owned()];
-            row.extend([acks.p50_us, acks.p99_us, acks.max_us].map(milliseconds));
-            rows.push(row);
-        }
-        text.push_str(&table(&rows));
-        let mib = |bytes: u64| bytes as f64 / f64::from(1 << 20);
-        let (rest, peak) = (mib(self.rest_bytes), mib(self.peak_bytes));
-        let _ = writeln!(text, "\nmemory of the node: {rest:.0} MiB before, at most {peak:.0} MiB\n");
-        text
+    fn rows(&self) -> Vec<FigureRow> {
+        vec![
+            row(format!("{} notifications", self.notifications))
+                .figure("took", self.took_ms as f64 / 1e3, "s")
+                .cell("attempts refused", self.refused)
+                .cell("lost", self.missing)
+                .megabytes("memory before", self.rest_bytes)
+                .megabytes("peak memory", self.peak_bytes)
+                .headline(&["took", "attempts refused", "lost", "peak memory"]),
+            times_row("others' acks before", &self.others_before).headline(&["p99"]),
+            times_row("others' acks meanwhile", &self.others).headline(&["p99"]),
+        ]
     }
 }

@@ -1,21 +1,20 @@
 //! Drill `rolling`: every node in turn is stopped with SIGTERM and started again while people talk, as an operator
 //! does for an upgrade.
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
+use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use super::time_away::Cause;
-use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
-use crate::report::{milliseconds, table};
 
 const NODES: usize = 3;
 
@@ -191,57 +190,29 @@ fn milliseconds_between(from: Instant, to: Instant) -> u64 {
 }
 
 impl DrillFigures for RollingFigures {
-    fn headline(&self) -> String {
-        format!(
-            "longest wait of a sender for an ack: p50 {}, p99 {}; {} sends given up",
-            milliseconds(self.pause.p50_us),
-            milliseconds(self.pause.p99_us),
-            self.failed_sends
-        )
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} sockets in {} rooms on 3 nodes, {} messages/s, {} restarts\n\n",
-            self.sockets,
-            self.rooms,
-            self.rate,
-            self.restarts.len()
+    fn rows(&self) -> Vec<FigureRow> {
+        let mut rows = vec![
+            times_row("due → ack, before the restarts", &self.quiet),
+            times_row("longest wait of a sender for an ack", &self.pause).headline(&["p50", "p99"]),
+            times_row("connection lost → caught up", &self.level),
+        ];
+        rows.extend(self.restarts.iter().map(|restart| {
+            row(format!("node {}", restart.node))
+                .figure("stopped in", restart.stopped_ms as f64, "ms")
+                .figure("start → cluster healthy", restart.well_ms as f64, "ms")
+                .cell("reconnects", restart.reconnects)
+                .times("longest wait", &restart.pause)
+        }));
+        rows.push(
+            row("total")
+                .cell("acks", self.acked)
+                .cell("retried sends", self.retried_sends)
+                .cell("failed sends", self.failed_sends)
+                .figure("reconnects per client", self.reconnects_per_client, "")
+                .cell("most of one", self.reconnects_max)
+                .cell("resyncs", self.resyncs)
+                .headline(&["failed sends"]),
         );
-        let mut rows = vec![["", "count", "p50", "p99", "max"].map(str::to_owned).to_vec()];
-        for (name, summary) in [
-            ("due → acknowledged, quiet", &self.quiet),
-            ("longest of a sender in a restart", &self.pause),
-            ("connection lost → level", &self.level),
-        ] {
-            let mut row = vec![name.to_owned(), summary.count.to_string()];
-            row.extend([summary.p50_us, summary.p99_us, summary.max_us].map(milliseconds));
-            rows.push(row);
-        }
-        text.push_str(&table(&rows));
-        text.push('\n');
-        for restart in &self.restarts {
-            let _ = writeln!(
-                text,
-                "node {}: stopped in {} ms, all well {} ms after its start, {} reconnects, longest pause {}",
-                restart.node,
-                restart.stopped_ms,
-                restart.well_ms,
-                restart.reconnects,
-                milliseconds(restart.pause.max_us)
-            );
-        }
-        let _ = writeln!(
-            text,
-            "\n{} acknowledged, {} of them at a later attempt, {} given up; {:.2} reconnects per client, \
-             at most {}; {} resyncs",
-            self.acked,
-            self.retried_sends,
-            self.failed_sends,
-            self.reconnects_per_client,
-            self.reconnects_max,
-            self.resyncs
-        );
-        text
+        rows
     }
 }

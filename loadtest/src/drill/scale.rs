@@ -7,9 +7,10 @@ use anyhow::Context;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::chat_load::ChatLoad;
 use super::faults::Wrong;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::chat::{self, ChatOptions, ChatReport, Load, Plan};
 use crate::client::ClientRoomKind;
 use crate::flag_values::{number, rate, whole_seconds};
@@ -18,7 +19,6 @@ use crate::local::LocalCluster;
 use crate::meters::LinkBytes;
 use crate::page::{Across, plot};
 use crate::process::cpu_time;
-use crate::report::{milliseconds, table};
 use crate::scenario::{Chart, ChartLine};
 
 /// Each load: its name, the letter of its users, and the kind and size of its rooms.
@@ -196,47 +196,17 @@ impl ScaleFigures {
 }
 
 impl DrillFigures for ScaleFigures {
-    fn headline(&self) -> String {
-        let loads = self.loads.iter().map(|points| {
-            let all = |figure: fn(&ScalePoint) -> f64| {
-                points.iter().map(|point| format!("{:.0}", figure(point))).collect::<Vec<_>>().join(" → ")
-            };
-            format!(
-                "{} on {} nodes: CPU of a message {} µs, a node receives {} bytes, the busiest has {} %",
-                points.first().map_or("", |point| point.load),
-                all(|point| point.nodes as f64),
-                all(|point| point.cpu_us),
-                all(|point| point.received_bytes),
-                all(|point| point.busiest_percent)
-            )
-        });
-        loads.collect::<Vec<_>>().join("; ")
-    }
-
-    fn text(&self) -> String {
-        let header = [
-            "load",
-            "nodes",
-            "acks/s",
-            "ack p99",
-            "CPU of a message",
-            "a node receives",
-            "busiest node",
-            "an idle node, of a core",
-        ];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        rows.extend(self.loads.iter().flatten().map(|point| {
-            vec![
-                point.load.to_owned(),
-                point.nodes.to_string(),
-                format!("{:.0}", point.chat.acks_per_s),
-                milliseconds(point.chat.intended.p99_us),
-                format!("{:.0} µs", point.cpu_us),
-                format!("{:.0} B", point.received_bytes),
-                format!("{:.0} %", point.busiest_percent),
-                format!("{:.1} %", point.idle_percent),
-            ]
-        }));
-        format!("{} shards; what idle nodes use is taken off\n\n{}\n", self.shards, table(&rows))
+    fn rows(&self) -> Vec<FigureRow> {
+        let of_point = |point: &ScalePoint| {
+            row(format!("{} on {} nodes", point.load, point.nodes))
+                .figure("acks", point.chat.acks_per_s, "/s")
+                .times("ack", &point.chat.intended)
+                .figure("CPU/message", point.cpu_us, "µs")
+                .figure("a node receives", point.received_bytes, "B")
+                .figure("busiest node", point.busiest_percent, "%")
+                .figure("an idle node", point.idle_percent, "% of a core")
+                .headline(&["CPU/message", "a node receives", "busiest node"])
+        };
+        self.loads.iter().flatten().map(of_point).collect()
     }
 }

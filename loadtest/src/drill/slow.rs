@@ -1,17 +1,17 @@
 //! Drill `slow`: many members of a busy room never read. What do they cost, and do others notice?
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::background_senders::Talkers;
 use super::faults::Wrong;
 use super::holder_process::HolderProcess;
 use super::idle::KernelMemory;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::accounts::{Applicant, enter_all};
 use crate::chat::make_room;
 use crate::client::{ClientConnection, HttpClient, NodeUrls, Pushes, SendMessage};
@@ -20,7 +20,6 @@ use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::meters::counted;
 use crate::process::memory_bytes;
-use crate::report::{milliseconds, table};
 
 /// Members of the room who read.
 const ATTENTIVE: usize = 20;
@@ -204,41 +203,19 @@ impl Memory {
 }
 
 impl DrillFigures for SlowFigures {
-    fn headline(&self) -> String {
-        let kib = self.peak.node_bytes as f64 / self.readers.max(1) as f64 / 1024.0;
-        format!(
-            "at most {kib:.1} KiB of the node each; others' acks p99 {} → {}",
-            milliseconds(self.others_before.p99_us),
-            milliseconds(self.others.p99_us)
-        )
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} members of a room never read, {} do; {} messages of {} bytes a second there\n\n",
-            self.readers, ATTENTIVE, self.rate, self.text_bytes
-        );
-        let mut rows = vec![["acks of others", "p50", "p99", "max"].map(str::to_owned).to_vec()];
-        for (name, acks) in [("all read", &self.others_before), ("many do not", &self.others)] {
-            let mut row = vec![name.to_owned()];
-            row.extend([acks.p50_us, acks.p99_us, acks.max_us].map(milliseconds));
-            rows.push(row);
-        }
-        text.push_str(&table(&rows));
-        for (when, growth) in [("at the most", self.peak), ("at the end", self.end)] {
-            let each = |bytes: u64| bytes as f64 / 1024.0 / self.readers as f64;
-            let (node, kernel) = (each(growth.node_bytes), each(growth.kernel_bytes));
-            let _ = writeln!(
-                text,
-                "\n{when} each of them costs {node:.1} KiB of the node and {kernel:.1} KiB of the kernel"
-            );
-        }
-        let _ = writeln!(
-            text,
-            "\nthe node closed {} of them",
-            self.readers as u64 - self.still_open.min(self.readers as u64)
-        );
-        text.push('\n');
-        text
+    fn rows(&self) -> Vec<FigureRow> {
+        let memory =
+            |when: &str, growth: Growth| {
+                let kib_each = |bytes: u64| bytes as f64 / 1024.0 / self.readers as f64;
+                row(format!("memory of each, {when}"))
+                    .figure("node", kib_each(growth.node_bytes), "KiB")
+                    .figure("kernel", kib_each(growth.kernel_bytes), "KiB")
+            };
+        vec![
+            memory("peak", self.peak).headline(&["node"]),
+            memory("at the end", self.end),
+            times_row("others' acks while all read", &self.others_before).headline(&["p99"]),
+            times_row("others' acks while many do not", &self.others).headline(&["p99"]),
+        ]
     }
 }

@@ -10,18 +10,18 @@ use anyhow::ensure;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
 use super::faults::Wrong;
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use super::shard_of_room::shard_of;
-use super::{DrillFigures, DrillReport, DrillSetting};
 use crate::flag_values::{number, rate, whole_seconds};
 use crate::folder_size::folder_bytes;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
 use crate::local::LocalCluster;
-use crate::report::{milliseconds, table};
 use crate::search::wait_indexed;
 
 const NODES: usize = 3;
@@ -184,46 +184,24 @@ fn waits(diaries: &[&ClientDiary], span: &Range<Instant>) -> LatencySummary {
 }
 
 impl DrillFigures for SplitFigures {
-    fn headline(&self) -> String {
-        let splits = self.splits.iter().map(|split| {
-        format!(
-            "{} messages: {} ms, longest ack that moves {}, others' p99 {} → {}, {:.1} MB more on disks with {:.0} MB",
-            split.messages,
-            split.took_ms,
-            milliseconds(split.moved.max_us),
-            milliseconds(split.others_before.p99_us),
-            milliseconds(split.others.p99_us),
-            split.extra_disk_bytes as f64 / 1e6,
-            split.disk_bytes as f64 / 1e6
-        )
-    });
-        splits.collect::<Vec<_>>().join("; ")
-    }
-
-    fn text(&self) -> String {
-        let header = [
-            "messages",
-            "split in",
-            "longest ack that moves",
-            "others' p99 before",
-            "during",
-            "their longest",
-            "disk",
-            "extra",
-        ];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        rows.extend(self.splits.iter().map(|split| {
-            vec![
-                split.messages.to_string(),
-                format!("{} ms", split.took_ms),
-                milliseconds(split.moved.max_us),
-                milliseconds(split.others_before.p99_us),
-                milliseconds(split.others.p99_us),
-                milliseconds(split.others.max_us),
-                format!("{:.1} MB", split.disk_bytes as f64 / 1e6),
-                format!("{:.1} MB", split.extra_disk_bytes as f64 / 1e6),
-            ]
-        }));
-        format!("one shard on {NODES} nodes becomes two, at {} messages/s\n\n{}\n", self.rate, table(&rows))
+    fn rows(&self) -> Vec<FigureRow> {
+        let of_split = |split: &MeasuredSplit| {
+            row(format!("{} messages", split.messages))
+                .figure("took", split.took_ms as f64, "ms")
+                .figure("longest ack in moved rooms", split.moved.max_us as f64 / 1e3, "ms")
+                .figure("others' p99 before", split.others_before.p99_us as f64 / 1e3, "ms")
+                .times("during", &split.others)
+                .megabytes("disk", split.disk_bytes)
+                .megabytes("extra", split.extra_disk_bytes)
+                .headline(&[
+                    "took",
+                    "longest ack in moved rooms",
+                    "others' p99 before",
+                    "during p99",
+                    "disk",
+                    "extra",
+                ])
+        };
+        self.splits.iter().map(of_split).collect()
     }
 }

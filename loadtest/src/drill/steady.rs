@@ -6,14 +6,15 @@ use std::time::Duration;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::chat_load::ChatLoad;
 use super::faults::Wrong;
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::chat::{self, ChatReport, Load, Plan};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
-use crate::report::{milliseconds, table};
+use crate::report::milliseconds;
 
 /// How long the best rate is measured, and how long the overload lasts.
 const SHORT: Duration = Duration::from_secs(10);
@@ -84,35 +85,20 @@ fn waits(chat: &ChatReport) -> &LatencySummary {
 }
 
 impl DrillFigures for SteadyFigures {
-    fn headline(&self) -> String {
-        let [steady, after] = [&self.steady, &self.after].map(|chat| {
-            format!("p50 {}, p99 {}", milliseconds(chat.intended.p50_us), milliseconds(chat.intended.p99_us))
-        });
-        let (rate, minutes) = (self.steady.acks_per_s, self.steady.measured_ms as f64 / 60_000.0);
-        let failed = self.steady.failed;
-        format!(
-            "{rate:.0} acks/s for {minutes:.0} minutes: {steady}, {failed} sends failed; right after an overload {after}"
-        )
-    }
-
-    fn text(&self) -> String {
-        let header = ["load", "acks/s", "ack p50", "ack p99", "longest", "failed"].map(str::to_owned);
-        let mut rows = vec![header.to_vec()];
-        for (name, chat) in [
-            ("as fast as acks come".to_owned(), &self.best),
-            (format!("{} % of that", self.percent), &self.steady),
-            ("too much".to_owned(), &self.overload),
-            (format!("{} % again", self.percent), &self.after),
-        ] {
-            rows.push(vec![
-                name,
-                format!("{:.0}", chat.acks_per_s),
-                milliseconds(waits(chat).p50_us),
-                milliseconds(waits(chat).p99_us),
-                milliseconds(waits(chat).max_us),
-                chat.failed.to_string(),
-            ]);
-        }
-        format!("{}\n", table(&rows))
+    fn rows(&self) -> Vec<FigureRow> {
+        let load = |name: &str, chat: &ChatReport| {
+            row(name)
+                .figure("acks", chat.acks_per_s, "/s")
+                .times("ack", waits(chat))
+                .cell("failed sends", chat.failed)
+        };
+        let steady =
+            format!("{} % of the highest rate for {} s", self.percent, self.steady.measured_ms / 1_000);
+        vec![
+            load("highest rate", &self.best),
+            load(&steady, &self.steady).headline(&["acks", "ack p50", "ack p99", "failed sends"]),
+            load("overload", &self.overload),
+            load("right after the overload", &self.after).headline(&["ack p50", "ack p99"]),
+        ]
     }
 }

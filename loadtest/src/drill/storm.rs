@@ -3,25 +3,24 @@
 //! This is what a broken network looks like. Clients of a node that drains are told when to reconnect instead; see
 //! the drill `rolling`.
 
-use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use clap::Args;
 use serde::Serialize;
 
+use super::DrillSetting;
 use super::background_senders::Talkers;
 use super::caught_up::Level;
 use super::faults::Wrong;
 use super::holder_process::{HeldConnections, HolderProcess};
 use super::populated_cluster::{PopulationArgs, inhabited};
-use super::{DrillFigures, DrillReport, DrillSetting};
+use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::local::LocalCluster;
 use crate::process::cpu_time;
-use crate::report::{milliseconds, table};
 
 /// Connections that are opened at the same time before the first storm.
 const AT_ONCE_BEFORE: usize = 64;
@@ -153,40 +152,23 @@ async fn blow(cluster: &LocalCluster, holders: &mut [HolderProcess], each: usize
 }
 
 impl DrillFigures for StormFigures {
-    fn headline(&self) -> String {
-        let most = |figure: fn(&OneStorm) -> u64| self.storms.iter().map(figure).max().unwrap_or_default();
-        format!(
-            "{} clients back: p50 {}, all {}; others' acks p99 {}",
-            self.connections * self.nodes,
-            milliseconds(most(|storm| storm.took.p50_us)),
-            milliseconds(most(|storm| storm.took.max_us)),
-            milliseconds(most(|storm| storm.others.p99_us))
-        )
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!("{} nodes with {} connections each\n\n", self.nodes, self.connections);
-        let header = ["", "back", "after p50", "p99", "max", "CPU each", "others' acks p50", "p99", "max"];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        let acks = |acks: &LatencySummary| [acks.p50_us, acks.p99_us, acks.max_us].map(milliseconds);
-        let mut quiet = vec!["before".to_owned()];
-        quiet.extend(std::iter::repeat_n("-".to_owned(), 5));
-        quiet.extend(acks(&self.others_before));
-        rows.push(quiet);
-        for (number, storm) in self.storms.iter().enumerate() {
-            let mut row = vec![format!("storm {}", number + 1), storm.back.to_string()];
-            row.extend(acks(&storm.took));
-            row.push(format!("{:.0} µs", storm.cpu_us_each));
-            row.extend(acks(&storm.others));
-            rows.push(row);
-        }
-        text.push_str(&table(&rows));
-        let Level { listeners, behind, missed } = self.level;
-        let _ = writeln!(
-            text,
-            "\n{listeners} clients in rooms with talk: {behind} behind the end, {missed} events missed"
+    fn rows(&self) -> Vec<FigureRow> {
+        let mut rows = vec![times_row("others' acks before", &self.others_before)];
+        rows.extend((1..).zip(&self.storms).map(|(number, storm)| {
+            row(format!("storm {number}"))
+                .cell("clients", storm.back)
+                .times("back", &storm.took)
+                .figure("CPU each", storm.cpu_us_each, "µs")
+                .times("others' ack", &storm.others)
+        }));
+        let worst_ms = |us: fn(&OneStorm) -> u64| self.storms.iter().map(us).max().map(|us| us as f64 / 1e3);
+        rows.push(
+            row(format!("{} clients, worst storm", self.connections * self.nodes))
+                .figure("back p50", worst_ms(|storm| storm.took.p50_us), "ms")
+                .figure("all back", worst_ms(|storm| storm.took.max_us), "ms")
+                .figure("others' ack p99", worst_ms(|storm| storm.others.p99_us), "ms")
+                .headline(&["back p50", "all back", "others' ack p99"]),
         );
-        let _ = writeln!(text, "{} clients read by themselves what they had missed", self.resyncs);
-        text
+        rows
     }
 }

@@ -1,6 +1,6 @@
 //! The result of a run in one line, for the page of benchmarks. Pure.
 
-use super::record::{Record, shown};
+use super::record::{Record, with_unit};
 
 /// What is told of each scenario: figures stand in braces, by their names.
 const HEADLINES: [(&str, &str); 12] = [
@@ -69,8 +69,7 @@ impl Record {
 
     fn figure_text(&self, name: &str) -> Option<String> {
         let figure = self.figures.iter().find(|figure| figure.name == name)?;
-        let gap = if figure.unit.is_empty() || figure.unit.starts_with('/') { "" } else { " " };
-        Some(format!("{}{gap}{}", shown(figure.value), figure.unit))
+        Some(with_unit(figure.value, &figure.unit))
     }
 
     fn first_figures(&self) -> String {

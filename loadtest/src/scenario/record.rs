@@ -120,9 +120,7 @@ pub(crate) fn times(name: &str, summary: &LatencySummary) -> Vec<Figure> {
 impl Record {
     /// For people.
     pub fn text(&self) -> String {
-        let knobs: Vec<String> =
-            self.knobs.iter().map(|knob| format!("{} {}", knob.name, knob.value)).collect();
-        let mut text = format!("{} {}: {}\n\n", self.scenario, self.run_id, knobs.join(", "));
+        let mut text = heading(&self.scenario, &self.run_id, &self.knobs);
         let rows: Vec<Vec<String>> = self
             .figures
             .iter()
@@ -137,6 +135,17 @@ impl Record {
         }
         text
     }
+}
+
+/// The first lines of a report: what was run, and with which flags.
+pub(crate) fn heading(name: &str, run_id: &str, knobs: &[Knob]) -> String {
+    let knobs: Vec<String> = knobs.iter().map(|knob| format!("{} {}", knob.name, knob.value)).collect();
+    format!("{name} {run_id}: {}\n\n", knobs.join(", "))
+}
+
+pub(crate) fn with_unit(value: f64, unit: &str) -> String {
+    let gap = if unit.is_empty() || unit.starts_with('/') { "" } else { " " };
+    format!("{}{gap}{unit}", shown(value))
 }
 
 /// Three digits that tell something, and all of a large number.

@@ -1,12 +1,9 @@
 //! The result of the drill `failover`. The field names of the JSON are stable.
 
-use std::fmt::Write;
-
 use serde::Serialize;
 
-use crate::drill::DrillFigures;
+use crate::drill::report::{DrillFigures, FigureRow, row, times_row};
 use crate::latency::LatencySummary;
-use crate::report::{milliseconds, table};
 
 /// One kill.
 #[derive(Debug, Clone, Serialize)]
@@ -80,64 +77,36 @@ pub struct FailoverFigures {
 }
 
 impl DrillFigures for FailoverFigures {
-    fn headline(&self) -> String {
-        format!(
-            "{} clients back: p50 {}, p99 {}; acks in rooms that the node led: p99 {}; from send to ack at other nodes: p99 {}",
-            self.sockets,
-            milliseconds(self.connected.p50_us),
-            milliseconds(self.connected.p99_us),
-            milliseconds(self.first_ack_led.p99_us),
-            milliseconds(self.elections.send_to_ack_led.p99_us)
-        )
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "{} sockets in {} rooms on one node, {} messages/s, {} kills\n\n",
-            self.sockets,
-            self.rooms,
-            self.rate,
-            self.kills.len()
+    fn rows(&self) -> Vec<FigureRow> {
+        let elections = &self.elections;
+        let mut rows = vec![
+            times_row(&format!("kill → {} clients connected", self.sockets), &self.connected)
+                .headline(&["p50", "p99"]),
+            times_row("kill → caught up", &self.level),
+            times_row("kill → first new message", &self.news),
+            times_row("kill → first ack, rooms the node led", &self.first_ack_led).headline(&["p99"]),
+            times_row("kill → first ack, other rooms", &self.first_ack_other),
+            times_row("send → ack at other nodes, rooms it led", &elections.send_to_ack_led)
+                .headline(&["p99"]),
+            times_row("send → ack at other nodes, other rooms", &elections.send_to_ack_other),
+        ];
+        rows.extend(self.kills.iter().map(|kill| {
+            row(format!("node {} killed", kill.node))
+                .cell("rooms led", kill.rooms_led)
+                .cell("reconnected", kill.back)
+                .cell("resyncs", kill.resyncs)
+                .times("connected", &kill.connected)
+                .times("first ack", &kill.first_ack_led)
+        }));
+        let while_busy =
+            elections.elections_while_busy.map_or("unknown".to_owned(), |count| count.to_string());
+        rows.push(
+            row("total")
+                .cell("acks", self.acked)
+                .cell("failed sends", self.failed_sends)
+                .cell("events repeated by resumes", self.repeats)
+                .cell("elections while busy", while_busy),
         );
-        let mut rows = vec![["from the kill to", "count", "p50", "p99", "max"].map(str::to_owned).to_vec()];
-        for (name, summary) in [
-            ("connected", &self.connected),
-            ("level", &self.level),
-            ("first message sent after it", &self.news),
-            ("first ack, rooms it led", &self.first_ack_led),
-            ("first ack, other rooms", &self.first_ack_other),
-            ("(from send to ack, rooms it led)", &self.elections.send_to_ack_led),
-            ("(from send to ack, other rooms)", &self.elections.send_to_ack_other),
-        ] {
-            let mut row = vec![name.to_owned(), summary.count.to_string()];
-            row.extend([summary.p50_us, summary.p99_us, summary.max_us].map(milliseconds));
-            rows.push(row);
-        }
-        text.push_str(&table(&rows));
-        text.push('\n');
-        for kill in &self.kills {
-            let _ = writeln!(
-                text,
-                "node {} killed, it led {} rooms: {} back, {} resyncs, connected max {}, first ack led max {}",
-                kill.node,
-                kill.rooms_led,
-                kill.back,
-                kill.resyncs,
-                milliseconds(kill.connected.max_us),
-                milliseconds(kill.first_ack_led.max_us)
-            );
-        }
-        let _ = writeln!(
-            text,
-            "\n{} acknowledged, {} given up, {} events told again behind a cursor",
-            self.acked, self.failed_sends, self.repeats
-        );
-        let ElectionReport { kills, busy_s, elections_while_busy, .. } = self.elections;
-        let elections = elections_while_busy.map_or_else(|| "unknown".to_owned(), |count| count.to_string());
-        let _ = writeln!(
-            text,
-            "in brackets: {kills} more kills, with senders at the other nodes; elections in {busy_s} s of busy cores: {elections}"
-        );
-        text
+        rows
     }
 }

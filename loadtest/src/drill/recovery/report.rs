@@ -1,13 +1,10 @@
 //! The result of the drill `recovery`, and how long a restart may take. Pure.
 
-use std::fmt::Write;
-
 use serde::Serialize;
 
 use super::GB;
-use crate::drill::DrillFigures;
+use crate::drill::report::{DrillFigures, FigureRow, row};
 use crate::goal::Goal;
-use crate::report::table;
 
 /// One return. Times are from the start of the process.
 #[derive(Debug, Clone, Copy, Serialize)]
@@ -84,57 +81,27 @@ impl RecoveryStep {
 }
 
 impl DrillFigures for RecoveryFigures {
-    fn headline(&self) -> String {
-        let steps = self.steps.iter().map(|step| {
-            let ready = step.middle(|one| one.ready_ms);
-            format!("{:.1} GB {ready:.0} ms", step.middle(Return::data_gb))
-        });
-        steps.collect::<Vec<_>>().join(", ")
-    }
-
-    fn text(&self) -> String {
-        let mut text = format!(
-            "one node, {} rooms, messages of {} bytes; from the start of the process\n\n",
-            self.rooms, self.text_bytes
-        );
-        let header = [
-            "GB",
-            "on the disk",
-            "filled in",
-            "kills",
-            "ready",
-            "worst",
-            "first ack",
-            "worst",
-            "all rooms",
-            "worst",
-        ];
-        let mut rows = vec![header.map(str::to_owned).to_vec()];
-        for step in &self.steps {
-            let mut row = vec![
-                step.wanted_gb.to_string(),
-                format!("{:.2} GB", step.middle(Return::data_gb)),
-                format!("{:.0} s", step.filled_s),
-                step.returns.len().to_string(),
-            ];
-            let figures: [fn(&Return) -> f64; 3] =
-                [|one| one.ready_ms, |one| one.first_ack_ms, |one| one.all_rooms_ms];
-            for figure in figures {
-                row.push(format!("{:.0} ms", step.middle(figure)));
-                row.push(format!("{:.0} ms", step.worst(figure)));
-            }
-            rows.push(row);
-        }
-        text.push_str(&table(&rows));
-        let _ =
-            writeln!(text, "\nafter each return every room was asked for what it had acknowledged last\n");
-        text
+    fn rows(&self) -> Vec<FigureRow> {
+        let of_step = |step: &RecoveryStep| {
+            let times = |row: FigureRow, name: &str, figure: fn(&Return) -> f64| {
+                row.figure(name, step.middle(figure), "ms").figure("worst", step.worst(figure), "ms")
+            };
+            let size = row(format!("{} GB", step.wanted_gb))
+                .figure("on disk", step.middle(Return::data_gb), "GB")
+                .figure("filled in", step.filled_s, "s")
+                .cell("kills", step.returns.len());
+            let ready = times(size, "ready", |one| one.ready_ms);
+            let first_ack = times(ready, "first ack", |one| one.first_ack_ms);
+            times(first_ack, "all rooms", |one| one.all_rooms_ms).headline(&["on disk", "ready"])
+        };
+        self.steps.iter().map(of_step).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::drill::report::{headline, tables};
 
     fn step(wanted_gb: f64, ready_ms: [f64; 3]) -> RecoveryStep {
         let data_bytes = (wanted_gb * GB) as u64;
@@ -157,18 +124,19 @@ mod tests {
     #[test]
     fn the_headline_has_the_median_of_each_size() {
         let steps = vec![step(1.0, [900.0, 700.0, 800.0])];
-        assert_eq!(RecoveryFigures { rooms: 1, text_bytes: 1, steps }.headline(), "1.0 GB 800 ms");
+        let rows = RecoveryFigures { rooms: 1, text_bytes: 1, steps }.rows();
+        assert_eq!(headline(&rows), "1 GB: on disk 1.00 GB, ready 800 ms");
     }
 
     #[test]
     fn people_see_the_middle_and_the_worst() {
         let steps = vec![step(1.0, [700.0, 300.0, 400.0])];
-        let text = RecoveryFigures { rooms: 2, text_bytes: 9, steps }.text();
+        let text = tables(&RecoveryFigures { rooms: 2, text_bytes: 9, steps }.rows());
         let row: Vec<&str> =
-            text.lines().nth(3).unwrap().split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
+            text.lines().nth(1).unwrap().split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
         assert_eq!(
             row,
-            ["1", "1.00 GB", "9 s", "3", "400 ms", "700 ms", "100 ms", "100 ms", "200 ms", "200 ms"]
+            ["1 GB", "1.00 GB", "9.00 s", "3", "400 ms", "700 ms", "100 ms", "100 ms", "200 ms", "200 ms"]
         );
     }
 }
