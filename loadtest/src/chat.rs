@@ -8,8 +8,6 @@ mod plan;
 
 mod payload;
 
-mod setup;
-
 mod delivery_check;
 
 mod member;
@@ -34,5 +32,4 @@ pub use payload::Payload;
 pub use plan::{Load, Plan, due};
 pub use report::ChatReport;
 pub use run::run;
-pub(crate) use setup::{ChatStage, make_room};
 pub(crate) use steered::run_steered;

@@ -39,7 +39,7 @@ pub use normal_rooms::Beside;
 pub(crate) use normal_rooms::{NORMAL_ACK, NORMAL_HEAR, noticed};
 pub(crate) use own_thread::Aside;
 pub(crate) use parts::{Part, PartReporter};
-pub(crate) use people::{Crowd, Hall};
+pub(crate) use people::{Crowd, Hall, join_room};
 pub(crate) use reader::{Reader, Subscription};
 pub use record::{Better, Chart, ChartLine, Figure, Knob, Mark, Record};
 pub(crate) use record::{figure, heading, knob, shown, times, with_unit};

@@ -52,6 +52,11 @@ impl Plan {
         first.min(self.users)..(first + self.room_size).min(self.users)
     }
 
+    /// The members of each room.
+    pub fn groups(&self) -> Vec<std::ops::Range<usize>> {
+        (0..self.rooms()).map(|room| self.members_of(room)).collect()
+    }
+
     /// The number of a user among the senders, who are spread evenly over all users and so over the rooms.
     pub fn sender_number(&self, user: usize) -> Option<usize> {
         let before = user * self.senders / self.users;

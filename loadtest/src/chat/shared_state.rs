@@ -5,24 +5,27 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use futures_util::{StreamExt, TryStreamExt};
 use tokio::sync::watch;
 
 use super::member::{ChatRole, ChatTimes, Totals};
 use super::options::ChatOptions;
 use super::plan::Load;
 use super::report::ChatReport;
-use super::setup::{ChatStage, RoomStart};
 use super::usage::Usage;
-use crate::client::{ClientConnection, ClientError, HttpClient, PushFeed, Pushes, Session};
+use crate::client::{ClientConnection, ClientError, ClientRoomKind, HttpClient, PushFeed, Pushes, Session};
+use crate::scenario::{Crowd, Hall};
 
 /// Pushes that may wait for one user; far more than a user of a chat that keeps up ever has.
 const FEED_MAX: usize = 100_000;
+/// Direct rooms that are created at the same time.
+const ROOMS_AT_ONCE: usize = 8;
 
 /// What all users share.
 pub(super) struct ChatHall {
     pub(super) options: ChatOptions,
     sessions: Vec<Session>,
-    rooms: Vec<RoomStart>,
+    rooms: Vec<Hall>,
     epoch: Instant,
     /// Users who have taken a place, and who are connected or have failed to.
     pub(super) entered: AtomicUsize,
@@ -42,18 +45,18 @@ impl ChatHall {
     pub(super) async fn open(options: ChatOptions) -> anyhow::Result<Arc<Self>> {
         let http = HttpClient::among(&options.nodes, options.command_timeout)?;
         eprintln!("run {}: signing {} users up", options.run_id, options.plan.users);
-        let ChatStage { sessions, rooms } = ChatStage::set_with(
-            &http,
-            &options.run_id,
-            options.plan,
-            options.room_kind,
-            options.sign_ups_at_once,
-        )
-        .await?;
+        let crowd =
+            Crowd::gather(http, &options.run_id, options.plan.users, options.sign_ups_at_once).await?;
+        let rooms = if options.room_kind == ClientRoomKind::Direct {
+            let pairs = options.plan.groups().into_iter().map(|pair| crowd.direct(pair.start, pair.end - 1));
+            futures_util::stream::iter(pairs).buffered(ROOMS_AT_ONCE).try_collect().await?
+        } else {
+            crowd.halls(&format!("{} chat", options.run_id), options.plan.groups()).await?
+        };
         Ok(Arc::new(Self {
             last_acked: rooms.iter().map(|room| AtomicU64::new(room.last_seq)).collect(),
             options,
-            sessions,
+            sessions: crowd.sessions,
             rooms,
             epoch: Instant::now(),
             entered: AtomicUsize::new(0),

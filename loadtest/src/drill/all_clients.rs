@@ -17,11 +17,12 @@ use super::log_faults::{AckedPosition, check_log};
 use super::one_client::DrillClient;
 use super::send_queue::SendSchedule;
 use crate::accounts::patiently;
-use crate::chat::{ChatStage, Plan};
+use crate::chat::Plan;
 use crate::client::{
     Backoff, ClientError, ClientEvent, HttpClient, NodeUrls, PAGE_MAX, RetryPolicy, read_log_forwards,
 };
 use crate::flag_values::{number, rate, whole_ms, whole_seconds};
+use crate::scenario::{Crowd, Hall};
 
 /// How long everybody may take to get where they are told to go.
 const THERE_WITHIN: Duration = Duration::from_secs(120);
@@ -68,8 +69,8 @@ impl CrowdArgs {
 /// Running clients. Dropping it ends them.
 pub(super) struct DrillCrowd {
     args: CrowdArgs,
-    http: HttpClient,
-    stage: ChatStage,
+    people: Crowd,
+    rooms: Vec<Hall>,
     orders: watch::Sender<Orders>,
     pub(super) board: Arc<ClientBoard>,
     running: JoinSet<ClientDiary>,
@@ -87,11 +88,12 @@ impl DrillCrowd {
     pub(super) async fn gather(args: &CrowdArgs, run_id: &str, orders: Orders) -> anyhow::Result<Self> {
         let http = HttpClient::among(&orders.nodes, args.command_timeout)?;
         eprintln!("{} clients sign up and make {} rooms", args.sockets, args.plan().rooms());
-        let stage = ChatStage::set(&http, run_id, args.plan(), args.sign_ups_at_once).await?;
+        let people = Crowd::gather(http, run_id, args.sockets, args.sign_ups_at_once).await?;
+        let rooms = people.halls(&format!("{run_id} chat"), args.plan().groups()).await?;
         let board = Arc::new(ClientBoard::new(args.sockets));
         let (orders, _) = watch::channel(orders);
         let began = Instant::now();
-        let mut crowd = Self { args: *args, http, stage, orders, board, running: JoinSet::new(), began };
+        let mut crowd = Self { args: *args, people, rooms, orders, board, running: JoinSet::new(), began };
         let users = u32::try_from(args.sockets).unwrap_or(u32::MAX).max(1);
         for user in 0..args.sockets {
             let role = crowd.role(user, began)?;
@@ -105,7 +107,7 @@ impl DrillCrowd {
 
     /// The id of each room, by number.
     pub(super) fn rooms(&self) -> impl Iterator<Item = &str> {
-        self.stage.rooms.iter().map(|room| room.room.as_str())
+        self.rooms.iter().map(|room| room.room.as_str())
     }
 
     /// Everybody who sends begins now.
@@ -169,8 +171,8 @@ impl DrillCrowd {
 
     fn role(&self, user: usize, epoch: Instant) -> anyhow::Result<DrillRole> {
         let plan = self.args.plan();
-        let session = self.stage.sessions.get(user).context("a user without a session")?;
-        let room = self.stage.rooms.get(plan.room_of(user)).context("a user without a room")?;
+        let session = self.people.session(user)?;
+        let room = self.rooms.get(plan.room_of(user)).context("a user without a room")?;
         let schedule = |sender| SendSchedule { rate: self.args.rate, senders: plan.senders, sender };
         Ok(DrillRole {
             user,
@@ -202,11 +204,8 @@ impl DrillCrowd {
     /// The whole log of every room, by number.
     async fn read_back(&self) -> anyhow::Result<Vec<Vec<ClientEvent>>> {
         let plan = self.args.plan();
-        let reads = self.stage.rooms.iter().enumerate().map(|(number, room)| {
-            let user = plan.members_of(number).start;
-            let token = self.stage.sessions.get(user).map_or("", |session| &session.token);
-            let reader = self.http.numbered(number).with_token(token);
-            async move { read_log(&reader, &room.room).await }
+        let reads = self.rooms.iter().zip(plan.groups()).map(|(room, members)| async move {
+            anyhow::Ok(read_log(&self.people.http(members.start)?, &room.room).await?)
         });
         let read = futures_util::stream::iter(reads).buffered(READS_AT_ONCE);
         read.try_collect().await.context("cannot read the rooms back")
@@ -227,7 +226,7 @@ impl DrillCrowd {
             let room = plan.room_of(diary.user);
             let last = logs.get(room).map_or(0, |log| last_of(log));
             wrong.add_heard(diary.faults(last));
-            let id = self.stage.rooms.get(room).map_or("", |room| &room.room);
+            let id = self.rooms.get(room).map_or("", |room| &room.room);
             let gap = diary.gap_in_words(last, self.began);
             wrong.explain(gap.map(|gap| format!("in room {id} {gap}")));
             let resyncs = diary.absences.iter().filter(|absence| absence.is_resync());

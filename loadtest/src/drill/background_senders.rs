@@ -8,12 +8,12 @@ use anyhow::Context;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-use crate::accounts::{Applicant, enter_all};
-use crate::chat::make_room;
 use crate::client::{ClientConnection, HttpClient, NodeUrls, Pushes, SendMessage};
 use crate::latency::{Latencies, LatencySummary};
-use crate::scenario::Aside;
+use crate::scenario::{Aside, Crowd, join_room};
 
+pub(super) const TALKERS: usize = 20;
+const TALK_EVERY: Duration = Duration::from_millis(200);
 /// How long signing up, and an ack, may take.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// Sign-ups at a time.
@@ -51,35 +51,27 @@ pub(super) struct Talkers {
 }
 
 impl Talkers {
-    /// So many people begin to say something this often each, in rooms with these listeners, by their tokens; who
-    /// they are begins with `run_id`.
+    /// They begin to send, each in a room with one group of `listeners`, which are given by their tokens.
     pub(super) async fn begin(
         nodes: &NodeUrls,
         run_id: &str,
-        people: usize,
-        every: Duration,
         listeners: &[&[String]],
     ) -> anyhow::Result<Self> {
         let http = HttpClient::among(nodes, PATIENCE)?;
-        let name =
-            |user| Applicant { user: format!("{run_id}-t{user}"), display_name: format!("Talker {user}") };
-        let applicants: Vec<Applicant> = (0..people).map(name).collect();
-        let sessions = enter_all(&http, &applicants, AT_ONCE, PATIENCE).await?;
+        let crowd = Crowd::gather(http.clone(), &format!("{run_id}-t"), TALKERS, AT_ONCE).await?;
         let (hush, hushed) = watch::channel(false);
         let (mut running, begun, aside) = (JoinSet::new(), Instant::now(), Aside::start()?);
-        let count = u32::try_from(people).unwrap_or(u32::MAX).max(1);
-        for (number, session) in sessions.into_iter().enumerate() {
-            let alone = http.numbered(number).with_token(&session.token);
-            let listening = listeners.get(number).copied().unwrap_or_default();
-            let others = listening.iter().map(|token| http.numbered(number).with_token(token));
-            let members: Vec<HttpClient> = std::iter::once(alone).chain(others).collect();
-            let room = make_room(&members, &format!("{run_id} talk {number}")).await?.room;
+        for (number, session) in crowd.sessions.iter().enumerate() {
+            let room = crowd.hall(&format!("{run_id} talk {number}"), [number]).await?.room;
+            for token in listeners.get(number).copied().unwrap_or_default() {
+                join_room(&http.numbered(number).with_token(token), &room).await?;
+            }
             let (url, token, hushed) = (nodes.home(number).to_owned(), session.token.clone(), hushed.clone());
-            let first = begun + every * u32::try_from(number).unwrap_or(0) / count;
+            let first = begun + TALK_EVERY.mul_f64(number as f64 / TALKERS as f64);
             running.spawn(aside.clone().live(async move {
                 let (connection, ..) =
                     ClientConnection::connect(&url, &token, Pushes::Ignored, PATIENCE).await?;
-                talk(connection, room, first, every, hushed).await
+                talk(connection, room, first, hushed).await
             }));
         }
         Ok(Self { hush, running })
@@ -112,7 +104,6 @@ async fn talk(
     connection: ClientConnection,
     room: String,
     first: Instant,
-    every: Duration,
     hushed: watch::Receiver<bool>,
 ) -> anyhow::Result<Monologue> {
     let (mut said, mut due, mut last_seq) = (Vec::new(), first, 0);
@@ -122,7 +113,7 @@ async fn talk(
         let message = SendMessage { room: &room, cid: &cid, text: TEXT, after: None };
         last_seq = connection.send(message, PATIENCE).await.context("a talker's message")?.seq;
         said.push(Said { due, took: due.elapsed() });
-        due += every;
+        due += TALK_EVERY;
     }
     Ok(Monologue { room, last_seq, said })
 }

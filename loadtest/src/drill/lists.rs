@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt};
 use serde::Serialize;
@@ -12,14 +12,13 @@ use serde_json::json;
 use super::DrillSetting;
 use super::faults::Wrong;
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
-use crate::accounts::{Applicant, enter_all, patiently};
-use crate::client::{
-    ClientConnection, ClientError, ClientRoomPage, HttpClient, NewRoomOptions, NodeUrls, Pushes, SendMessage,
-};
+use crate::accounts::patiently;
+use crate::client::{ClientConnection, ClientRoomPage, HttpClient, NodeUrls, Pushes, SendMessage};
 use crate::flag_values::number;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
 use crate::report::count;
+use crate::scenario::Crowd;
 
 /// The goal: so many times as long for somebody in many rooms.
 const TIMES_MAX: f64 = 5.0;
@@ -68,6 +67,7 @@ pub struct ListsFigures {
 }
 
 /// Somebody who connects again and again.
+#[derive(Default)]
 struct Visitor {
     rooms: usize,
     token: String,
@@ -102,49 +102,28 @@ pub async fn run(args: &ListsArgs, setting: &DrillSetting) -> anyhow::Result<Dri
 
 /// Makes rooms with a message in each; one person joins the first few of them, another one all.
 async fn settle(nodes: &NodeUrls, args: &ListsArgs, run_id: &str) -> anyhow::Result<[Visitor; 2]> {
-    let http = HttpClient::among(nodes, COMMAND)?;
-    let names = ["host", "few", "many"];
-    let name = |name: &&str| Applicant { user: format!("{run_id}-{name}"), display_name: (*name).to_owned() };
-    let applicants: Vec<Applicant> = names.iter().map(name).collect();
-    let tokens: Vec<String> = enter_all(&http, &applicants, AT_ONCE, PATIENCE)
-        .await?
-        .into_iter()
-        .map(|session| session.token)
-        .collect();
-    let [host, few, many] = tokens.try_into().ok().context("three sessions")?;
-    let making = (0..args.many).map(|number| {
-        let as_person = |token: &str| http.numbered(number).with_token(token);
-        let guests: Vec<HttpClient> =
-            if number < args.few { vec![as_person(&few), as_person(&many)] } else { vec![as_person(&many)] };
-        make_room(as_person(&host), guests, number)
+    let (host, few, many) = (0, 1, 2);
+    let crowd = &Crowd::gather(HttpClient::among(nodes, COMMAND)?, run_id, 3, AT_ONCE).await?;
+    let making = (0..args.many).map(|number| async move {
+        let members = if number < args.few { vec![host, few, many] } else { vec![host, many] };
+        let (room, http) = (crowd.hall(&format!("room {number}"), members).await?.room, crowd.http(host)?);
+        let hello =
+            SendMessage { room: &room, cid: "hello", text: "what is shown of it in a list", after: None };
+        anyhow::Ok(patiently(PATIENCE, || http.send(hello)).await?)
     });
-    futures_util::stream::iter(making).buffer_unordered(AT_ONCE).try_collect::<Vec<()>>().await?;
-    Ok([Visitor::new(args.few, few), Visitor::new(args.many, many)])
-}
-
-async fn make_room(host: HttpClient, guests: Vec<HttpClient>, number: usize) -> Result<(), ClientError> {
-    let title = format!("room {number}");
-    let create = NewRoomOptions::open(&title);
-    let room = patiently(PATIENCE, || host.create_room(&create)).await?.room;
-    for guest in &guests {
-        patiently(PATIENCE, || guest.join(&room)).await?;
-    }
-    let hello = SendMessage { room: &room, cid: "hello", text: "what is shown of it in a list", after: None };
-    patiently(PATIENCE, || host.send(hello)).await.map(drop)
+    futures_util::stream::iter(making).buffer_unordered(AT_ONCE).try_collect::<Vec<_>>().await?;
+    let visitor = |rooms, user| {
+        anyhow::Ok(Visitor { rooms, token: crowd.session(user)?.token.clone(), ..Visitor::default() })
+    };
+    Ok([visitor(args.few, few)?, visitor(args.many, many)?])
 }
 
 impl Visitor {
-    fn new(rooms: usize, token: String) -> Self {
-        let (connect, list, both) = (Latencies::default(), Latencies::default(), Latencies::default());
-        Self { rooms, token, connect, list, both }
-    }
-
     /// Connects to one node after the other, reads the first page and goes.
     async fn visit(&mut self, nodes: &NodeUrls, round: usize, counts: bool) -> anyhow::Result<()> {
-        let rotation = nodes.rotation(round);
-        let url = rotation.address(rotation.turn()).to_owned();
         let begun = Instant::now();
-        let (connection, ..) = ClientConnection::connect(&url, &self.token, Pushes::Ignored, COMMAND).await?;
+        let (connection, ..) =
+            ClientConnection::connect(nodes.home(round), &self.token, Pushes::Ignored, COMMAND).await?;
         let connected = begun.elapsed();
         let page: ClientRoomPage = connection.call("rooms", &json!({}), COMMAND).await?;
         let both = begun.elapsed();

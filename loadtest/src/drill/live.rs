@@ -18,7 +18,7 @@ use self::room::AnsweredRoom;
 use super::DrillSetting;
 use super::faults::Wrong;
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
-use crate::accounts::{Applicant, enter_all};
+use crate::chat::Plan;
 use crate::client::{HttpClient, NodeUrls};
 use crate::flag_values::number;
 use crate::goal::Goal;
@@ -27,6 +27,7 @@ use crate::local::LocalCluster;
 use crate::meters::{commands, counted};
 use crate::process::{cpu_time, own_cpu_time};
 use crate::report::count;
+use crate::scenario::Crowd;
 
 const AT_ONCE: usize = 16;
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -125,10 +126,9 @@ pub async fn run(args: &LiveDrillArgs, setting: &DrillSetting) -> anyhow::Result
 /// The rooms, with everybody connected.
 async fn gather(nodes: &NodeUrls, args: &LiveDrillArgs, run_id: &str) -> anyhow::Result<Vec<AnsweredRoom>> {
     let (http, size) = (HttpClient::among(nodes, PATIENCE)?, 1 + args.listeners);
-    let people = Applicant::crowd(run_id, args.answers * size);
-    let sessions = enter_all(&http, &people, AT_ONCE, PATIENCE).await.context("cannot sign everybody up")?;
-    let rooms = sessions.chunks(size).enumerate();
-    let opened = rooms.map(|(number, members)| AnsweredRoom::open(&http, nodes, number, members));
+    let plan = Plan::new(args.answers * size, size, None);
+    let crowd = Crowd::gather(http, run_id, plan.users, AT_ONCE).await?;
+    let opened = (0..plan.rooms()).map(|room| AnsweredRoom::open(&crowd, nodes, room, plan.members_of(room)));
     stream::iter(opened).buffered(AT_ONCE).try_collect().await.context("cannot make the rooms")
 }
 

@@ -157,11 +157,9 @@ impl<'a> LargeRoom<'a> {
         let room = patiently(PATIENCE, || as_host.create_room(&wanted)).await?.room;
         let as_listener = http.with_token(listener);
         let known = patiently(PATIENCE, || as_listener.join(&room)).await?.last_seq;
-        let rotation = nodes.rotation(0);
-        let url = rotation.address(rotation.turn()).to_owned();
-        let (host, ..) = ClientConnection::connect(&url, host, Pushes::Ignored, COMMAND).await?;
+        let (host, ..) = ClientConnection::connect(nodes.first(), host, Pushes::Ignored, COMMAND).await?;
         let pushes = Pushes::Places { max: FEED_MAX };
-        let (ears, feed, _) = ClientConnection::connect(&url, listener, pushes, COMMAND).await?;
+        let (ears, feed, _) = ClientConnection::connect(nodes.first(), listener, pushes, COMMAND).await?;
         let heard = listen(feed, known);
         Ok(Self { rounds, run_id, http, room, host, people, _ears: ears, heard, pid })
     }

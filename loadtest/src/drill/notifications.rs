@@ -14,19 +14,15 @@ use super::background_senders::Talkers;
 use super::faults::Wrong;
 use super::push_service::{PushServiceStub, StubArgs};
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
-use crate::accounts::{Applicant, enter_all};
-use crate::chat::make_room;
 use crate::client::{HttpClient, NodeUrls};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::process::memory_bytes;
+use crate::scenario::Crowd;
 
 /// People who are called. As many as one message may mention.
 const PEOPLE: usize = 50;
-/// Others, in rooms of their own.
-const TALKERS: usize = 20;
-const TALK_EVERY: Duration = Duration::from_millis(200);
 const AT_ONCE: usize = 16;
 const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -81,15 +77,15 @@ pub async fn run(
     let cluster = setting.start(1, &own).await?;
     let nodes = cluster.nodes(1)?;
     let node = cluster.pids().first().copied().context("a node without a process")?;
-    let (clients, room) = gather(&nodes, &setting.run_id).await?;
-    let talkers = Talkers::begin(&nodes, &setting.run_id, TALKERS, TALK_EVERY, &[]).await?;
+    let (crowd, room) = gather(&nodes, &setting.run_id).await?;
+    let talkers = Talkers::begin(&nodes, &setting.run_id, &[]).await?;
 
     let rest = Instant::now();
     tokio::time::sleep(args.rest).await;
     let rest_bytes = memory_bytes(node).context("no memory of the node")?;
     let begun = Instant::now();
     let messages = args.notifications.div_ceil(PEOPLE);
-    let calling = tokio::spawn(call_all(clients, room, messages));
+    let calling = tokio::spawn(call_all(crowd, room, messages));
     let wanted = messages * PEOPLE;
     let (mut peak_bytes, until) = (rest_bytes, begun + args.limit);
     while service.taken() < wanted && Instant::now() < until {
@@ -121,25 +117,20 @@ pub async fn run(
 }
 
 /// People in one room, each with a device.
-async fn gather(nodes: &NodeUrls, run_id: &str) -> anyhow::Result<(Vec<HttpClient>, String)> {
-    let http = HttpClient::among(nodes, PATIENCE)?;
-    let sessions = enter_all(&http, &Applicant::crowd(run_id, 1 + PEOPLE), AT_ONCE, PATIENCE).await?;
-    let clients: Vec<HttpClient> = sessions.iter().map(|session| http.with_token(&session.token)).collect();
-    for (client, session) in clients.iter().zip(&sessions).skip(1) {
-        let device = json!({ "type": "webhook", "address": session.user });
-        client.request::<Value>(Method::POST, "/v1/me/push", &Value::Null, Some(&device)).await?;
+async fn gather(nodes: &NodeUrls, run_id: &str) -> anyhow::Result<(Crowd, String)> {
+    let crowd = Crowd::gather(HttpClient::among(nodes, PATIENCE)?, run_id, 1 + PEOPLE, AT_ONCE).await?;
+    for user in 1..=PEOPLE {
+        let device = json!({ "type": "webhook", "address": crowd.session(user)?.user });
+        crowd.http(user)?.request::<Value>(Method::POST, "/v1/me/push", &Value::Null, Some(&device)).await?;
     }
-    let room = make_room(&clients, &format!("{run_id} called")).await?.room;
-    Ok((clients, room))
+    let room = crowd.hall(&format!("{run_id} called"), 0..=PEOPLE).await?.room;
+    Ok((crowd, room))
 }
 
-/// The first one mentions all others in so many threads: each is a notification of its own.
-async fn call_all(clients: Vec<HttpClient>, room: String, messages: usize) -> anyhow::Result<()> {
-    let speaker = clients.first().context("nobody to speak")?;
-    let mut called = Vec::new();
-    for client in clients.iter().skip(1) {
-        called.push(client.me().await?.user);
-    }
+/// The first user mentions all others in so many threads: each mention is a notification of its own.
+async fn call_all(crowd: Crowd, room: String, messages: usize) -> anyhow::Result<()> {
+    let speaker = crowd.http(0)?;
+    let called: Vec<String> = crowd.sessions.into_iter().skip(1).map(|session| session.user).collect();
     let path = format!("/v1/rooms/{room}/messages");
     for number in 0..messages {
         let root = json!({ "cid": format!("r{number}"), "text": "What about this?" });

@@ -2,22 +2,17 @@
 
 use std::time::Duration;
 
-use anyhow::Context;
 use clap::Args;
-use futures_util::{StreamExt, TryStreamExt};
 
 use super::DrillSetting;
-use crate::accounts::{Applicant, enter_all};
-use crate::chat::make_room;
 use crate::client::HttpClient;
 use crate::flag_values::number;
 use crate::local::LocalCluster;
+use crate::scenario::Crowd;
 
-/// How long each step may take.
-const PATIENCE: Duration = Duration::from_secs(120);
 /// How long one request may take.
 const REQUEST_WITHIN: Duration = Duration::from_secs(30);
-/// Requests at the same time.
+/// Sign-ups at the same time.
 const AT_ONCE: usize = 16;
 
 #[derive(Debug, Clone, Copy, Args)]
@@ -73,31 +68,18 @@ pub(super) async fn inhabited(
     let mut cluster = setting.prepare(nodes, &[])?;
     cluster.start_first(1).await?;
     eprintln!("{} people sign up and enter {} rooms each", plan.users, plan.rooms_each);
-    let tokens =
-        settle(&HttpClient::among(&cluster.nodes(1)?, REQUEST_WITHIN)?, &setting.run_id, plan).await?;
+    let http = HttpClient::among(&cluster.nodes(1)?, REQUEST_WITHIN)?;
+    let crowd = Crowd::gather(http, &setting.run_id, plan.users, AT_ONCE).await?;
+    let groups = plan.rooms().map(|(round, number)| plan.members_of(round, number).collect::<Vec<_>>());
+    let groups = groups.filter(|members| !members.is_empty()).collect();
+    crowd.halls(&format!("{} room", setting.run_id), groups).await?;
+    let tokens = crowd.into_tokens();
     if nodes > 1 {
         eprintln!("one node becomes {nodes}");
         cluster.join(1..nodes)?;
         cluster.wait_well(nodes).await?;
     }
     Ok((cluster, tokens))
-}
-
-/// Signs everybody up and makes the rooms; the tokens of all. `run_id` begins their names.
-async fn settle(http: &HttpClient, run_id: &str, plan: Neighbourhood) -> anyhow::Result<Vec<String>> {
-    let applicants = Applicant::crowd(run_id, plan.users);
-    let sessions =
-        enter_all(http, &applicants, AT_ONCE, PATIENCE).await.context("cannot sign everybody up")?;
-    let tokens: Vec<String> = sessions.into_iter().map(|session| session.token).collect();
-    let make = |(round, number)| {
-        let member = |user: usize| Some(http.numbered(user).with_token(tokens.get(user)?));
-        let members: Vec<HttpClient> = plan.members_of(round, number).filter_map(member).collect();
-        let title = format!("{run_id} room {round}.{number}");
-        async move { if members.is_empty() { Ok(()) } else { make_room(&members, &title).await.map(drop) } }
-    };
-    let making = futures_util::stream::iter(plan.rooms().map(make)).buffered(AT_ONCE);
-    making.try_collect::<Vec<()>>().await.context("cannot make the rooms")?;
-    Ok(tokens)
 }
 
 #[cfg(test)]

@@ -12,20 +12,16 @@ use super::faults::Wrong;
 use super::holder_process::HolderProcess;
 use super::idle::KernelMemory;
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
-use crate::accounts::{Applicant, enter_all};
-use crate::chat::make_room;
 use crate::client::{ClientConnection, HttpClient, NodeUrls, Pushes, SendMessage};
 use crate::flag_values::{number, rate, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::meters::counted;
 use crate::process::memory_bytes;
+use crate::scenario::Crowd;
 
 /// Members of the room who read.
 const ATTENTIVE: usize = 20;
-/// Others, in rooms of their own.
-const TALKERS: usize = 20;
-const TALK_EVERY: Duration = Duration::from_millis(200);
 const AT_ONCE: usize = 16;
 const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -92,7 +88,7 @@ pub async fn run(args: &SlowArgs, setting: &DrillSetting) -> anyhow::Result<Dril
     }
     let mut wrong = Wrong::default();
     wrong.add_complaints(&holder.opened(ATTENTIVE, PATIENCE).await?.complaints);
-    let talkers = Talkers::begin(&nodes, &setting.run_id, TALKERS, TALK_EVERY, &[]).await?;
+    let talkers = Talkers::begin(&nodes, &setting.run_id, &[]).await?;
     let speaking = ClientConnection::connect(nodes.first(), speaker, Pushes::Ignored, PATIENCE).await?;
     let busy = Busy { connection: speaking.0, room, text: "x".repeat(args.text_bytes), rate: args.rate };
 
@@ -140,12 +136,9 @@ async fn sessions(nodes: &NodeUrls) -> anyhow::Result<u64> {
 
 /// Accounts, and a room that all of them are in.
 async fn gather(nodes: &NodeUrls, run_id: &str, members: usize) -> anyhow::Result<(Vec<String>, String)> {
-    let http = HttpClient::among(nodes, PATIENCE)?;
-    let sessions = enter_all(&http, &Applicant::crowd(run_id, members), AT_ONCE, PATIENCE).await?;
-    let tokens: Vec<String> = sessions.into_iter().map(|session| session.token).collect();
-    let clients: Vec<HttpClient> = tokens.iter().map(|token| http.with_token(token)).collect();
-    let room = make_room(&clients, &format!("{run_id} busy")).await?.room;
-    Ok((tokens, room))
+    let crowd = Crowd::gather(HttpClient::among(nodes, PATIENCE)?, run_id, members, AT_ONCE).await?;
+    let room = crowd.hall(&format!("{run_id} busy"), 0..members).await?.room;
+    Ok((crowd.into_tokens(), room))
 }
 
 /// A room in which somebody talks without a pause.

@@ -10,7 +10,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::DrillSetting;
-use super::background_senders::Talkers;
+use super::background_senders::{TALKERS, Talkers};
 use super::caught_up::Level;
 use super::faults::Wrong;
 use super::holder_process::{HeldConnections, HolderProcess};
@@ -25,10 +25,7 @@ use crate::process::cpu_time;
 /// Connections that are opened at the same time before the first storm.
 const AT_ONCE_BEFORE: usize = 64;
 const OPENED_WITHIN: Duration = Duration::from_secs(60);
-/// Others, who stay connected and talk.
-const TALKERS: usize = 20;
-const TALK_EVERY: Duration = Duration::from_millis(200);
-/// People in the room of each of them, who lose the connection like everybody.
+/// Members of the room of each background sender, who lose the connection like everybody.
 const LISTENERS_EACH: usize = 20;
 
 #[derive(Debug, Args)]
@@ -99,7 +96,7 @@ pub async fn run(args: &StormArgs, setting: &DrillSetting) -> anyhow::Result<Dri
     wrong.add_complaints(&all_opened(&mut holders, args.connections).await?.complaints);
     eprintln!("everybody is connected, after {:.0} s", settling.elapsed().as_secs_f64());
     let listeners: Vec<&[String]> = tokens.chunks(LISTENERS_EACH).take(TALKERS).collect();
-    let talkers = Talkers::begin(&nodes, &setting.run_id, TALKERS, TALK_EVERY, &listeners).await?;
+    let talkers = Talkers::begin(&nodes, &setting.run_id, &listeners).await?;
     let begun = Instant::now();
     let mut blown = Vec::new();
     for _ in 0..args.storms {

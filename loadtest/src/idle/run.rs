@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use anyhow::bail;
 use clap::Args;
 
+use crate::chat::Plan;
 use crate::client::{ClientConnection, Pushes};
 use crate::flag_values::seconds;
 use crate::goal::Goal;
@@ -45,7 +46,7 @@ pub struct IdleArgs {
 pub async fn run(args: &IdleArgs, setting: &Setting) -> anyhow::Result<Record> {
     let (people, size) = (args.connections as usize, args.room_size as usize);
     let crowd = setting.gather(people).await?;
-    let groups = (0..people).step_by(size).map(|first| first..(first + size).min(people)).collect();
+    let groups = Plan::new(people, size, None).groups();
     crowd.halls(&format!("{} idle", setting.run_id), groups).await?;
     let mut parts: Vec<Part> = Vec::new();
     for user in 0..people {

@@ -12,13 +12,10 @@ use tokio::sync::watch;
 use super::incoming::Mail;
 use super::person::{DayPerson, Office};
 use super::report::findings;
-use crate::accounts::patiently;
-use crate::client::{ClientRoomKind, NewRoomOptions, NodeUrls, ReconnectingClient};
+use crate::chat::Plan;
+use crate::client::{NodeUrls, ReconnectingClient};
 use crate::flag_values::seconds;
 use crate::scenario::{Crowd, Hall, Part, PartReporter, Record, Setting, Steering};
-
-/// How long it may take to find a room or where its log ends.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The knobs.
 #[derive(Debug, Clone, Args)]
@@ -98,12 +95,12 @@ impl DayCompany {
     pub(super) async fn found(args: &MixedDayArgs, setting: &Setting, users: usize) -> anyhow::Result<Self> {
         let team = args.team as usize;
         let crowd = setting.gather(users).await?;
-        let groups = (0..users).step_by(team).map(|first| first..(first + team).min(users)).collect();
+        let groups = Plan::new(users, team, None).groups();
         let teams = crowd.halls(&format!("{} team", setting.run_id), groups).await?;
         let everybody = crowd.hall(&format!("{} company", setting.run_id), 0..users).await?;
         let mut pairs = Vec::new();
         for pair in 0..users / 2 {
-            pairs.push(direct(&crowd, pair * 2).await.context("two people cannot talk")?);
+            pairs.push(crowd.direct(pair * 2, pair * 2 + 1).await.context("two people cannot talk")?);
         }
         let office = Arc::new(Office {
             day: args.day_seconds,
@@ -135,21 +132,6 @@ impl DayCompany {
         };
         Ok(DayPerson { mail, office: Arc::clone(&self.office) })
     }
-}
-
-/// The room of this person and the next.
-async fn direct(crowd: &Crowd, user: usize) -> anyhow::Result<Hall> {
-    let with = &crowd.session(user + 1)?.user;
-    let one = crowd.http(user)?;
-    let wanted = NewRoomOptions {
-        kind: ClientRoomKind::Direct,
-        title: None,
-        topic: None,
-        members: &[],
-        with: Some(with),
-    };
-    let room = patiently(PATIENCE, || one.create_room(&wanted)).await?;
-    Ok(Hall { last_seq: room.last_seq, room: room.room })
 }
 
 /// When all have gone home, tells everybody where their rooms' logs end.

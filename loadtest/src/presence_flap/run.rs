@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::person::{Company, Habit, PresencePerson};
 use super::report::findings;
+use crate::chat::Plan;
 use crate::client::ReconnectingClient;
 use crate::flag_values::{rate, seconds};
 use crate::scenario::{Part, Record, Setting};
@@ -38,7 +39,7 @@ pub struct PresenceFlapArgs {
 pub async fn run(args: &PresenceFlapArgs, setting: &Setting) -> anyhow::Result<Record> {
     let (people, size) = (args.people as usize, args.room_size as usize);
     let crowd = setting.gather(people).await?;
-    let groups = (0..people).step_by(size).map(|first| first..(first + size).min(people)).collect();
+    let groups = Plan::new(people, size, None).groups();
     crowd.halls(&format!("{} flap", setting.run_id), groups).await?;
     let goers = (0..people).filter(|user| Habit::of(*user) == Habit::Goes);
     // Half of all people act: as often as makes the share.

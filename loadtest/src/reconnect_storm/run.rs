@@ -8,6 +8,7 @@ use clap::Args;
 use futures_util::{StreamExt, TryFutureExt, TryStreamExt};
 
 use crate::accounts::patiently;
+use crate::chat::Plan;
 use crate::client::{
     ClientConnection, ClientPage, ClientResume, PushFeed, Pushes, ReconnectingClient, SendMessage,
     ServerPush, Welcome,
@@ -65,7 +66,7 @@ pub async fn run(args: &ReconnectStormArgs, setting: &Setting) -> anyhow::Result
     let (people, size) = (args.connections as usize, args.room_size as usize);
     let neighbours = args.beside.neighbours(setting, people, args.storm);
     let crowd = setting.gather(people + neighbours.people()).await?;
-    let groups: Vec<_> = (0..people).step_by(size).map(|first| first..(first + size).min(people)).collect();
+    let groups = Plan::new(people, size, None).groups();
     let halls = crowd.halls(&format!("{} storm", setting.run_id), groups.clone()).await?;
     let mut parts = neighbours.parts(&crowd, &setting.nodes, Instant::now()).await?;
     for (group, hall) in groups.into_iter().zip(&halls) {

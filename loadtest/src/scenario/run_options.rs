@@ -5,17 +5,19 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::parts::{Part, ScenarioCast};
-use super::people::Crowd;
+use super::people::{Crowd, PATIENCE};
 use super::record::{Better, Chart, ChartLine, Figure, Knob, Mark, Record, figure, times};
 use super::resource_use::WatchedProcesses;
 use super::timeline::{Board, Span};
-use crate::client::NodeUrls;
+use crate::client::{HttpClient, NodeUrls};
 use crate::goal::Goal;
 use crate::goose_attack::AttackOptions;
 use crate::report::{machine, now_ms};
 
 /// Between the last one who is in place and the start.
 const LEAD: Duration = Duration::from_secs(2);
+/// Scenarios have rooms with thousands of members.
+const JOINS_AT_ONCE: usize = 16;
 
 /// What the command line says beside a scenario's own knobs.
 #[derive(Debug, Clone)]
@@ -65,7 +67,10 @@ impl Setting {
     /// Signs so many people up.
     pub(crate) async fn gather(&self, people: usize) -> anyhow::Result<Crowd> {
         eprintln!("run {}: {people} people sign up and enter their rooms", self.run_id);
-        Crowd::gather(&self.nodes, &self.run_id, people, self.sign_ups_at_once).await
+        let http = HttpClient::among(&self.nodes, PATIENCE)?;
+        let mut crowd = Crowd::gather(http, &self.run_id, people, self.sign_ups_at_once).await?;
+        crowd.joins_at_once = JOINS_AT_ONCE;
+        Ok(crowd)
     }
 
     /// Lets all parts be played; each must have ended `limit` after the start.

@@ -12,13 +12,13 @@ use tokio::time::{sleep, sleep_until};
 
 use super::report::ElectionReport;
 use super::{FailoverArgs, NODES};
-use crate::accounts::{Applicant, enter_all};
-use crate::chat::make_room;
+use crate::chat::Plan;
 use crate::client::{HttpClient, NodeUrls, ReconnectingClient, RetryPolicy, SendAck, SendMessage};
 use crate::drill::shard_of_room::shard_of;
 use crate::latency::Latencies;
 use crate::local::LocalCluster;
 use crate::meters::raft_terms;
+use crate::scenario::Crowd;
 
 /// People who send, each in a room alone.
 const SENDERS: u32 = 48;
@@ -82,16 +82,11 @@ pub(super) async fn run(
 }
 
 async fn sign_up(args: &FailoverArgs, run_id: &str, nodes: &NodeUrls) -> anyhow::Result<Vec<LoneSender>> {
-    let crowd = &args.crowd;
-    let http = HttpClient::among(nodes, crowd.give_up_after)?;
-    let name = |user| Applicant { user: format!("{run_id}-e{user}"), display_name: format!("Sender {user}") };
-    let applicants: Vec<Applicant> = (0..SENDERS).map(name).collect();
-    let mut senders = Vec::new();
-    for session in enter_all(&http, &applicants, crowd.sign_ups_at_once, crowd.give_up_after).await? {
-        let room = make_room(&[http.numbered(0).with_token(&session.token)], &session.user).await?.room;
-        senders.push(LoneSender { token: session.token, room });
-    }
-    Ok(senders)
+    let http = HttpClient::among(nodes, args.crowd.give_up_after)?;
+    let (prefix, plan) = (format!("{run_id}-e"), Plan::new(SENDERS as usize, 1, None));
+    let crowd = Crowd::gather(http, &prefix, plan.users, args.crowd.sign_ups_at_once).await?;
+    let rooms = crowd.halls(&prefix, plan.groups()).await?.into_iter().map(|hall| hall.room);
+    Ok(rooms.zip(crowd.into_tokens()).map(|(room, token)| LoneSender { token, room }).collect())
 }
 
 /// All send at these nodes for so long, and retry as the protocol says. Answers for each sender when its messages were

@@ -1,5 +1,6 @@
 //! One room of the drill: a writer and its listeners, spread over the nodes.
 
+use std::ops::Range;
 use std::time::Instant;
 
 use anyhow::Context;
@@ -9,10 +10,8 @@ use serde_json::{Value, json};
 use super::PATIENCE;
 use super::answer::{AnswerHearing, AnswerPace, AnswerWay, PART_BYTES, PartsHeard, PushedText};
 use crate::accounts::patiently;
-use crate::chat::make_room;
-use crate::client::{
-    ClientConnection, ClientError, HttpClient, NodeUrls, PushFeed, Pushes, SendAck, ServerPush, Session,
-};
+use crate::client::{ClientConnection, ClientError, NodeUrls, PushFeed, Pushes, SendAck, ServerPush};
+use crate::scenario::Crowd;
 
 /// Pushes that may wait for a listener.
 const WAITING_MAX: usize = 10_000;
@@ -30,15 +29,15 @@ struct AnswerWriter {
 impl AnsweredRoom {
     /// Makes the room of that number and connects its members, of whom the first writes.
     pub(super) async fn open(
-        http: &HttpClient,
+        crowd: &Crowd,
         nodes: &NodeUrls,
         number: usize,
-        members: &[Session],
+        members: Range<usize>,
     ) -> anyhow::Result<Self> {
-        let clients: Vec<HttpClient> = members.iter().map(|member| http.with_token(&member.token)).collect();
-        let room = make_room(&clients, &format!("answers {number}")).await?.room;
+        let room = crowd.hall(&format!("answers {number}"), members.clone()).await?.room;
         let mut listeners = Vec::new();
-        for (place, member) in members.iter().enumerate() {
+        for (place, member) in members.enumerate() {
+            let member = crowd.session(member)?;
             let pushes = if place == 0 { Pushes::Ignored } else { Pushes::Plain { max: WAITING_MAX } };
             let connect =
                 || ClientConnection::connect(nodes.home(number + place), &member.token, pushes, PATIENCE);

@@ -11,11 +11,12 @@ use tokio::task::JoinSet;
 
 use super::filler::Filler;
 use crate::accounts::patiently;
-use crate::chat::{ChatStage, Plan};
+use crate::chat::Plan;
 use crate::client::{
     AwaitedReply, ClientConnection, ClientError, ClientEventKind, ClientPage, HttpClient, Pushes, SendAck,
     SendMessage,
 };
+use crate::scenario::{Crowd, Hall};
 
 /// Messages of one writer under way.
 const WINDOW: usize = 8;
@@ -54,11 +55,10 @@ pub(super) struct Writing {
 impl FillingWriter {
     /// So many, with their rooms.
     pub(super) async fn crowd(http: &HttpClient, run_id: &str, rooms: usize) -> anyhow::Result<Vec<Self>> {
-        let stage = ChatStage::set(http, run_id, Plan::new(rooms, 1, None), SIGN_UPS_AT_ONCE).await?;
-        let pairs = stage.rooms.into_iter().zip(stage.sessions);
-        Ok(pairs
-            .map(|(room, session)| Self { room: room.room, token: session.token, next: 0, last: None })
-            .collect())
+        let crowd = Crowd::gather(http.clone(), run_id, rooms, SIGN_UPS_AT_ONCE).await?;
+        let halls = crowd.halls(&format!("{run_id} chat"), Plan::new(rooms, 1, None).groups()).await?;
+        let writer = |(hall, token): (Hall, String)| Self { room: hall.room, token, next: 0, last: None };
+        Ok(halls.into_iter().zip(crowd.into_tokens()).map(writer).collect())
     }
 
     /// Sends the next message again and again until it is acknowledged.
