@@ -31,32 +31,21 @@ const PUSHES_MAX: usize = 4096;
 /// How often the connections are looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
+/// A kind of connection. Only a plain WebSocket takes part in storms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum HeldKind {
+    WebSocket,
+    /// A WebSocket that signs in and is never read again. Its loss is not reported.
+    NeverRead,
+    EventStream,
+}
+
 /// What the holder is told.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Order {
     /// Open a connection and hold it. Answered with [`News::Opened`] or [`News::Failed`].
-    Open {
-        /// The node.
-        url: String,
-        /// The session.
-        token: String,
-    },
-    /// Open a connection, sign in, and never read from it again. Answered like [`Order::Open`], and nothing is said
-    /// of it afterwards. No part of storms.
-    OpenDeaf {
-        /// The node.
-        url: String,
-        /// The session.
-        token: String,
-    },
-    /// Open an event stream. Answered like [`Order::Open`]. No part of storms.
-    OpenStream {
-        /// The node.
-        url: String,
-        /// The session.
-        token: String,
-    },
+    Open { kind: HeldKind, url: String, token: String },
     /// Tell how far each client has heard each room. Answered with [`News::Heard`] for each, then [`News::Told`].
     Tell,
     /// Cut all connections in mid-air and open them again at once, with their cursors. Answered with
@@ -171,12 +160,12 @@ impl Holder {
 
     async fn obey(&mut self, order: Order) -> Vec<News> {
         match order {
-            Order::Open { url, token } => {
+            Order::Open { kind: HeldKind::WebSocket, url, token } => {
                 let (cursor, ledger) = (None, Arc::default());
                 self.waiting.push_back(WaitingClient { url, token, cursor, ledger, since: Instant::now() });
                 Vec::new()
             }
-            Order::OpenDeaf { url, token } => {
+            Order::Open { kind: HeldKind::NeverRead, url, token } => {
                 let since = Instant::now();
                 vec![match StalledReader::open(&url, &token).await {
                     Ok(stalled) => {
@@ -186,7 +175,7 @@ impl Holder {
                     Err(error) => News::Failed(format!("{error:#}")),
                 }]
             }
-            Order::OpenStream { url, token } => {
+            Order::Open { kind: HeldKind::EventStream, url, token } => {
                 let since = Instant::now();
                 let opening = tokio::time::timeout(CONNECT_WITHIN, HeldStream::open(&url, &token)).await;
                 vec![match opening.context("no event stream in time").flatten() {
@@ -300,7 +289,11 @@ mod tests {
 
     #[test]
     fn orders_and_news_are_lines_that_read_back() {
-        let open = Order::Open { url: "http://127.0.0.1:1".to_owned(), token: "t".to_owned() };
+        let open = Order::Open {
+            kind: HeldKind::WebSocket,
+            url: "http://127.0.0.1:1".to_owned(),
+            token: "t".to_owned(),
+        };
         for order in [open, Order::Storm] {
             let line = serde_json::to_string(&order).unwrap();
             assert!(!line.contains('\n'));

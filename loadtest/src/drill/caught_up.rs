@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
-use super::holder_process::HolderProcess;
+use super::holder_process::HolderGroup;
 use crate::hold::HeardPosition;
 
 /// How long what was said last may be on its way.
@@ -37,17 +37,13 @@ impl Level {
 
     /// Waits until all are level, or should be.
     pub(super) async fn wait(
-        holders: &mut [HolderProcess],
+        holders: &mut HolderGroup,
         ends: &BTreeMap<String, u64>,
         listeners: u64,
     ) -> anyhow::Result<Self> {
         let begun = Instant::now();
         loop {
-            let mut places = Vec::new();
-            for holder in &mut *holders {
-                places.extend(holder.places().await?);
-            }
-            let level = Self::of(ends, &places, listeners);
+            let level = Self::of(ends, &holders.places().await?, listeners);
             if level.behind == 0 || begun.elapsed() > LEVEL_WITHIN {
                 return Ok(level);
             }

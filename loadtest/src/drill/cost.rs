@@ -1,8 +1,7 @@
 //! Drill `cost`: the same load on one node and on three of the same machine, then nodes without any load.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use anyhow::Context;
 use clap::Args;
 use serde::Serialize;
 
@@ -15,7 +14,7 @@ use crate::chat::{self, ChatOptions, ChatReport, Load, Plan};
 use crate::flag_values::whole_seconds;
 use crate::goal::Goal;
 use crate::local::LocalCluster;
-use crate::process::{cpu_time, file_memory_bytes, memory_bytes};
+use crate::process::{file_memory_bytes, memory_bytes};
 use crate::report::count;
 
 /// The goal for a node with nothing to do, in percent of a core.
@@ -117,16 +116,8 @@ pub async fn run(args: &CostArgs, setting: &DrillSetting) -> anyhow::Result<Dril
 /// Watches nodes that have nothing to do.
 async fn rest(cluster: &LocalCluster, args: &CostArgs) -> anyhow::Result<IdleReport> {
     tokio::time::sleep(CALM).await;
-    let used = || -> Option<Vec<Duration>> { cluster.pids().into_iter().map(cpu_time).collect() };
-    let before = used().context("no CPU times of processes on this machine")?;
-    let begun = Instant::now();
-    tokio::time::sleep(args.idle).await;
-    let after = used().context("no CPU times of processes on this machine")?;
-    let watched = begun.elapsed().as_secs_f64();
-    let percent = |(after, before): (&Duration, &Duration)| {
-        100.0 * after.saturating_sub(*before).as_secs_f64() / watched
-    };
-    let cpu_percent: Vec<f64> = after.iter().zip(&before).map(percent).collect();
+    let cpu_percent: Vec<f64> =
+        cluster.watch_cores(args.idle).await?.iter().map(|cores| 100.0 * cores).collect();
     let fresh_bytes = memory_of_all(cluster);
     let fresh_file_bytes = cluster.pids().into_iter().filter_map(file_memory_bytes).collect();
     let (nodes, used_bytes) = (cpu_percent.len(), fresh_bytes.clone());

@@ -7,7 +7,7 @@
 mod kernel;
 mod line;
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::Args;
@@ -15,13 +15,14 @@ use serde::Serialize;
 
 use super::DrillSetting;
 use super::faults::Wrong;
-use super::holder_process::HolderProcess;
+use super::holder_process::HolderGroup;
 use super::populated_cluster::{PopulationArgs, inhabited};
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
+use crate::hold::HeldKind;
 use crate::local::LocalCluster;
-use crate::process::{cpu_time, memory_bytes};
+use crate::process::memory_bytes;
 
 pub use kernel::KernelMemory;
 
@@ -33,15 +34,6 @@ const TLS_KIB_EACH: f64 = 12.0;
 const STREAM_KIB_EACH: f64 = 6.0;
 /// Connections that are opened at the same time, of each node.
 const AT_ONCE: usize = 64;
-/// How long the next of many connections may take.
-const OPENED_WITHIN: Duration = Duration::from_secs(60);
-
-/// What is held open.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum HeldKind {
-    WebSocket,
-    EventStream,
-}
 
 #[derive(Debug, Args)]
 pub struct IdleDrillArgs {
@@ -139,32 +131,19 @@ async fn measure(
 ) -> anyhow::Result<IdleCost> {
     let nodes = cluster.len();
     start_anew(cluster, nodes).await?;
-    let urls: Vec<String> = cluster.nodes(nodes)?.iter().map(str::to_owned).collect();
-    let mut holders: Vec<HolderProcess> =
-        (0..nodes).map(|_| HolderProcess::start(AT_ONCE)).collect::<anyhow::Result<_>>()?;
+    let mut holders = HolderGroup::start(&cluster.nodes(nodes)?, AT_ONCE)?;
     let (mut steps, mut open) = (Vec::new(), 0);
     for connections in args.connections.iter().copied() {
         if connections < open {
             bail!("the steps must grow: {connections} comes after {open}");
         }
-        for index in open..connections {
-            for (place, (holder, url)) in holders.iter_mut().zip(&urls).enumerate() {
-                // Neighbours are at different nodes.
-                let token = tokens.get(index * nodes + place).context("a connection without a user")?;
-                match kind {
-                    HeldKind::WebSocket => holder.open(url, token)?,
-                    HeldKind::EventStream => holder.open_stream(url, token)?,
-                }
-            }
-        }
-        for holder in &mut holders {
-            wrong.add_complaints(&holder.opened(connections - open, OPENED_WITHIN).await?.complaints);
-        }
+        let more = tokens.get(open * nodes..connections * nodes).context("a connection without a user")?;
+        wrong.add_complaints(&holders.open(kind, more).await?.complaints);
         open = connections;
         let step = rest(cluster, connections, args.rest).await?;
         eprintln!("{connections} connections a node: {}", megabytes(&step.node_bytes));
         steps.push(step);
-        holders.iter_mut().for_each(|holder| wrong.add_complaints(&holder.news().complaints));
+        wrong.add_complaints(&holders.complaints());
     }
     cost(nodes, steps)
 }
@@ -183,21 +162,15 @@ async fn start_anew(cluster: &mut LocalCluster, nodes: usize) -> anyhow::Result<
 
 /// Waits, then reads memory.
 async fn rest(cluster: &LocalCluster, connections: usize, rest: Duration) -> anyhow::Result<IdleStep> {
-    let used = || -> Option<Vec<Duration>> { cluster.pids().into_iter().map(cpu_time).collect() };
-    // The first half is for what is still under way.
+    // The first half is for work that is still in progress.
     tokio::time::sleep(rest / 2).await;
-    let (begun, before) = (Instant::now(), used().context("no CPU times of processes on this machine")?);
-    tokio::time::sleep(rest / 2).await;
-    let (watched, after) = (begun.elapsed(), used().context("no CPU times of processes on this machine")?);
-    let percent = |(after, before): (&Duration, &Duration)| {
-        100.0 * after.saturating_sub(*before).as_secs_f64() / watched.as_secs_f64()
-    };
+    let cores = cluster.watch_cores(rest / 2).await?;
     let node_bytes: Option<Vec<u64>> = cluster.pids().into_iter().map(memory_bytes).collect();
     Ok(IdleStep {
         connections,
         node_bytes: node_bytes.context("no memory of processes on this machine")?,
         store_bytes: cluster.store_bytes().await.context("a node does not say what its stores keep")?,
-        cpu_percent: after.iter().zip(&before).map(percent).collect(),
+        cpu_percent: cores.iter().map(|cores| 100.0 * cores).collect(),
         kernel: KernelMemory::now(),
     })
 }

@@ -25,7 +25,7 @@ use crate::goal::Goal;
 use crate::latency::LatencySummary;
 use crate::local::LocalCluster;
 use crate::meters::{commands, counted};
-use crate::process::{cpu_time, own_cpu_time};
+use crate::process::own_cpu_time;
 use crate::report::count;
 use crate::scenario::Crowd;
 
@@ -192,7 +192,7 @@ impl SpentSoFar {
         Ok(Self {
             commands: commands(nodes.iter()).await.context(no_metrics)?,
             entries: counted(nodes.iter(), "madang_raft_proposed_entries_total").await.context(no_metrics)?,
-            cpu: cluster.pids().into_iter().map(cpu_time).sum::<Option<Duration>>().context(no_cpu)?,
+            cpu: cluster.cpu_times()?.iter().sum(),
             own_cpu: own_cpu_time().context(no_cpu)?,
             at: Instant::now(),
         })

@@ -18,7 +18,6 @@ use crate::goal::Goal;
 use crate::local::LocalCluster;
 use crate::meters::LinkBytes;
 use crate::page::{Across, plot};
-use crate::process::cpu_time;
 use crate::scenario::{Chart, ChartLine};
 
 /// Each load: its name, the letter of its users, and the kind and size of its rooms.
@@ -131,21 +130,13 @@ pub async fn run(args: &ScaleArgs, setting: &DrillSetting) -> anyhow::Result<Dri
 impl IdleUse {
     async fn watch(cluster: &LocalCluster, duration: Duration) -> anyhow::Result<Self> {
         let nodes = cluster.nodes(cluster.len())?;
-        let used = async || {
-            let bytes = LinkBytes::of_all(nodes.iter()).await.context("a node does not tell its metrics")?;
-            let cpu: Option<Vec<Duration>> = cluster.pids().into_iter().map(cpu_time).collect();
-            anyhow::Ok((cpu.context("no CPU times of processes on this machine")?, bytes, Instant::now()))
-        };
+        let sent =
+            async || LinkBytes::of_all(nodes.iter()).await.context("a node does not serve its metrics");
         tokio::time::sleep(WARM_UP).await;
-        let (cpu_before, bytes_before, begun) = used().await?;
-        tokio::time::sleep(duration).await;
-        let (cpu, bytes, ended) = used().await?;
-        let seconds = (ended - begun).as_secs_f64();
-        let cores = cpu
-            .iter()
-            .zip(cpu_before)
-            .map(|(cpu, before)| cpu.saturating_sub(before).as_secs_f64() / seconds);
-        Ok(Self { cores: cores.collect(), bytes_per_s: (bytes - bytes_before).total() as f64 / seconds })
+        let (before, begun) = (sent().await?, Instant::now());
+        let cores = cluster.watch_cores(duration).await?;
+        let bytes = (sent().await? - before).total();
+        Ok(Self { cores, bytes_per_s: bytes as f64 / begun.elapsed().as_secs_f64() })
     }
 
     fn taken_off(&self, load: &'static str, chat: ChatReport) -> anyhow::Result<ScalePoint> {

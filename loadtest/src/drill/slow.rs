@@ -9,12 +9,13 @@ use serde::Serialize;
 use super::DrillSetting;
 use super::background_senders::Talkers;
 use super::faults::Wrong;
-use super::holder_process::HolderProcess;
+use super::holder_process::HolderGroup;
 use super::idle::KernelMemory;
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::client::{ClientConnection, HttpClient, NodeUrls, Pushes, SendMessage};
 use crate::flag_values::{number, rate, whole_seconds};
 use crate::goal::Goal;
+use crate::hold::HeldKind;
 use crate::latency::LatencySummary;
 use crate::meters::counted;
 use crate::process::memory_bytes;
@@ -82,22 +83,16 @@ pub async fn run(args: &SlowArgs, setting: &DrillSetting) -> anyhow::Result<Dril
     let (tokens, room) = gather(&nodes, &setting.run_id, members).await?;
     let (speaker, others) = tokens.split_first().context("nobody to speak")?;
     let (attentive, stalled) = others.split_at(ATTENTIVE);
-    let mut holder = HolderProcess::start(AT_ONCE)?;
-    for token in attentive {
-        holder.open(nodes.first(), token)?;
-    }
+    let mut holders = HolderGroup::start(&nodes, AT_ONCE)?;
     let mut wrong = Wrong::default();
-    wrong.add_complaints(&holder.opened(ATTENTIVE, PATIENCE).await?.complaints);
+    wrong.add_complaints(&holders.open(HeldKind::WebSocket, attentive).await?.complaints);
     let talkers = Talkers::begin(&nodes, &setting.run_id, &[]).await?;
     let speaking = ClientConnection::connect(nodes.first(), speaker, Pushes::Ignored, PATIENCE).await?;
     let busy = Busy { connection: speaking.0, room, text: "x".repeat(args.text_bytes), rate: args.rate };
 
     let first = busy.for_a_while(0, args.duration, &mut || ()).await?;
     let known = sessions(&nodes).await?;
-    for token in stalled {
-        holder.open_deaf(nodes.first(), token)?;
-    }
-    wrong.add_complaints(&holder.opened(stalled.len(), PATIENCE).await?.complaints);
+    wrong.add_complaints(&holders.open(HeldKind::NeverRead, stalled).await?.complaints);
     let before = Memory::of(node)?;
     let (mut peak, mut end) = (Growth::default(), Growth::default());
     let mut look = || {
@@ -108,7 +103,7 @@ pub async fn run(args: &SlowArgs, setting: &DrillSetting) -> anyhow::Result<Dril
         }
     };
     let second = busy.for_a_while(1, args.duration, &mut look).await?;
-    wrong.add_complaints(&holder.news().complaints);
+    wrong.add_complaints(&holders.complaints());
     let still_open = sessions(&nodes).await?.saturating_sub(known);
     let mut acks = talkers.end(&[first, second]).await?.acks.into_iter();
     let each = peak.node_bytes as f64 / 1024.0 / args.readers as f64;

@@ -5,7 +5,6 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::Context;
 use clap::Args;
 use serde::Serialize;
 
@@ -13,18 +12,18 @@ use super::DrillSetting;
 use super::background_senders::{TALKERS, Talkers};
 use super::caught_up::Level;
 use super::faults::Wrong;
-use super::holder_process::{HeldConnections, HolderProcess};
+use super::holder_process::{HeldConnections, HolderGroup};
 use super::populated_cluster::{PopulationArgs, inhabited};
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
+use crate::hold::HeldKind;
 use crate::latency::LatencySummary;
 use crate::local::LocalCluster;
 use crate::process::cpu_time;
 
 /// Connections that are opened at the same time before the first storm.
 const AT_ONCE_BEFORE: usize = 64;
-const OPENED_WITHIN: Duration = Duration::from_secs(60);
 /// Members of the room of each background sender, who lose the connection like everybody.
 const LISTENERS_EACH: usize = 20;
 
@@ -47,7 +46,7 @@ pub struct StormArgs {
 #[derive(Debug, Clone, Serialize)]
 pub struct OneStorm {
     /// Connections that were lost and are back.
-    pub back: usize,
+    pub back: u64,
     /// From the loss until a connection was signed in again with its cursor.
     pub took: LatencySummary,
     /// CPU of all nodes together, for each connection.
@@ -84,16 +83,9 @@ pub async fn run(args: &StormArgs, setting: &DrillSetting) -> anyhow::Result<Dri
     let settling = Instant::now();
     let (cluster, tokens) = inhabited(args.population, args.connections, setting).await?;
     let nodes = cluster.nodes(cluster.len())?;
-    let mut holders: Vec<HolderProcess> =
-        (0..cluster.len()).map(|_| HolderProcess::start(AT_ONCE_BEFORE)).collect::<anyhow::Result<_>>()?;
-    let urls: Vec<String> = nodes.iter().map(str::to_owned).collect();
-    for (number, token) in tokens.iter().enumerate() {
-        let place = number % cluster.len();
-        let url = urls.get(place).context("a node without an address")?;
-        holders.get_mut(place).context("a node without a holder")?.open(url, token)?;
-    }
+    let mut holders = HolderGroup::start(&nodes, AT_ONCE_BEFORE)?;
     let mut wrong = Wrong::default();
-    wrong.add_complaints(&all_opened(&mut holders, args.connections).await?.complaints);
+    wrong.add_complaints(&holders.open(HeldKind::WebSocket, &tokens).await?.complaints);
     eprintln!("everybody is connected, after {:.0} s", settling.elapsed().as_secs_f64());
     let listeners: Vec<&[String]> = tokens.chunks(LISTENERS_EACH).take(TALKERS).collect();
     let talkers = Talkers::begin(&nodes, &setting.run_id, &listeners).await?;
@@ -117,8 +109,8 @@ pub async fn run(args: &StormArgs, setting: &DrillSetting) -> anyhow::Result<Dri
         wrong.add_complaints(&storm.heard.complaints);
         let took = storm.heard.opened.summary();
         goals.push(Goal::below("everybody is back", 10.0, took.max_us as f64 / 1e6, "s"));
-        let cpu_us_each = storm.cpu.as_secs_f64() * 1e6 / storm.heard.count.max(1) as f64;
-        storms.push(OneStorm { back: storm.heard.count, took, cpu_us_each, others });
+        let cpu_us_each = storm.cpu.as_secs_f64() * 1e6 / took.count.max(1) as f64;
+        storms.push(OneStorm { back: took.count, took, cpu_us_each, others });
     }
     goals.push(Goal::none_of("full resyncs", resyncs));
     goals.push(Goal::none_of("listeners behind the end of the log", level.behind));
@@ -128,23 +120,10 @@ pub async fn run(args: &StormArgs, setting: &DrillSetting) -> anyhow::Result<Dri
     Ok(DrillReport { drill: "storm", figures, wrong, goals })
 }
 
-/// Waits until all connections of all nodes have been opened, or could not be.
-async fn all_opened(holders: &mut [HolderProcess], each: usize) -> anyhow::Result<HeldConnections> {
-    let mut all = HeldConnections::default();
-    for holder in holders {
-        all.merge(holder.opened(each, OPENED_WITHIN).await?);
-    }
-    Ok(all)
-}
-
-async fn blow(cluster: &LocalCluster, holders: &mut [HolderProcess], each: usize) -> anyhow::Result<Blown> {
+async fn blow(cluster: &LocalCluster, holders: &mut HolderGroup, each: usize) -> anyhow::Result<Blown> {
     let used = || cluster.pids().into_iter().filter_map(cpu_time).sum::<Duration>();
     let before = used();
-    let mut from = Instant::now();
-    for holder in &mut *holders {
-        from = holder.storm().await?;
-    }
-    let heard = all_opened(holders, each).await?;
+    let (from, heard) = holders.storm(each).await?;
     Ok(Blown { from, to: Instant::now(), heard, cpu: used().saturating_sub(before) })
 }
 

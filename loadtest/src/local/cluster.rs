@@ -15,6 +15,7 @@ use super::operator_command::LocalCommand;
 use super::{LOAD_SETTINGS, Launch, LocalAddress, LocalNode, SECRET, free_addresses};
 use crate::client::{NodeUrls, http_builder};
 use crate::meters::{LinkBytes, store_bytes};
+use crate::process::cpu_time;
 
 /// How long the nodes may take to be well, also after a death.
 const WELL_WITHIN: Duration = Duration::from_secs(120);
@@ -128,6 +129,21 @@ impl LocalCluster {
     /// The process ids of all that run.
     pub fn pids(&self) -> Vec<u32> {
         self.nodes.iter().filter_map(LocalNode::pid).collect()
+    }
+
+    /// The CPU time that each node that runs has used.
+    pub fn cpu_times(&self) -> anyhow::Result<Vec<Duration>> {
+        let times: Option<Vec<Duration>> = self.pids().into_iter().map(cpu_time).collect();
+        times.context("no CPU times of processes on this machine")
+    }
+
+    /// Waits for so long, and returns the cores that each node used meanwhile.
+    pub async fn watch_cores(&self, duration: Duration) -> anyhow::Result<Vec<f64>> {
+        let (before, begun) = (self.cpu_times()?, Instant::now());
+        tokio::time::sleep(duration).await;
+        let (after, seconds) = (self.cpu_times()?, begun.elapsed().as_secs_f64());
+        let used = after.into_iter().zip(before).map(|(after, before)| after.saturating_sub(before));
+        Ok(used.map(|used| used.as_secs_f64() / seconds).collect())
     }
 
     /// Starts a node, for the first time or again, and does not wait.
