@@ -72,6 +72,14 @@ impl Latencies {
     }
 }
 
+impl FromIterator<Duration> for Latencies {
+    fn from_iter<I: IntoIterator<Item = Duration>>(times: I) -> Self {
+        let mut all = Self::default();
+        times.into_iter().for_each(|took| all.record(took));
+        all
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

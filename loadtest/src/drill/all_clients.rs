@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::{Context, ensure};
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt};
 use tokio::sync::watch;
@@ -15,7 +15,7 @@ use super::client_report::{ClientDiary, DrillRole};
 use super::faults::Wrong;
 use super::log_faults::{AckedPosition, check_log};
 use super::one_client::DrillClient;
-use super::send_queue::SendSchedule;
+use super::send_queue::{Ack, SendSchedule};
 use crate::accounts::patiently;
 use crate::chat::Plan;
 use crate::client::{
@@ -83,6 +83,18 @@ pub(super) struct Aftermath {
     pub(super) wrong: Wrong,
 }
 
+impl Aftermath {
+    /// The acks of all clients.
+    pub(super) fn acks(&self) -> impl Iterator<Item = &Ack> {
+        self.diaries.iter().flat_map(|diary| &diary.acks)
+    }
+
+    /// Messages that were never acknowledged.
+    pub(super) fn failed_sends(&self) -> u64 {
+        self.diaries.iter().map(|diary| diary.given_up).sum()
+    }
+}
+
 impl DrillCrowd {
     /// Signs everybody up and connects them.
     pub(super) async fn gather(args: &CrowdArgs, run_id: &str, orders: Orders) -> anyhow::Result<Self> {
@@ -96,7 +108,7 @@ impl DrillCrowd {
         let mut crowd = Self { args: *args, people, rooms, orders, board, running: JoinSet::new(), began };
         let users = u32::try_from(args.sockets).unwrap_or(u32::MAX).max(1);
         for user in 0..args.sockets {
-            let role = crowd.role(user, began)?;
+            let role = crowd.role(user)?;
             let client = DrillClient::new(role, crowd.orders.subscribe(), Arc::clone(&crowd.board));
             crowd.running.spawn(client.live());
             tokio::time::sleep(ARRIVE_WITHIN / users).await;
@@ -139,26 +151,16 @@ impl DrillCrowd {
 
     /// Waits until everybody is connected and knows what was missed; at most so long. Answers how many are.
     pub(super) async fn all_level(&self, limit: Duration) -> usize {
-        let deadline = Instant::now() + limit;
-        while self.board.level() < self.args.sockets && Instant::now() < deadline {
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
+        wait_until(limit, || self.board.level() == self.args.sockets).await;
         self.board.level()
     }
 
     /// Lets everybody finish, reads all rooms back, and sends everybody home.
     pub(super) async fn disperse(mut self) -> anyhow::Result<Aftermath> {
         self.orders.send_modify(|orders| orders.hush = true);
-        let patience = self.args.give_up_after + HEARD_WITHIN;
-        let deadline = Instant::now() + patience;
-        while self.board.talking() > 0 && Instant::now() < deadline {
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
+        wait_until(self.args.give_up_after + HEARD_WITHIN, || self.board.talking() == 0).await;
         let logs = self.read_back().await?;
-        let deadline = Instant::now() + HEARD_WITHIN;
-        while !self.has_heard(&logs) && Instant::now() < deadline {
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
+        wait_until(HEARD_WITHIN, || self.has_heard(&logs)).await;
         self.orders.send_modify(|orders| orders.dismissed = true);
         let mut diaries = Vec::new();
         while let Some(diary) = self.running.join_next().await {
@@ -169,7 +171,7 @@ impl DrillCrowd {
         Ok(Aftermath { diaries, wrong })
     }
 
-    fn role(&self, user: usize, epoch: Instant) -> anyhow::Result<DrillRole> {
+    fn role(&self, user: usize) -> anyhow::Result<DrillRole> {
         let plan = self.args.plan();
         let session = self.people.session(user)?;
         let room = self.rooms.get(plan.room_of(user)).context("a user without a room")?;
@@ -186,18 +188,13 @@ impl DrillCrowd {
                 backoff: Backoff { cap: Duration::from_secs(3), ..Backoff::default() },
                 ..RetryPolicy::patient(self.args.command_timeout)
             },
-            epoch,
+            epoch: self.began,
         })
     }
 
     async fn wait(&self, what: &str, is_so: impl Fn(&ClientBoard) -> bool) -> anyhow::Result<()> {
-        let deadline = Instant::now() + THERE_WITHIN;
-        while !is_so(&self.board) {
-            if Instant::now() >= deadline {
-                bail!("not within {THERE_WITHIN:?}: {what}; {} are connected", self.board.level());
-            }
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
+        let is_there = wait_until(THERE_WITHIN, || is_so(&self.board)).await;
+        ensure!(is_there, "not within {THERE_WITHIN:?}: {what}; {} are connected", self.board.level());
         Ok(())
     }
 
@@ -225,7 +222,7 @@ impl DrillCrowd {
         for diary in diaries {
             let room = plan.room_of(diary.user);
             let last = logs.get(room).map_or(0, |log| last_of(log));
-            wrong.add_heard(diary.faults(last));
+            wrong.add_heard(diary.hearing.faults(last));
             let id = self.rooms.get(room).map_or("", |room| &room.room);
             let gap = diary.gap_in_words(last, self.began);
             wrong.explain(gap.map(|gap| format!("in room {id} {gap}")));
@@ -244,10 +241,22 @@ impl DrillCrowd {
             }
         }
         for (log, told) in logs.iter().zip(&told) {
-            wrong.add_logged(check_log(log, told));
+            wrong.add(check_log(log, told));
         }
         wrong
     }
+}
+
+/// Returns whether the condition holds within the limit.
+async fn wait_until(limit: Duration, condition: impl Fn() -> bool) -> bool {
+    let deadline = Instant::now() + limit;
+    while !condition() {
+        if Instant::now() >= deadline {
+            return false;
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+    true
 }
 
 fn last_of(log: &[ClientEvent]) -> u64 {

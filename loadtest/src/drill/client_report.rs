@@ -5,7 +5,6 @@ use std::time::Instant;
 use super::received_events::Hearing;
 use super::send_queue::{Ack, SendSchedule};
 use super::time_away::Absence;
-use crate::chat::Faults;
 use crate::client::RetryPolicy;
 
 /// Positions that are named when a client missed something.
@@ -37,16 +36,10 @@ pub(super) struct ClientDiary {
     pub(super) given_up: u64,
     /// What must not happen, in words.
     pub(super) complaints: Vec<String>,
-    /// Its books.
     pub(super) hearing: Hearing,
 }
 
 impl ClientDiary {
-    /// What went wrong with deliveries, when the room's log ends there.
-    pub(super) fn faults(&self, last: u64) -> Faults {
-        self.hearing.faults(last)
-    }
-
     /// If it missed something, what and when it was away, in words; the room's log ends there, and the drill
     /// began then.
     pub(super) fn gap_in_words(&self, last: u64, began: Instant) -> Option<String> {
@@ -54,10 +47,5 @@ impl ClientDiary {
         let absences: Vec<String> = self.absences.iter().map(|absence| absence.in_words(began)).collect();
         let (user, absences) = (self.user, absences.join("; "));
         (!missing.is_empty()).then(|| format!("user {user} never heard {missing:?}; away: {absences}"))
-    }
-
-    /// Events that were told again after coming back, and dropped.
-    pub(super) fn repeats(&self) -> u64 {
-        self.hearing.repeats()
     }
 }

@@ -42,18 +42,15 @@ pub struct CostArgs {
 /// One load on one size of cluster.
 #[derive(Debug, Clone, Serialize)]
 pub struct LoadReport {
-    /// Nodes.
     pub nodes: usize,
     /// `closed` or `open`.
     pub loop_kind: &'static str,
-    /// What came of it.
     pub chat: ChatReport,
 }
 
 /// Nodes with nothing to do.
 #[derive(Debug, Clone, Serialize)]
 pub struct IdleReport {
-    /// Nodes.
     pub nodes: usize,
     /// CPU of each, in percent of a core.
     pub cpu_percent: Vec<f64>,
@@ -69,11 +66,8 @@ pub struct IdleReport {
 pub struct CostFigures {
     /// Users, each with a socket and, in the closed loop, a message under way.
     pub users: usize,
-    /// Members of a room.
     pub room_size: usize,
-    /// Bytes of a text.
     pub text_bytes: usize,
-    /// Each load.
     pub loads: Vec<LoadReport>,
     /// Without any load.
     pub idle: Vec<IdleReport>,

@@ -7,9 +7,9 @@ mod report;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-pub use report::{ElectionReport, FailoverFigures, KillReport};
-
 use clap::Args;
+
+pub use self::report::{ElectionReport, FailoverFigures, KillReport, KillSummary};
 
 use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
@@ -17,6 +17,7 @@ use super::client_report::ClientDiary;
 use super::shard_of_room::shard_of;
 use super::time_away::Absence;
 use super::{DrillReport, DrillSetting};
+use crate::chat::Plan;
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::Latencies;
@@ -112,29 +113,26 @@ struct KillTimes {
 }
 
 impl KillTimes {
-    fn of(kill: &Kill, until: Option<Instant>, args: &FailoverArgs, diaries: &[ClientDiary]) -> Self {
-        let mut times = Self::default();
+    /// Adds the times of a kill; the next kill was at `until`.
+    fn add(&mut self, kill: &Kill, until: Option<Instant>, plan: Plan, diaries: &[ClientDiary]) {
         let is_of_kill = |at: Instant| at >= kill.at && until.is_none_or(|until| at < until);
-        let mut first_acks: Vec<Option<Instant>> = vec![None; args.crowd.plan().rooms()];
+        let mut first_acks: Vec<Option<Instant>> = vec![None; plan.rooms()];
         for diary in diaries {
             if let Some(absence) = diary.absences.iter().find(|absence| is_of_kill(absence.since)) {
-                times.come_back(kill.at, absence);
+                self.come_back(kill.at, absence);
             }
             // A connection that was made after the kill is to another node.
             let first = diary.acks.iter().find(|ack| is_of_kill(ack.connected));
-            if let (Some(ack), Some(place)) =
-                (first, first_acks.get_mut(args.crowd.plan().room_of(diary.user)))
-            {
+            if let (Some(ack), Some(place)) = (first, first_acks.get_mut(plan.room_of(diary.user))) {
                 *place = Some(place.map_or(ack.at, |known| known.min(ack.at)));
             }
         }
         for (room, first) in first_acks.iter().enumerate() {
             let Some(first) = first else { continue };
             let all =
-                if kill.led.contains(&room) { &mut times.first_ack_led } else { &mut times.first_ack_other };
+                if kill.led.contains(&room) { &mut self.first_ack_led } else { &mut self.first_ack_other };
             all.record(first.saturating_duration_since(kill.at));
         }
-        times
     }
 
     fn come_back(&mut self, killed: Instant, absence: &Absence) {
@@ -150,13 +148,15 @@ impl KillTimes {
         }
     }
 
-    fn merge(&mut self, other: &Self) {
-        self.connected.merge(&other.connected);
-        self.level.merge(&other.level);
-        self.news.merge(&other.news);
-        self.first_ack_led.merge(&other.first_ack_led);
-        self.first_ack_other.merge(&other.first_ack_other);
-        self.resyncs += other.resyncs;
+    fn summary(&self) -> KillSummary {
+        KillSummary {
+            resyncs: self.resyncs,
+            connected: self.connected.summary(),
+            level: self.level.summary(),
+            news: self.news.summary(),
+            first_ack_led: self.first_ack_led.summary(),
+            first_ack_other: self.first_ack_other.summary(),
+        }
     }
 }
 
@@ -166,39 +166,24 @@ fn report(
     aftermath: Aftermath,
     elections: ElectionReport,
 ) -> DrillReport<FailoverFigures> {
-    let Aftermath { diaries, wrong } = aftermath;
-    let mut all = KillTimes::default();
-    let mut reports = Vec::new();
+    let (Aftermath { diaries, wrong }, plan) = (&aftermath, args.crowd.plan());
+    let (mut all, mut reports) = (KillTimes::default(), Vec::new());
     for (number, kill) in kills.iter().enumerate() {
-        let until = kills.get(number + 1).map(|next| next.at);
-        let times = KillTimes::of(kill, until, args, &diaries);
-        reports.push(KillReport {
-            node: kill.node + 1,
-            rooms_led: kill.led.len(),
-            back: kill.back,
-            resyncs: times.resyncs,
-            connected: times.connected.summary(),
-            level: times.level.summary(),
-            news: times.news.summary(),
-            first_ack_led: times.first_ack_led.summary(),
-            first_ack_other: times.first_ack_other.summary(),
-        });
-        all.merge(&times);
+        let (mut own, until) = (KillTimes::default(), kills.get(number + 1).map(|next| next.at));
+        own.add(kill, until, plan, diaries);
+        all.add(kill, until, plan, diaries);
+        let times = own.summary();
+        reports.push(KillReport { node: kill.node + 1, rooms_led: kill.led.len(), back: kill.back, times });
     }
-    let plan = args.crowd.plan();
     let away = kills.iter().map(|kill| plan.users.saturating_sub(kill.back) as u64).sum();
-    let first_ack_led = all.first_ack_led.summary();
+    let all = all.summary();
+    let first_ack_s = seconds(all.first_ack_led.p99_us);
     let send_to_ack_s = seconds(elections.send_to_ack_led.p99_us);
     let mut goals = vec![
         Goal::none_of("clients that are not back", away),
         Goal::none_of("gaps and duplicates", wrong.gaps + wrong.duplicates),
         Goal::none_of("full resyncs", all.resyncs),
-        Goal::below(
-            "first ack in a room the dead node led, p99",
-            FIRST_ACK_S,
-            seconds(first_ack_led.p99_us),
-            "s",
-        ),
+        Goal::below("first ack in a room the dead node led, p99", FIRST_ACK_S, first_ack_s, "s"),
         Goal::below("send to ack when the leader is killed, p99", SEND_TO_ACK_S, send_to_ack_s, "s"),
     ];
     goals.extend(elections.elections_while_busy.map(|count| Goal::none_of("elections while busy", count)));
@@ -206,19 +191,14 @@ fn report(
         sockets: plan.users,
         rooms: plan.rooms(),
         rate: args.crowd.rate,
-        acked: diaries.iter().map(|diary| diary.acks.len() as u64).sum(),
-        failed_sends: diaries.iter().map(|diary| diary.given_up).sum(),
-        repeats: diaries.iter().map(ClientDiary::repeats).sum(),
-        resyncs: all.resyncs,
-        connected: all.connected.summary(),
-        level: all.level.summary(),
-        news: all.news.summary(),
-        first_ack_led,
-        first_ack_other: all.first_ack_other.summary(),
+        acked: aftermath.acks().count() as u64,
+        failed_sends: aftermath.failed_sends(),
+        repeats: diaries.iter().map(|diary| diary.hearing.repeats()).sum(),
+        all,
         kills: reports,
         elections,
     };
-    DrillReport { drill: "failover", figures, wrong, goals }
+    DrillReport { drill: "failover", figures, wrong: aftermath.wrong, goals }
 }
 
 fn seconds(us: u64) -> f64 {

@@ -4,7 +4,6 @@ use std::fmt::Write;
 
 use serde::Serialize;
 
-use super::log_faults::LogFaults;
 use crate::chat::Faults;
 
 /// Sentences that are kept.
@@ -51,24 +50,13 @@ impl Wrong {
         self.changed += faults.changed;
     }
 
-    /// Adds what is wrong in the log of one room.
-    pub(super) fn add_logged(&mut self, faults: LogFaults) {
-        self.logs += 1;
-        self.lost_acks += faults.lost;
-        self.logged_twice += faults.doubled;
-        self.misplaced += faults.misplaced;
-        self.logged_out_of_order += faults.out_of_order;
-        self.changed += faults.changed;
-        self.holes += faults.holes;
-    }
-
     /// Adds what one client complains about.
     pub(super) fn add_complaints(&mut self, complaints: &[String]) {
         self.complaints += complaints.len() as u64;
         self.explain(complaints.iter().cloned());
     }
 
-    /// Adds all that another run found.
+    /// Adds all that another check found.
     pub(super) fn add(&mut self, other: Self) {
         self.hearings += other.hearings;
         self.logs += other.logs;
@@ -134,9 +122,8 @@ mod tests {
     fn every_fault_counts_once() {
         let mut wrong = Wrong::default();
         wrong.add_heard(Faults { missing: 1, doubled: 2, out_of_order: 3, changed: 4 });
-        let logged =
-            LogFaults { lost: 10, doubled: 20, misplaced: 30, out_of_order: 40, changed: 50, holes: 60 };
-        wrong.add_logged(logged);
+        wrong.add(Wrong { lost_acks: 10, logged_twice: 20, misplaced: 30, ..Wrong::default() });
+        wrong.add(Wrong { logs: 1, logged_out_of_order: 40, changed: 50, holes: 60, ..Wrong::default() });
         wrong.add_complaints(&["a".to_owned(), "b".to_owned()]);
         assert_eq!((wrong.total(), wrong.changed, wrong.sentences.len()), (10 + 210 + 2, 54, 2));
         let mut sum = Wrong::default();

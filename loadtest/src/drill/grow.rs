@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::bail;
+use anyhow::{Context, ensure};
 use clap::Args;
 use serde::Serialize;
 
@@ -10,6 +10,7 @@ use super::DrillSetting;
 use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
+use super::send_queue::Ack;
 use crate::flag_values::whole_seconds;
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
@@ -55,13 +56,10 @@ pub struct StepReport {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct GrowFigures {
-    /// Sockets.
     pub sockets: usize,
-    /// Rooms.
     pub rooms: usize,
     /// Messages per second of all together.
     pub rate: f64,
-    /// Bytes of a text.
     pub text_bytes: usize,
     /// Messages that were there before the first step.
     pub before: u64,
@@ -69,7 +67,6 @@ pub struct GrowFigures {
     pub acked: u64,
     /// Messages that were given up.
     pub failed_sends: u64,
-    /// Each step.
     pub steps: Vec<StepReport>,
 }
 
@@ -91,16 +88,16 @@ pub async fn run(args: &GrowArgs, setting: &DrillSetting) -> anyhow::Result<Dril
     let before = crowd.board.acked();
     let mut steps = Vec::new();
     for (from, to) in SIZES.into_iter().zip(SIZES.into_iter().skip(1)) {
-        let step = if to > from {
-            let step = grow(&mut cluster, from, to).await?;
+        if to < from {
+            crowd.tell_nodes(cluster.nodes(to)?);
+        }
+        let step =
+            resize(&mut cluster, from, to).await.with_context(|| format!("from {from} to {to} nodes"))?;
+        if to > from {
             // Everybody uses the new ones, too.
             crowd.tell_nodes(cluster.nodes(to)?);
             crowd.march(None).await?;
-            step
-        } else {
-            crowd.tell_nodes(cluster.nodes(to)?);
-            shrink(&mut cluster, from, to).await?
-        };
+        }
         eprintln!("{from} → {to} nodes in {:.1} s", (step.done - step.begun).as_secs_f64());
         steps.push(step);
         tokio::time::sleep(args.settle).await;
@@ -110,51 +107,21 @@ pub async fn run(args: &GrowArgs, setting: &DrillSetting) -> anyhow::Result<Dril
     Ok(report(args, before, &steps, aftermath))
 }
 
-async fn grow(cluster: &mut LocalCluster, from: usize, to: usize) -> anyhow::Result<GrowStep> {
-    let (begun, meter) = (Instant::now(), LinkMeter::begin(cluster).await);
-    cluster.join(from..to)?;
-    let meter = step(cluster, meter, to).await?;
-    Ok(GrowStep { from, to, begun, done: Instant::now(), sent: meter.sent() })
-}
-
-/// One node after the other leaves, as an operator lets them.
-async fn shrink(cluster: &mut LocalCluster, from: usize, to: usize) -> anyhow::Result<GrowStep> {
+/// New nodes join all at once. Nodes leave one after the other, as an operator removes them.
+async fn resize(cluster: &mut LocalCluster, from: usize, to: usize) -> anyhow::Result<GrowStep> {
     let (begun, mut meter) = (Instant::now(), LinkMeter::begin(cluster).await);
+    if to > from {
+        cluster.join(from..to)?;
+        meter.wait(cluster, async |cluster| cluster.lack(to).await).await?;
+    }
     for node in (to..from).rev() {
         cluster.ask_to_leave(node)?;
-        meter = left(cluster, meter, node).await?;
-        meter = step(cluster, meter, node).await?;
+        // The node ends by itself once the others are healthy without it.
+        meter.wait(cluster, async |cluster| Ok(cluster.lack_seen_by(0, node).await)).await?;
+        cluster.ended(node).await?;
+        meter.wait(cluster, async |cluster| cluster.lack(node).await).await?;
     }
     Ok(GrowStep { from, to, begun, done: Instant::now(), sent: meter.sent() })
-}
-
-/// Waits until the others are well without a node, which then ends by itself.
-async fn left(cluster: &mut LocalCluster, mut meter: LinkMeter, node: usize) -> anyhow::Result<LinkMeter> {
-    let deadline = Instant::now() + STEP_WITHIN;
-    while let Some(lack) = cluster.lack_seen_by(0, node).await {
-        if Instant::now() >= deadline {
-            bail!("node {} has not left within {STEP_WITHIN:?}: {lack}", node + 1);
-        }
-        meter.read(cluster).await;
-        tokio::time::sleep(ASK_EVERY).await;
-    }
-    meter.read(cluster).await;
-    cluster.ended(node).await?;
-    Ok(meter)
-}
-
-/// Waits until all that run are well.
-async fn step(cluster: &mut LocalCluster, mut meter: LinkMeter, nodes: usize) -> anyhow::Result<LinkMeter> {
-    let deadline = Instant::now() + STEP_WITHIN;
-    while let Some(lack) = cluster.lack(nodes).await? {
-        if Instant::now() >= deadline {
-            bail!("not well with {nodes} nodes within {STEP_WITHIN:?}: {lack}");
-        }
-        meter.read(cluster).await;
-        tokio::time::sleep(ASK_EVERY).await;
-    }
-    meter.read(cluster).await;
-    Ok(meter)
 }
 
 /// What each node has sent, also those that are gone since.
@@ -170,9 +137,24 @@ impl LinkMeter {
         Self { now: before.clone(), before }
     }
 
-    async fn read(&mut self, cluster: &LocalCluster) {
-        for (last, now) in self.now.iter_mut().zip(cluster.link_bytes().await) {
-            *last = now.unwrap_or(*last);
+    /// Reads the counters of the nodes again and again, until `lack` finds nothing.
+    async fn wait(
+        &mut self,
+        cluster: &mut LocalCluster,
+        lack: impl AsyncFn(&mut LocalCluster) -> anyhow::Result<Option<String>>,
+    ) -> anyhow::Result<()> {
+        let deadline = Instant::now() + STEP_WITHIN;
+        loop {
+            let lacking = lack(cluster).await?;
+            for (last, now) in self.now.iter_mut().zip(cluster.link_bytes().await) {
+                *last = now.unwrap_or(*last);
+            }
+            let Some(lacking) = lacking else { return Ok(()) };
+            ensure!(
+                Instant::now() < deadline,
+                "the cluster is not healthy within {STEP_WITHIN:?}: {lacking}"
+            );
+            tokio::time::sleep(ASK_EVERY).await;
         }
     }
 
@@ -188,14 +170,9 @@ fn report(
     steps: &[GrowStep],
     aftermath: Aftermath,
 ) -> DrillReport<GrowFigures> {
-    let Aftermath { diaries, wrong } = aftermath;
-    let acks = || diaries.iter().flat_map(|diary| &diary.acks);
     let reports = steps.iter().map(|step| {
-        let mut times = Latencies::default();
-        for ack in acks().filter(|ack| (step.begun..step.done).contains(&ack.intended)) {
-            times.record(ack.at.saturating_duration_since(ack.intended));
-        }
-        let times = times.summary();
+        let due = aftermath.acks().filter(|ack| (step.begun..step.done).contains(&ack.intended));
+        let times = Latencies::from_iter(due.map(Ack::wait)).summary();
         let took = step.done.saturating_duration_since(step.begun);
         StepReport {
             from: step.from,
@@ -207,7 +184,8 @@ fn report(
         }
     });
     let steps = reports.collect();
-    let failed_sends = diaries.iter().map(|diary| diary.given_up).sum();
+    let (acked, failed_sends) = (aftermath.acks().count() as u64, aftermath.failed_sends());
+    let wrong = aftermath.wrong;
     let goals = vec![
         Goal::none_of("acknowledged messages that are not in the log exactly once, in order", wrong.total()),
         Goal::none_of("failed sends after retries", failed_sends),
@@ -218,7 +196,7 @@ fn report(
         rate: args.crowd.rate,
         text_bytes: args.crowd.text_bytes,
         before,
-        acked: acks().count() as u64,
+        acked,
         failed_sends,
         steps,
     };

@@ -71,7 +71,6 @@ pub struct IdleStep {
 /// What connections of one kind cost.
 #[derive(Debug, Clone, Serialize)]
 pub struct IdleCost {
-    /// Step after step.
     pub steps: Vec<IdleStep>,
     /// What each connection adds to its node's memory, the mean of all nodes.
     pub bytes_each: f64,
@@ -83,11 +82,9 @@ pub struct IdleCost {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct IdleFigures {
-    /// Nodes.
     pub nodes: usize,
     /// Rooms that everybody is in.
     pub rooms_each: usize,
-    /// Members of a room.
     pub room_size: usize,
     /// Without TLS.
     #[serde(flatten)]

@@ -48,7 +48,6 @@ pub struct ListsArgs {
 /// What one of the two saw.
 #[derive(Debug, Clone, Serialize)]
 pub struct ListsRow {
-    /// Nodes.
     pub nodes: usize,
     /// Rooms that the user is in.
     pub rooms: usize,
@@ -56,7 +55,6 @@ pub struct ListsRow {
     pub connect: LatencySummary,
     /// From there to the first page of rooms.
     pub list: LatencySummary,
-    /// Both.
     pub both: LatencySummary,
 }
 

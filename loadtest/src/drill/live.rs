@@ -89,7 +89,6 @@ pub struct AnswerCost {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct LiveFigures {
-    /// Nodes.
     pub nodes: usize,
     /// Answers at once.
     pub answers: usize,

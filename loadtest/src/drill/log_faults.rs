@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::faults::Wrong;
 use crate::chat::Payload;
 use crate::checker::record::{
     Attempt, ChatRecord, ClientRecord, FinalLog, Moment, NodeIndex, ReadBack, RecordEntry, RoomIndex, Seen,
@@ -15,36 +16,16 @@ const NODE: NodeIndex = NodeIndex(0);
 /// Stands for every text that reads as a [`Payload`]: these are unchanged.
 const INTACT: TextHash = TextHash(0);
 
-/// What is wrong with the logs.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct LogFaults {
-    /// Acknowledged, and not in the log.
-    pub(super) lost: u64,
-    /// More than once in the log.
-    pub(super) doubled: u64,
-    /// Elsewhere in the log than acknowledged.
-    pub(super) misplaced: u64,
-    /// Behind a later message of the same sender.
-    pub(super) out_of_order: u64,
-    /// With a text nobody sent.
-    pub(super) changed: u64,
-    /// Positions left out or not rising.
-    pub(super) holes: u64,
-}
-
-/// What a sender was told: its number, its message's number, and the position.
+/// An ack: the number of the sender, that of its message, and the position in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct AckedPosition {
-    /// Number of the user.
     pub(super) user: usize,
-    /// Number of the message.
     pub(super) number: u64,
-    /// Position in the log.
     pub(super) seq: u64,
 }
 
 /// Compares a whole log, oldest event first, with what was told.
-pub(super) fn check_log(events: &[ClientEvent], told: &[AckedPosition]) -> LogFaults {
+pub(super) fn check_log(events: &[ClientEvent], told: &[AckedPosition]) -> Wrong {
     let mut logged = BTreeSet::new();
     let seen = |event: &ClientEvent| {
         let ClientEventKind::Message { text, .. } = &event.kind else { return Seen::from(event) };
@@ -73,13 +54,13 @@ pub(super) fn check_log(events: &[ClientEvent], told: &[AckedPosition]) -> LogFa
     });
     let record =
         ChatRecord { rooms: vec![String::new()], clients: clients.collect(), ..ChatRecord::default() };
-    let mut faults = LogFaults::default();
+    let mut faults = Wrong { logs: 1, ..Wrong::default() };
     for violation in violations(&record, &ReadBack(vec![log])) {
         *match violation {
-            Violation::Lost { .. } => &mut faults.lost,
-            Violation::Doubled { .. } => &mut faults.doubled,
+            Violation::Lost { .. } => &mut faults.lost_acks,
+            Violation::Doubled { .. } => &mut faults.logged_twice,
             Violation::Moved { .. } => &mut faults.misplaced,
-            Violation::Overtook { .. } => &mut faults.out_of_order,
+            Violation::Overtook { .. } => &mut faults.logged_out_of_order,
             Violation::Hole { .. } => &mut faults.holes,
             // `NeverSent`: all others need pushes, pages, times or a second log.
             _ => &mut faults.changed,
@@ -100,6 +81,10 @@ mod tests {
         ClientEvent { room: "R".to_owned(), seq, at_ms: 0, user: user.to_string(), kind }
     }
 
+    fn clean() -> Wrong {
+        Wrong { logs: 1, ..Wrong::default() }
+    }
+
     fn told(user: usize, number: u64, seq: u64) -> AckedPosition {
         AckedPosition { user, number, seq }
     }
@@ -109,19 +94,26 @@ mod tests {
         let created = ClientEvent { kind: ClientEventKind::Created, ..message(1, 0, 0) };
         // The last was never acknowledged, and may well be there.
         let log = [created, message(2, 1, 0), message(3, 2, 0), message(4, 1, 1)];
-        assert_eq!(check_log(&log, &[told(1, 0, 2), told(2, 0, 3)]), LogFaults::default());
+        assert_eq!(check_log(&log, &[told(1, 0, 2), told(2, 0, 3)]), clean());
     }
 
     #[test]
     fn every_kind_of_fault_is_counted() {
         let log = [message(1, 1, 0), message(2, 1, 0), message(4, 1, 2), message(5, 1, 1)];
         let faults = check_log(&log, &[told(1, 0, 1), told(1, 1, 4), told(1, 9, 3)]);
-        let expected = LogFaults { lost: 1, doubled: 1, misplaced: 1, out_of_order: 1, changed: 0, holes: 1 };
+        let expected = Wrong {
+            lost_acks: 1,
+            logged_twice: 1,
+            misplaced: 1,
+            logged_out_of_order: 1,
+            holes: 1,
+            ..clean()
+        };
         assert_eq!(faults, expected);
         assert_eq!(check_log(&log, &[told(1, 0, 2)]).misplaced, 1, "the first of two counts");
         assert_eq!(
             check_log(&[message(2, 1, 0), message(3, 1, 2), message(5, 1, 3)], &[]),
-            LogFaults { holes: 2, ..LogFaults::default() }
+            Wrong { holes: 2, ..clean() }
         );
         let mut changed = message(1, 1, 0);
         changed.kind = ClientEventKind::Message { cid: String::new(), text: "1 0 0 zzz".to_owned() };

@@ -66,9 +66,7 @@ pub struct MembersCost {
 /// What there was at one size.
 #[derive(Debug, Clone, Serialize)]
 pub struct MembersStep {
-    /// Members of the room.
     pub members: usize,
-    /// Memory of the node.
     pub node_bytes: u64,
     /// People who entered in a second while the room grew to this.
     pub entered_per_s: f64,
@@ -88,7 +86,6 @@ pub struct MembersStep {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct MembersFigures {
-    /// Step after step.
     pub steps: Vec<MembersStep>,
 }
 

@@ -46,7 +46,6 @@ pub struct NotificationsArgs {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct NotificationsFigures {
-    /// How many there were.
     pub notifications: usize,
     /// How many never arrived.
     pub missing: usize,

@@ -11,7 +11,8 @@ use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
-use super::time_away::Cause;
+use super::send_queue::Ack;
+use super::time_away::{Absence, Cause};
 use crate::flag_values::{number, whole_seconds};
 use crate::goal::Goal;
 use crate::latency::{Latencies, LatencySummary};
@@ -50,11 +51,9 @@ pub struct RestartReport {
 pub struct RollingFigures {
     /// Sockets, spread over all nodes.
     pub sockets: usize,
-    /// Rooms.
     pub rooms: usize,
     /// Messages per second of all together.
     pub rate: f64,
-    /// Messages that were acknowledged.
     pub acked: u64,
     /// Messages that went out more than once.
     pub retried_sends: u64,
@@ -74,7 +73,6 @@ pub struct RollingFigures {
     pub level: LatencySummary,
     /// Clients that had to read by themselves what they missed.
     pub resyncs: u64,
-    /// Each restart.
     pub restarts: Vec<RestartReport>,
 }
 
@@ -111,13 +109,16 @@ pub async fn run(args: &RollingArgs, setting: &DrillSetting) -> anyhow::Result<D
 }
 
 fn report(args: &RollingArgs, restarts: &[Restart], aftermath: Aftermath) -> DrillReport<RollingFigures> {
-    let Aftermath { diaries, wrong } = aftermath;
+    let Aftermath { diaries, wrong } = &aftermath;
     let mut pause = Latencies::default();
     let mut reports = Vec::new();
     for (number, restart) in restarts.iter().enumerate() {
         let until = restarts.get(number + 1).map(|next| next.asked);
         let is_within = |at: Instant| at >= restart.asked && until.is_none_or(|until| at < until);
-        let pauses = pauses(&diaries, is_within);
+        let longest = |diary: &ClientDiary| {
+            diary.acks.iter().filter(|ack| is_within(ack.intended)).map(Ack::wait).max()
+        };
+        let pauses: Latencies = diaries.iter().filter_map(longest).collect();
         pause.merge(&pauses);
         let lost = diaries.iter().flat_map(|diary| &diary.absences);
         reports.push(RestartReport {
@@ -128,61 +129,37 @@ fn report(args: &RollingArgs, restarts: &[Restart], aftermath: Aftermath) -> Dri
             reconnects: lost.filter(|absence| is_within(absence.since)).count() as u64,
         });
     }
-    let (mut level, mut quiet, mut resyncs) = (Latencies::default(), Latencies::default(), 0);
-    let (mut reconnects, mut reconnects_max) = (0, 0);
-    for diary in &diaries {
-        let lost = diary.absences.iter().filter(|absence| absence.cause == Cause::Lost);
-        let mut own = 0;
-        for absence in lost {
-            own += 1;
-            resyncs += u64::from(absence.is_resync());
-            if let Some(at) = absence.level {
-                level.record(at.saturating_duration_since(absence.since));
-            }
-        }
-        reconnects += own;
-        reconnects_max = reconnects_max.max(own);
-        let is_quiet = |at| restarts.first().is_none_or(|first| at < first.asked);
-        for ack in diary.acks.iter().filter(|ack| is_quiet(ack.at)) {
-            quiet.record(ack.at.saturating_duration_since(ack.intended));
-        }
-    }
-    let failed_sends = diaries.iter().map(|diary| diary.given_up).sum();
+    let is_lost = |absence: &&Absence| absence.cause == Cause::Lost;
+    let lost: Vec<&Absence> = diaries.iter().flat_map(|diary| &diary.absences).filter(is_lost).collect();
+    let reconnects_max =
+        diaries.iter().map(|diary| diary.absences.iter().filter(is_lost).count() as u64).max();
+    let resyncs = lost.iter().filter(|absence| absence.is_resync()).count() as u64;
+    let level =
+        lost.iter().filter_map(|absence| Some(absence.level?.saturating_duration_since(absence.since)));
+    let quiet = aftermath.acks().filter(|ack| restarts.first().is_none_or(|first| ack.at < first.asked));
+    let (reconnects, failed_sends) = (lost.len() as u64, aftermath.failed_sends());
     let goals = vec![
         Goal::none_of("failed sends after retries", failed_sends),
         Goal::none_of("gaps and duplicates", wrong.gaps + wrong.duplicates),
         Goal::none_of("full resyncs", resyncs),
     ];
-    let acks = || diaries.iter().flat_map(|diary| &diary.acks);
     let figures = RollingFigures {
         sockets: args.crowd.sockets,
         rooms: args.crowd.plan().rooms(),
         rate: args.crowd.rate,
-        acked: acks().count() as u64,
-        retried_sends: acks().filter(|ack| ack.attempts > 1).count() as u64,
+        acked: aftermath.acks().count() as u64,
+        retried_sends: aftermath.acks().filter(|ack| ack.attempts > 1).count() as u64,
         failed_sends,
-        quiet: quiet.summary(),
+        quiet: Latencies::from_iter(quiet.map(Ack::wait)).summary(),
         pause: pause.summary(),
         reconnects,
         reconnects_per_client: reconnects as f64 / diaries.len().max(1) as f64,
-        reconnects_max,
-        level: level.summary(),
+        reconnects_max: reconnects_max.unwrap_or(0),
+        level: Latencies::from_iter(level).summary(),
         resyncs,
         restarts: reports,
     };
-    DrillReport { drill: "rolling", figures, wrong, goals }
-}
-
-/// For each sender, the longest wait for an acknowledgement among the messages that were due within a time.
-fn pauses(diaries: &[ClientDiary], is_within: impl Fn(Instant) -> bool) -> Latencies {
-    let mut pauses = Latencies::default();
-    for diary in diaries {
-        let due = diary.acks.iter().filter(|ack| is_within(ack.intended));
-        if let Some(longest) = due.map(|ack| ack.at.saturating_duration_since(ack.intended)).max() {
-            pauses.record(longest);
-        }
-    }
-    pauses
+    DrillReport { drill: "rolling", figures, wrong: aftermath.wrong, goals }
 }
 
 fn milliseconds_between(from: Instant, to: Instant) -> u64 {

@@ -54,9 +54,7 @@ pub struct ScaleArgs {
 /// One load on one cluster.
 #[derive(Debug, Clone, Serialize)]
 pub struct ScalePoint {
-    /// Which load.
     pub load: &'static str,
-    /// Nodes.
     pub nodes: usize,
     /// CPU time of all nodes for a message.
     pub cpu_us: f64,

@@ -33,6 +33,13 @@ pub(super) struct Ack {
     pub(super) attempts: u32,
 }
 
+impl Ack {
+    /// From when the message was due until it was acknowledged.
+    pub(super) fn wait(&self) -> Duration {
+        self.at.saturating_duration_since(self.intended)
+    }
+}
+
 /// A message on its way out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Letter {

@@ -48,7 +48,6 @@ pub struct SlowArgs {
 /// Memory beyond what there was before somebody did not read.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
 pub struct Growth {
-    /// Of the node.
     pub node_bytes: u64,
     /// Of the kernel, for both ends of all connections.
     pub kernel_bytes: u64,

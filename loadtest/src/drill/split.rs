@@ -11,11 +11,12 @@ use clap::Args;
 use serde::Serialize;
 
 use super::DrillSetting;
-use super::all_clients::{Aftermath, CrowdArgs, DrillCrowd};
+use super::all_clients::{CrowdArgs, DrillCrowd};
 use super::client_control::Orders;
 use super::client_report::ClientDiary;
 use super::faults::Wrong;
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
+use super::send_queue::Ack;
 use super::shard_of_room::shard_of;
 use crate::flag_values::{number, rate, whole_seconds};
 use crate::folder_size::folder_bytes;
@@ -124,10 +125,12 @@ async fn measure(
     let command = cluster.command(0, &["shards", "2"])?;
     let ((), (took, most_bytes)) = tokio::try_join!(command.run(), watch(&mut cluster, begun, args.settle))?;
     let (before, during) = (talk_since..begun, begun..Instant::now());
-    let Aftermath { diaries, wrong: found } = crowd.disperse().await?;
-    wrong.add(found);
-    let (moved, others): (Vec<_>, Vec<_>) =
-        diaries.iter().partition(|diary| room_moves.get(clients.plan().room_of(diary.user)) == Some(&true));
+    let aftermath = crowd.disperse().await?;
+    wrong.add(aftermath.wrong.clone());
+    let (moved, others): (Vec<_>, Vec<_>) = aftermath
+        .diaries
+        .iter()
+        .partition(|diary| room_moves.get(clients.plan().room_of(diary.user)) == Some(&true));
     Ok(MeasuredSplit {
         messages,
         took_ms: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
@@ -136,7 +139,7 @@ async fn measure(
         others: waits(&others, &during),
         disk_bytes,
         extra_disk_bytes: most_bytes.saturating_sub(disk_bytes),
-        failed_sends: diaries.iter().map(|diary| diary.given_up).sum(),
+        failed_sends: aftermath.failed_sends(),
     })
 }
 
@@ -176,11 +179,8 @@ fn disk_of(cluster: &LocalCluster) -> anyhow::Result<u64> {
 
 /// How long these clients waited for the acks of what was due in that time.
 fn waits(diaries: &[&ClientDiary], span: &Range<Instant>) -> LatencySummary {
-    let mut times = Latencies::default();
-    for ack in diaries.iter().flat_map(|diary| &diary.acks).filter(|ack| span.contains(&ack.intended)) {
-        times.record(ack.at.saturating_duration_since(ack.intended));
-    }
-    times.summary()
+    let due = diaries.iter().flat_map(|diary| &diary.acks).filter(|ack| span.contains(&ack.intended));
+    Latencies::from_iter(due.map(Ack::wait)).summary()
 }
 
 impl DrillFigures for SplitFigures {

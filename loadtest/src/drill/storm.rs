@@ -57,11 +57,9 @@ pub struct OneStorm {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct StormFigures {
-    /// Nodes.
     pub nodes: usize,
     /// Connections of each node.
     pub connections: usize,
-    /// Storm after storm.
     pub storms: Vec<OneStorm>,
     /// Acks of those who talk, before the first storm.
     pub others_before: LatencySummary,

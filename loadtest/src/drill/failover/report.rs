@@ -14,6 +14,13 @@ pub struct KillReport {
     pub rooms_led: usize,
     /// Clients that are on another node and know what they missed.
     pub back: usize,
+    #[serde(flatten)]
+    pub times: KillSummary,
+}
+
+/// What the clients of a killed node noticed, in one kill or in all.
+#[derive(Debug, Clone, Serialize)]
+pub struct KillSummary {
     /// Clients that had to read by themselves what they missed.
     pub resyncs: u64,
     /// From the kill to the connection.
@@ -48,31 +55,17 @@ pub struct ElectionReport {
 pub struct FailoverFigures {
     /// Sockets, all on the node that is killed.
     pub sockets: usize,
-    /// Rooms.
     pub rooms: usize,
     /// Messages per second of all together.
     pub rate: f64,
-    /// Messages that were acknowledged.
     pub acked: u64,
     /// Messages that were given up.
     pub failed_sends: u64,
     /// Events told again behind a cursor, and dropped.
     pub repeats: u64,
-    /// Clients that had to read by themselves what they missed, of all kills.
-    pub resyncs: u64,
-    /// All kills together.
-    pub connected: LatencySummary,
-    /// All kills together.
-    pub level: LatencySummary,
-    /// All kills together.
-    pub news: LatencySummary,
-    /// All kills together.
-    pub first_ack_led: LatencySummary,
-    /// All kills together.
-    pub first_ack_other: LatencySummary,
-    /// Each kill.
+    #[serde(flatten)]
+    pub all: KillSummary,
     pub kills: Vec<KillReport>,
-    /// The second part.
     pub elections: ElectionReport,
 }
 
@@ -80,12 +73,12 @@ impl DrillFigures for FailoverFigures {
     fn rows(&self) -> Vec<FigureRow> {
         let elections = &self.elections;
         let mut rows = vec![
-            times_row(&format!("kill → {} clients connected", self.sockets), &self.connected)
+            times_row(&format!("kill → {} clients connected", self.sockets), &self.all.connected)
                 .headline(&["p50", "p99"]),
-            times_row("kill → caught up", &self.level),
-            times_row("kill → first new message", &self.news),
-            times_row("kill → first ack, rooms the node led", &self.first_ack_led).headline(&["p99"]),
-            times_row("kill → first ack, other rooms", &self.first_ack_other),
+            times_row("kill → caught up", &self.all.level),
+            times_row("kill → first new message", &self.all.news),
+            times_row("kill → first ack, rooms the node led", &self.all.first_ack_led).headline(&["p99"]),
+            times_row("kill → first ack, other rooms", &self.all.first_ack_other),
             times_row("send → ack at other nodes, rooms it led", &elections.send_to_ack_led)
                 .headline(&["p99"]),
             times_row("send → ack at other nodes, other rooms", &elections.send_to_ack_other),
@@ -94,9 +87,9 @@ impl DrillFigures for FailoverFigures {
             row(format!("node {} killed", kill.node))
                 .cell("rooms led", kill.rooms_led)
                 .cell("reconnected", kill.back)
-                .cell("resyncs", kill.resyncs)
-                .times("connected", &kill.connected)
-                .times("first ack", &kill.first_ack_led)
+                .cell("resyncs", kill.times.resyncs)
+                .times("connected", &kill.times.connected)
+                .times("first ack", &kill.times.first_ack_led)
         }));
         let while_busy =
             elections.elections_while_busy.map_or("unknown".to_owned(), |count| count.to_string());

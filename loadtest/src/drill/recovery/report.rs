@@ -34,9 +34,7 @@ pub struct RecoveryStep {
 pub struct RecoveryFigures {
     /// Rooms that were written to.
     pub rooms: usize,
-    /// Bytes of a message.
     pub text_bytes: usize,
-    /// Size after size.
     pub steps: Vec<RecoveryStep>,
 }
 
