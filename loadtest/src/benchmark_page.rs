@@ -5,6 +5,8 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 
+use crate::report::machine_today;
+
 /// The table stands between these two.
 const BEGIN: &str = "<!-- measurements -->";
 const END: &str = "<!-- end of measurements -->";
@@ -59,6 +61,11 @@ fn name_of(line: &str) -> Option<&str> {
 }
 
 impl BenchmarkRow {
+    /// A measurement of this machine, today.
+    pub(crate) fn here(name: &str, result: String, command: String) -> Self {
+        Self { name: name.to_owned(), result, command, machine: machine_today() }
+    }
+
     fn line(&self) -> String {
         let cell = |text: &str| text.replace('|', "/").split_whitespace().collect::<Vec<_>>().join(" ");
         let [name, result, command, machine] =

@@ -24,7 +24,7 @@ mod peers;
 pub use bench::{bench, bench_names};
 pub use curves::{CurveSize, curve_names, curves};
 pub use drills::{drill_names, drills};
-pub use peers::{PeersOptions, peer_load_names, peers};
+pub use peers::{PeersArgs, peers};
 pub use scenarios::{ScenarioRun, ScenarioSize, scenario_names, scenarios};
 pub use stages::{stage_names, stages};
 
@@ -33,6 +33,11 @@ use std::path::{Path, PathBuf};
 /// Where cargo builds, and where records of measurements are kept.
 fn target_folder() -> PathBuf {
     std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| PathBuf::from("target"), PathBuf::from)
+}
+
+/// Whether the command line asks for it: without names it asks for everything.
+fn is_wanted(names: &[String], name: &str) -> bool {
+    names.is_empty() || names.iter().any(|wanted| wanted == name)
 }
 
 /// The flags that write a row of the page: its name, and the command that people give.

@@ -1,15 +1,14 @@
 //! The command line of measurements: what is measured, and the page that the results go to.
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 
 use crate::measure;
 use crate::measure::{
-    CurveSize, PeersOptions, ScenarioRun, ScenarioSize, bench_names, curve_names, drill_names,
-    peer_load_names, scenario_names, stage_names,
+    CurveSize, PeersArgs, ScenarioRun, ScenarioSize, bench_names, curve_names, drill_names, scenario_names,
+    stage_names,
 };
 use crate::run_outcome::RunOutcome;
 
@@ -57,26 +56,6 @@ struct StagesArgs {
     /// Which loads; all unless given
     #[arg(value_parser = PossibleValuesParser::new(stage_names()))]
     names: Vec<String>,
-}
-
-#[derive(Debug, Args)]
-struct PeersArgs {
-    /// Which loads; all unless given
-    #[arg(value_name = "LOAD", value_parser = PossibleValuesParser::new(peer_load_names()))]
-    names: Vec<String>,
-    /// The `madang` of an earlier commit, to be measured too; `make bench-peers BEFORE=commit` builds it
-    #[arg(long, value_name = "FILE")]
-    before: Option<PathBuf>,
-    /// Do not measure NATS
-    #[arg(long)]
-    without_nats: bool,
-    /// How often each is measured
-    // Every server takes one of this process's 254 addresses.
-    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=5))]
-    turns: u32,
-    /// Seconds of each turn
-    #[arg(long, value_name = "S", default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=600))]
-    seconds: u32,
 }
 
 #[derive(Debug, Args)]
@@ -128,7 +107,7 @@ impl MeasureArgs {
                 let size = if args.small { CurveSize::Small } else { CurveSize::Full };
                 measure::curves(&args.names, size, page).await
             }
-            Measurement::Peers(args) => measure::peers(&args.options(), page).await,
+            Measurement::Peers(args) => measure::peers(&args, page).await,
             Measurement::Stages(args) => measure::stages(&args.names, page).await,
             Measurement::Drills(args) => measure::drills(&args.names, &args.more, page).await,
             Measurement::Scenarios(args) => {
@@ -138,18 +117,6 @@ impl MeasureArgs {
                 let wanted = args.scenarios.wanted(ScenarioSize::Small, args.tolerance);
                 measure::scenarios(&wanted, page).await
             }
-        }
-    }
-}
-
-impl PeersArgs {
-    fn options(self) -> PeersOptions {
-        PeersOptions {
-            names: self.names,
-            before: self.before,
-            with_nats: !self.without_nats,
-            turns: self.turns,
-            lasts: Duration::from_secs(u64::from(self.seconds)),
         }
     }
 }

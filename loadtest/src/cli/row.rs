@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use clap::Args;
 
 use crate::benchmark_page::{BenchmarkRow, write_row};
-use crate::report::machine_today;
 
 #[derive(Debug, Args)]
 pub(super) struct RowArgs {
@@ -29,13 +28,7 @@ impl RowArgs {
     pub(super) fn write(&self, name: &str, result: impl FnOnce() -> String) -> anyhow::Result<()> {
         let Some(page) = &self.benchmarks else { return Ok(()) };
         let command = self.row_command.clone().unwrap_or_else(|| shown(std::env::args()));
-        let row = BenchmarkRow {
-            name: self.row.clone().unwrap_or_else(|| name.to_owned()),
-            result: result(),
-            command,
-            machine: machine_today(),
-        };
-        write_row(page, &row)
+        write_row(page, &BenchmarkRow::here(self.row.as_deref().unwrap_or(name), result(), command))
     }
 }
 

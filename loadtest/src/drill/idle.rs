@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::Args;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::DrillSetting;
 use super::faults::Wrong;
@@ -54,7 +54,7 @@ pub struct IdleDrillArgs {
 }
 
 /// What there was after one step.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct IdleStep {
     /// Connections of each node.
     pub connections: usize,
@@ -69,7 +69,7 @@ pub struct IdleStep {
 }
 
 /// What connections of one kind cost.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct IdleCost {
     pub steps: Vec<IdleStep>,
     /// What each connection adds to its node's memory, the mean of all nodes.

@@ -3,10 +3,9 @@
 use std::path::Path;
 
 use super::cargo_bench::{CargoBench, Optimised};
-use super::{CurveSize, curves, drills, row_flags};
+use super::{CurveSize, curves, drills, is_wanted, row_flags};
 use crate::benchmark_page::{BenchmarkRow, write_row};
 use crate::program::{loadtest, run};
-use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 
 /// Senders, and how many sends of each are under way.
@@ -59,30 +58,25 @@ const BENCHES: [MeasuredBench; 3] = [
 /// Measures what is named, or everything, and writes the rows. `seconds` is the length of each send measurement and of each
 /// row of the benches that ask for it.
 pub async fn bench(names: &[String], seconds: u32, page: &Path) -> anyhow::Result<RunOutcome> {
-    let is_wanted = |name: &str| names.is_empty() || names.iter().any(|wanted| wanted == name);
     let folder = tempfile::tempdir()?;
     let settings = [
         ("MADANG_BENCH_SECONDS", &*seconds.to_string()),
         ("MADANG_BENCH_DIR", &*folder.path().to_string_lossy()),
     ];
-    for measured in BENCHES.iter().filter(|bench| is_wanted(bench.name)) {
+    for measured in BENCHES.iter().filter(|bench| is_wanted(names, bench.name)) {
         let rows = measured.bench.rows(Optimised::Yes, measured.words, &settings, folder.path()).await?;
-        let row = BenchmarkRow {
-            name: measured.row.to_owned(),
-            result: (measured.result)(&rows),
-            command: format!("make bench ARGS={}", measured.name),
-            machine: machine_today(),
-        };
-        write_row(page, &row)?;
+        let command = format!("make bench ARGS={}", measured.name);
+        write_row(page, &BenchmarkRow::here(measured.row, (measured.result)(&rows), command))?;
     }
     let mut outcome = RunOutcome::Clean;
-    if is_wanted(PAGES) {
+    if is_wanted(names, PAGES) {
         curves(&[PAGES.to_owned()], CurveSize::Full, page).await?;
     }
-    if is_wanted(SENDS) && sends(seconds, page).await? == RunOutcome::Faulty {
+    if is_wanted(names, SENDS) && sends(seconds, page).await? == RunOutcome::Faulty {
         outcome = RunOutcome::Faulty;
     }
-    let costs: Vec<String> = COSTS.into_iter().filter(|name| is_wanted(name)).map(str::to_owned).collect();
+    let costs: Vec<String> =
+        COSTS.into_iter().filter(|name| is_wanted(names, name)).map(str::to_owned).collect();
     if !costs.is_empty() && drills(&costs, &[], page).await? == RunOutcome::Faulty {
         outcome = RunOutcome::Faulty;
     }

@@ -8,11 +8,12 @@ use serde::de::DeserializeOwned;
 
 use super::cargo_bench::{CargoBench, Optimised};
 use super::growth::{CostOfOne, GrowthSizes, Point, goals};
-use super::{row_flags, target_folder};
+use super::{is_wanted, row_flags, target_folder};
 use crate::benchmark_page::{BenchmarkRow, write_row};
+use crate::drill::idle::IdleCost;
+use crate::drill::recovery::{RecoveryFigures, Return};
 use crate::page::{Across, plot};
 use crate::program::{loadtest, run};
-use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 use crate::scenario::{Chart, ChartLine, shown};
 
@@ -108,8 +109,7 @@ pub async fn curves(names: &[String], size: CurveSize, page: &Path) -> anyhow::R
     std::fs::create_dir_all(&folder)
         .with_context(|| format!("cannot make the folder {}", folder.display()))?;
     let plots = if size == CurveSize::Small { folder.clone() } else { plots_beside(page)? };
-    for curve in CURVES.iter().filter(|curve| names.is_empty() || names.iter().any(|name| name == curve.name))
-    {
+    for curve in CURVES.iter().filter(|curve| is_wanted(names, curve.name)) {
         eprintln!("measuring {}", curve.name);
         let lines = Measuring { size, folder: &folder, page }.lines(curve.source).await?;
         let mut all = Vec::new();
@@ -133,7 +133,7 @@ pub async fn curves(names: &[String], size: CurveSize, page: &Path) -> anyhow::R
         if size == CurveSize::Full && curve.source != Source::Recovery {
             let command = format!("make curves ARGS={}", curve.name);
             let name = format!("{} by {}", curve.title, curve.across);
-            write_row(page, &BenchmarkRow { name, result, command, machine: machine_today() })?;
+            write_row(page, &BenchmarkRow::here(&name, result, command))?;
         }
     }
     println!("the plots are in {}", plots.display());
@@ -165,36 +165,8 @@ struct Measuring<'a> {
 }
 
 #[derive(Deserialize)]
-struct IdleSteps {
-    steps: Vec<IdleMemory>,
-}
-
-#[derive(Deserialize)]
-struct IdleMemory {
-    connections: f64,
-    node_bytes: Vec<f64>,
-}
-
-#[derive(Deserialize)]
 struct SendCost {
     server_cpu_s_per_million_acks: f64,
-}
-
-#[derive(Deserialize)]
-struct RecoverySteps {
-    steps: Vec<RecoveryReturns>,
-}
-
-#[derive(Deserialize)]
-struct RecoveryReturns {
-    returns: Vec<RecoveryTimes>,
-}
-
-#[derive(Deserialize)]
-struct RecoveryTimes {
-    data_bytes: f64,
-    ready_ms: f64,
-    first_ack_ms: f64,
 }
 
 impl Measuring<'_> {
@@ -221,9 +193,11 @@ impl Measuring<'_> {
         } else {
             "idle --connections 2000,6000,10000,14000,18000 --rest 15"
         };
-        let found: IdleSteps = self.drill(words, Vec::new(), &[ALL_FREED]).await?;
-        let points =
-            found.steps.iter().map(|step| (step.connections, step.node_bytes.iter().sum::<f64>() / 1e6));
+        let found: IdleCost = self.drill(words, Vec::new(), &[ALL_FREED]).await?;
+        let points = found
+            .steps
+            .iter()
+            .map(|step| (step.connections as f64, step.node_bytes.iter().sum::<u64>() as f64 / 1e6));
         Ok(vec![line("memory", points.collect())])
     }
 
@@ -258,18 +232,9 @@ impl Measuring<'_> {
         } else {
             ("recovery", row_flags(self.page, "ready after kill -9", "make drill DRILLS=recovery").into())
         };
-        let found: RecoverySteps = self.drill(words, row, &[]).await?;
-        let middle = |step: &RecoveryReturns, figure: fn(&RecoveryTimes) -> f64| {
-            let mut figures: Vec<f64> = step.returns.iter().map(figure).collect();
-            figures.sort_unstable_by(f64::total_cmp);
-            figures.get(figures.len() / 2).copied().unwrap_or_default()
-        };
-        let points = |figure: fn(&RecoveryTimes) -> f64| {
-            found
-                .steps
-                .iter()
-                .map(|step| (middle(step, |one| one.data_bytes) / 1e9, middle(step, figure)))
-                .collect()
+        let found: RecoveryFigures = self.drill(words, row, &[]).await?;
+        let points = |figure: fn(&Return) -> f64| {
+            found.steps.iter().map(|step| (step.middle(Return::data_gb), step.middle(figure))).collect()
         };
         Ok(vec![line("ready", points(|one| one.ready_ms)), line("first ack", points(|one| one.first_ack_ms))])
     }

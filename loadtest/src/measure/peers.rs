@@ -15,75 +15,75 @@ mod nats;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use clap::Args;
+use clap::builder::PossibleValuesParser;
 use figures::{PeerTurn, PeerTurns};
-pub use loads::peer_load_names;
-use loads::{LOADS, PeerLoad, PeerRun};
+use loads::{LOADS, PeerLoad, PeerRun, peer_load_names};
 
+use super::is_wanted;
 use crate::benchmark_page::{BenchmarkRow, write_row};
 use crate::chat::Load;
+use crate::flag_values::whole_seconds;
 use crate::local::server_binary;
-use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 
-/// What is measured beside what.
-#[derive(Debug, Clone)]
-pub struct PeersOptions {
-    /// Which loads; all if none is named.
-    pub names: Vec<String>,
-    /// The `madang` of an earlier commit.
-    pub before: Option<PathBuf>,
-    /// Whether NATS takes part.
-    pub with_nats: bool,
-    /// How often each is measured.
-    pub turns: u32,
-    /// How long a turn counts.
-    pub lasts: Duration,
+#[derive(Debug, Args)]
+pub struct PeersArgs {
+    /// The loads to measure; all by default
+    #[arg(value_name = "LOAD", value_parser = PossibleValuesParser::new(peer_load_names()))]
+    names: Vec<String>,
+    /// The `madang` of an earlier commit, to be measured too; `make bench-peers BEFORE=commit` builds it
+    #[arg(long, value_name = "FILE")]
+    before: Option<PathBuf>,
+    /// Do not measure NATS
+    #[arg(long)]
+    without_nats: bool,
+    /// How many times each server is measured
+    // Every server takes one of this process's 254 addresses.
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=5))]
+    turns: u32,
+    /// Seconds of each turn
+    #[arg(long, value_name = "S", default_value = "8", value_parser = whole_seconds(1..=600))]
+    seconds: Duration,
 }
 
 /// Measures, prints a table for each load, and writes the rows. Faulty when today's nodes lost, doubled or swapped a
 /// delivery, or lost a connection.
-pub async fn peers(options: &PeersOptions, page: &Path) -> anyhow::Result<RunOutcome> {
-    let is_wanted =
-        |name: &str| options.names.is_empty() || options.names.iter().any(|wanted| wanted == name);
+pub async fn peers(args: &PeersArgs, page: &Path) -> anyhow::Result<RunOutcome> {
     let mut outcome = RunOutcome::Clean;
-    for load in LOADS.iter().filter(|load| is_wanted(load.name)) {
+    for load in LOADS.iter().filter(|load| is_wanted(&args.names, load.name)) {
         let mut results = Vec::new();
         for pace in load.paces {
             let at = match pace {
                 Load::Open { rate } if load.paces.len() > 1 => format!("at {rate} a second: "),
                 _ => String::new(),
             };
-            let turns = in_turns(load, *pace, options).await?;
+            let turns = in_turns(load, *pace, args).await?;
             println!("\n{at}{}\n{}", load.row, turns.table(load.figures));
             results.push(format!("{at}{}", turns.row_text(load.figures)));
             if turns.today.iter().any(|turn| turn.is_faulty) {
                 outcome = RunOutcome::Faulty;
             }
         }
-        let row = BenchmarkRow {
-            name: load.row.to_owned(),
-            result: results.join("; "),
-            command: format!("make bench-peers ARGS={}", load.name),
-            machine: machine_today(),
-        };
-        write_row(page, &row)?;
+        let command = format!("make bench-peers ARGS={}", load.name);
+        write_row(page, &BenchmarkRow::here(load.row, results.join("; "), command))?;
     }
     Ok(outcome)
 }
 
-async fn in_turns(load: &'static PeerLoad, pace: Load, options: &PeersOptions) -> anyhow::Result<PeerTurns> {
-    let run = PeerRun { load, pace, lasts: options.lasts };
+async fn in_turns(load: &'static PeerLoad, pace: Load, args: &PeersArgs) -> anyhow::Result<PeerTurns> {
+    let run = PeerRun { load, pace, lasts: args.seconds };
     let mut turns = PeerTurns::default();
-    for number in 1..=options.turns {
+    for number in 1..=args.turns {
         let told = |who: &str, turn: PeerTurn| {
             eprintln!("{}, turn {number}, {who}: {}", load.name, turn.text(load.figures));
             turn
         };
         turns.today.push(told("today", nodes::measure(run, &server_binary(None)).await?));
-        if let Some(before) = &options.before {
+        if let Some(before) = &args.before {
             turns.before.push(told("before", nodes::measure(run, before).await?));
         }
-        if let Some(mode) = load.nats.filter(|_| options.with_nats) {
+        if let Some(mode) = load.nats.filter(|_| !args.without_nats) {
             turns.nats.push(told("NATS", nats::measure(run, mode).await?));
         }
     }

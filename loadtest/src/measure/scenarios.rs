@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 
-use super::{row_flags, target_folder};
+use super::{is_wanted, row_flags, target_folder};
 use crate::compare::{compare, read_records};
 use crate::program::{loadtest, run};
 use crate::report::now_ms;
@@ -107,8 +107,7 @@ pub async fn scenarios(wanted: &ScenarioRun, page: &Path) -> anyhow::Result<RunO
     let earlier = folders(&shelf);
     let folder = shelf.join(timestamp());
     let mut outcome = RunOutcome::Clean;
-    let is_wanted = |name: &str| wanted.names.is_empty() || wanted.names.iter().any(|one| one == name);
-    for scenario in SCENARIOS.iter().filter(|scenario| is_wanted(scenario.name)) {
+    for scenario in SCENARIOS.iter().filter(|scenario| is_wanted(&wanted.names, scenario.name)) {
         let mut words = common_words(scenario.name, wanted.nodes, &folder)?;
         if wanted.size == ScenarioSize::Small {
             words.extend(scenario.small.split(' ').map(str::to_owned));

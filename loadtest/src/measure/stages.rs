@@ -12,10 +12,10 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use serde::Deserialize;
 
+use super::is_wanted;
 use crate::benchmark_page::{BenchmarkRow, write_row};
-use crate::local::{KeepFiles, LOAD_SETTINGS, LocalCluster, server_binary};
+use crate::local::{KeepFiles, LocalCluster, server_binary};
 use crate::program::{Program, loadtest, output, run};
-use crate::report::machine_today;
 use crate::run_outcome::RunOutcome;
 
 const WARM_UP_S: u64 = 4;
@@ -136,14 +136,9 @@ struct ChatCost {
 
 /// Puts what is named, or every load, on nodes of its own, prints the share of each stage and writes the rows.
 pub async fn stages(names: &[String], page: &Path) -> anyhow::Result<RunOutcome> {
-    for load in LOADS.iter().filter(|load| names.is_empty() || names.iter().any(|name| name == load.name)) {
-        let row = BenchmarkRow {
-            name: load.row.to_owned(),
-            result: load.look().await?,
-            command: format!("make stages ARGS={}", load.name),
-            machine: machine_today(),
-        };
-        write_row(page, &row)?;
+    for load in LOADS.iter().filter(|load| is_wanted(names, load.name)) {
+        let command = format!("make stages ARGS={}", load.name);
+        write_row(page, &BenchmarkRow::here(load.row, load.look().await?, command))?;
     }
     Ok(RunOutcome::Clean)
 }
@@ -153,9 +148,7 @@ impl StagedLoad {
     async fn look(&self) -> anyhow::Result<String> {
         let folder = tempfile::tempdir()?;
         let (report, samples) = (folder.path().join("chat.json"), folder.path().join("perf.data"));
-        let program = server_binary(None);
-        let mut cluster = LocalCluster::prepare_with(&program, self.nodes, KeepFiles::No, &LOAD_SETTINGS)?;
-        cluster.start_all().await?;
+        let cluster = LocalCluster::form(&server_binary(None), self.nodes, KeepFiles::No).await?;
         let pids: Vec<String> = cluster.pids().iter().map(ToString::to_string).collect();
         let mut load = Program::start(loadtest(&self.words(&cluster, &report)?)?.stdout(Stdio::piped()))?;
         wait_until_all_send(&mut load).await?;

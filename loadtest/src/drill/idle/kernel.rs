@@ -1,10 +1,10 @@
 //! The kernel's memory for sockets, from `/proc`. Linux only. It covers the whole machine, the clients' ends of the
 //! connections included.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The kernel's memory for all sockets of this machine.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KernelMemory {
     /// Objects of the kernel: sockets, files and their like (`Slab` of `/proc/meminfo`).
     pub slab_bytes: u64,

@@ -1,13 +1,13 @@
 //! The result of the drill `recovery`, and how long a restart may take. Pure.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::GB;
 use crate::drill::report::{DrillFigures, FigureRow, row};
 use crate::goal::Goal;
 
 /// One return. Times are from the start of the process.
-#[derive(Debug, Clone, Copy, Serialize)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub struct Return {
     /// What the node held on the disk.
     pub data_bytes: u64,
@@ -20,7 +20,7 @@ pub struct Return {
 }
 
 /// All returns at one size.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RecoveryStep {
     /// What the node was to hold, in GB.
     pub wanted_gb: f64,
@@ -30,7 +30,7 @@ pub struct RecoveryStep {
     pub returns: Vec<Return>,
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RecoveryFigures {
     /// Rooms that were written to.
     pub rooms: usize,
@@ -60,14 +60,14 @@ pub(super) fn goals(steps: &[RecoveryStep]) -> Vec<Goal> {
 
 impl Return {
     /// What the node held, in GB.
-    fn data_gb(&self) -> f64 {
+    pub(crate) fn data_gb(&self) -> f64 {
         self.data_bytes as f64 / GB
     }
 }
 
 impl RecoveryStep {
-    /// The figure of the return in the middle.
-    fn middle(&self, figure: impl Fn(&Return) -> f64) -> f64 {
+    /// The median of a figure over all returns.
+    pub(crate) fn middle(&self, figure: impl Fn(&Return) -> f64) -> f64 {
         let mut figures: Vec<f64> = self.returns.iter().map(figure).collect();
         figures.sort_unstable_by(f64::total_cmp);
         figures.get(figures.len() / 2).copied().unwrap_or_default()

@@ -104,7 +104,7 @@ pub(super) static LOADS: [PeerLoad; 7] = [
 ];
 
 /// The loads that can be named.
-pub fn peer_load_names() -> impl Iterator<Item = &'static str> {
+pub(super) fn peer_load_names() -> impl Iterator<Item = &'static str> {
     LOADS.iter().map(|load| load.name)
 }
 
