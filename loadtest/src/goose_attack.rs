@@ -6,13 +6,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{anyhow, bail};
+use futures_util::future::BoxFuture;
 use goose::config::GooseConfiguration;
-use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, TransactionResult};
+use goose::goose::{GooseUser, Scenario, Transaction, TransactionResult};
 use goose::test_plan::TestPlan;
 use goose::threshold::ThresholdResult;
 use goose::{GooseAttack, GooseError, GooseScheduler, client::GooseClientBuilder};
+use tokio::sync::mpsc;
 
 use crate::client::ClientError;
+
+/// Goose cannot interrupt a transaction, so none lasts longer.
+pub(crate) const TURN: Duration = Duration::from_secs(1);
 
 /// Whether goose prints its tables at the end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,6 +79,35 @@ pub async fn record(user: &mut GooseUser, sample: &Sample) -> TransactionResult 
     user.record_custom_request_duration("WS", sample.operation, sample.took, ok, Some(code), text).await
 }
 
+/// A transaction that calls `step` with a state that all users share.
+pub(crate) fn transaction<S: Send + Sync + 'static>(
+    name: &str,
+    state: &Arc<S>,
+    step: for<'a> fn(&'a mut GooseUser, Arc<S>) -> BoxFuture<'a, TransactionResult>,
+) -> Transaction {
+    let state = Arc::clone(state);
+    Transaction::new(Arc::new(move |user| step(user, Arc::clone(&state)))).set_name(name)
+}
+
+/// One turn of a goose user whose work is done by other tasks: writes their rows into goose's report, and shows each to
+/// `inspect`. The user ends when those tasks have ended.
+pub(crate) async fn forward(
+    user: &mut GooseUser,
+    rows: &mut mpsc::Receiver<Sample>,
+    inspect: impl Fn(&Sample),
+) -> TransactionResult {
+    let end = tokio::time::Instant::now() + TURN;
+    while let Ok(row) = tokio::time::timeout_at(end, rows.recv()).await {
+        let Some(sample) = row else {
+            finish(user);
+            break;
+        };
+        inspect(&sample);
+        record(user, &sample).await?;
+    }
+    Ok(())
+}
+
 /// Lets this goose user end after the transaction that runs now. The attack ends when all have ended.
 pub fn finish(user: &mut GooseUser) {
     user.config.iterations = Some(1);
@@ -110,12 +144,11 @@ pub(crate) async fn execute(
 
 /// Notes that a user is at work: whatever goose says from then on, there is something to report.
 fn note_begin(begun: &Arc<AtomicBool>) -> Transaction {
-    let begun = Arc::clone(begun);
-    let note: TransactionFunction = Arc::new(move |_| {
+    let note = transaction("begin", begun, |_, begun| {
         begun.store(true, Ordering::Release);
         Box::pin(async { Ok(()) })
     });
-    Transaction::new(note).set_name("begin").set_on_start()
+    note.set_on_start()
 }
 
 /// What goose says, in words; its own are without the details of an option.
@@ -169,6 +202,8 @@ pub(crate) fn configuration(
 
 #[cfg(test)]
 mod tests {
+    use goose::goose::TransactionFunction;
+
     use super::*;
 
     fn options(report: &str) -> AttackOptions {

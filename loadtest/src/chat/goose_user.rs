@@ -4,16 +4,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
-use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, TransactionResult};
+use goose::goose::{GooseUser, Scenario, TransactionResult};
 
 use super::member::ChatMember;
 use super::shared_state::ChatHall;
-use crate::goose_attack::{Sample, finish, record};
+use crate::goose_attack::{Sample, TURN, finish, record, transaction};
 
-/// Goose cannot interrupt a transaction, so none lasts longer.
-const SLICE: Duration = Duration::from_secs(1);
 /// While waiting for the last deliveries.
-const SHORT_SLICE: Duration = Duration::from_millis(50);
+const SHORT_TURN: Duration = Duration::from_millis(50);
 
 /// What a goose user keeps.
 #[derive(Clone)]
@@ -25,21 +23,12 @@ struct GooseMember {
 }
 
 pub(super) fn scenario(hall: &Arc<ChatHall>) -> Scenario {
-    let (at_door, inside) = (Arc::clone(hall), Arc::clone(hall));
-    let enter: TransactionFunction = Arc::new(move |user| {
-        let hall = Arc::clone(&at_door);
-        Box::pin(async move { enter(user, &hall).await })
-    });
-    let live: TransactionFunction = Arc::new(move |user| {
-        let hall = Arc::clone(&inside);
-        Box::pin(async move { live(user, &hall).await })
-    });
-    Scenario::new("chat")
-        .register_transaction(Transaction::new(enter).set_name("connect").set_on_start())
-        .register_transaction(Transaction::new(live).set_name("chat"))
+    let enter = transaction("connect", hall, |user, hall| Box::pin(enter(user, hall)));
+    let live = transaction("chat", hall, |user, hall| Box::pin(live(user, hall)));
+    Scenario::new("chat").register_transaction(enter.set_on_start()).register_transaction(live)
 }
 
-async fn enter(goose: &mut GooseUser, hall: &ChatHall) -> TransactionResult {
+async fn enter(goose: &mut GooseUser, hall: Arc<ChatHall>) -> TransactionResult {
     let user = hall.entered.fetch_add(1, Ordering::Relaxed);
     let Some((role, session, last_seq)) = hall.role(user) else { return Ok(()) };
     let started = Instant::now();
@@ -64,7 +53,7 @@ async fn enter(goose: &mut GooseUser, hall: &ChatHall) -> TransactionResult {
 }
 
 /// One slice of a user's life.
-async fn live(goose: &mut GooseUser, hall: &ChatHall) -> TransactionResult {
+async fn live(goose: &mut GooseUser, hall: Arc<ChatHall>) -> TransactionResult {
     let Some(place) = goose.get_session_data::<GooseMember>().cloned() else {
         finish(goose);
         return Ok(());
@@ -75,11 +64,11 @@ async fn live(goose: &mut GooseUser, hall: &ChatHall) -> TransactionResult {
         return Ok(());
     };
     let mut times = hall.times.subscribe();
-    let waiting = tokio::time::timeout(SLICE, times.wait_for(Option::is_some)).await;
+    let waiting = tokio::time::timeout(TURN, times.wait_for(Option::is_some)).await;
     let Some(times) = waiting.ok().and_then(Result::ok).and_then(|times| *times) else { return Ok(()) };
 
     let now = Instant::now();
-    let slice = if now < times.end { SLICE.min(times.end - now) } else { SHORT_SLICE };
+    let slice = if now < times.end { TURN.min(times.end - now) } else { SHORT_TURN };
     let lived = member.live(&times, now + slice).await;
     for sample in std::mem::take(&mut member.samples) {
         record(goose, &sample).await?;

@@ -2,19 +2,16 @@
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, TransactionResult};
+use goose::goose::{GooseUser, Scenario, TransactionResult};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use super::nick_client::Performer;
 use crate::client::{ClientError, ReconnectingClient};
-use crate::goose_attack::{AttackOptions, Sample, finish, record, run};
+use crate::goose_attack::{AttackOptions, Sample, finish, forward, record, run, transaction};
 use crate::latency::Latencies;
-
-/// Goose cannot interrupt a transaction, so none lasts longer.
-const SLICE: Duration = Duration::from_secs(1);
 
 /// One nick.
 pub(super) struct Seat {
@@ -51,30 +48,21 @@ pub(super) async fn perform(
 ) -> anyhow::Result<(Latencies, Vec<String>)> {
     let seats: Seats = Arc::new(Mutex::new(seats.into()));
     let sends = Arc::new(Mutex::new(Latencies::default()));
-    let enter: TransactionFunction = Arc::new(move |user| {
-        let seats = Arc::clone(&seats);
-        Box::pin(async move { take_seat(user, &seats).await })
-    });
-    let watched_sends = Arc::clone(&sends);
-    let watch: TransactionFunction = Arc::new(move |user| {
-        let sends = Arc::clone(&watched_sends);
-        Box::pin(async move { watch(user, &sends).await })
-    });
-    let scenario = Scenario::new("replay")
-        .register_transaction(Transaction::new(enter).set_name("connect").set_on_start())
-        .register_transaction(Transaction::new(watch).set_name("play"));
+    let enter = transaction("connect", &seats, |user, seats| Box::pin(take_seat(user, seats)));
+    let play = transaction("play", &sends, |user, sends| Box::pin(watch(user, sends)));
+    let scenario =
+        Scenario::new("replay").register_transaction(enter.set_on_start()).register_transaction(play);
     let wrong = run(options, scenario).await?;
     let sends = sends.lock().unwrap_or_else(PoisonError::into_inner).clone();
     Ok((sends, wrong))
 }
 
-async fn take_seat(user: &mut GooseUser, seats: &Seats) -> TransactionResult {
+async fn take_seat(user: &mut GooseUser, seats: Seats) -> TransactionResult {
     let seat = seats.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
     let Some(seat) = seat else { return Ok(()) };
     let started = Instant::now();
     let connected = seat.client.connection(started + seat.client.policy.give_up_after).await;
-    let failure =
-        connected.err().map(|error| (error.refusal().map_or(0, |refusal| refusal.code), error.to_string()));
+    let sample = Sample::of("connect", started, connected.err().as_ref());
     // Also without a connection: the performers then answer their cues with the reason.
     for performer in seat.performers {
         tokio::spawn(performer.play());
@@ -83,32 +71,18 @@ async fn take_seat(user: &mut GooseUser, seats: &Seats) -> TransactionResult {
     let keeper = Keeper(tokio::spawn(async move { client.keep().await }));
     let samples = Arc::new(tokio::sync::Mutex::new(seat.samples));
     user.set_session_data(WatchedNick { samples, _keeper: Arc::new(keeper) });
-    record(user, &Sample { operation: "connect", took: started.elapsed(), failure }).await
+    record(user, &sample).await
 }
 
-async fn watch(user: &mut GooseUser, sends: &Mutex<Latencies>) -> TransactionResult {
+async fn watch(user: &mut GooseUser, sends: Arc<Mutex<Latencies>>) -> TransactionResult {
     let Some(WatchedNick { samples, _keeper }) = user.get_session_data::<WatchedNick>().cloned() else {
         finish(user);
         return Ok(());
     };
-    let mut samples = samples.lock().await;
-    let slice = tokio::time::sleep(SLICE);
-    tokio::pin!(slice);
-    loop {
-        tokio::select! {
-            () = &mut slice => return Ok(()),
-            sample = samples.recv() => match sample {
-                Some(sample) => {
-                    if sample.operation == "send" && sample.failure.is_none() {
-                        sends.lock().unwrap_or_else(PoisonError::into_inner).record(sample.took);
-                    }
-                    record(user, &sample).await?;
-                }
-                None => {
-                    finish(user);
-                    return Ok(());
-                }
-            },
+    let count_send = |sample: &Sample| {
+        if sample.operation == "send" && sample.failure.is_none() {
+            sends.lock().unwrap_or_else(PoisonError::into_inner).record(sample.took);
         }
-    }
+    };
+    forward(user, &mut *samples.lock().await, count_send).await
 }

@@ -184,12 +184,8 @@ impl Performer {
         result: Result<Option<SendAck>, ClientError>,
         done: oneshot::Sender<Result<Option<SendAck>, ClientError>>,
     ) {
-        let failure = result
-            .as_ref()
-            .err()
-            .map(|error| (error.refusal().map_or(0, |refusal| refusal.code), error.to_string()));
         // Whoever listened may have gone after an error elsewhere.
-        let _ = self.samples.send(Sample { operation, took: started.elapsed(), failure }).await;
+        let _ = self.samples.send(Sample::of(operation, started, result.as_ref().err())).await;
         let _ = done.send(result);
     }
 }

@@ -10,21 +10,19 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use futures_util::future::BoxFuture;
-use goose::goose::{GooseUser, Scenario, Transaction, TransactionFunction, TransactionResult};
+use goose::goose::{GooseUser, Scenario, TransactionResult};
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant as Moment;
 
 use super::complaints::Complaints;
 use super::timeline::Board;
 use crate::client::ClientError;
-use crate::goose_attack::{AttackOptions, Sample, finish, record};
+use crate::goose_attack::{AttackOptions, Sample, finish, forward, transaction};
 
 /// Rows that may wait for goose; the board has what does not fit here.
 const ROWS_MAX: usize = 256;
 /// The same for a user who takes them only between goose's waits.
 const ROWS_ALONE_MAX: usize = 50_000;
-/// No turn of a goose user lasts longer.
-const TURN: Duration = Duration::from_secs(1);
 
 /// What one user does from the beginning to the end.
 pub(crate) type Part = Box<dyn FnOnce(PartReporter) -> BoxFuture<'static, anyhow::Result<()>> + Send>;
@@ -170,15 +168,9 @@ impl ScenarioCast {
     }
 
     fn scenario(self: &Arc<Self>) -> Scenario {
-        let cast = Arc::clone(self);
-        let enter: TransactionFunction = Arc::new(move |user| {
-            let cast = Arc::clone(&cast);
-            Box::pin(async move { cast.enter(user) })
-        });
-        let live: TransactionFunction = Arc::new(move |user| Box::pin(write_down(user)));
-        Scenario::new(self.name)
-            .register_transaction(Transaction::new(enter).set_name("enter").set_on_start())
-            .register_transaction(Transaction::new(live).set_name("live"))
+        let enter = transaction("enter", self, |user, cast| Box::pin(async move { cast.enter(user) }));
+        let live = transaction("live", self, |user, _| Box::pin(write_down(user)));
+        Scenario::new(self.name).register_transaction(enter.set_on_start()).register_transaction(live)
     }
 
     fn enter(self: &Arc<Self>, user: &mut GooseUser) -> TransactionResult {
@@ -224,15 +216,5 @@ async fn write_down(user: &mut GooseUser) -> TransactionResult {
         finish(user);
         return Ok(());
     };
-    let (mut told, end) = (told.lock().await, Moment::now() + TURN);
-    loop {
-        match tokio::time::timeout_at(end, told.recv()).await {
-            Ok(Some(sample)) => record(user, &sample).await?,
-            Ok(None) => {
-                finish(user);
-                return Ok(());
-            }
-            Err(_) => return Ok(()),
-        }
-    }
+    forward(user, &mut *told.lock().await, |_| ()).await
 }
