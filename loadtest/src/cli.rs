@@ -50,8 +50,8 @@ use crate::search::{self, MessageSearchArgs};
 #[derive(Debug, Parser)]
 #[command(name = "madang-loadtest", version, max_term_width = 100)]
 pub struct LoadtestCli {
-    /// Authorities, or certificates themselves, that are trusted beside the machine's own (PEM), for nodes at
-    /// https://; may be given more than once
+    /// A PEM file with certificates or certificate authorities to trust for https:// nodes, in addition to those of the
+    /// system; may be repeated
     #[arg(long, global = true, value_name = "FILE", env = "MADANG_CA")]
     ca: Vec<PathBuf>,
     #[command(subcommand)]
@@ -63,41 +63,41 @@ pub struct LoadtestCli {
 
 #[derive(Debug, Subcommand)]
 enum ScenarioArgs {
-    /// Play IRC logs: a WebSocket per nick, a room per file; then read every room back and compare line by
-    /// line. Ends with 1 when anything is lost, doubled, reordered or changed.
+    /// Replay IRC logs with a WebSocket per nick and a room per file, then read every room back and compare it line by
+    /// line. Exits with 1 if a message is lost, duplicated, reordered or changed
     Replay(replay::ReplayArgs),
-    /// Let made-up users talk, at a chosen rate or as fast as acknowledgements come, and time it. Ends with
-    /// 1 when a delivery is missing, doubled or out of order, or a connection was lost.
+    /// Send generated messages at a fixed rate or as fast as they are acknowledged, and measure the latency. Exits with
+    /// 1 if a delivery is missing, duplicated or out of order, or a connection is lost
     Chat(chat::ChatArgs),
-    /// Let one room of thousands of members get a hundred times the usual traffic beside many normal rooms. Ends
-    /// with 1 when somebody does not end with all messages.
+    /// Put a hundred times the usual traffic on one room with thousands of members, beside many normal rooms. Exits
+    /// with 1 if a member does not receive all messages
     HotRoom(Scene<HotRoomArgs>),
-    /// Let thousands of people a second want to enter one open room beside normal rooms
+    /// Send thousands of requests per second to join one open room, beside normal rooms
     JoinStorm(Scene<JoinStormArgs>),
-    /// Let everybody read the same page of one room at once, the newest and old ones, beside normal rooms
+    /// Have all members of a room fetch the same page of history at once, beside normal rooms
     FetchStorm(Scene<FetchStormArgs>),
-    /// Let people who see each other come and go
+    /// Connect and disconnect users who share rooms, and measure what their presence updates cost
     PresenceFlap(Scene<PresenceFlapArgs>),
-    /// Read pages of rooms of different length, from their ends and from anywhere
+    /// Fetch the newest and older pages of history in rooms of different lengths
     History(Scene<HistoryArgs>),
-    /// Let connections rest, and see what each costs
+    /// Open idle connections, and measure the memory and CPU time of each
     Idle(Scene<IdleArgs>),
-    /// Cut all connections at once and let everybody come back, beside normal rooms
+    /// Cut all connections at once, and measure how soon the clients reconnect, beside normal rooms
     ReconnectStorm(Scene<ReconnectStormArgs>),
-    /// Let a company have a day: teams, pairs, receipts, typing, reactions, presence, lost connections
+    /// Simulate a company's day: teams, direct rooms, read receipts, typing, reactions, presence and lost connections
     MixedDay(Scene<MixedDayArgs>),
-    /// Let many people upload pictures and files at once and others read them, beside normal rooms. Ends with 1 when a
-    /// file comes back changed.
+    /// Upload and download many pictures and files at once, beside normal rooms. Exits with 1 if a download differs
+    /// from its upload
     Media(Scene<MediaArgs>),
-    /// Fill rooms with messages, then search them by rare and common words and by parts of Korean ones. Ends with 1 when
-    /// something is not found, or found by somebody who is not in its room.
+    /// Fill rooms with messages, then search for rare words, common words and parts of Korean words. Exits with 1 if a
+    /// message is not found, or is found by a user who is not in its room
     Search(Scene<MessageSearchArgs>),
-    /// Start a cluster of its own on this machine, put load on it, do something bad to it, and check that nobody
-    /// lost anything. Ends with 1 when somebody did.
+    /// Start a cluster on this machine, put load on it, and kill, restart or overload its nodes. Exits with 1 if a
+    /// message is lost
     Drill(drill::DrillArgs),
-    /// Measure on nodes of its own and write the results into their rows of `docs/benchmarks.md`. To be run in a checkout
+    /// Run measurements on local nodes and write the results into `docs/benchmarks.md`. Run it in a checkout
     Measure(measure::MeasureArgs),
-    /// Compare the records of two runs. Ends with 1 when a figure has become worse beyond the tolerance.
+    /// Compare the records of two runs. Exits with 1 if a figure is worse by more than the tolerance
     Compare(compare::CompareArgs),
     /// Write all scenarios and drills with their flags to a file, as tables
     #[command(hide = true)]

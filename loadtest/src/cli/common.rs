@@ -17,8 +17,8 @@ use crate::scenario::Record;
 
 #[derive(Debug, Args)]
 pub(super) struct CommonArgs {
-    /// Address of the node, or of all nodes of a cluster with commas between them: the users are spread over
-    /// them, and in `replay` go to the next one when theirs fails
+    /// The URL of a node, or those of all nodes of a cluster, separated by commas. Users are spread over them; in
+    /// `replay` a user moves to the next node when its own fails
     #[arg(
         long,
         visible_alias = "nodes",
@@ -29,14 +29,14 @@ pub(super) struct CommonArgs {
     pub(super) url: NodeUrls,
     #[command(flatten)]
     pub(super) own: OwnNodesArgs,
-    /// Name of this run, up to 8 characters a-z 0-9: prefix of all user names and room titles. A new one
-    /// each time unless given; giving it again continues with the same users
+    /// The prefix of all user names and room titles: up to 8 characters of a-z and 0-9. By default each run has a new
+    /// one; a run with the same id continues with the same users
     #[arg(long, value_parser = run_id)]
     run_id: Option<String>,
-    /// Sign-ups at a time; each costs the server a password hash
+    /// Concurrent sign-ups; each costs the server a password hash
     #[arg(long, default_value_t = 4, value_name = "N")]
     pub(super) sign_ups: usize,
-    /// Limit of one attempt of a command, in milliseconds
+    /// Timeout of one attempt of a request, in milliseconds
     #[arg(long, default_value_t = 10_000, value_name = "MS")]
     pub(super) timeout_ms: u64,
     /// Connections opened per second
@@ -53,8 +53,8 @@ pub(super) struct CommonArgs {
     /// Write goose's own report, as .md or .json; may be given more than once
     #[arg(long, value_name = "FILE")]
     goose_report: Vec<PathBuf>,
-    /// A limit goose watches, for example 'p95<50ms for WS send'; may be given more than once. Judged at the end: one
-    /// that is missed stands in the report under what went wrong
+    /// A threshold of goose, for example 'p95<50ms for WS send'; may be repeated. It is checked at the end, and the
+    /// report lists a missed one as WRONG
     #[arg(long, value_name = "RULE")]
     threshold: Vec<String>,
 }

@@ -10,13 +10,13 @@ use crate::local::{KeepFiles, LocalCluster, server_binary};
 
 #[derive(Debug, Args)]
 pub(super) struct OwnNodesArgs {
-    /// Start so many nodes on this machine for the run, as one cluster, and end them afterwards; `--url` is not used then
+    /// Start a cluster of this many nodes on this machine, use it instead of `--url`, and stop it afterwards
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=9))]
     own_nodes: Option<u32>,
-    /// The server's binary for `--own-nodes`; unless given `MADANG_BIN`, or the one beside this program
+    /// The server's binary for `--own-nodes`; the default is `MADANG_BIN`, or the one beside this program
     #[arg(long, value_name = "FILE")]
     madang: Option<PathBuf>,
-    /// A value that own nodes agree on, as `madang tune` sets it; may be given more than once
+    /// Set a cluster-wide value on the nodes of `--own-nodes`, as `madang tune` does; may be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = tunable, requires = "own_nodes")]
     tune: Vec<(String, u64)>,
 }

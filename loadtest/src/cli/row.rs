@@ -11,10 +11,10 @@ pub(super) struct RowArgs {
     /// Write the result into its row of this page, such as docs/benchmarks.md
     #[arg(long, value_name = "FILE", global = true)]
     benchmarks: Option<PathBuf>,
-    /// Name of that row; the scenario's or drill's unless given
+    /// The name of that row; the default is the name of the scenario or drill
     #[arg(long, value_name = "NAME", global = true)]
     row: Option<String>,
-    /// The command that the row tells; this one unless given
+    /// The command that the row shows; the default is this command line
     #[arg(long, value_name = "WORDS", global = true)]
     row_command: Option<String>,
 }
