@@ -3,28 +3,24 @@
 //! Invariant: a split never makes an answer wrong. A read of one room or user goes on in the new shard; a read of several
 //! rooms or of the whole shard fails, and succeeds with a reader that is chosen by the new map.
 //!
-//! Reading order: `local.rs` (the rows on this node), `query.rs` (a read as a value that can be sent), `scope.rs`,
-//! this file, then the reads by subject: `rooms.rs`, `messages.rs` and `message_reads.rs`, `contacts.rs`,
-//! `staff.rs`, `webhooks.rs`, `servers.rs`.
+//! Reading order: `local.rs` (the rows on this node), `read_table.rs` (how a read is declared), `query.rs` (the table of
+//! reads), `scope.rs`, this file, then the tables of the subjects, such as `votes.rs` and `rooms.rs`.
 
-pub(crate) mod contact_reads;
 mod contacts;
 mod files;
 #[cfg(test)]
 mod golden_tests;
 mod local;
 pub(crate) mod log_page;
-mod message_reads;
 mod messages;
 mod notifications;
 mod own_webhooks;
 mod query;
-pub(crate) mod room_reads;
+mod read_table;
 mod rooms;
 mod scope;
 mod servers;
 mod staff;
-pub(crate) mod staff_reads;
 mod unread;
 mod votes;
 mod webhooks;
@@ -34,12 +30,7 @@ use std::sync::Arc;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_model::StorageError;
-use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
-use madang_model::row::{
-    AccountIdentityRow, DirectBlocksRow, IdentityRow, MemberRow, PresenceRow, RoomRow, SessionRow,
-    UserRoomRow, UserRow,
-};
-use madang_rules::event::RoomEvent;
+use madang_model::id::{RoomId, ShardId};
 use madang_rules::slots::SlotMap;
 
 use crate::error::ClusterError;
@@ -54,9 +45,8 @@ pub use staff::{AuditPosition, ReportPosition};
 pub use unread::{CountableMessage, CountedPart, NewestReply};
 pub use webhooks::WebhookPosition;
 
-use crate::reads::reader::log_page::{EventPage, LogEnds, LogPage};
 pub(crate) use query::{Query, QueryAnswer};
-use scope::QueryPlace;
+use scope::{QueryPlace, QueryScope};
 
 /// Whether a read shows everything that was acknowledged before it began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -108,16 +98,6 @@ enum ReadSource {
     Later,
 }
 
-/// Sends a query and unwraps the matching answer.
-macro_rules! ask {
-    ($reader:expr, $query:expr => $found:ident) => {
-        match $reader.ask($query).await? {
-            QueryAnswer::$found(value) => Ok(value),
-            other => Err(other.misfit()),
-        }
-    };
-}
-
 impl ShardReader {
     /// Reads this node's replica. Once rows on this node are known to be damaged, other nodes are asked first.
     pub(crate) fn here(local: LocalReader, elsewhere: Arc<dyn RemoteReader>, freshness: Freshness) -> Self {
@@ -156,16 +136,6 @@ impl ShardReader {
         self.freshness
     }
 
-    /// A room's row.
-    pub async fn room(&self, room: &RoomId) -> Result<Option<RoomRow>, ClusterError> {
-        ask!(self, Query::Room(*room) => Room)
-    }
-
-    /// The newest seq of each room; 0 if it does not exist.
-    pub async fn newest_seqs(&self, rooms: Vec<RoomId>) -> Result<Vec<(RoomId, u64)>, ClusterError> {
-        ask!(self, Query::Heads(rooms) => Heads)
-    }
-
     /// The newest seq of each room, in order, read from this node without waiting; 0 if the room does not
     /// exist. `None` if this node has no replica, or these rows are damaged, gone or in another shard.
     pub fn newest_seqs_here(&self, rooms: &[RoomId]) -> Option<Result<Vec<u64>, ClusterError>> {
@@ -179,82 +149,6 @@ impl ShardReader {
             return None;
         }
         Some(heads.map(|heads| heads.into_iter().map(|(_, seq)| seq).collect()))
-    }
-
-    /// The position of the shard's feed, and the ends of these rooms' logs.
-    pub async fn log_ends(&self, rooms: Vec<RoomId>) -> Result<LogEnds, ClusterError> {
-        ask!(self, Query::Tails(rooms) => Tails)
-    }
-
-    /// A user's membership in a room.
-    pub async fn member(&self, room: &RoomId, user: &UserId) -> Result<Option<MemberRow>, ClusterError> {
-        ask!(self, Query::Member(*room, user.clone()) => Member)
-    }
-
-    /// A page of a room's log, limited by events and by bytes of stored rows (one event always fits).
-    pub async fn events(
-        &self,
-        room: &RoomId,
-        page: LogPage,
-        limit: usize,
-        bytes_max: usize,
-    ) -> Result<EventPage, ClusterError> {
-        ask!(self, Query::Events { room: *room, page, limit, bytes_max } => Events)
-    }
-
-    /// One event.
-    pub async fn event(&self, room: &RoomId, seq: u64) -> Result<Option<Arc<RoomEvent>>, ClusterError> {
-        ask!(self, Query::Event { room: *room, seq } => Event)
-    }
-
-    /// An account.
-    pub async fn user(&self, user: &UserId) -> Result<Option<UserRow>, ClusterError> {
-        ask!(self, Query::User(user.clone()) => User)
-    }
-
-    /// One of a user's sessions.
-    pub async fn session(
-        &self,
-        user: &UserId,
-        session: &SessionId,
-    ) -> Result<Option<SessionRow>, ClusterError> {
-        ask!(self, Query::Session(user.clone(), *session) => Session)
-    }
-
-    /// The user name of an identity. Only in its own shard, and only from format 4 on.
-    pub async fn identity(&self, identity: &IdentityId) -> Result<Option<IdentityRow>, ClusterError> {
-        ask!(self, Query::Identity(*identity) => Identity)
-    }
-
-    /// To which identity an account belongs, if to any. Only from format 8 on.
-    pub async fn account_identity(&self, user: &UserId) -> Result<Option<AccountIdentityRow>, ClusterError> {
-        ask!(self, Query::AccountIdentity(user.clone()) => AccountIdentity)
-    }
-
-    /// Blocks between the two users of a direct room; `None`: there never was one.
-    pub async fn direct_blocks(&self, room: &RoomId) -> Result<Option<DirectBlocksRow>, ClusterError> {
-        ask!(self, Query::Pair(*room) => Pair)
-    }
-
-    /// A user's stored presence; `None`: the defaults.
-    pub async fn presence(&self, user: &UserId) -> Result<Option<PresenceRow>, ClusterError> {
-        ask!(self, Query::Presence(user.clone()) => Presence)
-    }
-
-    /// All rooms in a user's list, including tombstones of former rooms.
-    pub async fn user_rooms(&self, user: &UserId) -> Result<Vec<(RoomId, UserRoomRow)>, ClusterError> {
-        ask!(self, Query::UserRooms(user.clone()) => UserRooms)
-    }
-
-    /// How far back the tombstones in a user's room list reach: all after this position of the shard's feed
-    /// exist. To be read after the list, so that deletions in between are noticed.
-    pub async fn gone_before(&self, user: &UserId) -> Result<u64, ClusterError> {
-        ask!(self, Query::GoneBefore(user.clone()) => GoneBefore)
-    }
-
-    /// One room in a user's list.
-    pub async fn user_room(&self, user: &UserId, room: &RoomId) -> Result<Option<UserRoomRow>, ClusterError> {
-        ask!(self, Query::UserRoom(user.clone(), *room) => UserRoom)
     }
 
     fn ask(&self, query: Query) -> BoxFuture<'_, Result<QueryAnswer, ClusterError>> {

@@ -6,111 +6,88 @@ use madang_model::row::{
 };
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::rows::{other_key, user_key, user_prefix, user_room_key};
-use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
+use super::read_table::reads;
 use crate::error::ClusterError;
 
 /// A search name, and the user who has it.
 pub type Name = (String, UserId);
 
-/// Reads of contacts, blocks and search names. Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum ContactsQuery {
-    #[serde(rename = "1")]
-    Contact(UserId, UserId),
-    #[serde(rename = "2")]
-    Contacts { user: UserId, after: Option<UserId>, limit: usize },
-    #[serde(rename = "3")]
-    Block(UserId, UserId),
-    #[serde(rename = "4")]
-    Blocks { user: UserId, after: Option<UserId>, limit: usize },
-    #[serde(rename = "5")]
-    People(UserId),
-    #[serde(rename = "6")]
-    Names { prefix: String, after: Option<Name>, limit: usize },
-    #[serde(rename = "7")]
-    AllNames { prefix: String, after: Option<Name>, limit: usize },
-    /// Only from format 4 on.
-    #[serde(rename = "90")]
-    DeletedAccounts {
-        limit: usize,
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        after: Option<UserId>,
-    },
-    /// Only from format 9 on.
-    #[serde(rename = "111")]
-    NeverIn { room: RoomId, after: Option<UserId>, limit: usize },
+reads! {
+    ContactsQuery => ContactsAnswer;
+
+    /// A user's relation to another user.
+    pub fn contact(user: &UserId, other: &UserId) -> Option<ContactRow>,
+        wire: "1" Contact(user: UserId, other: UserId) => "1" Contact,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.load(table::CONTACT, &other_key(user, other));
+
+    /// All current and former contacts of a user, ordered by their ids, after `after`.
+    pub fn contacts(user: &UserId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, ContactRow)>,
+        wire: "2" Contacts { user: UserId, after: Option<UserId>, limit: usize } => "2" Contacts,
+        scope: of_user(user), many_rows: true,
+        read: |local| others(local, table::CONTACT, user, after.as_ref(), *limit);
+
+    /// The block of another user, in force or lifted.
+    pub fn block(user: &UserId, other: &UserId) -> Option<BlockRow>,
+        wire: "3" Block(user: UserId, other: UserId) => "3" Block,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.load(table::BLOCK, &other_key(user, other));
+
+    /// All current and former blocks by a user, ordered by the blocked users' ids, after `after`.
+    pub fn blocks(user: &UserId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, BlockRow)>,
+        wire: "4" Blocks { user: UserId, after: Option<UserId>, limit: usize } => "4" Blocks,
+        scope: of_user(user), many_rows: true,
+        read: |local| others(local, table::BLOCK, user, after.as_ref(), *limit);
+
+    /// A user's contact counts and privacy settings.
+    pub fn people(user: &UserId) -> Option<ContactSettingsRow>,
+        wire: "5" People(user: UserId) => "5" People,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.load(table::CONTACT_SETTINGS, &user_key(user));
+
+    /// Names of this shard's findable users that begin with `prefix`, in order, after `after`.
+    pub fn names(prefix: &str, after: Option<&Name>, limit: usize) -> Vec<Name>,
+        wire: "6" Names { prefix: String, after: Option<Name>, limit: usize } => "6" Names,
+        scope: of_shard(), many_rows: true,
+        read: |local| names(local, table::NAME, prefix, after.as_ref(), *limit);
+
+    /// Like [`names`](Self::names), including users who are not publicly findable. Only for searches among
+    /// users who see each other anyway. Reads at most twice `limit` rows.
+    pub fn all_names(prefix: &str, after: Option<&Name>, limit: usize) -> Vec<Name>,
+        wire: "7" AllNames { prefix: String, after: Option<Name>, limit: usize } => Names,
+        scope: of_shard(), many_rows: true,
+        read: |local| all_names(local, prefix, after.as_ref(), *limit);
+
+    /// Deleted accounts of this shard that are still in rooms or in lists of others, ordered by their ids, after
+    /// `after`. Only from format 4 on.
+    pub fn deleted_accounts(after: Option<&UserId>, limit: usize) -> Vec<UserId>,
+        wire: "90" DeletedAccounts {
+            limit: usize,
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            after: Option<UserId>
+        } => "90" DeletedAccounts,
+        scope: of_shard(), many_rows: false, // There are few at a time.
+        read: |local| deleted_accounts(local, after.as_ref(), *limit);
+
+    /// Looks at `limit` accounts of this shard after `after`. Returns the people among them who have neither joined nor
+    /// left the room, and after whom to go on. Left out are bots, and accounts with neither a password nor a session, as an
+    /// import makes them. Only from format 9 on.
+    pub fn never_in(room: RoomId, after: Option<UserId>, limit: usize) -> (Vec<UserId>, Option<UserId>),
+        wire: "111" NeverIn { room: RoomId, after: Option<UserId>, limit: usize } => "111" NeverIn,
+        scope: of_shard(), many_rows: true,
+        read: |local| never_in(local, room, after.as_ref(), *limit);
 }
 
-/// The answer: the variant with the query's name.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum ContactsAnswer {
-    #[serde(rename = "1")]
-    Contact(Option<ContactRow>),
-    #[serde(rename = "2")]
-    Contacts(Vec<(UserId, ContactRow)>),
-    #[serde(rename = "3")]
-    Block(Option<BlockRow>),
-    #[serde(rename = "4")]
-    Blocks(Vec<(UserId, BlockRow)>),
-    #[serde(rename = "5")]
-    People(Option<ContactSettingsRow>),
-    #[serde(rename = "6")]
-    Names(Vec<Name>),
-    #[serde(rename = "90")]
-    DeletedAccounts(Vec<UserId>),
-    #[serde(rename = "111")]
-    NeverIn(Vec<UserId>, Option<UserId>),
-}
-
-impl ContactsQuery {
-    pub(super) fn reads_many_rows(&self) -> bool {
-        match self {
-            Self::Contacts { .. }
-            | Self::Blocks { .. }
-            | Self::Names { .. }
-            | Self::AllNames { .. }
-            | Self::NeverIn { .. } => true,
-            // There are few at a time.
-            Self::Contact(..) | Self::Block(..) | Self::People(_) | Self::DeletedAccounts { .. } => false,
-        }
-    }
-
-    pub(super) fn read(&self, local: &LocalReader) -> Result<ContactsAnswer, ClusterError> {
-        Ok(match self {
-            Self::Contact(user, other) => {
-                ContactsAnswer::Contact(local.load(table::CONTACT, &other_key(user, other))?)
-            }
-            Self::Contacts { user, after, limit } => {
-                ContactsAnswer::Contacts(others(local, table::CONTACT, user, after.as_ref(), *limit)?)
-            }
-            Self::Block(user, other) => {
-                ContactsAnswer::Block(local.load(table::BLOCK, &other_key(user, other))?)
-            }
-            Self::Blocks { user, after, limit } => {
-                ContactsAnswer::Blocks(others(local, table::BLOCK, user, after.as_ref(), *limit)?)
-            }
-            Self::People(user) => {
-                ContactsAnswer::People(local.load(table::CONTACT_SETTINGS, &user_key(user))?)
-            }
-            Self::DeletedAccounts { limit, after } => ContactsAnswer::DeletedAccounts(local.list(
-                table::DELETED_ACCOUNT,
-                &[],
-                after.as_ref().map(|after| after.as_str().as_bytes()),
-                *limit,
-                |key, _| text_id(key, UserId::parse),
-            )?),
-            Self::NeverIn { room, after, limit } => never_in(local, room, after.as_ref(), *limit)?,
-            Self::Names { prefix, after, limit } => {
-                ContactsAnswer::Names(names(local, table::NAME, prefix, after.as_ref(), *limit)?)
-            }
-            Self::AllNames { prefix, after, limit } => {
-                ContactsAnswer::Names(all_names(local, prefix, after.as_ref(), *limit)?)
-            }
-        })
-    }
+fn deleted_accounts(
+    local: &LocalReader,
+    after: Option<&UserId>,
+    limit: usize,
+) -> Result<Vec<UserId>, ClusterError> {
+    let after = after.map(|after| after.as_str().as_bytes());
+    local.list(table::DELETED_ACCOUNT, &[], after, limit, |key, _| text_id(key, UserId::parse))
 }
 
 /// Those of the next `limit` accounts that are of people who can come, and whose list of rooms has at most an invitation
@@ -120,7 +97,7 @@ fn never_in(
     room: &RoomId,
     after: Option<&UserId>,
     limit: usize,
-) -> Result<ContactsAnswer, ClusterError> {
+) -> Result<(Vec<UserId>, Option<UserId>), ClusterError> {
     let after = after.map(|after| after.as_str().as_bytes());
     let accounts = local.list(table::USER, &[], after, limit, |key, bytes| {
         Ok((text_id(key, UserId::stored)?, UserRow::decode(bytes)?))
@@ -137,7 +114,7 @@ fn never_in(
             found.push(user);
         }
     }
-    Ok(ContactsAnswer::NeverIn(found, next))
+    Ok((found, next))
 }
 
 /// A user's rows about other users, ordered by their ids, after `after`.

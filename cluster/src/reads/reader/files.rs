@@ -4,104 +4,130 @@ use madang_model::StorageError;
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::{FileRow, FileTotalRow, PictureRow, Row, table};
 use madang_rules::rows::{FILES_KEY, file_key, room_key, user_key};
-use serde::{Deserialize, Serialize};
 
+use super::ShardReader;
 use super::local::{LocalReader, odd_key, text_id};
-use super::{Query, QueryAnswer, ShardReader};
+use super::read_table::reads;
 use crate::error::ClusterError;
 
 /// A file of a room.
 pub type FileEntry = (RoomId, FileId, FileRow);
 
-/// Reads of files. Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum FilesQuery {
-    #[serde(rename = "1")]
-    File(RoomId, FileId),
+reads! {
+    FilesQuery => FilesAnswer;
+
+    /// See [`Self::file`].
+    fn file_as_list(room: &RoomId, file: &FileId) -> Vec<FileEntry>,
+        wire: "1" File(room: RoomId, file: FileId) => Files,
+        scope: of_room(room), many_rows: false,
+        read: |local| file_as_list(local, room, file);
+
     /// All files of the shard by room and id, after this one.
-    #[serde(rename = "2")]
-    All { after: Option<(RoomId, FileId)>, limit: usize },
-    /// The size of a user's files in all rooms, for the user's shard.
-    #[serde(rename = "3")]
-    BytesOfUser(UserId),
-    /// The size of all files of the shard.
-    #[serde(rename = "4")]
-    Bytes,
-    /// A user's picture. From format 4 on, as the next one.
-    #[serde(rename = "5")]
-    Picture(UserId),
-    /// All profile pictures of the shard by user, after this one.
-    #[serde(rename = "6")]
-    Pictures { after: Option<UserId>, limit: usize },
-    /// A room's uploaded picture. From format 9 on, as the next one.
-    #[serde(rename = "22")]
-    RoomPicture(RoomId),
-    /// All such pictures of the shard by room, after this one.
-    #[serde(rename = "23")]
-    RoomPictures { after: Option<RoomId>, limit: usize },
+    pub fn files(after: Option<(RoomId, FileId)>, limit: usize) -> Vec<FileEntry>,
+        wire: "2" All { after: Option<(RoomId, FileId)>, limit: usize } => "1" Files,
+        scope: of_shard(), many_rows: true,
+        read: |local| files(local, *after, *limit);
+
+    /// The size of a user's files in all rooms, in bytes.
+    pub fn file_bytes_of(user: &UserId) -> u64,
+        wire: "3" BytesOfUser(user: UserId) => Bytes,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.load(table::USER_FILES_SUM, &user_key(user)).map(total_bytes);
+
+    /// The size of all files of the shard, in bytes.
+    pub fn file_bytes() -> u64,
+        wire: "4" Bytes => "2" Bytes,
+        scope: of_shard(), many_rows: false,
+        read: |local| local.own(FILES_KEY).map(total_bytes);
+
+    /// See [`Self::picture`].
+    fn picture_as_list(user: &UserId) -> Vec<(UserId, PictureRow)>,
+        wire: "5" Picture(user: UserId) => Pictures,
+        scope: of_user(user), many_rows: false,
+        read: |local| Ok(as_list(user, local.load(table::PICTURE, &user_key(user))?));
+
+    /// All profile pictures of the shard by user, after this one. Only from format 4 on.
+    pub fn pictures(after: Option<UserId>, limit: usize) -> Vec<(UserId, PictureRow)>,
+        wire: "6" Pictures { after: Option<UserId>, limit: usize } => "3" Pictures,
+        scope: of_shard(), many_rows: true,
+        read: |local| pictures(local, after.as_ref(), *limit);
+
+    /// See [`Self::room_picture`].
+    fn room_picture_as_list(room: &RoomId) -> Vec<(RoomId, PictureRow)>,
+        wire: "22" RoomPicture(room: RoomId) => RoomPictures,
+        scope: of_room(room), many_rows: false,
+        read: |local| Ok(as_list(room, local.load(table::ROOM_PICTURE, &room_key(room))?));
+
+    /// All uploaded pictures of the shard's rooms by room, after this one. Only from format 9 on.
+    pub fn room_pictures(after: Option<RoomId>, limit: usize) -> Vec<(RoomId, PictureRow)>,
+        wire: "23" RoomPictures { after: Option<RoomId>, limit: usize } => "19" RoomPictures,
+        scope: of_shard(), many_rows: true,
+        read: |local| room_pictures(local, after.as_ref(), *limit);
 }
 
-/// The answer to a [`FilesQuery`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum FilesAnswer {
-    #[serde(rename = "1")]
-    Files(Vec<FileEntry>),
-    #[serde(rename = "2")]
-    Bytes(u64),
-    #[serde(rename = "3")]
-    Pictures(Vec<(UserId, PictureRow)>),
-    #[serde(rename = "19")]
-    RoomPictures(Vec<(RoomId, PictureRow)>),
+impl ShardReader {
+    /// A file of a room.
+    pub async fn file(&self, room: &RoomId, file: &FileId) -> Result<Option<FileRow>, ClusterError> {
+        Ok(self.file_as_list(room, file).await?.pop().map(|(_, _, row)| row))
+    }
+
+    /// A user's picture. Only from format 4 on.
+    pub async fn picture(&self, user: &UserId) -> Result<Option<PictureRow>, ClusterError> {
+        Ok(self.picture_as_list(user).await?.pop().map(|(_, row)| row))
+    }
+
+    /// A room's uploaded picture. Only from format 9 on.
+    pub async fn room_picture(&self, room: &RoomId) -> Result<Option<PictureRow>, ClusterError> {
+        Ok(self.room_picture_as_list(room).await?.pop().map(|(_, row)| row))
+    }
 }
 
-impl FilesQuery {
-    pub(super) fn reads_many_rows(&self) -> bool {
-        matches!(self, Self::All { .. } | Self::Pictures { .. } | Self::RoomPictures { .. })
-    }
+fn file_as_list(local: &LocalReader, room: &RoomId, file: &FileId) -> Result<Vec<FileEntry>, ClusterError> {
+    let row: Option<FileRow> = local.load(table::FILE, &file_key(room, file))?;
+    Ok(row.map(|row| (*room, *file, row)).into_iter().collect())
+}
 
-    pub(super) fn read(&self, local: &LocalReader) -> Result<FilesAnswer, ClusterError> {
-        let bytes = |total: Option<FileTotalRow>| FilesAnswer::Bytes(total.unwrap_or_default().bytes);
-        Ok(match self {
-            Self::File(room, file) => {
-                let row: Option<FileRow> = local.load(table::FILE, &file_key(room, file))?;
-                FilesAnswer::Files(row.map(|row| (*room, *file, row)).into_iter().collect())
-            }
-            Self::All { after, limit } => {
-                let after = after.map(|(room, file)| file_key(&room, &file));
-                FilesAnswer::Files(local.list(table::FILE, &[], after.as_deref(), *limit, |key, bytes| {
-                    let (room, file) = ids(key)?;
-                    Ok((room, file, FileRow::decode(bytes)?))
-                })?)
-            }
-            Self::BytesOfUser(user) => bytes(local.load(table::USER_FILES_SUM, &user_key(user))?),
-            Self::Bytes => bytes(local.own(FILES_KEY)?),
-            Self::Picture(user) => {
-                let row: Option<PictureRow> = local.load(table::PICTURE, &user_key(user))?;
-                FilesAnswer::Pictures(row.map(|row| (user.clone(), row)).into_iter().collect())
-            }
-            Self::RoomPicture(room) => {
-                let row: Option<PictureRow> = local.load(table::ROOM_PICTURE, &room_key(room))?;
-                FilesAnswer::RoomPictures(row.map(|row| (*room, row)).into_iter().collect())
-            }
-            Self::RoomPictures { after, limit } => {
-                let after = after.as_ref().map(room_key);
-                let rows = local.list(table::ROOM_PICTURE, &[], after.as_deref(), *limit, |key, bytes| {
-                    Ok((key.try_into().map(RoomId).map_err(|_| odd_key(key))?, PictureRow::decode(bytes)?))
-                });
-                FilesAnswer::RoomPictures(rows?)
-            }
-            Self::Pictures { after, limit } => {
-                let after = after.as_ref().map(user_key);
-                FilesAnswer::Pictures(local.list(
-                    table::PICTURE,
-                    &[],
-                    after.as_deref(),
-                    *limit,
-                    |key, bytes| Ok((text_id(key, UserId::parse)?, PictureRow::decode(bytes)?)),
-                )?)
-            }
-        })
-    }
+fn files(
+    local: &LocalReader,
+    after: Option<(RoomId, FileId)>,
+    limit: usize,
+) -> Result<Vec<FileEntry>, ClusterError> {
+    let after = after.map(|(room, file)| file_key(&room, &file));
+    local.list(table::FILE, &[], after.as_deref(), limit, |key, bytes| {
+        let (room, file) = ids(key)?;
+        Ok((room, file, FileRow::decode(bytes)?))
+    })
+}
+
+fn total_bytes(total: Option<FileTotalRow>) -> u64 {
+    total.unwrap_or_default().bytes
+}
+
+/// One picture is sent as a list, in the response of the read of all pictures.
+fn as_list<Id: Clone>(id: &Id, picture: Option<PictureRow>) -> Vec<(Id, PictureRow)> {
+    picture.map(|picture| (id.clone(), picture)).into_iter().collect()
+}
+
+fn pictures(
+    local: &LocalReader,
+    after: Option<&UserId>,
+    limit: usize,
+) -> Result<Vec<(UserId, PictureRow)>, ClusterError> {
+    let after = after.map(user_key);
+    local.list(table::PICTURE, &[], after.as_deref(), limit, |key, bytes| {
+        Ok((text_id(key, UserId::parse)?, PictureRow::decode(bytes)?))
+    })
+}
+
+fn room_pictures(
+    local: &LocalReader,
+    after: Option<&RoomId>,
+    limit: usize,
+) -> Result<Vec<(RoomId, PictureRow)>, ClusterError> {
+    let after = after.map(room_key);
+    local.list(table::ROOM_PICTURE, &[], after.as_deref(), limit, |key, bytes| {
+        Ok((key.try_into().map(RoomId).map_err(|_| odd_key(key))?, PictureRow::decode(bytes)?))
+    })
 }
 
 impl LocalReader {
@@ -125,89 +151,4 @@ impl LocalReader {
 fn ids(key: &[u8]) -> Result<(RoomId, FileId), StorageError> {
     let parts = key.split_first_chunk().and_then(|(room, file)| Some((*room, file.try_into().ok()?)));
     parts.map(|(room, file)| (RoomId(room), FileId(file))).ok_or_else(|| odd_key(key))
-}
-
-impl ShardReader {
-    /// A file of a room.
-    pub async fn file(&self, room: &RoomId, file: &FileId) -> Result<Option<FileRow>, ClusterError> {
-        let found = self.files_of(FilesQuery::File(*room, *file)).await?;
-        Ok(found.into_iter().next().map(|(_, _, row)| row))
-    }
-
-    /// All files of the shard by room and id, after this one.
-    pub async fn files(
-        &self,
-        after: Option<(RoomId, FileId)>,
-        limit: usize,
-    ) -> Result<Vec<FileEntry>, ClusterError> {
-        self.files_of(FilesQuery::All { after, limit }).await
-    }
-
-    /// The size of a user's files in all rooms, in bytes.
-    pub async fn file_bytes_of(&self, user: &UserId) -> Result<u64, ClusterError> {
-        self.file_bytes_by(FilesQuery::BytesOfUser(user.clone())).await
-    }
-
-    /// The size of all files of the shard, in bytes.
-    pub async fn file_bytes(&self) -> Result<u64, ClusterError> {
-        self.file_bytes_by(FilesQuery::Bytes).await
-    }
-
-    /// A user's picture.
-    pub async fn picture(&self, user: &UserId) -> Result<Option<PictureRow>, ClusterError> {
-        let found = self.pictures_by(FilesQuery::Picture(user.clone())).await?;
-        Ok(found.into_iter().next().map(|(_, row)| row))
-    }
-
-    /// All profile pictures of the shard by user, after this one.
-    pub async fn pictures(
-        &self,
-        after: Option<UserId>,
-        limit: usize,
-    ) -> Result<Vec<(UserId, PictureRow)>, ClusterError> {
-        self.pictures_by(FilesQuery::Pictures { after, limit }).await
-    }
-
-    /// A room's uploaded picture. Only from format 9 on.
-    pub async fn room_picture(&self, room: &RoomId) -> Result<Option<PictureRow>, ClusterError> {
-        let found = self.room_pictures_by(FilesQuery::RoomPicture(*room)).await?;
-        Ok(found.into_iter().next().map(|(_, row)| row))
-    }
-
-    /// All such pictures of the shard by room, after this one. Only from format 9 on.
-    pub async fn room_pictures(
-        &self,
-        after: Option<RoomId>,
-        limit: usize,
-    ) -> Result<Vec<(RoomId, PictureRow)>, ClusterError> {
-        self.room_pictures_by(FilesQuery::RoomPictures { after, limit }).await
-    }
-
-    async fn room_pictures_by(&self, query: FilesQuery) -> Result<Vec<(RoomId, PictureRow)>, ClusterError> {
-        match self.ask(Query::Files(query)).await? {
-            QueryAnswer::Files(FilesAnswer::RoomPictures(pictures)) => Ok(pictures),
-            other => Err(other.misfit()),
-        }
-    }
-
-    async fn pictures_by(&self, query: FilesQuery) -> Result<Vec<(UserId, PictureRow)>, ClusterError> {
-        match self.ask(Query::Files(query)).await? {
-            QueryAnswer::Files(FilesAnswer::Pictures(pictures)) => Ok(pictures),
-            other => Err(other.misfit()),
-        }
-    }
-
-    async fn files_of(&self, query: FilesQuery) -> Result<Vec<FileEntry>, ClusterError> {
-        match self.ask(Query::Files(query)).await? {
-            QueryAnswer::Files(FilesAnswer::Files(files)) => Ok(files),
-            other => Err(other.misfit()),
-        }
-    }
-
-    async fn file_bytes_by(&self, query: FilesQuery) -> Result<u64, ClusterError> {
-        match self.ask(Query::Files(query)).await? {
-            QueryAnswer::Files(FilesAnswer::Bytes(bytes)) => Ok(bytes),
-            other => Err(other.misfit()),
-        }
-    }
 }

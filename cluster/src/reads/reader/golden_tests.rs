@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 
 use super::contacts::{ContactsAnswer, ContactsQuery};
 use super::files::{FilesAnswer, FilesQuery};
+use super::notifications::NotificationsQuery;
 use super::query::{Query, QueryAnswer};
 use super::rooms::{RoomsAnswer, RoomsQuery, SharedRooms};
 use super::servers::{ServersAnswer, ServersQuery};
@@ -96,7 +97,7 @@ fn questions_about_default_rooms() {
     check(&StaffAnswer::DefaultRooms(madang_model::row::DefaultRoomsRow::default()), "81a33131329190");
     check(&ContactsQuery::NeverIn { room, after: None, limit: 5 }, &format!("81a331313193{id}c005"));
     let users = vec![UserId::parse("minji").unwrap()];
-    check(&ContactsAnswer::NeverIn(users, None), "81a33131319291a56d696e6a69c0");
+    check(&ContactsAnswer::NeverIn((users, None)), "81a33131319291a56d696e6a69c0");
 }
 
 #[test]
@@ -157,4 +158,12 @@ fn reads_of_what_servers_and_bots_set_up() {
         &ServersAnswer::OpenLive(vec![((room, server), vec![])]),
         "81a133919292c41001010101010101010101010101010101a75f73657276657290",
     );
+}
+
+#[test]
+fn the_brackets_of_a_query_decide_its_bytes() {
+    let user = UserId::parse("minji").unwrap();
+    check(&Query::Notifications(NotificationsQuery::Noticed), "81a23830a134");
+    check(&Query::Notifications(NotificationsQuery::Inbox(user)), "81a2383081a132a56d696e6a69");
+    check(&Query::Notifications(NotificationsQuery::Queue { limit: 5 }), "81a2383081a1339105");
 }

@@ -10,36 +10,9 @@ use madang_rules::rows::{other_key, push_due_key, user_key, user_room_key};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key};
-use super::{Query, QueryAnswer, ReadSource, ShardReader, is_damaged};
+use super::read_table::reads;
+use super::{ReadSource, ShardReader, is_damaged};
 use crate::error::ClusterError;
-
-/// Reads about notifications. Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum NotificationsQuery {
-    #[serde(rename = "1")]
-    Callee { user: UserId, room: Option<RoomId>, by: UserId },
-    #[serde(rename = "2")]
-    Inbox(UserId),
-    /// The first notifications of the queue.
-    #[serde(rename = "3")]
-    Queue { limit: usize },
-    /// How far the shard's events were looked at.
-    #[serde(rename = "4")]
-    Noticed,
-}
-
-/// The answer to a [`NotificationsQuery`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum NotificationsAnswer {
-    #[serde(rename = "1")]
-    Callee(Box<CalleeSettings>),
-    #[serde(rename = "2")]
-    Inbox(InboxRow),
-    #[serde(rename = "3")]
-    Queue(Vec<(u64, QueuedPushRow)>),
-    #[serde(rename = "4")]
-    Noticed(Option<NoticedRow>),
-}
 
 /// What a user has set for being called by somebody, in a room.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,43 +27,59 @@ pub struct CalleeSettings {
     pub push: PushDueRow,
 }
 
-impl NotificationsQuery {
-    pub(super) fn reads_many_rows(&self) -> bool {
-        matches!(self, Self::Queue { .. })
-    }
+reads! {
+    NotificationsQuery => NotificationsAnswer;
 
-    pub(super) fn read(&self, local: &LocalReader) -> Result<NotificationsAnswer, ClusterError> {
-        Ok(match self {
-            Self::Callee { user, room, by } => {
-                let settings = local.load(table::NOTIFICATION_SETTINGS, &user_key(user))?.unwrap_or_default();
-                let (room, push) = match room {
-                    Some(room) => {
-                        let due = push_due_key(user, &NotificationSubject::Room(*room));
-                        let row = local.load(table::USER_ROOM, &user_room_key(user, room))?;
-                        (row, local.load(table::PUSH_DUE, &due)?.unwrap_or_default())
-                    }
-                    None => (None, PushDueRow::default()),
-                };
-                let block: Option<BlockRow> = local.load(table::BLOCK, &other_key(user, by))?;
-                let blocked = block.map_or(Blocked::No, |block| block.blocked);
-                NotificationsAnswer::Callee(Box::new(CalleeSettings { settings, room, blocked, push }))
-            }
-            Self::Inbox(user) => {
-                NotificationsAnswer::Inbox(local.load(table::INBOX, &user_key(user))?.unwrap_or_default())
-            }
-            Self::Queue { limit } => NotificationsAnswer::Queue(local.list(
-                table::PUSH_QUEUE,
-                &[],
-                None,
-                *limit,
-                |key, bytes| {
-                    let due_ms = key.first_chunk().ok_or_else(|| odd_key(key))?;
-                    Ok((u64::from_be_bytes(*due_ms), QueuedPushRow::decode(bytes)?))
-                },
-            )?),
-            Self::Noticed => NotificationsAnswer::Noticed(local.own(NOTICED_KEY)?),
-        })
-    }
+    /// See [`Self::callee`]. The box keeps all responses small.
+    fn boxed_callee(user: &UserId, room: Option<&RoomId>, by: &UserId) -> Box<CalleeSettings>,
+        wire: "1" Callee { user: UserId, room: Option<RoomId>, by: UserId } => "1" Callee,
+        scope: of_user(user), many_rows: false,
+        read: |local| callee(local, user, room.as_ref(), by).map(Box::new);
+
+    /// A user's inbox.
+    pub fn inbox(user: &UserId) -> InboxRow,
+        wire: "2" Inbox(user: UserId) => "2" Inbox,
+        scope: of_user(user), many_rows: false,
+        read: |local| Ok(local.load(table::INBOX, &user_key(user))?.unwrap_or_default());
+
+    /// The first notifications of the shard's queue, each with the time when it is due.
+    pub fn push_queue(limit: usize) -> Vec<(u64, QueuedPushRow)>,
+        wire: "3" Queue { limit: usize } => "3" Queue,
+        scope: of_shard(), many_rows: true,
+        read: |local| push_queue(local, *limit);
+
+    /// See [`Self::noticed`].
+    fn noticed_row() -> Option<NoticedRow>,
+        wire: "4" Noticed => "4" Noticed,
+        scope: of_shard(), many_rows: false,
+        read: |local| local.own(NOTICED_KEY);
+}
+
+fn callee(
+    local: &LocalReader,
+    user: &UserId,
+    room: Option<&RoomId>,
+    by: &UserId,
+) -> Result<CalleeSettings, ClusterError> {
+    let settings = local.load(table::NOTIFICATION_SETTINGS, &user_key(user))?.unwrap_or_default();
+    let (room, push) = match room {
+        Some(room) => {
+            let due = push_due_key(user, &NotificationSubject::Room(*room));
+            let row = local.load(table::USER_ROOM, &user_room_key(user, room))?;
+            (row, local.load(table::PUSH_DUE, &due)?.unwrap_or_default())
+        }
+        None => (None, PushDueRow::default()),
+    };
+    let block: Option<BlockRow> = local.load(table::BLOCK, &other_key(user, by))?;
+    let blocked = block.map_or(Blocked::No, |block| block.blocked);
+    Ok(CalleeSettings { settings, room, blocked, push })
+}
+
+fn push_queue(local: &LocalReader, limit: usize) -> Result<Vec<(u64, QueuedPushRow)>, ClusterError> {
+    local.list(table::PUSH_QUEUE, &[], None, limit, |key, bytes| {
+        let due_ms = key.first_chunk().ok_or_else(|| odd_key(key))?;
+        Ok((u64::from_be_bytes(*due_ms), QueuedPushRow::decode(bytes)?))
+    })
 }
 
 fn is_called(local: &LocalReader, user: &UserId, room: &RoomId) -> Result<bool, ClusterError> {
@@ -110,11 +99,7 @@ impl ShardReader {
         room: Option<&RoomId>,
         by: &UserId,
     ) -> Result<CalleeSettings, ClusterError> {
-        let query = NotificationsQuery::Callee { user: user.clone(), room: room.copied(), by: by.clone() };
-        match self.ask(Query::Notifications(query)).await? {
-            QueryAnswer::Notifications(NotificationsAnswer::Callee(found)) => Ok(*found),
-            other => Err(other.misfit()),
-        }
+        Ok(*self.boxed_callee(user, room, by).await?)
     }
 
     /// Whether a user has an unread entry or a waiting notification about a room. `None` if this node has no
@@ -128,28 +113,9 @@ impl ShardReader {
         }
     }
 
-    /// A user's inbox.
-    pub async fn inbox(&self, user: &UserId) -> Result<InboxRow, ClusterError> {
-        match self.ask(Query::Notifications(NotificationsQuery::Inbox(user.clone()))).await? {
-            QueryAnswer::Notifications(NotificationsAnswer::Inbox(inbox)) => Ok(inbox),
-            other => Err(other.misfit()),
-        }
-    }
-
-    /// The first notifications of the shard's queue, each with the time when it is due.
-    pub async fn push_queue(&self, limit: usize) -> Result<Vec<(u64, QueuedPushRow)>, ClusterError> {
-        match self.ask(Query::Notifications(NotificationsQuery::Queue { limit })).await? {
-            QueryAnswer::Notifications(NotificationsAnswer::Queue(queue)) => Ok(queue),
-            other => Err(other.misfit()),
-        }
-    }
-
     /// The position up to which the shard's events were looked at for people whom they concern; `None`: never
     /// yet.
     pub async fn noticed(&self) -> Result<Option<u64>, ClusterError> {
-        match self.ask(Query::Notifications(NotificationsQuery::Noticed)).await? {
-            QueryAnswer::Notifications(NotificationsAnswer::Noticed(row)) => Ok(row.map(|row| row.pos)),
-            other => Err(other.misfit()),
-        }
+        Ok(self.noticed_row().await?.map(|row| row.pos))
     }
 }

@@ -4,89 +4,37 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::{OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, table};
 use madang_rules::own_webhooks::OWN_WEBHOOKS_KEY;
 use madang_rules::rows::{member_key, user_key};
-use madang_rules::slots::Slot;
-use serde::{Deserialize, Serialize};
 
-use super::local::LocalReader;
-use super::{Query, QueryAnswer, ShardReader};
-use crate::error::ClusterError;
+use super::read_table::reads;
 
-/// Reads of one row about own webhooks. Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum OwnWebhooksQuery {
-    #[serde(rename = "1")]
-    List,
-    #[serde(rename = "2")]
-    Of(UserId),
-    #[serde(rename = "3")]
-    Delivery(RoomId, UserId),
-}
+reads! {
+    OwnWebhooksQuery => OwnWebhooksAnswer;
 
-/// The answer to an [`OwnWebhooksQuery`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum OwnWebhooksAnswer {
-    #[serde(rename = "1")]
-    List(OwnWebhooksRow),
-    #[serde(rename = "2")]
-    Of(Option<OwnWebhookRow>),
-    #[serde(rename = "3")]
-    Delivery(Option<OwnDeliveryRow>),
-}
-
-impl OwnWebhooksQuery {
-    pub(super) fn slot(&self) -> Slot {
-        match self {
-            Self::List | Self::Of(_) => Slot::of_staff(),
-            Self::Delivery(room, _) => Slot::of_room(room),
-        }
-    }
-
-    pub(super) fn read(&self, local: &LocalReader) -> Result<OwnWebhooksAnswer, ClusterError> {
-        Ok(match self {
-            Self::List => OwnWebhooksAnswer::List(
-                local.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY)?.unwrap_or_default(),
-            ),
-            Self::Of(owner) => OwnWebhooksAnswer::Of(local.load(table::OWN_WEBHOOK, &user_key(owner))?),
-            Self::Delivery(room, owner) => {
-                OwnWebhooksAnswer::Delivery(local.load(table::OWN_DELIVERY, &member_key(room, owner))?)
-            }
-        })
-    }
-}
-
-impl ShardReader {
     /// Who has an own webhook. In the staff shard.
-    pub async fn own_webhooks(&self) -> Result<OwnWebhooksRow, ClusterError> {
-        match self.ask(Query::OwnWebhooks(OwnWebhooksQuery::List)).await? {
-            QueryAnswer::OwnWebhooks(OwnWebhooksAnswer::List(row)) => Ok(row),
-            other => Err(other.misfit()),
-        }
-    }
+    pub fn own_webhooks() -> OwnWebhooksRow,
+        wire: "1" List => "1" List,
+        scope: of_staff(), many_rows: false,
+        read: |local| Ok(local.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY)?.unwrap_or_default());
 
     /// The own webhook of a bot or of the product. In the staff shard.
-    pub async fn own_webhook(&self, owner: &UserId) -> Result<Option<OwnWebhookRow>, ClusterError> {
-        match self.ask(Query::OwnWebhooks(OwnWebhooksQuery::Of(owner.clone()))).await? {
-            QueryAnswer::OwnWebhooks(OwnWebhooksAnswer::Of(row)) => Ok(row),
-            other => Err(other.misfit()),
-        }
-    }
+    pub fn own_webhook(owner: &UserId) -> Option<OwnWebhookRow>,
+        wire: "2" Of(owner: UserId) => "2" Of,
+        scope: of_staff(), many_rows: false,
+        read: |local| local.load(table::OWN_WEBHOOK, &user_key(owner));
 
     /// How far an owner's webhook is in a room.
-    pub async fn own_delivery(
-        &self,
-        room: &RoomId,
-        owner: &UserId,
-    ) -> Result<Option<OwnDeliveryRow>, ClusterError> {
-        match self.ask(Query::OwnWebhooks(OwnWebhooksQuery::Delivery(*room, owner.clone()))).await? {
-            QueryAnswer::OwnWebhooks(OwnWebhooksAnswer::Delivery(row)) => Ok(row),
-            other => Err(other.misfit()),
-        }
-    }
+    pub fn own_delivery(room: &RoomId, owner: &UserId) -> Option<OwnDeliveryRow>,
+        wire: "3" Delivery(room: RoomId, owner: UserId) => "3" Delivery,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.load(table::OWN_DELIVERY, &member_key(room, owner));
 }
 
 #[cfg(test)]
 mod tests {
+    use serde::Serialize;
+
     use super::*;
+    use crate::reads::reader::{Query, QueryAnswer};
 
     fn hex(value: &impl Serialize) -> String {
         rmp_serde::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()

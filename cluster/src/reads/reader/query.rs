@@ -1,5 +1,5 @@
-//! A read of one shard as a value: answered from this node's rows, or sent to a node that has them. These
-//! types are sent between nodes: a variant's number (its serde name) never changes.
+//! A read of one shard as a value, which runs on this node's rows or is sent to a node that has them. The table has the
+//! reads of rooms' logs and of accounts, and nests the tables of the other subjects.
 
 use std::sync::Arc;
 
@@ -10,7 +10,6 @@ use madang_model::row::{
     SavedRow, SessionRow, UserRoomRow, UserRow, VersionRow,
 };
 use madang_rules::event::RoomEvent;
-use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
 use super::contacts::{ContactsAnswer, ContactsQuery};
@@ -19,6 +18,7 @@ use super::log_page::{EventPage, LogEnds, LogPage};
 use super::messages::ReactionAt;
 use super::notifications::{NotificationsAnswer, NotificationsQuery};
 use super::own_webhooks::{OwnWebhooksAnswer, OwnWebhooksQuery};
+use super::read_table::reads;
 use super::rooms::{RoomsAnswer, RoomsQuery};
 use super::servers::{ServersAnswer, ServersQuery};
 use super::staff::{StaffAnswer, StaffQuery};
@@ -33,151 +33,165 @@ pub(super) const FEW_ROWS: usize = 32;
 /// So many events of a page are read on the calling thread too, if no disk is needed: they stand side by side.
 const PAGE_EVENTS: usize = 64;
 
-/// A read.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Query {
-    #[serde(rename = "1")]
-    Room(RoomId),
-    #[serde(rename = "2")]
-    Heads(Vec<RoomId>),
-    #[serde(rename = "3")]
-    Member(RoomId, UserId),
-    #[serde(rename = "5")]
-    Events { room: RoomId, page: LogPage, limit: usize, bytes_max: usize },
-    #[serde(rename = "6")]
-    Event { room: RoomId, seq: u64 },
-    #[serde(rename = "8")]
-    User(UserId),
-    #[serde(rename = "9")]
-    Session(UserId, SessionId),
-    #[serde(rename = "10")]
-    UserRooms(UserId),
-    #[serde(rename = "11")]
-    UserRoom(UserId, RoomId),
-    #[serde(rename = "12")]
-    Tails(Vec<RoomId>),
-    #[serde(rename = "13")]
-    GoneBefore(UserId),
-    #[serde(rename = "40")]
-    Rooms(RoomsQuery),
-    #[serde(rename = "20")]
-    EventsAt { room: RoomId, seqs: Vec<u64>, bytes_max: usize },
-    #[serde(rename = "21")]
-    Thread { room: RoomId, root: u64, page: LogPage, limit: usize, bytes_max: usize },
-    #[serde(rename = "22")]
-    Reactions { room: RoomId, seq: u64, emoji: Option<Emoji>, after: Option<(Emoji, UserId)>, limit: usize },
-    #[serde(rename = "23")]
-    MyReactions { room: RoomId, user: UserId, seqs: Vec<u64> },
-    #[serde(rename = "24")]
-    Pins(RoomId),
-    #[serde(rename = "25")]
-    Versions { room: RoomId, seq: u64 },
-    #[serde(rename = "26")]
-    Mentions { user: UserId, before: Option<u64>, limit: usize },
-    /// Only from format 9 on.
-    #[serde(rename = "127")]
-    Saved(UserId),
-    #[serde(rename = "27")]
-    Files(FilesQuery),
-    #[serde(rename = "80")]
-    Notifications(NotificationsQuery),
-    #[serde(rename = "90")]
-    Presence(UserId),
-    #[serde(rename = "91")]
-    Pair(RoomId),
-    #[serde(rename = "60")]
-    People(ContactsQuery),
-    #[serde(rename = "61")]
-    Safety(StaffQuery),
-    #[serde(rename = "110")]
-    Webhooks(WebhooksQuery),
-    /// Only from format 4 on.
-    #[serde(rename = "100")]
-    Identity(IdentityId),
-    /// Only from format 8 on.
-    #[serde(rename = "111")]
-    AccountIdentity(UserId),
-    /// Only from format 9 on.
-    #[serde(rename = "112")]
-    Unread(UnreadQuery),
-    /// Only from format 9 on.
-    #[serde(rename = "122")]
-    Votes(VotesQuery),
-    /// Only from format 11 on.
-    #[serde(rename = "160")]
-    Servers(ServersQuery),
-    /// Only from format 11 on.
-    #[serde(rename = "200")]
-    OwnWebhooks(OwnWebhooksQuery),
-}
+reads! {
+    Query => QueryAnswer;
 
-/// The answer: the variant with the query's name.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum QueryAnswer {
-    #[serde(rename = "1")]
-    Room(Option<RoomRow>),
-    #[serde(rename = "2")]
-    Heads(Vec<(RoomId, u64)>),
-    #[serde(rename = "3")]
-    Member(Option<MemberRow>),
-    #[serde(rename = "5")]
-    Events(EventPage),
-    #[serde(rename = "6")]
-    Event(Option<Arc<RoomEvent>>),
-    #[serde(rename = "8")]
-    User(Option<UserRow>),
-    #[serde(rename = "9")]
-    Session(Option<SessionRow>),
-    #[serde(rename = "10")]
-    UserRooms(Vec<(RoomId, UserRoomRow)>),
-    #[serde(rename = "11")]
-    UserRoom(Option<UserRoomRow>),
-    #[serde(rename = "12")]
-    Tails(LogEnds),
-    #[serde(rename = "13")]
-    GoneBefore(u64),
-    #[serde(rename = "40")]
-    Rooms(RoomsAnswer),
-    #[serde(rename = "20")]
-    EventsAt(Vec<Arc<RoomEvent>>),
-    #[serde(rename = "22")]
-    Reactions(Vec<ReactionAt>),
-    #[serde(rename = "23")]
-    MyReactions(Vec<(u64, Vec<Emoji>)>),
-    #[serde(rename = "24")]
-    Pins(PinsRow),
-    #[serde(rename = "25")]
-    Versions(Vec<VersionRow>),
-    #[serde(rename = "26")]
-    Mentions(Vec<(u64, MentionRow)>),
-    #[serde(rename = "127")]
-    Saved(SavedRow),
-    #[serde(rename = "27")]
-    Files(FilesAnswer),
-    #[serde(rename = "80")]
-    Notifications(NotificationsAnswer),
-    #[serde(rename = "90")]
-    Presence(Option<PresenceRow>),
-    #[serde(rename = "91")]
-    Pair(Option<DirectBlocksRow>),
-    #[serde(rename = "60")]
-    People(ContactsAnswer),
-    #[serde(rename = "61")]
-    Safety(StaffAnswer),
-    #[serde(rename = "110")]
-    Webhooks(WebhooksAnswer),
-    #[serde(rename = "100")]
-    Identity(Option<IdentityRow>),
-    #[serde(rename = "111")]
-    AccountIdentity(Option<AccountIdentityRow>),
-    #[serde(rename = "112")]
-    Unread(UnreadAnswer),
-    #[serde(rename = "122")]
-    Votes(VotesAnswer),
-    #[serde(rename = "160")]
-    Servers(ServersAnswer),
-    #[serde(rename = "200")]
-    OwnWebhooks(OwnWebhooksAnswer),
+    "27" Files(FilesQuery => FilesAnswer);
+    "40" Rooms(RoomsQuery => RoomsAnswer);
+    "60" People(ContactsQuery => ContactsAnswer);
+    "61" Safety(StaffQuery => StaffAnswer);
+    "80" Notifications(NotificationsQuery => NotificationsAnswer);
+    "110" Webhooks(WebhooksQuery => WebhooksAnswer);
+    "112" Unread(UnreadQuery => UnreadAnswer);
+    "122" Votes(VotesQuery => VotesAnswer);
+    "160" Servers(ServersQuery => ServersAnswer);
+    "200" OwnWebhooks(OwnWebhooksQuery => OwnWebhooksAnswer);
+
+    /// A room's row.
+    pub fn room(room: &RoomId) -> Option<RoomRow>,
+        wire: "1" Room(room: RoomId) => "1" Room,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.room(room);
+
+    /// The newest seq of each room; 0 if it does not exist.
+    pub fn newest_seqs(rooms: Vec<RoomId>) -> Vec<(RoomId, u64)>,
+        wire: "2" Heads(rooms: Vec<RoomId>) => "2" Heads,
+        scope: of_rooms(rooms), many_rows: rooms.len() > FEW_ROWS,
+        read: |local| local.newest_seqs(rooms);
+
+    /// The position of the shard's feed, and the ends of these rooms' logs.
+    pub fn log_ends(rooms: Vec<RoomId>) -> LogEnds,
+        wire: "12" Tails(rooms: Vec<RoomId>) => "12" Tails,
+        scope: of_rooms(rooms), many_rows: 2 * rooms.len() > FEW_ROWS,
+        read: |local| local.log_ends(rooms);
+
+    /// A user's membership in a room.
+    pub fn member(room: &RoomId, user: &UserId) -> Option<MemberRow>,
+        wire: "3" Member(room: RoomId, user: UserId) => "3" Member,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.member(room, user);
+
+    /// Blocks between the two users of a direct room; `None`: there never was one.
+    pub fn direct_blocks(room: &RoomId) -> Option<DirectBlocksRow>,
+        wire: "91" Pair(room: RoomId) => "91" Pair,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.pair(room);
+
+    /// A page of a room's log, limited by events and by bytes of stored rows (one event always fits).
+    pub fn events(room: &RoomId, page: LogPage, limit: usize, bytes_max: usize) -> EventPage,
+        wire: "5" Events { room: RoomId, page: LogPage, limit: usize, bytes_max: usize } => "5" Events,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.events(room, *page, *limit, *bytes_max);
+
+    /// One event.
+    pub fn event(room: &RoomId, seq: u64) -> Option<Arc<RoomEvent>>,
+        wire: "6" Event { room: RoomId, seq: u64 } => "6" Event,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.event(room, *seq);
+
+    /// The events of a room at these seqs, in order, skipping missing ones, up to `bytes_max` (one always
+    /// fits).
+    pub fn events_at(room: &RoomId, seqs: Vec<u64>, bytes_max: usize) -> Vec<Arc<RoomEvent>>,
+        wire: "20" EventsAt { room: RoomId, seqs: Vec<u64>, bytes_max: usize } => "20" EventsAt,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.events_at(room, seqs, *bytes_max);
+
+    /// A page of replies in a thread, limited like a page of the log.
+    pub fn thread(room: &RoomId, root: u64, page: LogPage, limit: usize, bytes_max: usize) -> EventPage,
+        wire: "21" Thread { room: RoomId, root: u64, page: LogPage, limit: usize, bytes_max: usize }
+            => Events,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.thread(room, *root, *page, *limit, *bytes_max);
+
+    /// The reactions to a message with their times (milliseconds since the epoch), ordered by emoji, then
+    /// user, after `after`; only those with `emoji`, if given.
+    pub fn reactions(
+        room: &RoomId, seq: u64, emoji: Option<Emoji>, after: Option<(Emoji, UserId)>, limit: usize
+    ) -> Vec<ReactionAt>,
+        wire: "22" Reactions {
+            room: RoomId, seq: u64, emoji: Option<Emoji>, after: Option<(Emoji, UserId)>, limit: usize
+        } => "22" Reactions,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.reactions(room, *seq, emoji.as_ref(), after.as_ref(), *limit);
+
+    /// A user's own reactions to these messages, where there are any.
+    pub fn my_reactions(room: &RoomId, user: &UserId, seqs: Vec<u64>) -> Vec<(u64, Vec<Emoji>)>,
+        wire: "23" MyReactions { room: RoomId, user: UserId, seqs: Vec<u64> } => "23" MyReactions,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.my_reactions(room, user, seqs);
+
+    /// The pinned messages of a room.
+    pub fn pins(room: &RoomId) -> PinsRow,
+        wire: "24" Pins(room: RoomId) => "24" Pins,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.pins(room);
+
+    /// The older versions of a message, oldest first.
+    pub fn versions(room: &RoomId, seq: u64) -> Vec<VersionRow>,
+        wire: "25" Versions { room: RoomId, seq: u64 } => "25" Versions,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.versions(room, *seq);
+
+    /// An account.
+    pub fn user(user: &UserId) -> Option<UserRow>,
+        wire: "8" User(user: UserId) => "8" User,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.user(user);
+
+    /// One of a user's sessions.
+    pub fn session(user: &UserId, session: &SessionId) -> Option<SessionRow>,
+        wire: "9" Session(user: UserId, session: SessionId) => "9" Session,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.session(user, session);
+
+    /// The user name of an identity. Only in its own shard, and only from format 4 on.
+    pub fn identity(identity: &IdentityId) -> Option<IdentityRow>,
+        wire: "100" Identity(identity: IdentityId) => "100" Identity,
+        scope: of_identity(identity), many_rows: false,
+        read: |local| local.identity(identity);
+
+    /// To which identity an account belongs, if to any. Only from format 8 on.
+    pub fn account_identity(user: &UserId) -> Option<AccountIdentityRow>,
+        wire: "111" AccountIdentity(user: UserId) => "111" AccountIdentity,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.account_identity(user);
+
+    /// A user's stored presence; `None`: the defaults.
+    pub fn presence(user: &UserId) -> Option<PresenceRow>,
+        wire: "90" Presence(user: UserId) => "90" Presence,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.presence(user);
+
+    /// All rooms in a user's list, including tombstones of former rooms.
+    pub fn user_rooms(user: &UserId) -> Vec<(RoomId, UserRoomRow)>,
+        wire: "10" UserRooms(user: UserId) => "10" UserRooms,
+        scope: of_user(user), many_rows: true,
+        read: |local| local.user_rooms(user);
+
+    /// One room in a user's list.
+    pub fn user_room(user: &UserId, room: &RoomId) -> Option<UserRoomRow>,
+        wire: "11" UserRoom(user: UserId, room: RoomId) => "11" UserRoom,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.user_room(user, room);
+
+    /// How far back the tombstones in a user's room list reach: all after this position of the shard's feed
+    /// exist. To be read after the list, so that deletions in between are noticed.
+    pub fn gone_before(user: &UserId) -> u64,
+        wire: "13" GoneBefore(user: UserId) => "13" GoneBefore,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.gone_before(user);
+
+    /// A user's mentions by number, newest first, before `before`. Includes cleared ones.
+    pub fn mentions(user: &UserId, before: Option<u64>, limit: usize) -> Vec<(u64, MentionRow)>,
+        wire: "26" Mentions { user: UserId, before: Option<u64>, limit: usize } => "26" Mentions,
+        scope: of_user(user), many_rows: true,
+        read: |local| local.mentions(user, *before, *limit);
+
+    /// A user's saved messages. Only from format 9 on.
+    pub fn saved(user: &UserId) -> SavedRow,
+        wire: "127" Saved(user: UserId) => "127" Saved,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.saved(user);
 }
 
 impl Query {
@@ -205,93 +219,6 @@ impl Query {
             Err(error) => Err(ClusterError::Unavailable { why: format!("a read failed: {error}") }),
         }
     }
-
-    fn reads_many_rows(&self) -> bool {
-        match self {
-            Self::Room(_)
-            | Self::Member(..)
-            | Self::Event { .. }
-            | Self::Pins(_)
-            | Self::Saved(_)
-            | Self::User(_)
-            | Self::Session(..)
-            | Self::Presence(_)
-            | Self::Identity(_)
-            | Self::AccountIdentity(_)
-            | Self::Pair(_)
-            | Self::OwnWebhooks(_)
-            | Self::GoneBefore(_)
-            | Self::UserRoom(..) => false,
-            Self::Heads(rooms) => rooms.len() > FEW_ROWS,
-            Self::Tails(rooms) => 2 * rooms.len() > FEW_ROWS,
-            Self::Rooms(query) => query.reads_many_rows(),
-            Self::Files(query) => query.reads_many_rows(),
-            Self::Notifications(query) => query.reads_many_rows(),
-            Self::People(query) => query.reads_many_rows(),
-            Self::Safety(query) => query.reads_many_rows(),
-            Self::Unread(query) => query.reads_many_rows(),
-            Self::Webhooks(query) => query.reads_many_rows(),
-            Self::Servers(query) => query.reads_many_rows(),
-            Self::EventsAt { .. }
-            | Self::Thread { .. }
-            | Self::Reactions { .. }
-            | Self::MyReactions { .. }
-            | Self::Votes(_)
-            | Self::Versions { .. }
-            | Self::Mentions { .. } => true,
-            Self::Events { .. } | Self::UserRooms(_) => true,
-        }
-    }
-
-    fn read(&self, local: &LocalReader) -> Result<QueryAnswer, ClusterError> {
-        Ok(match self {
-            Self::Room(room) => QueryAnswer::Room(local.room(room)?),
-            Self::Heads(rooms) => QueryAnswer::Heads(local.newest_seqs(rooms)?),
-            Self::Member(room, user) => QueryAnswer::Member(local.member(room, user)?),
-            Self::Events { room, page, limit, bytes_max } => {
-                QueryAnswer::Events(local.events(room, *page, *limit, *bytes_max)?)
-            }
-            Self::Event { room, seq } => QueryAnswer::Event(local.event(room, *seq)?),
-            Self::User(user) => QueryAnswer::User(local.user(user)?),
-            Self::Session(user, session) => QueryAnswer::Session(local.session(user, session)?),
-            Self::UserRooms(user) => QueryAnswer::UserRooms(local.user_rooms(user)?),
-            Self::UserRoom(user, room) => QueryAnswer::UserRoom(local.user_room(user, room)?),
-            Self::GoneBefore(user) => QueryAnswer::GoneBefore(local.gone_before(user)?),
-            Self::Tails(rooms) => QueryAnswer::Tails(local.log_ends(rooms)?),
-            Self::Rooms(query) => QueryAnswer::Rooms(query.read(local)?),
-            Self::Files(query) => QueryAnswer::Files(query.read(local)?),
-            Self::Notifications(query) => QueryAnswer::Notifications(query.read(local)?),
-            Self::People(query) => QueryAnswer::People(query.read(local)?),
-            Self::Safety(query) => QueryAnswer::Safety(query.read(local)?),
-            Self::Unread(query) => QueryAnswer::Unread(query.read(local)?),
-            Self::Webhooks(query) => QueryAnswer::Webhooks(query.read(local)?),
-            Self::EventsAt { room, seqs, bytes_max } => {
-                QueryAnswer::EventsAt(local.events_at(room, seqs, *bytes_max)?)
-            }
-            Self::Thread { room, root, page, limit, bytes_max } => {
-                QueryAnswer::Events(local.thread(room, *root, *page, *limit, *bytes_max)?)
-            }
-            Self::Reactions { room, seq, emoji, after, limit } => {
-                QueryAnswer::Reactions(local.reactions(room, *seq, emoji.as_ref(), after.as_ref(), *limit)?)
-            }
-            Self::MyReactions { room, user, seqs } => {
-                QueryAnswer::MyReactions(local.my_reactions(room, user, seqs)?)
-            }
-            Self::Saved(user) => QueryAnswer::Saved(local.saved(user)?),
-            Self::Pins(room) => QueryAnswer::Pins(local.pins(room)?),
-            Self::Servers(query) => QueryAnswer::Servers(query.read(local)?),
-            Self::OwnWebhooks(query) => QueryAnswer::OwnWebhooks(query.read(local)?),
-            Self::Votes(query) => QueryAnswer::Votes(query.read(local)?),
-            Self::Versions { room, seq } => QueryAnswer::Versions(local.versions(room, *seq)?),
-            Self::Mentions { user, before, limit } => {
-                QueryAnswer::Mentions(local.mentions(user, *before, *limit)?)
-            }
-            Self::Presence(user) => QueryAnswer::Presence(local.presence(user)?),
-            Self::Pair(room) => QueryAnswer::Pair(local.pair(room)?),
-            Self::Identity(identity) => QueryAnswer::Identity(local.identity(identity)?),
-            Self::AccountIdentity(user) => QueryAnswer::AccountIdentity(local.account_identity(user)?),
-        })
-    }
 }
 
 impl QueryAnswer {
@@ -306,10 +233,5 @@ impl QueryAnswer {
                 | Self::Event(None)
                 | Self::Identity(None)
         )
-    }
-
-    /// The error for an answer that does not match the query.
-    pub(super) fn misfit(&self) -> ClusterError {
-        ClusterError::Unavailable { why: format!("a replica answered another question: {self:?}") }
     }
 }

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::LocalReader;
 use super::local::{odd_key, text_id};
 use super::query::FEW_ROWS;
+use super::read_table::reads;
 use crate::error::ClusterError;
 
 /// Up to this many rooms or members are read on the calling thread, more on a blocking thread.
@@ -36,115 +37,99 @@ pub struct SharedRooms {
     pub down_to: Option<RoomId>,
 }
 
-/// Reads of rooms. Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum RoomsQuery {
-    #[serde(rename = "1")]
-    Members { room: RoomId, prefix: String, after: Option<UserId>, limit: usize },
-    #[serde(rename = "2")]
-    Directory { prefix: String, after: Option<DirectoryEntry>, limit: usize },
-    #[serde(rename = "3")]
-    Ban(RoomId, UserId),
-    #[serde(rename = "4")]
-    Bans { room: RoomId, after: Option<UserId>, limit: usize },
-    #[serde(rename = "5")]
-    Links(RoomId),
-    #[serde(rename = "6")]
-    Sent(RoomId, UserId, Cid),
-    #[serde(rename = "7")]
-    Activity(Vec<RoomId>),
-    #[serde(rename = "8")]
-    MembersAmong(RoomId, Vec<UserId>),
-    /// All rooms of the shard by id, after this one.
-    #[serde(rename = "9")]
-    All { after: Option<RoomId>, limit: usize },
-    /// What a user has sent to a room, by cid, after this one. Only from format 4 on.
-    #[serde(rename = "10")]
-    Sends { room: RoomId, user: UserId, after: Option<Cid>, limit: usize },
-    /// Rooms of the shard with their rows, from the greatest id before this one down. Only from format 4 on.
-    #[serde(rename = "40")]
-    Shared { before: RoomId, limit: usize },
-    /// Which of these rooms has the user left behind the seq beside it? Only from format 7 on.
-    #[serde(rename = "59")]
-    Left(UserId, Vec<(RoomId, u64)>),
+reads! {
+    RoomsQuery => RoomsAnswer;
+
+    /// Members whose user ids begin with `prefix`, in order, after `after`.
+    pub fn members(room: &RoomId, prefix: &str, after: Option<&UserId>, limit: usize)
+        -> Vec<(UserId, MemberRow)>,
+        wire: "1" Members { room: RoomId, prefix: String, after: Option<UserId>, limit: usize }
+            => "1" Members,
+        scope: of_room(room), many_rows: *limit > ROWS_AT_ONCE,
+        read: |local| people(local, table::MEMBER, (room, prefix), after.as_ref(), *limit);
+
+    /// Open rooms whose sorted titles begin with `prefix`, in order, after `after`.
+    pub fn directory(prefix: &str, after: Option<&DirectoryEntry>, limit: usize) -> Vec<DirectoryEntry>,
+        wire: "2" Directory { prefix: String, after: Option<DirectoryEntry>, limit: usize } => "2" Directory,
+        scope: of_shard(), many_rows: true,
+        read: |local| directory(local, prefix, after.as_ref(), *limit);
+
+    /// The stored ban of a user, in force or expired.
+    pub fn ban(room: &RoomId, user: &UserId) -> Option<BanRow>,
+        wire: "3" Ban(room: RoomId, user: UserId) => "3" Ban,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.load(table::BAN, &member_key(room, user));
+
+    /// Bans by user id, after `after`.
+    pub fn bans(room: &RoomId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, BanRow)>,
+        wire: "4" Bans { room: RoomId, after: Option<UserId>, limit: usize } => "4" Bans,
+        scope: of_room(room), many_rows: true,
+        read: |local| people(local, table::BAN, (room, ""), after.as_ref(), *limit);
+
+    /// The invitation links of a room.
+    pub fn links(room: &RoomId) -> LinksRow,
+        wire: "5" Links(room: RoomId) => "5" Links,
+        scope: of_room(room), many_rows: false,
+        read: |local| Ok(local.load(table::LINKS, &room_key(room))?.unwrap_or_default());
+
+    /// The record of a user's send, if it happened.
+    pub fn sent(room: &RoomId, user: &UserId, cid: &Cid) -> Option<SentRow>,
+        wire: "6" Sent(room: RoomId, user: UserId, cid: Cid) => "6" Sent,
+        scope: of_room(room), many_rows: false,
+        read: |local| local.load(table::SENT, &sent_key(room, user, cid));
+
+    /// The existing ones of these rooms, in order, with the time of the newest event in milliseconds since
+    /// the epoch. Takes one query for all rooms.
+    pub fn activity(rooms: Vec<RoomId>) -> Vec<(RoomId, u64)>,
+        wire: "7" Activity(rooms: Vec<RoomId>) => "7" Activity,
+        scope: of_rooms(rooms), many_rows: rooms.len() > ROWS_AT_ONCE,
+        read: |local| activity(local, rooms);
+
+    /// Those of these users who are members, in order. Takes one query, and one row for each user.
+    pub fn members_among(room: &RoomId, users: Vec<UserId>) -> Vec<(UserId, MemberRow)>,
+        wire: "8" MembersAmong(room: RoomId, users: Vec<UserId>) => Members,
+        scope: of_room(room), many_rows: users.len() > ROWS_AT_ONCE,
+        read: |local| local.members_among(room, users);
+
+    /// All rooms of the shard by id, after this one, deleted ones included.
+    pub fn rooms_after(after: Option<RoomId>, limit: usize) -> Vec<RoomId>,
+        wire: "9" All { after: Option<RoomId>, limit: usize } => "8" All,
+        scope: of_shard(), many_rows: true,
+        read: |local| local.rooms_after(after.as_ref(), *limit);
+
+    /// What a user has sent to a room, by cid, after `after`: messages and edits, with their seqs. Only from format 4
+    /// on.
+    pub fn sends(room: &RoomId, user: &UserId, after: Option<Cid>, limit: usize) -> Vec<(Cid, u64)>,
+        wire: "10" Sends { room: RoomId, user: UserId, after: Option<Cid>, limit: usize } => "10" Sends,
+        scope: of_room(room), many_rows: true,
+        read: |local| sends(local, room, user, after.as_ref(), *limit);
+
+    /// The rooms of the shard with the greatest ids before this one, without direct and deleted ones. May return fewer
+    /// than `limit` although more follow. Only from format 4 on.
+    pub fn shared_rooms(before: RoomId, limit: usize) -> SharedRooms,
+        wire: "40" Shared { before: RoomId, limit: usize } => "40" Shared,
+        scope: of_shard(), many_rows: true,
+        read: |local| local.shared_rooms(before, *limit);
+
+    /// Those of these rooms that the user has left since entering with the seq beside it. Takes one query, and one row
+    /// for each room. Other nodes answer it only from format 7 on.
+    pub fn rooms_left(user: &UserId, rooms: Vec<(RoomId, u64)>) -> Vec<RoomId>,
+        wire: "59" Left(user: UserId, rooms: Vec<(RoomId, u64)>) => "59" Left,
+        scope: of_rooms_with_seqs(rooms), many_rows: rooms.len() > FEW_ROWS,
+        read: |local| local.rooms_left(user, rooms);
 }
 
-/// The answer: the variant with the query's name.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum RoomsAnswer {
-    #[serde(rename = "1")]
-    Members(Vec<(UserId, MemberRow)>),
-    #[serde(rename = "2")]
-    Directory(Vec<DirectoryEntry>),
-    #[serde(rename = "3")]
-    Ban(Option<BanRow>),
-    #[serde(rename = "4")]
-    Bans(Vec<(UserId, BanRow)>),
-    #[serde(rename = "5")]
-    Links(LinksRow),
-    #[serde(rename = "6")]
-    Sent(Option<SentRow>),
-    #[serde(rename = "7")]
-    Activity(Vec<(RoomId, u64)>),
-    #[serde(rename = "8")]
-    All(Vec<RoomId>),
-    /// Cids, and the seqs of their events.
-    #[serde(rename = "10")]
-    Sends(Vec<(Cid, u64)>),
-    #[serde(rename = "40")]
-    Shared(SharedRooms),
-    #[serde(rename = "59")]
-    Left(Vec<RoomId>),
-}
-
-impl RoomsQuery {
-    pub(super) fn reads_many_rows(&self) -> bool {
-        match self {
-            Self::Members { limit, .. } => *limit > ROWS_AT_ONCE,
-            Self::Directory { .. }
-            | Self::Bans { .. }
-            | Self::All { .. }
-            | Self::Sends { .. }
-            | Self::Shared { .. } => true,
-            Self::Ban(..) | Self::Links(_) | Self::Sent(..) => false,
-            Self::Activity(rooms) => rooms.len() > ROWS_AT_ONCE,
-            Self::MembersAmong(_, users) => users.len() > ROWS_AT_ONCE,
-            Self::Left(_, rooms) => rooms.len() > FEW_ROWS,
-        }
-    }
-
-    pub(super) fn read(&self, local: &LocalReader) -> Result<RoomsAnswer, ClusterError> {
-        Ok(match self {
-            Self::Members { room, prefix, after, limit } => {
-                RoomsAnswer::Members(people(local, table::MEMBER, (room, prefix), after.as_ref(), *limit)?)
-            }
-            Self::Directory { prefix, after, limit } => {
-                RoomsAnswer::Directory(directory(local, prefix, after.as_ref(), *limit)?)
-            }
-            Self::Ban(room, user) => RoomsAnswer::Ban(local.load(table::BAN, &member_key(room, user))?),
-            Self::Bans { room, after, limit } => {
-                RoomsAnswer::Bans(people(local, table::BAN, (room, ""), after.as_ref(), *limit)?)
-            }
-            Self::Sent(room, user, cid) => {
-                RoomsAnswer::Sent(local.load(table::SENT, &sent_key(room, user, cid))?)
-            }
-            Self::Sends { room, user, after, limit } => {
-                let after = after.as_ref().map(|cid| cid.as_str().as_bytes());
-                let of_user = sent_prefix(room, user);
-                RoomsAnswer::Sends(local.list(table::SENT, &of_user, after, *limit, |cid, row| {
-                    Ok((text_id(cid, Cid::parse)?, SentRow::decode(row)?.seq))
-                })?)
-            }
-            Self::Activity(rooms) => RoomsAnswer::Activity(activity(local, rooms)?),
-            Self::All { after, limit } => RoomsAnswer::All(local.rooms_after(after.as_ref(), *limit)?),
-            Self::Shared { before, limit } => RoomsAnswer::Shared(local.shared_rooms(before, *limit)?),
-            Self::MembersAmong(room, users) => RoomsAnswer::Members(local.members_among(room, users)?),
-            Self::Left(user, rooms) => RoomsAnswer::Left(local.rooms_left(user, rooms)?),
-            Self::Links(room) => {
-                RoomsAnswer::Links(local.load(table::LINKS, &room_key(room))?.unwrap_or_default())
-            }
-        })
-    }
+fn sends(
+    local: &LocalReader,
+    room: &RoomId,
+    user: &UserId,
+    after: Option<&Cid>,
+    limit: usize,
+) -> Result<Vec<(Cid, u64)>, ClusterError> {
+    let after = after.map(|cid| cid.as_str().as_bytes());
+    local.list(table::SENT, &sent_prefix(room, user), after, limit, |cid, row| {
+        Ok((text_id(cid, Cid::parse)?, SentRow::decode(row)?.seq))
+    })
 }
 
 impl LocalReader {

@@ -1,17 +1,7 @@
 //! Whose rows a query reads, so that a reader notices when a split has given them to another shard.
 
-use madang_model::id::{RoomId, ShardId};
+use madang_model::id::{IdentityId, RoomId, ShardId, UserId};
 use madang_rules::slots::{Slot, SlotMap};
-
-use super::contacts::ContactsQuery;
-use super::files::FilesQuery;
-use super::notifications::NotificationsQuery;
-use super::query::Query;
-use super::rooms::RoomsQuery;
-use super::staff::StaffQuery;
-use super::unread::UnreadQuery;
-use super::votes::VotesQuery;
-use super::webhooks::WebhooksQuery;
 
 /// Whose rows a query reads.
 pub(super) enum QueryScope {
@@ -45,103 +35,44 @@ impl QueryScope {
         }
     }
 
-    fn of_rooms(rooms: Vec<RoomId>) -> Self {
-        if rooms.is_empty() { Self::Shard } else { Self::Rooms(rooms) }
+    pub(super) fn of_room(room: &RoomId) -> Self {
+        Self::One(Slot::of_room(room))
     }
-}
 
-impl Query {
-    pub(super) fn scope(&self) -> QueryScope {
-        match self {
-            Self::Room(room)
-            | Self::Member(room, _)
-            | Self::Events { room, .. }
-            | Self::Event { room, .. }
-            | Self::EventsAt { room, .. }
-            | Self::Thread { room, .. }
-            | Self::Reactions { room, .. }
-            | Self::MyReactions { room, .. }
-            | Self::Pins(room)
-            | Self::Versions { room, .. }
-            | Self::Pair(room)
-            | Self::Files(FilesQuery::File(room, _) | FilesQuery::RoomPicture(room))
-            | Self::Unread(UnreadQuery::Messages(room, ..) | UnreadQuery::NewestReplies(room, _))
-            | Self::Webhooks(WebhooksQuery::OfRoom(room) | WebhooksQuery::Target(room, _))
-            | Self::Votes(
-                VotesQuery::Own { room, .. }
-                | VotesQuery::InPoll { room, .. }
-                | VotesQuery::Polls { room, .. },
-            ) => QueryScope::One(Slot::of_room(room)),
-            Self::User(user)
-            | Self::Session(user, _)
-            | Self::UserRooms(user)
-            | Self::UserRoom(user, _)
-            | Self::GoneBefore(user)
-            | Self::Mentions { user, .. }
-            | Self::Saved(user)
-            | Self::Presence(user)
-            | Self::AccountIdentity(user)
-            | Self::Files(FilesQuery::BytesOfUser(user) | FilesQuery::Picture(user))
-            | Self::Notifications(
-                NotificationsQuery::Callee { user, .. } | NotificationsQuery::Inbox(user),
-            )
-            | Self::Webhooks(WebhooksQuery::Bots(user) | WebhooksQuery::BotSuspensions(user)) => {
-                QueryScope::One(Slot::of_user(user))
-            }
-            Self::Identity(identity) => QueryScope::One(Slot::of_identity(identity)),
-            Self::Heads(rooms) | Self::Tails(rooms) => QueryScope::of_rooms(rooms.clone()),
-            Self::Rooms(query) => of_rooms_query(query),
-            Self::People(query) => of_contacts_query(query),
-            Self::Servers(query) => query.scope(),
-            Self::OwnWebhooks(query) => QueryScope::One(query.slot()),
-            Self::Files(
-                FilesQuery::All { .. }
-                | FilesQuery::Bytes
-                | FilesQuery::Pictures { .. }
-                | FilesQuery::RoomPictures { .. },
-            )
-            | Self::Notifications(NotificationsQuery::Queue { .. } | NotificationsQuery::Noticed)
-            | Self::Webhooks(WebhooksQuery::Targets { .. })
-            | Self::Safety(StaffQuery::Audit { .. }) => QueryScope::Shard,
-            Self::Safety(_) => QueryScope::One(Slot::of_staff()),
-        }
+    pub(super) fn of_rooms(rooms: &[RoomId]) -> Self {
+        if rooms.is_empty() { Self::Shard } else { Self::Rooms(rooms.to_vec()) }
     }
-}
 
-fn of_rooms_query(query: &RoomsQuery) -> QueryScope {
-    match query {
-        RoomsQuery::Members { room, .. }
-        | RoomsQuery::Ban(room, _)
-        | RoomsQuery::Bans { room, .. }
-        | RoomsQuery::Links(room)
-        | RoomsQuery::Sent(room, ..)
-        | RoomsQuery::MembersAmong(room, _)
-        | RoomsQuery::Sends { room, .. } => QueryScope::One(Slot::of_room(room)),
-        RoomsQuery::Activity(rooms) => QueryScope::of_rooms(rooms.clone()),
-        RoomsQuery::Left(_, rooms) => QueryScope::of_rooms(rooms.iter().map(|(room, _)| *room).collect()),
-        RoomsQuery::Directory { .. } | RoomsQuery::All { .. } | RoomsQuery::Shared { .. } => {
-            QueryScope::Shard
-        }
+    /// Like `of_rooms`, for rooms that each come with a seq.
+    pub(super) fn of_rooms_with_seqs(rooms: &[(RoomId, u64)]) -> Self {
+        Self::of_rooms(&rooms.iter().map(|(room, _)| *room).collect::<Vec<_>>())
     }
-}
 
-fn of_contacts_query(query: &ContactsQuery) -> QueryScope {
-    match query {
-        ContactsQuery::Contact(user, _)
-        | ContactsQuery::Contacts { user, .. }
-        | ContactsQuery::Block(user, _)
-        | ContactsQuery::Blocks { user, .. }
-        | ContactsQuery::People(user) => QueryScope::One(Slot::of_user(user)),
-        ContactsQuery::Names { .. }
-        | ContactsQuery::AllNames { .. }
-        | ContactsQuery::DeletedAccounts { .. }
-        | ContactsQuery::NeverIn { .. } => QueryScope::Shard,
+    pub(super) fn of_user(user: &UserId) -> Self {
+        Self::One(Slot::of_user(user))
+    }
+
+    pub(super) fn of_users(users: &[UserId]) -> Self {
+        if let [user] = users { Self::of_user(user) } else { Self::Shard }
+    }
+
+    pub(super) fn of_identity(identity: &IdentityId) -> Self {
+        Self::One(Slot::of_identity(identity))
+    }
+
+    pub(super) fn of_staff() -> Self {
+        Self::One(Slot::of_staff())
+    }
+
+    pub(super) fn of_shard() -> Self {
+        Self::Shard
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::reads::reader::Query;
 
     #[test]
     fn a_read_of_one_room_follows_it_and_a_read_of_more_notices_the_split() {

@@ -7,10 +7,10 @@ use madang_model::row::{
 };
 use madang_rules::rows::{DEFAULT_ROOMS_KEY, SIGN_UP_LINKS_KEY, report_key, user_key};
 use madang_storage::{Direction, KeyRange, prefix_end};
-use serde::{Deserialize, Serialize};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
+use super::read_table::reads;
 use crate::error::ClusterError;
 
 /// A report's position in the queue: its time and id.
@@ -18,96 +18,95 @@ pub type ReportPosition = (u64, ReportId);
 /// The position of an entry in a shard's audit log: its time and number.
 pub type AuditPosition = (u64, u64);
 
-/// Reads of staff, reports, suspensions and the audit log. Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum StaffQuery {
-    #[serde(rename = "1")]
-    Staff(UserId),
-    #[serde(rename = "2")]
-    AllStaff,
-    #[serde(rename = "3")]
-    Report(ReportId),
-    #[serde(rename = "4")]
-    Queue { state: ReportState, after: Option<ReportPosition>, limit: usize },
-    #[serde(rename = "5")]
-    Audit { before: Option<AuditPosition>, limit: usize },
-    #[serde(rename = "6")]
-    Suspensions { after: Option<UserId>, limit: usize },
-    /// Only from format 4 on. The answer is [`StaffAnswer::Suspensions`].
-    #[serde(rename = "90")]
-    SuspensionsOf(Vec<UserId>),
-    /// Only from format 4 on.
-    #[serde(rename = "91")]
-    Invitations,
-    /// Only from format 9 on.
-    #[serde(rename = "112")]
-    DefaultRooms,
+reads! {
+    StaffQuery => StaffAnswer;
+
+    /// A staff member. Only in the staff shard.
+    pub fn staff(user: &UserId) -> Option<StaffRow>,
+        wire: "1" Staff(user: UserId) => "1" Staff,
+        scope: of_staff(), many_rows: false,
+        read: |local| local.load(table::STAFF, &user_key(user));
+
+    /// All staff members. Only in the staff shard.
+    pub fn all_staff() -> Vec<(UserId, StaffRow)>,
+        wire: "2" AllStaff => "2" AllStaff,
+        scope: of_staff(), many_rows: true,
+        read: |local| all_staff(local);
+
+    /// A report. Only in the staff shard.
+    pub fn report(report: &ReportId) -> Option<ReportRow>,
+        wire: "3" Report(report: ReportId) => "3" Report,
+        scope: of_staff(), many_rows: false,
+        read: |local| local.load(table::REPORT, &report_key(report));
+
+    /// Reports in one state, oldest first, after `after`. Only in the staff shard.
+    pub fn queue(state: ReportState, after: Option<ReportPosition>, limit: usize)
+        -> Vec<(ReportPosition, ReportRow)>,
+        wire: "4" Queue { state: ReportState, after: Option<ReportPosition>, limit: usize } => "4" Queue,
+        scope: of_staff(), many_rows: true,
+        read: |local| queue(local, *state, *after, *limit);
+
+    /// This shard's part of the audit log, newest first, before `before`.
+    pub fn audit(before: Option<AuditPosition>, limit: usize) -> Vec<(AuditPosition, AuditRow)>,
+        wire: "5" Audit { before: Option<AuditPosition>, limit: usize } => "5" Audit,
+        scope: of_shard(), many_rows: true,
+        read: |local| audit(local, *before, *limit);
+
+    /// Suspended users by user id, after `after`. Only in the staff shard.
+    pub fn suspensions(after: Option<UserId>, limit: usize) -> Vec<(UserId, SuspensionRow)>,
+        wire: "6" Suspensions { after: Option<UserId>, limit: usize } => "6" Suspensions,
+        scope: of_staff(), many_rows: true,
+        read: |local| suspensions(local, after.as_ref(), *limit);
+
+    /// The suspensions of these users; those who are not suspended are left out. Only in the staff shard, and
+    /// only from format 4 on.
+    pub fn suspensions_of(users: Vec<UserId>) -> Vec<(UserId, SuspensionRow)>,
+        wire: "90" SuspensionsOf(users: Vec<UserId>) => Suspensions,
+        scope: of_staff(), many_rows: true,
+        read: |local| suspensions_of(local, users);
+
+    /// The invitations to sign up, those that are over included. Only in the staff shard, and only from format
+    /// 4 on.
+    pub fn sign_up_links() -> LinksRow,
+        wire: "91" Invitations => "91" Invitations,
+        scope: of_staff(), many_rows: false,
+        read: |local| Ok(local.load(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY)?.unwrap_or_default());
+
+    /// The default rooms, deleted ones included. Only in the staff shard, and only from format 9 on.
+    pub fn default_rooms() -> DefaultRoomsRow,
+        wire: "112" DefaultRooms => "112" DefaultRooms,
+        scope: of_staff(), many_rows: false,
+        read: |local| Ok(local.load(table::DEFAULT_ROOMS, DEFAULT_ROOMS_KEY)?.unwrap_or_default());
 }
 
-/// The answer: the variant with the query's name.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum StaffAnswer {
-    #[serde(rename = "1")]
-    Staff(Option<StaffRow>),
-    #[serde(rename = "2")]
-    AllStaff(Vec<(UserId, StaffRow)>),
-    #[serde(rename = "3")]
-    Report(Option<ReportRow>),
-    #[serde(rename = "4")]
-    Queue(Vec<(ReportPosition, ReportRow)>),
-    #[serde(rename = "5")]
-    Audit(Vec<(AuditPosition, AuditRow)>),
-    #[serde(rename = "6")]
-    Suspensions(Vec<(UserId, SuspensionRow)>),
-    #[serde(rename = "91")]
-    Invitations(LinksRow),
-    #[serde(rename = "112")]
-    DefaultRooms(DefaultRoomsRow),
+fn all_staff(local: &LocalReader) -> Result<Vec<(UserId, StaffRow)>, ClusterError> {
+    local.list(table::STAFF, &[], None, usize::MAX, |key, bytes| {
+        Ok((text_id(key, UserId::parse)?, StaffRow::decode(bytes)?))
+    })
 }
 
-impl StaffQuery {
-    pub(super) fn reads_many_rows(&self) -> bool {
-        !matches!(self, Self::Staff(_) | Self::Report(_) | Self::Invitations | Self::DefaultRooms)
-    }
+fn suspensions(
+    local: &LocalReader,
+    after: Option<&UserId>,
+    limit: usize,
+) -> Result<Vec<(UserId, SuspensionRow)>, ClusterError> {
+    let after = after.map(|user| user.as_str().as_bytes());
+    local.list(table::SUSPENSION, &[], after, limit, |key, bytes| {
+        Ok((text_id(key, UserId::parse)?, SuspensionRow::decode(bytes)?))
+    })
+}
 
-    pub(super) fn read(&self, local: &LocalReader) -> Result<StaffAnswer, ClusterError> {
-        Ok(match self {
-            Self::Staff(user) => StaffAnswer::Staff(local.load(table::STAFF, &user_key(user))?),
-            Self::AllStaff => {
-                StaffAnswer::AllStaff(local.list(table::STAFF, &[], None, usize::MAX, |key, bytes| {
-                    Ok((text_id(key, UserId::parse)?, StaffRow::decode(bytes)?))
-                })?)
-            }
-            Self::Report(report) => StaffAnswer::Report(local.load(table::REPORT, &report_key(report))?),
-            Self::Queue { state, after, limit } => StaffAnswer::Queue(queue(local, *state, *after, *limit)?),
-            Self::Audit { before, limit } => StaffAnswer::Audit(audit(local, *before, *limit)?),
-            Self::Invitations => StaffAnswer::Invitations(
-                local.load(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY)?.unwrap_or_default(),
-            ),
-            Self::DefaultRooms => StaffAnswer::DefaultRooms(
-                local.load(table::DEFAULT_ROOMS, DEFAULT_ROOMS_KEY)?.unwrap_or_default(),
-            ),
-            Self::SuspensionsOf(users) => {
-                let mut rows = Vec::new();
-                for user in users {
-                    if let Some(row) = local.load(table::SUSPENSION, &user_key(user))? {
-                        rows.push((user.clone(), row));
-                    }
-                }
-                StaffAnswer::Suspensions(rows)
-            }
-            Self::Suspensions { after, limit } => {
-                let after = after.as_ref().map(|user| user.as_str().as_bytes());
-                StaffAnswer::Suspensions(local.list(
-                    table::SUSPENSION,
-                    &[],
-                    after,
-                    *limit,
-                    |key, bytes| Ok((text_id(key, UserId::parse)?, SuspensionRow::decode(bytes)?)),
-                )?)
-            }
-        })
+fn suspensions_of(
+    local: &LocalReader,
+    users: &[UserId],
+) -> Result<Vec<(UserId, SuspensionRow)>, ClusterError> {
+    let mut rows = Vec::new();
+    for user in users {
+        if let Some(row) = local.load(table::SUSPENSION, &user_key(user))? {
+            rows.push((user.clone(), row));
+        }
     }
+    Ok(rows)
 }
 
 /// Reports in this state, oldest first, after `after`.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key};
 use super::query::FEW_ROWS;
-use super::{Query, QueryAnswer, ShardReader};
+use super::read_table::reads;
 use crate::error::ClusterError;
 
 /// A message that can be unread for a user: neither deleted, nor imported, nor the user's own.
@@ -63,47 +63,38 @@ pub struct NewestReply {
     pub at_ms: u64,
 }
 
-/// Sent between nodes: the numbers never change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum UnreadQuery {
-    #[serde(rename = "1")]
-    Messages(RoomId, UserId, CountedPart),
-    #[serde(rename = "2")]
-    NewestReplies(RoomId, Vec<u64>),
+reads! {
+    UnreadQuery => UnreadAnswer;
+
+    /// The messages in a part of a room that can be unread for a user. `None`: the part has too many bytes.
+    pub fn countable_messages(room: &RoomId, user: &UserId, part: CountedPart)
+        -> Option<Vec<CountableMessage>>,
+        wire: "1" Messages(room: RoomId, user: UserId, part: CountedPart) => "1" Messages,
+        scope: of_room(room),
+        many_rows: !matches!(part, CountedPart::Log { events, .. } if *events <= FEW_ROWS),
+        read: |local| countable_messages(local, room, user, part);
+
+    /// The newest replies of those of these threads that are still there.
+    pub fn newest_replies(room: &RoomId, roots: Vec<u64>) -> Vec<NewestReply>,
+        wire: "2" NewestReplies(room: RoomId, roots: Vec<u64>) => "2" NewestReplies,
+        scope: of_room(room), many_rows: true,
+        read: |local| local.newest_replies(room, roots);
 }
 
-/// The answer: the variant with the query's name.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum UnreadAnswer {
-    #[serde(rename = "1")]
-    Messages(Option<Vec<CountableMessage>>),
-    #[serde(rename = "2")]
-    NewestReplies(Vec<NewestReply>),
-}
-
-impl UnreadQuery {
-    pub(super) fn reads_many_rows(&self) -> bool {
-        !matches!(self, Self::Messages(_, _, CountedPart::Log { events, .. }) if *events <= FEW_ROWS)
-    }
-
-    pub(super) fn read(&self, local: &LocalReader) -> Result<UnreadAnswer, ClusterError> {
-        Ok(match self {
-            Self::Messages(room, user, part) => UnreadAnswer::Messages(match part {
-                CountedPart::Log { after, events, bytes_max } => local.countable_in_log(
-                    room,
-                    user,
-                    *after,
-                    RoomPageLimit { items: *events, bytes: *bytes_max },
-                )?,
-                CountedPart::Threads { threads, through, replies_max } => {
-                    Some(local.countable_in_threads(room, user, threads, (*through, *replies_max))?)
-                }
-                CountedPart::At(seqs) => Some(local.countable_at(room, user, seqs)?),
-            }),
-            Self::NewestReplies(room, roots) => {
-                UnreadAnswer::NewestReplies(local.newest_replies(room, roots)?)
-            }
-        })
+fn countable_messages(
+    local: &LocalReader,
+    room: &RoomId,
+    user: &UserId,
+    part: &CountedPart,
+) -> Result<Option<Vec<CountableMessage>>, ClusterError> {
+    match part {
+        CountedPart::Log { after, events, bytes_max } => {
+            local.countable_in_log(room, user, *after, RoomPageLimit { items: *events, bytes: *bytes_max })
+        }
+        CountedPart::Threads { threads, through, replies_max } => {
+            local.countable_in_threads(room, user, threads, (*through, *replies_max)).map(Some)
+        }
+        CountedPart::At(seqs) => local.countable_at(room, user, seqs).map(Some),
     }
 }
 
@@ -196,36 +187,10 @@ fn countable(seq: u64, row: EventRow, user: &UserId) -> Option<CountableMessage>
     Some(CountableMessage { seq, by: row.user, thread, mentions_user })
 }
 
-impl ShardReader {
-    /// The messages in a part of a room that can be unread for a user. `None`: the part has too many bytes.
-    pub async fn countable_messages(
-        &self,
-        room: &RoomId,
-        user: &UserId,
-        part: CountedPart,
-    ) -> Result<Option<Vec<CountableMessage>>, ClusterError> {
-        match self.ask(Query::Unread(UnreadQuery::Messages(*room, user.clone(), part))).await? {
-            QueryAnswer::Unread(UnreadAnswer::Messages(found)) => Ok(found),
-            other => Err(other.misfit()),
-        }
-    }
-
-    /// The newest replies of those of these threads that are still there.
-    pub async fn newest_replies(
-        &self,
-        room: &RoomId,
-        roots: Vec<u64>,
-    ) -> Result<Vec<NewestReply>, ClusterError> {
-        match self.ask(Query::Unread(UnreadQuery::NewestReplies(*room, roots))).await? {
-            QueryAnswer::Unread(UnreadAnswer::NewestReplies(found)) => Ok(found),
-            other => Err(other.misfit()),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::reads::reader::{Query, QueryAnswer};
 
     fn hex(value: &impl Serialize) -> String {
         rmp_serde::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
