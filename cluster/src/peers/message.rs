@@ -23,7 +23,7 @@ use super::release::NodeRelease;
 use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
-use crate::reads::reader::{Query, QueryAnswer};
+use crate::reads::reader::{Query, QueryResponse};
 use crate::replication::known_shards::KnownShards;
 use crate::replication::raft::MembershipChange;
 use crate::replication::write_sums::SumsByEntries;
@@ -126,10 +126,10 @@ pub(crate) enum PeerAnswer {
     #[serde(rename = "1")]
     Proposed(Outcome),
     #[serde(rename = "2")]
-    Found(Box<QueryAnswer>),
+    Found(Box<QueryResponse>),
     /// The rows show nothing of the last `age_ms`.
     #[serde(rename = "210")]
-    FoundStale { found: Box<QueryAnswer>, age_ms: u64 },
+    FoundStale { found: Box<QueryResponse>, age_ms: u64 },
     #[serde(rename = "3")]
     Current { entries: u64 },
     /// The entries, by group.

@@ -19,7 +19,7 @@ use super::message::{
     encode,
 };
 use super::quiet_heartbeats::GroupHeartbeat;
-use crate::reads::reader::{Query, QueryAnswer};
+use crate::reads::reader::{Query, QueryResponse};
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = encode(value).unwrap();
@@ -71,7 +71,7 @@ fn a_request_for_the_entries_of_many_groups_never_changes() {
 #[test]
 fn a_stale_read_never_changes() {
     check(&PeerRequest::StaleRead { group: 1, query: Query::Heads(Vec::new()) }, "81a3323130920181a13290");
-    let found = Box::new(QueryAnswer::Heads(Vec::new()));
+    let found = Box::new(QueryResponse::Heads(Vec::new()));
     check(&PeerAnswer::FoundStale { found, age_ms: 5 }, "81a33231309281a1329005");
 }
 

@@ -1,6 +1,6 @@
 //! Typed reads of one shard: from this node's rows if it has a usable replica, otherwise from another node.
 //!
-//! Invariant: a split never makes an answer wrong. A read of one room or user goes on in the new shard; a read of several
+//! Invariant: a split never makes a response wrong. A read of one room or user goes on in the new shard; a read of several
 //! rooms or of the whole shard fails, and succeeds with a reader that is chosen by the new map.
 //!
 //! Reading order: `local.rs` (the rows on this node), `read_table.rs` (how a read is declared), `query.rs` (the table of
@@ -45,7 +45,7 @@ pub use staff::{AuditPosition, ReportPosition};
 pub use unread::{CountableMessage, CountedPart, NewestReply};
 pub use webhooks::WebhookPosition;
 
-pub(crate) use query::{Query, QueryAnswer};
+pub(crate) use query::{Query, QueryResponse};
 use scope::{QueryPlace, QueryScope};
 
 /// Whether a read shows everything that was acknowledged before it began.
@@ -65,11 +65,11 @@ pub(crate) trait RemoteReader: Send + Sync {
     /// The newest map that this node knows.
     fn slots(&self) -> SlotMap;
 
-    /// Sends a query to a node that holds a replica, and returns its answer.
-    fn ask(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>>;
+    /// Sends a query to a node that holds a replica, and returns its response.
+    fn send(&self, query: Query) -> BoxFuture<'static, Result<QueryResponse, ClusterError>>;
 
     /// The same with whatever rows a voter has.
-    fn ask_stale(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>>;
+    fn send_stale(&self, query: Query) -> BoxFuture<'static, Result<QueryResponse, ClusterError>>;
 
     /// A current reader of any shard.
     fn reader(&self, shard: ShardId) -> BoxFuture<'static, Result<ShardReader, ClusterError>>;
@@ -90,7 +90,7 @@ pub struct ShardReader {
 enum ReadSource {
     /// The rows on this node; other nodes, if one turns out to be damaged or they go away.
     Here(LocalReader),
-    /// Other nodes; the rows on this one, of which some are damaged, if nobody else answers.
+    /// Other nodes; the rows on this one, of which some are damaged, if nobody else responds.
     There(Option<LocalReader>),
     /// The voters that are left of a shard without a majority.
     StaleThere,
@@ -151,38 +151,38 @@ impl ShardReader {
         Some(heads.map(|heads| heads.into_iter().map(|(_, seq)| seq).collect()))
     }
 
-    fn ask(&self, query: Query) -> BoxFuture<'_, Result<QueryAnswer, ClusterError>> {
+    fn read(&self, query: Query) -> BoxFuture<'_, Result<QueryResponse, ClusterError>> {
         // Boxed, so that calling crates do not compile the body again.
         async move {
-            let found = self.ask_source(&query).await;
+            let found = self.read_source(&query).await;
             // After the read, since the map knows of each split that the read has met.
             let now = self.elsewhere.slots();
             let place = now.has_grown().then(|| query.scope().place(self.elsewhere.shard(), self.slots, now));
             match place {
                 None | Some(QueryPlace::Here) => found,
-                Some(QueryPlace::Moved(shard)) => self.ask_current(shard, query).await,
+                Some(QueryPlace::Moved(shard)) => self.read_current(shard, query).await,
                 Some(QueryPlace::Divided) => Err(ClusterError::just_split()),
             }
         }
         .boxed()
     }
 
-    async fn ask_source(&self, query: &Query) -> Result<QueryAnswer, ClusterError> {
-        let elsewhere = || self.elsewhere.ask(query.clone());
+    async fn read_source(&self, query: &Query) -> Result<QueryResponse, ClusterError> {
+        let elsewhere = || self.elsewhere.send(query.clone());
         let found = match &self.source {
             ReadSource::Here(local) => {
-                let found = query.answer(local).await;
+                let found = query.run(local).await;
                 let is_gone = found.is_err() && local.check_rows_are_here().is_err();
                 if is_gone || is_damaged(&found) { elsewhere().await.or(found) } else { found }
             }
             ReadSource::There(None) => elsewhere().await,
             ReadSource::There(Some(local)) => match elsewhere().await {
                 // Each row has a checksum, so what is found here is right.
-                Err(_) => query.answer(local).await,
+                Err(_) => query.run(local).await,
                 found => found,
             },
-            ReadSource::StaleThere => self.elsewhere.ask_stale(query.clone()).await,
-            ReadSource::Later => self.ask_current(self.elsewhere.shard(), query.clone()).await,
+            ReadSource::StaleThere => self.elsewhere.send_stale(query.clone()).await,
+            ReadSource::Later => self.read_current(self.elsewhere.shard(), query.clone()).await,
         }?;
         // Outdated data is still valid, but something that is missing may exist by now.
         if self.freshness == Freshness::Stale && found.is_nothing() {
@@ -191,13 +191,13 @@ impl ShardReader {
         Ok(found)
     }
 
-    /// Asks a new reader. The caller may have seen that this one is current, so that one must be.
-    async fn ask_current(&self, shard: ShardId, query: Query) -> Result<QueryAnswer, ClusterError> {
+    /// Reads with a new reader. The caller may have seen that this one is current, so that one must be.
+    async fn read_current(&self, shard: ShardId, query: Query) -> Result<QueryResponse, ClusterError> {
         let reader = self.elsewhere.reader(shard).await?;
         if reader.freshness == Freshness::Stale && self.freshness == Freshness::Current {
             return Err(stale());
         }
-        reader.ask(query).await
+        reader.read(query).await
     }
 }
 

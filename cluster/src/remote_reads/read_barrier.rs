@@ -247,7 +247,7 @@ fn has_lost_majority(router: &ClusterRouter, handle: &GroupHandle) -> bool {
 
 /// Whether no other node can serve a current read. They are asked only if they have all refused the last one.
 async fn is_refused_elsewhere(handle: &GroupHandle, elsewhere: &dyn RemoteReader) -> bool {
-    handle.was_read_refused.load(Ordering::Relaxed) && elsewhere.ask(Query::Tails(Vec::new())).await.is_err()
+    handle.was_read_refused.load(Ordering::Relaxed) && elsewhere.send(Query::Tails(Vec::new())).await.is_err()
 }
 
 /// Whether this node reaches a majority of a group's voters, which have a leader or will soon elect one.

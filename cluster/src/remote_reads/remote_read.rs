@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 use crate::error::ClusterError;
 use crate::peers::message::{PeerAnswer, PeerRequest};
-use crate::reads::reader::{Freshness, LocalReader, Query, QueryAnswer, RemoteReader, ShardReader, stale};
+use crate::reads::reader::{Freshness, LocalReader, Query, QueryResponse, RemoteReader, ShardReader, stale};
 use crate::remote_reads::read_barrier::CurrentReads;
 use crate::replication::group_handle::GroupHandle;
 use crate::replication::known_leader::Leader;
@@ -42,7 +42,7 @@ impl RemoteReader for RemoteRead {
         async move { reads.ok_or_else(stopping)?.reader(shard).await }.boxed()
     }
 
-    fn ask(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>> {
+    fn send(&self, query: Query) -> BoxFuture<'static, Result<QueryResponse, ClusterError>> {
         let (reads, group) = (self.reads.clone(), MetaRow::shard_group(self.shard).0);
         async move {
             let router = Arc::clone(&reads.upgrade().ok_or_else(stopping)?.router);
@@ -55,7 +55,7 @@ impl RemoteReader for RemoteRead {
         .boxed()
     }
 
-    fn ask_stale(&self, query: Query) -> BoxFuture<'static, Result<QueryAnswer, ClusterError>> {
+    fn send_stale(&self, query: Query) -> BoxFuture<'static, Result<QueryResponse, ClusterError>> {
         let (reads, group) = (self.reads.clone(), MetaRow::shard_group(self.shard).0);
         async move {
             let router = Arc::clone(&reads.upgrade().ok_or_else(stopping)?.router);
@@ -70,7 +70,7 @@ async fn ask_holders(
     router: &ClusterRouter,
     handle: &GroupHandle,
     request: PeerRequest,
-) -> Result<QueryAnswer, ClusterError> {
+) -> Result<QueryResponse, ClusterError> {
     let mut failure = ClusterError::Unavailable { why: "no node that holds the shard is linked".to_owned() };
     for node in who_to_ask(router, handle.id().0)? {
         let (found, age) = match router.peers.ask(node, request.clone()).await {
@@ -103,7 +103,7 @@ pub(crate) async fn serve_current(
     }
     // The reader on the other node counts as current, so it must not get stale data.
     let (local, Freshness::Current) = reads.local_reader(group).await? else { return Err(stale()) };
-    let found = query.answer(&local.within(reads.router.groups.slots())).await?;
+    let found = query.run(&local.within(reads.router.groups.slots())).await?;
     Ok(PeerAnswer::Found(Box::new(found)))
 }
 
@@ -118,7 +118,7 @@ pub(crate) async fn serve_stale(
     let no_rows =
         || ClusterError::Unavailable { why: "this node has no usable rows of the shard".to_owned() };
     let local = LocalReader::new(Arc::clone(replica.ok_or_else(no_rows)?.group.state()));
-    let found = Box::new(query.answer(&local.within(router.groups.slots())).await?);
+    let found = Box::new(query.run(&local.within(router.groups.slots())).await?);
     let age_ms = handle.heard_at().map_or(0, |at| u64::try_from(at.elapsed().as_millis()).unwrap_or(0));
     Ok(PeerAnswer::FoundStale { found, age_ms })
 }

@@ -16,7 +16,7 @@ use crate::error::ClusterError;
 pub type Name = (String, UserId);
 
 reads! {
-    ContactsQuery => ContactsAnswer;
+    ContactsQuery => ContactsResponse;
 
     /// A user's relation to another user.
     pub fn contact(user: &UserId, other: &UserId) -> Option<ContactRow>,

@@ -14,7 +14,7 @@ use crate::error::ClusterError;
 pub type FileEntry = (RoomId, FileId, FileRow);
 
 reads! {
-    FilesQuery => FilesAnswer;
+    FilesQuery => FilesResponse;
 
     /// See [`Self::file`].
     fn file_as_list(room: &RoomId, file: &FileId) -> Vec<FileEntry>,

@@ -1,4 +1,4 @@
-//! Golden bytes of queries and answers: they are sent between nodes.
+//! Golden bytes of queries and responses: they are sent between nodes.
 
 use std::fmt::Debug;
 
@@ -9,15 +9,15 @@ use madang_model::row::{
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::contacts::{ContactsAnswer, ContactsQuery};
-use super::files::{FilesAnswer, FilesQuery};
+use super::contacts::{ContactsQuery, ContactsResponse};
+use super::files::{FilesQuery, FilesResponse};
 use super::notifications::NotificationsQuery;
-use super::query::{Query, QueryAnswer};
-use super::rooms::{RoomsAnswer, RoomsQuery, SharedRooms};
-use super::servers::{ServersAnswer, ServersQuery};
-use super::staff::{StaffAnswer, StaffQuery};
-use super::votes::{VotesAnswer, VotesQuery};
-use super::webhooks::{WebhooksAnswer, WebhooksQuery};
+use super::query::{Query, QueryResponse};
+use super::rooms::{RoomsQuery, RoomsResponse, SharedRooms};
+use super::servers::{ServersQuery, ServersResponse};
+use super::staff::{StaffQuery, StaffResponse};
+use super::votes::{VotesQuery, VotesResponse};
+use super::webhooks::{WebhooksQuery, WebhooksResponse};
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden: &str) {
     let bytes = rmp_serde::to_vec(value).unwrap();
@@ -27,7 +27,7 @@ fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, golden:
 }
 
 #[test]
-fn questions_between_nodes() {
+fn queries_between_nodes() {
     let room = RoomId([1; 16]);
     let (id, user) = (format!("c410{}", "01".repeat(16)), UserId::parse("minji").unwrap());
     check(&Query::Room(room), &format!("81a131{id}"));
@@ -57,87 +57,90 @@ fn questions_between_nodes() {
 }
 
 #[test]
-fn what_they_are_answered() {
+fn responses_between_nodes() {
     let room = RoomId([1; 16]);
     let id = format!("c410{}", "01".repeat(16));
     let sent = SentRow { seq: 1, at_ms: 2, hash: Some(3) };
-    check(&QueryAnswer::Rooms(RoomsAnswer::Sent(Some(sent))), "81a2343081a13693010203");
-    check(&QueryAnswer::Rooms(RoomsAnswer::Activity(vec![(room, 2)])), &format!("81a2343081a1379192{id}02"));
-    check(&QueryAnswer::Rooms(RoomsAnswer::Left(vec![room])), &format!("81a2343081a2353991{id}"));
+    check(&QueryResponse::Rooms(RoomsResponse::Sent(Some(sent))), "81a2343081a13693010203");
+    check(
+        &QueryResponse::Rooms(RoomsResponse::Activity(vec![(room, 2)])),
+        &format!("81a2343081a1379192{id}02"),
+    );
+    check(&QueryResponse::Rooms(RoomsResponse::Left(vec![room])), &format!("81a2343081a2353991{id}"));
     let sends = vec![(Cid::parse("c").unwrap(), 2)];
-    check(&QueryAnswer::Rooms(RoomsAnswer::Sends(sends)), "81a2343081a231309192a16302");
+    check(&QueryResponse::Rooms(RoomsResponse::Sends(sends)), "81a2343081a231309192a16302");
     let shared = SharedRooms { rooms: Vec::new(), down_to: Some(room) };
-    check(&QueryAnswer::Rooms(RoomsAnswer::Shared(shared)), &format!("81a2343081a234309290{id}"));
-    check(&QueryAnswer::GoneBefore(5), "81a2313305");
+    check(&QueryResponse::Rooms(RoomsResponse::Shared(shared)), &format!("81a2343081a234309290{id}"));
+    check(&QueryResponse::GoneBefore(5), "81a2313305");
     let identity = IdentityRow { user: UserId::parse("minji").unwrap(), former: None };
-    check(&QueryAnswer::Identity(Some(identity)), "81a331303091a56d696e6a69");
-    check(&QueryAnswer::AccountIdentity(None), "81a3313131c0");
+    check(&QueryResponse::Identity(Some(identity)), "81a331303091a56d696e6a69");
+    check(&QueryResponse::AccountIdentity(None), "81a3313131c0");
     let stored = StoredFile { hash: FileHash([2; 32]), bytes: 3 };
     let picture = PictureRow { picture: FileId([1; 16]), mime: "m".to_owned(), stored };
-    let pictures = FilesAnswer::Pictures(vec![(UserId::parse("minji").unwrap(), picture)]);
+    let pictures = FilesResponse::Pictures(vec![(UserId::parse("minji").unwrap(), picture)]);
     let golden = format!("81a2323781a1339192a56d696e6a6993{id}a16d92c420{}03", "02".repeat(32));
-    check(&QueryAnswer::Files(pictures), &golden);
+    check(&QueryResponse::Files(pictures), &golden);
 }
 
 #[test]
-fn questions_about_saved_messages_and_pictures_of_rooms() {
+fn queries_about_saved_messages_and_pictures_of_rooms() {
     let (room, id) = (RoomId([1; 16]), format!("c410{}", "01".repeat(16)));
     check(&Query::Saved(UserId::parse("minji").unwrap()), "81a3313237a56d696e6a69");
-    check(&QueryAnswer::Saved(madang_model::row::SavedRow::default()), "81a3313237920090");
+    check(&QueryResponse::Saved(madang_model::row::SavedRow::default()), "81a3313237920090");
     check(&Query::Files(FilesQuery::RoomPicture(room)), &format!("81a2323781a23232{id}"));
     let pictures = FilesQuery::RoomPictures { after: Some(room), limit: 5 };
     check(&Query::Files(pictures), &format!("81a2323781a2323392{id}05"));
-    check(&QueryAnswer::Files(FilesAnswer::RoomPictures(Vec::new())), "81a2323781a2313990");
+    check(&QueryResponse::Files(FilesResponse::RoomPictures(Vec::new())), "81a2323781a2313990");
 }
 
 #[test]
-fn questions_about_default_rooms() {
+fn queries_about_default_rooms() {
     let (room, id) = (RoomId([1; 16]), format!("c410{}", "01".repeat(16)));
     check(&StaffQuery::DefaultRooms, "a3313132");
-    check(&StaffAnswer::DefaultRooms(madang_model::row::DefaultRoomsRow::default()), "81a33131329190");
+    check(&StaffResponse::DefaultRooms(madang_model::row::DefaultRoomsRow::default()), "81a33131329190");
     check(&ContactsQuery::NeverIn { room, after: None, limit: 5 }, &format!("81a331313193{id}c005"));
     let users = vec![UserId::parse("minji").unwrap()];
-    check(&ContactsAnswer::NeverIn((users, None)), "81a33131319291a56d696e6a69c0");
+    check(&ContactsResponse::NeverIn((users, None)), "81a33131319291a56d696e6a69c0");
 }
 
 #[test]
-fn questions_about_votes() {
+fn queries_about_votes() {
     let (room, user) = (RoomId([1; 16]), UserId::parse("jun").unwrap());
     let id = format!("c410{}", "01".repeat(16));
-    let ask = |query, golden: String| check(&Query::Votes(query), &format!("81a3313232{golden}"));
-    ask(VotesQuery::Own { room, user: user.clone(), seqs: vec![4] }, format!("81a13193{id}a36a756e9104"));
-    ask(VotesQuery::InPoll { room, seq: 4, after: None, limit: 5 }, format!("81a13294{id}04c005"));
-    ask(VotesQuery::Polls { room, after: 4, limit: 5 }, format!("81a13393{id}0405"));
-    let answer = |answer, golden| check(&QueryAnswer::Votes(answer), &format!("81a3313232{golden}"));
-    answer(VotesAnswer::Own(vec![(4, [1].into())]), "81a1319192049101");
-    answer(VotesAnswer::InPoll(vec![(user, [1].into())]), "81a1329192a36a756e9101");
-    answer(VotesAnswer::Polls(vec![4]), "81a1339104");
+    let query = |query, golden: String| check(&Query::Votes(query), &format!("81a3313232{golden}"));
+    query(VotesQuery::Own { room, user: user.clone(), seqs: vec![4] }, format!("81a13193{id}a36a756e9104"));
+    query(VotesQuery::InPoll { room, seq: 4, after: None, limit: 5 }, format!("81a13294{id}04c005"));
+    query(VotesQuery::Polls { room, after: 4, limit: 5 }, format!("81a13393{id}0405"));
+    let response = |response, golden| check(&QueryResponse::Votes(response), &format!("81a3313232{golden}"));
+    response(VotesResponse::Own(vec![(4, [1].into())]), "81a1319192049101");
+    response(VotesResponse::InPoll(vec![(user, [1].into())]), "81a1329192a36a756e9101");
+    response(VotesResponse::Polls(vec![4]), "81a1339104");
 }
 
 #[test]
-fn questions_about_webhooks_and_bots() {
+fn queries_about_webhooks_and_bots() {
     let (room, webhook, user) = (RoomId([1; 16]), LinkId([2; 16]), UserId::parse("minji").unwrap());
-    let ask = |query, golden| check(&Query::Webhooks(query), golden);
-    ask(WebhooksQuery::OfRoom(room), "81a331313081a131c41001010101010101010101010101010101");
-    ask(
+    let query = |query, golden| check(&Query::Webhooks(query), golden);
+    query(WebhooksQuery::OfRoom(room), "81a331313081a131c41001010101010101010101010101010101");
+    query(
         WebhooksQuery::Target(room, webhook),
         "81a331313081a13292c41001010101010101010101010101010101c41002020202020202020202020202020202",
     );
-    ask(
+    query(
         WebhooksQuery::Targets { after: Some((room, webhook)), limit: 5 },
         "81a331313081a1339292c41001010101010101010101010101010101c4100202020202020202020202020202020205",
     );
-    ask(WebhooksQuery::Bots(user.clone()), "81a331313081a134a56d696e6a69");
-    ask(WebhooksQuery::BotSuspensions(user.clone()), "81a331313081a135a56d696e6a69");
-    let answer = |answer, golden| check(&QueryAnswer::Webhooks(answer), golden);
-    answer(WebhooksAnswer::OfRoom(WebhooksRow::default()), "81a331313081a1319190");
-    answer(WebhooksAnswer::Target(None), "81a331313081a132c0");
-    answer(
-        WebhooksAnswer::Targets(vec![(room, webhook)]),
+    query(WebhooksQuery::Bots(user.clone()), "81a331313081a134a56d696e6a69");
+    query(WebhooksQuery::BotSuspensions(user.clone()), "81a331313081a135a56d696e6a69");
+    let response = |response, golden| check(&QueryResponse::Webhooks(response), golden);
+    response(WebhooksResponse::OfRoom(WebhooksRow::default()), "81a331313081a1319190");
+    response(WebhooksResponse::Target(None), "81a331313081a132c0");
+    response(
+        WebhooksResponse::Targets(vec![(room, webhook)]),
         "81a331313081a1339192c41001010101010101010101010101010101c41002020202020202020202020202020202",
     );
-    answer(WebhooksAnswer::Bots(BotsRow { bots: vec![user] }), "81a331313081a1349191a56d696e6a69");
-    answer(WebhooksAnswer::BotSuspensions(vec![SuspendedRow::default()]), "81a331313081a135919300a000");
+    response(WebhooksResponse::Bots(BotsRow { bots: vec![user] }), "81a331313081a1349191a56d696e6a69");
+    response(WebhooksResponse::BotSuspensions(vec![SuspendedRow::default()]), "81a331313081a135919300a000");
 }
 
 #[test]
@@ -151,11 +154,11 @@ fn reads_of_what_servers_and_bots_set_up() {
         "81a1339292c41001010101010101010101010101010101a75f73657276657205",
     );
     check(&ServersQuery::BotsWithCommands { limit: 5 }, "81a1349105");
-    check(&ServersAnswer::BotsWithCommands(vec![server.clone()]), "81a13491a75f736572766572");
-    check(&QueryAnswer::Servers(ServersAnswer::Room(None)), "81a331363081a131c0");
-    check(&ServersAnswer::Commands(vec![(server.clone(), vec![])]), "81a1329192a75f73657276657290");
+    check(&ServersResponse::BotsWithCommands(vec![server.clone()]), "81a13491a75f736572766572");
+    check(&QueryResponse::Servers(ServersResponse::Room(None)), "81a331363081a131c0");
+    check(&ServersResponse::Commands(vec![(server.clone(), vec![])]), "81a1329192a75f73657276657290");
     check(
-        &ServersAnswer::OpenLive(vec![((room, server), vec![])]),
+        &ServersResponse::OpenLive(vec![((room, server), vec![])]),
         "81a133919292c41001010101010101010101010101010101a75f73657276657290",
     );
 }

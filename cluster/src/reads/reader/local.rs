@@ -1,7 +1,7 @@
 //! Reads the rows that were applied on this node, without asking other nodes.
 //!
-//! Invariant: a reader belongs to one copy of the rows. Once that is replaced or removed, each read fails: "no rows" is
-//! never its answer.
+//! Invariant: a reader belongs to one copy of the rows. Once that is replaced or removed, each read fails: it never
+//! returns "no rows" instead.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;

@@ -28,7 +28,7 @@ pub struct CalleeSettings {
 }
 
 reads! {
-    NotificationsQuery => NotificationsAnswer;
+    NotificationsQuery => NotificationsResponse;
 
     /// See [`Self::callee`]. The box keeps all responses small.
     fn boxed_callee(user: &UserId, room: Option<&RoomId>, by: &UserId) -> Box<CalleeSettings>,

@@ -8,7 +8,7 @@ use madang_rules::rows::{member_key, user_key};
 use super::read_table::reads;
 
 reads! {
-    OwnWebhooksQuery => OwnWebhooksAnswer;
+    OwnWebhooksQuery => OwnWebhooksResponse;
 
     /// Who has an own webhook. In the staff shard.
     pub fn own_webhooks() -> OwnWebhooksRow,
@@ -34,7 +34,7 @@ mod tests {
     use serde::Serialize;
 
     use super::*;
-    use crate::reads::reader::{Query, QueryAnswer};
+    use crate::reads::reader::{Query, QueryResponse};
 
     fn hex(value: &impl Serialize) -> String {
         rmp_serde::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
@@ -47,9 +47,9 @@ mod tests {
         assert_eq!(hex(&OwnWebhooksQuery::Of(user.clone())), "81a132a56d696e6a69");
         let delivery = format!("81a13392c410{}a56d696e6a69", "01".repeat(16));
         assert_eq!(hex(&OwnWebhooksQuery::Delivery(room, user)), delivery);
-        let list = QueryAnswer::OwnWebhooks(OwnWebhooksAnswer::List(OwnWebhooksRow::default()));
+        let list = QueryResponse::OwnWebhooks(OwnWebhooksResponse::List(OwnWebhooksRow::default()));
         assert_eq!(hex(&list), "81a332303081a1319190");
-        assert_eq!(hex(&OwnWebhooksAnswer::Of(None)), "81a132c0");
-        assert_eq!(hex(&OwnWebhooksAnswer::Delivery(None)), "81a133c0");
+        assert_eq!(hex(&OwnWebhooksResponse::Of(None)), "81a132c0");
+        assert_eq!(hex(&OwnWebhooksResponse::Delivery(None)), "81a133c0");
     }
 }

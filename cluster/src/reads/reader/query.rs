@@ -12,19 +12,19 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use super::LocalReader;
-use super::contacts::{ContactsAnswer, ContactsQuery};
-use super::files::{FilesAnswer, FilesQuery};
+use super::contacts::{ContactsQuery, ContactsResponse};
+use super::files::{FilesQuery, FilesResponse};
 use super::log_page::{EventPage, LogEnds, LogPage};
 use super::messages::ReactionAt;
-use super::notifications::{NotificationsAnswer, NotificationsQuery};
-use super::own_webhooks::{OwnWebhooksAnswer, OwnWebhooksQuery};
+use super::notifications::{NotificationsQuery, NotificationsResponse};
+use super::own_webhooks::{OwnWebhooksQuery, OwnWebhooksResponse};
 use super::read_table::reads;
-use super::rooms::{RoomsAnswer, RoomsQuery};
-use super::servers::{ServersAnswer, ServersQuery};
-use super::staff::{StaffAnswer, StaffQuery};
-use super::unread::{UnreadAnswer, UnreadQuery};
-use super::votes::{VotesAnswer, VotesQuery};
-use super::webhooks::{WebhooksAnswer, WebhooksQuery};
+use super::rooms::{RoomsQuery, RoomsResponse};
+use super::servers::{ServersQuery, ServersResponse};
+use super::staff::{StaffQuery, StaffResponse};
+use super::unread::{UnreadQuery, UnreadResponse};
+use super::votes::{VotesQuery, VotesResponse};
+use super::webhooks::{WebhooksQuery, WebhooksResponse};
 use crate::error::ClusterError;
 
 /// Up to this many rows are read on the calling thread. Moving a smaller read to another thread would cost as
@@ -34,18 +34,18 @@ pub(super) const FEW_ROWS: usize = 32;
 const PAGE_EVENTS: usize = 64;
 
 reads! {
-    Query => QueryAnswer;
+    Query => QueryResponse;
 
-    "27" Files(FilesQuery => FilesAnswer);
-    "40" Rooms(RoomsQuery => RoomsAnswer);
-    "60" People(ContactsQuery => ContactsAnswer);
-    "61" Safety(StaffQuery => StaffAnswer);
-    "80" Notifications(NotificationsQuery => NotificationsAnswer);
-    "110" Webhooks(WebhooksQuery => WebhooksAnswer);
-    "112" Unread(UnreadQuery => UnreadAnswer);
-    "122" Votes(VotesQuery => VotesAnswer);
-    "160" Servers(ServersQuery => ServersAnswer);
-    "200" OwnWebhooks(OwnWebhooksQuery => OwnWebhooksAnswer);
+    "27" Files(FilesQuery => FilesResponse);
+    "40" Rooms(RoomsQuery => RoomsResponse);
+    "60" People(ContactsQuery => ContactsResponse);
+    "61" Safety(StaffQuery => StaffResponse);
+    "80" Notifications(NotificationsQuery => NotificationsResponse);
+    "110" Webhooks(WebhooksQuery => WebhooksResponse);
+    "112" Unread(UnreadQuery => UnreadResponse);
+    "122" Votes(VotesQuery => VotesResponse);
+    "160" Servers(ServersQuery => ServersResponse);
+    "200" OwnWebhooks(OwnWebhooksQuery => OwnWebhooksResponse);
 
     /// A room's row.
     pub fn room(room: &RoomId) -> Option<RoomRow>,
@@ -195,9 +195,9 @@ reads! {
 }
 
 impl Query {
-    /// Answers the query from this node's rows. Reads of many rows run on a blocking thread, but for a page of a log
+    /// Runs the query on this node's rows. Reads of many rows run on a blocking thread, except for a page of a log
     /// that is in memory.
-    pub(crate) async fn answer(&self, local: &LocalReader) -> Result<QueryAnswer, ClusterError> {
+    pub(crate) async fn run(&self, local: &LocalReader) -> Result<QueryResponse, ClusterError> {
         if !self.reads_many_rows() {
             return self.read(local);
         }
@@ -210,7 +210,7 @@ impl Query {
         if let Self::UserRooms(user) = self {
             let rooms = local.first_user_rooms(user, FEW_ROWS + 1)?;
             if rooms.len() <= FEW_ROWS {
-                return Ok(QueryAnswer::UserRooms(rooms));
+                return Ok(QueryResponse::UserRooms(rooms));
             }
         }
         let (query, local) = (self.clone(), local.clone());
@@ -221,8 +221,8 @@ impl Query {
     }
 }
 
-impl QueryAnswer {
-    /// Whether the answer is that something does not exist.
+impl QueryResponse {
+    /// Whether the response says that something does not exist.
     pub(super) fn is_nothing(&self) -> bool {
         matches!(
             self,

@@ -8,7 +8,7 @@ use crate::error::ClusterError;
 ///
 /// ```text
 /// reads! {
-///     RoomsQuery => RoomsAnswer;
+///     RoomsQuery => RoomsResponse;
 ///
 ///     /// The stored ban of a user.
 ///     pub fn ban(room: &RoomId, user: &UserId) -> Option<BanRow>,
@@ -27,7 +27,7 @@ use crate::error::ClusterError;
 /// - `read` reads the rows from a `LocalReader`.
 ///
 /// The last three get the query's fields by reference. Before the rows, a line such as
-/// `"40" Rooms(RoomsQuery => RoomsAnswer);` nests another table under one number.
+/// `"40" Rooms(RoomsQuery => RoomsResponse);` nests another table under one number.
 macro_rules! reads {
     (
         $Query:ident => $Response:ident;
@@ -99,7 +99,7 @@ macro_rules! reads {
                     let query = $Query::$variant
                         $(($(super::read_table::IntoField::into_field($element)),+))?
                         $({ $($field: super::read_table::IntoField::into_field($field)),+ })?;
-                    match self.ask(query.into()).await?.try_into() {
+                    match self.read(query.into()).await?.try_into() {
                         Ok($Response::$response(found)) => Ok(found),
                         other => Err(super::read_table::wrong_response(&other)),
                     }

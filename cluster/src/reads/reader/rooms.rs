@@ -20,7 +20,7 @@ use crate::error::ClusterError;
 /// Up to this many rooms or members are read on the calling thread, more on a blocking thread.
 const ROWS_AT_ONCE: usize = 16;
 
-/// Rooms that one answer has at most, but for the last read.
+/// Rooms that one response has at most, but for the last read.
 const SHARED_ROOMS_MAX: usize = 500;
 /// So many times that number of rows are read at most, where most rooms are direct ones.
 const SCANS_MAX: usize = 20;
@@ -38,7 +38,7 @@ pub struct SharedRooms {
 }
 
 reads! {
-    RoomsQuery => RoomsAnswer;
+    RoomsQuery => RoomsResponse;
 
     /// Members whose user ids begin with `prefix`, in order, after `after`.
     pub fn members(room: &RoomId, prefix: &str, after: Option<&UserId>, limit: usize)
@@ -112,7 +112,7 @@ reads! {
         read: |local| local.shared_rooms(before, *limit);
 
     /// Those of these rooms that the user has left since entering with the seq beside it. Takes one query, and one row
-    /// for each room. Other nodes answer it only from format 7 on.
+    /// for each room. Other nodes serve it only from format 7 on.
     pub fn rooms_left(user: &UserId, rooms: Vec<(RoomId, u64)>) -> Vec<RoomId>,
         wire: "59" Left(user: UserId, rooms: Vec<(RoomId, u64)>) => "59" Left,
         scope: of_rooms_with_seqs(rooms), many_rows: rooms.len() > FEW_ROWS,
@@ -202,7 +202,7 @@ impl LocalReader {
         Ok(rows.filter_map(|(user, row)| Some((user.clone(), row?))).collect())
     }
 
-    /// Scans up to `limit` rows of a table after `after`. Answers the keys of rows whose timestamps need
+    /// Scans up to `limit` rows of a table after `after`. Returns the keys of rows whose timestamps need
     /// correction, and the last key if there may be more rows.
     pub(crate) fn wrong_times(
         &self,

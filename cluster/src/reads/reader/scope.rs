@@ -13,7 +13,7 @@ pub(super) enum QueryScope {
     Shard,
 }
 
-/// Who has the answer to a query.
+/// Which shard has the rows of a query.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum QueryPlace {
     /// The shard that was asked.
@@ -25,7 +25,7 @@ pub(super) enum QueryPlace {
 }
 
 impl QueryScope {
-    /// Who has the answer `now`, if `shard` was chosen by the map `before`.
+    /// Which shard has the rows `now`, if `shard` was chosen by the map `before`.
     pub(super) fn place(&self, shard: ShardId, before: SlotMap, now: SlotMap) -> QueryPlace {
         match self {
             Self::One(slot) if now.of_slot(*slot) != shard => QueryPlace::Moved(now.of_slot(*slot)),

@@ -14,7 +14,7 @@ use crate::error::ClusterError;
 pub type OpenLiveEntry = ((RoomId, UserId), Vec<OpenLive>);
 
 reads! {
-    ServersQuery => ServersAnswer;
+    ServersQuery => ServersResponse;
 
     /// What a server has said about a room. The room's row tells whether there is anything.
     pub fn server_room(room: &RoomId) -> Option<ServerRoomRow>,

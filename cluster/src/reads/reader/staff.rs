@@ -19,7 +19,7 @@ pub type ReportPosition = (u64, ReportId);
 pub type AuditPosition = (u64, u64);
 
 reads! {
-    StaffQuery => StaffAnswer;
+    StaffQuery => StaffResponse;
 
     /// A staff member. Only in the staff shard.
     pub fn staff(user: &UserId) -> Option<StaffRow>,

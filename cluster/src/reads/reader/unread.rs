@@ -1,4 +1,4 @@
-//! Reads of what may be unread for a member: messages without their words. Other nodes answer them only from format 9 on.
+//! Reads of what may be unread for a member: messages without their words. Other nodes serve them only from format 9 on.
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{AnnotationsRow, EventBody, EventRow, Everybody, Row, table};
@@ -34,7 +34,7 @@ pub enum CountedPart {
         after: u64,
         /// So many events.
         events: usize,
-        /// Nothing is answered if they have more bytes.
+        /// Nothing is returned if they have more bytes.
         bytes_max: usize,
     },
     /// Among the replies of threads.
@@ -64,7 +64,7 @@ pub struct NewestReply {
 }
 
 reads! {
-    UnreadQuery => UnreadAnswer;
+    UnreadQuery => UnreadResponse;
 
     /// The messages in a part of a room that can be unread for a user. `None`: the part has too many bytes.
     pub fn countable_messages(room: &RoomId, user: &UserId, part: CountedPart)
@@ -190,14 +190,14 @@ fn countable(seq: u64, row: EventRow, user: &UserId) -> Option<CountableMessage>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::reads::reader::{Query, QueryAnswer};
+    use crate::reads::reader::{Query, QueryResponse};
 
     fn hex(value: &impl Serialize) -> String {
         rmp_serde::to_vec(value).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
     }
 
     #[test]
-    fn questions_and_answers_keep_their_bytes() {
+    fn queries_and_responses_keep_their_bytes() {
         let (room, id) = (RoomId([1; 16]), format!("c410{}", "01".repeat(16)));
         let by = UserId::parse("jun").unwrap();
         for (part, golden) in [
@@ -213,9 +213,9 @@ mod tests {
         }
         assert_eq!(hex(&UnreadQuery::NewestReplies(room, vec![1])), format!("81a13292{id}9101"));
         let message = CountableMessage { seq: 2, by, thread: Some(1), mentions_user: true };
-        let answer = QueryAnswer::Unread(UnreadAnswer::Messages(Some(vec![message])));
-        assert_eq!(hex(&answer), "81a331313281a131919402a36a756e01c3");
-        let newest = UnreadAnswer::NewestReplies(vec![NewestReply { root: 1, seq: 2, at_ms: 3 }]);
+        let response = QueryResponse::Unread(UnreadResponse::Messages(Some(vec![message])));
+        assert_eq!(hex(&response), "81a331313281a131919402a36a756e01c3");
+        let newest = UnreadResponse::NewestReplies(vec![NewestReply { root: 1, seq: 2, at_ms: 3 }]);
         assert_eq!(hex(&newest), "81a1329193010203");
     }
 }

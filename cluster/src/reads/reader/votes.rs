@@ -10,7 +10,7 @@ use super::read_table::reads;
 use crate::error::ClusterError;
 
 reads! {
-    VotesQuery => VotesAnswer;
+    VotesQuery => VotesResponse;
 
     /// A user's own votes in these polls, where there are any.
     pub fn own_votes(room: &RoomId, user: &UserId, seqs: Vec<u64>) -> Vec<(u64, ChosenAnswers)>,

@@ -14,7 +14,7 @@ use crate::error::ClusterError;
 pub type WebhookPosition = (RoomId, LinkId);
 
 reads! {
-    WebhooksQuery => WebhooksAnswer;
+    WebhooksQuery => WebhooksResponse;
 
     /// The webhooks of a room.
     pub fn webhooks(room: &RoomId) -> WebhooksRow,
