@@ -3,12 +3,12 @@
 pub(crate) mod batcher;
 pub(crate) mod checkpoint;
 mod early_answer;
+pub(crate) mod full_disk;
 mod gathering;
 #[cfg(test)]
 mod gathering_tests;
 pub(crate) mod group_handle;
 pub(crate) mod groups;
-pub(crate) mod growth;
 pub(crate) mod identity;
 pub(crate) mod known_leader;
 pub(crate) mod known_meta;
