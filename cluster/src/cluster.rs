@@ -41,7 +41,7 @@ use crate::peers::holdings::{self, FileReporter};
 use crate::peers::message::{ClientLoad, FormatView};
 use crate::peers::overview::Overview;
 use crate::peers::service::{PeerService, ServiceId};
-use crate::placement::controller::{Shortfalls, Standing};
+use crate::placement::controller::{ClusterState, Shortfalls};
 use crate::placement::drain::drain;
 use crate::reads::reader::ShardReader;
 use crate::replication::batcher::OnAnswer;
@@ -400,7 +400,7 @@ impl Cluster {
             let own = holdings::of_this_node(&router.peers, &router.groups).await;
             let (holdings, full) =
                 (own.map(|own| (me, own)).into_iter().collect(), router.peers.disks().full());
-            Standing::new(MetaRow::clone(&router.meta.now()), &told, holdings, full).check_in_place(me)
+            ClusterState::new(MetaRow::clone(&router.meta.now()), &told, holdings, full).check_in_place(me)
         }
         .boxed()
     }

@@ -15,7 +15,7 @@ use crate::peers::health::{ClusterHealth, RelayedLink};
 use crate::peers::holdings;
 use crate::peers::message::{GroupStatus, PeerAnswer, PeerRequest};
 use crate::peers::overview::{GroupView, NodeView, Overview};
-use crate::placement::controller::{Standing, spent_renewals, targets};
+use crate::placement::controller::{ClusterState, spent_renewals, targets};
 use crate::reads::reader::LocalReader;
 use crate::replication::group_handle::GroupHandle;
 use crate::router::ClusterRouter;
@@ -33,8 +33,8 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
     let row = router.meta.now();
     let reachable: BTreeSet<u64> = told.keys().copied().collect();
     let wanted = targets(&row);
-    let standing = Standing::new(MetaRow::clone(&row), &told, holdings, router.peers.disks().full());
-    let health = health(parts, &standing, relayed_links).await;
+    let cluster = ClusterState::new(MetaRow::clone(&row), &told, holdings, router.peers.disks().full());
+    let health = health(parts, &cluster, relayed_links).await;
     let view = |handle: &GroupHandle| {
         let group = handle.id().0;
         group_view(group, &told, row.placed(group), &wanted)
@@ -82,20 +82,20 @@ async fn catch_up(router: &ClusterRouter, told: &BTreeMap<u64, Vec<GroupStatus>>
     }
 }
 
-async fn health(parts: &NodeParts, standing: &Standing, relayed_links: Vec<RelayedLink>) -> ClusterHealth {
+async fn health(parts: &NodeParts, cluster: &ClusterState, relayed_links: Vec<RelayedLink>) -> ClusterHealth {
     let router = &parts.router;
     let seeds = router.groups.options().peers.seeds.len() as u64;
     let missing_seeds = missing_seeds(router);
     let other_clusters = parts.membership.other_clusters.lock().clone();
-    let copy = standing.clone();
-    let spare = madang_system::blocking(move || copy.spare()).await.unwrap_or_else(|_| standing.spare());
+    let copy = cluster.clone();
+    let spare = madang_system::blocking(move || copy.spare()).await.unwrap_or_else(|_| cluster.spare());
     ClusterHealth {
-        storage: Some(standing.storage_health(&spare)),
+        storage: Some(cluster.storage_health(&spare)),
         needed_nodes: spare.needed_nodes,
         needed_zones: spare.needed_zones,
         awaits_seeds: !missing_seeds.is_empty() && router.meta.now().next_node <= seeds,
         missing_seeds,
-        unrenewed: spent_renewals(router, standing).await,
+        unrenewed: spent_renewals(router, cluster).await,
         relayed_links,
         other_clusters,
         disks: router.peers.disks().all(),

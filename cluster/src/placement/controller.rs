@@ -17,7 +17,7 @@ mod run;
 mod splits;
 
 pub(crate) use damaged_nodes::{may_renew, spent_renewals};
-pub(crate) use majority::Standing;
+pub(crate) use majority::ClusterState;
 pub(crate) use plan::targets;
 pub use run::Shortfalls;
 pub(crate) use run::{ControllerState, run};

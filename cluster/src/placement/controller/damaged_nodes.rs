@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 
 use madang_rules::meta::{MetaRow, NodeState};
 
-use super::majority::Standing;
+use super::majority::ClusterState;
 use super::plan::PlacementStep;
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::router::ClusterRouter;
@@ -25,12 +25,12 @@ pub(crate) fn may_renew(router: &ClusterRouter) -> bool {
 }
 
 /// The damaged nodes that may not be renewed. A release that does not know the question renews its nodes.
-pub(crate) async fn spent_renewals(router: &ClusterRouter, standing: &Standing) -> BTreeSet<u64> {
+pub(crate) async fn spent_renewals(router: &ClusterRouter, cluster: &ClusterState) -> BTreeSet<u64> {
     let mut spent = BTreeSet::new();
-    for &node in &standing.damaged {
+    for &node in &cluster.damaged {
         let may = if node == router.identity.node {
             may_renew(router)
-        } else if standing.meta.nodes.get(&node).is_some_and(|row| row.protocol < ANSWERS_SINCE_PROTOCOL) {
+        } else if cluster.meta.nodes.get(&node).is_some_and(|row| row.protocol < ANSWERS_SINCE_PROTOCOL) {
             true
         } else {
             matches!(router.peers.ask(node, PeerRequest::MayRenew).await, Ok(PeerAnswer::MayRenew(true)))
@@ -50,13 +50,13 @@ pub(super) fn leading_nothing(meta: &MetaRow, damaged: &BTreeSet<u64>) -> MetaRo
 }
 
 /// The next damaged node to renew, but none of `spent`: one at a time, and only if every group can spare it.
-pub(super) fn renewal(standing: &Standing, spent: &BTreeSet<u64>) -> Option<PlacementStep> {
-    let Standing { meta, damaged, .. } = standing;
+pub(super) fn renewal(cluster: &ClusterState, spent: &BTreeSet<u64>) -> Option<PlacementStep> {
+    let ClusterState { meta, damaged, .. } = cluster;
     let moves = |state| matches!(state, NodeState::Joining | NodeState::Leaving);
     if meta.alive().any(|(_, node)| moves(node.state)) {
         return None;
     }
-    let is_spared = |node: u64| standing.groups_needing(&[node].into()).is_empty();
+    let is_spared = |node: u64| cluster.groups_needing(&[node].into()).is_empty();
     // META takes only a node whose folder has a stamp: each gets one soon after the switch to the format.
     let has_stamp = |node: u64| meta.nodes.get(&node).is_some_and(|row| row.stamp.is_some());
     let may_leave = |node: &u64| meta.is_alive(*node) && has_stamp(*node) && is_spared(*node);
@@ -119,14 +119,14 @@ mod tests {
             |meta: &MetaRow, reachable: &[u64], reports: &BTreeMap<u16, LeaderReport>, damaged: &[u64]| {
                 let (reachable, damaged) =
                     (reachable.iter().copied().collect(), damaged.iter().copied().collect());
-                let standing = Standing {
+                let cluster = ClusterState {
                     reachable,
                     damaged,
                     reports: reports.clone(),
-                    ..Standing::new(meta.clone(), &BTreeMap::new(), BTreeMap::new(), Vec::new())
+                    ..ClusterState::new(meta.clone(), &BTreeMap::new(), BTreeMap::new(), Vec::new())
                 };
-                assert_eq!(renewal(&standing, &standing.damaged), None, "not twice in a row");
-                match renewal(&standing, &BTreeSet::new()) {
+                assert_eq!(renewal(&cluster, &cluster.damaged), None, "not twice in a row");
+                match renewal(&cluster, &BTreeSet::new()) {
                     Some(PlacementStep::Renew { node }) => Some(node),
                     other => other.map(|step| panic!("{step:?}")),
                 }

@@ -1,13 +1,13 @@
 //! What the failure of some nodes would cost: majorities, uploaded files, and room on the disks that would take over. Pure.
 //!
-//! `madang status`, the metrics and the guard of `madang remove` ask [`Standing::cost_of_losing`]. `/readyz?replicas` and
-//! placement use its parts: `majority.rs` for votes, [`Standing::files_to_copy`] for files, `room.rs` for disks.
+//! `madang status`, the metrics and the guard of `madang remove` ask [`ClusterState::cost_of_losing`]. `/readyz?replicas` and
+//! placement use its parts: `majority.rs` for votes, [`ClusterState::files_to_copy`] for files, `room.rs` for disks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use madang_rules::meta::NodeState;
 
-use super::majority::Standing;
+use super::majority::ClusterState;
 use crate::peers::health::{FileCopying, StorageHealth};
 use crate::peers::holdings::NodeFiles;
 
@@ -44,7 +44,7 @@ impl FailureCost {
     }
 }
 
-impl Standing {
+impl ClusterState {
     pub(crate) fn cost_of_losing(&self, nodes: &BTreeSet<u64>) -> FailureCost {
         let majorities = self.groups_needing(nodes);
         if nodes.is_disjoint(&self.reachable) {

@@ -10,7 +10,7 @@ use madang_rules::command::{MetaOp, Op, Outcome};
 use madang_rules::meta::{META_KEY, MetaRow};
 use tokio::time::Instant;
 
-use super::majority::Standing;
+use super::majority::ClusterState;
 use super::run::ControllerState;
 use crate::error::ClusterError;
 use crate::peers::ailments::{groups_in_words, room_in_words};
@@ -105,20 +105,20 @@ async fn check(router: &ClusterRouter, row: MetaRow, op: &MetaOp) -> Result<(), 
         group_statuses::of_all_nodes(peers, groups, me),
         holdings::of_all_nodes(peers, groups, me)
     );
-    match objection(&Standing::new(row, &told, holdings, peers.disks().full()), node, op) {
+    match objection(&ClusterState::new(row, &told, holdings, peers.disks().full()), node, op) {
         Some(why) => Err(ClusterError::Unavailable { why: format!("node {node} is not given up: {why}") }),
         None => Ok(()),
     }
 }
 
 /// Why `op` must not give the node up.
-pub(super) fn objection(standing: &Standing, node: u64, op: &MetaOp) -> Option<String> {
+pub(super) fn objection(cluster: &ClusterState, node: u64, op: &MetaOp) -> Option<String> {
     const LEAVE: &str = "It is alive: `madang leave` moves everything away first";
-    let cost = standing.cost_of_losing(&[node].into());
+    let cost = cluster.cost_of_losing(&[node].into());
     if !cost.majorities.is_empty() {
         let advice = match op {
             MetaOp::Join { .. } => "Start it with its old folder, or start the other nodes that are missing",
-            _ if standing.reachable.contains(&node) => LEAVE,
+            _ if cluster.reachable.contains(&node) => LEAVE,
             _ => "Start the other nodes that are missing",
         };
         Some(format!(
@@ -130,7 +130,7 @@ pub(super) fn objection(standing: &Standing, node: u64, op: &MetaOp) -> Option<S
         Some(format!("no other node has all uploaded files of {} yet. {LEAVE}", groups_in_words(&cost.files)))
     } else if cost.waiting_for_store > 0 {
         Some(format!("{} of its files still have to be moved to the store. {LEAVE}", cost.waiting_for_store))
-    } else if !cost.lacking_bytes.is_empty() && !standing.full.contains(&node) {
+    } else if !cost.lacking_bytes.is_empty() && !cluster.full.contains(&node) {
         let room = room_in_words(&cost.lacking_bytes);
         Some(format!("its replicas would not fit on the others. Add a node first, or free {room}"))
     } else {

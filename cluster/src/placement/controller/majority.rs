@@ -25,9 +25,9 @@ pub(super) fn has_majority(
     counted.count() > voters.len() / 2
 }
 
-/// How all nodes and groups stand at one moment.
+/// The state of all nodes and groups at one moment.
 #[derive(Debug, Clone)]
-pub(crate) struct Standing {
+pub(crate) struct ClusterState {
     pub(super) meta: MetaRow,
     /// The nodes that answer and are not gone.
     pub(super) reachable: BTreeSet<u64>,
@@ -41,7 +41,7 @@ pub(crate) struct Standing {
     pub(super) reports: BTreeMap<u16, LeaderReport>,
 }
 
-impl Standing {
+impl ClusterState {
     /// From what each node that answered has `told`.
     pub(crate) fn new(
         meta: MetaRow,

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use madang_rules::meta::MetaRow;
 
-use super::majority::Standing;
+use super::majority::ClusterState;
 use super::plan::targets;
 
 /// No replica fits on a disk without room, even if its rows are still in memory and have no size.
@@ -56,7 +56,7 @@ impl DiskDemand {
     }
 }
 
-impl Standing {
+impl ClusterState {
     /// What does not fit of the placement that the ring wants now.
     pub(crate) fn shortage(&self) -> RoomShortage {
         self.shortage_with(&self.meta)

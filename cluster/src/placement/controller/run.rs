@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use super::absent_nodes::Absences;
 use super::damaged_nodes::{leading_nothing, renewal, spent_renewals};
 use super::give_up::applied_row;
-use super::majority::Standing;
+use super::majority::ClusterState;
 use super::plan::{PlacementStep, plan};
 use super::splits;
 use crate::error::ClusterError;
@@ -92,7 +92,7 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, state: Arc<ControllerState>
 }
 
 /// Asks all nodes how their groups stand and, if that is due, what they store.
-async fn gather(router: &ClusterRouter, memory: &mut ControllerMemory) -> Standing {
+async fn gather(router: &ClusterRouter, memory: &mut ControllerMemory) -> ClusterState {
     let (peers, groups, me) = (&router.peers, &router.groups, router.identity.node);
     let is_due = memory.holdings_until.is_none_or(|until| Instant::now() >= until)
         || peers.linked().iter().any(|node| !memory.holdings.contains_key(node));
@@ -102,17 +102,22 @@ async fn gather(router: &ClusterRouter, memory: &mut ControllerMemory) -> Standi
             memory.holdings_until = Some(Instant::now() + HOLDINGS_VALID_FOR);
         }
     });
-    Standing::new(MetaRow::clone(&router.meta.now()), &told, memory.holdings.clone(), peers.disks().full())
+    ClusterState::new(
+        MetaRow::clone(&router.meta.now()),
+        &told,
+        memory.holdings.clone(),
+        peers.disks().full(),
+    )
 }
 
 /// Computes the shortfalls for the metrics, if that is due.
-async fn measure(standing: &Standing, state: &ControllerState, memory: &mut ControllerMemory) {
+async fn measure(cluster: &ClusterState, state: &ControllerState, memory: &mut ControllerMemory) {
     let began = Instant::now();
     if memory.shortfalls_until.is_some_and(|until| began < until) {
         return;
     }
-    let (missing_replicas, standing) = (standing.missing_replicas(), standing.clone());
-    let Ok(spare) = madang_system::blocking(move || standing.spare()).await else { return };
+    let (missing_replicas, cluster) = (cluster.missing_replicas(), cluster.clone());
+    let Ok(spare) = madang_system::blocking(move || cluster.spare()).await else { return };
     *state.shortfalls.lock() = Shortfalls {
         missing_replicas,
         needed_nodes: spare.needed_nodes.len(),
@@ -124,16 +129,16 @@ async fn measure(standing: &Standing, state: &ControllerState, memory: &mut Cont
 
 /// One round: reads the cluster's state, plans, and carries out the steps. Answers whether there were any.
 async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut ControllerMemory) -> bool {
-    let standing = gather(router, memory).await;
-    let without_room = standing.shortage().waiting;
+    let cluster = gather(router, memory).await;
+    let without_room = cluster.shortage().waiting;
     if !without_room.is_empty() {
         memory.holdings_until = None;
     }
-    let Standing { meta: row, reachable, damaged, full, reports, .. } = &standing;
+    let ClusterState { meta: row, reachable, damaged, full, reports, .. } = &cluster;
     // A full node leads nothing and gets no replicas. If it stays full, it is replaced like one that stays away.
     let mut steps = memory.absences.on_look(row, &(reachable - full), Instant::now());
     steps.extend(plan(&leading_nothing(row, &(damaged | full)), reachable, reports, &without_room));
-    steps.extend(renewal(&standing, &spent_renewals(router, &standing).await));
+    steps.extend(renewal(&cluster, &spent_renewals(router, &cluster).await));
     let mut leaving: Vec<u64> = Vec::new();
     for step in &steps {
         if let PlacementStep::Remove { node } = step
@@ -173,7 +178,7 @@ async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut Cont
             tracing::debug!(?step, %error, "a step was not taken; looking again");
         }
     }
-    measure(&standing, state, memory).await;
+    measure(&cluster, state, memory).await;
     busy
 }
 

@@ -23,15 +23,18 @@ fn of_three_nodes_with_a_dead_one_only_that_one_can_be_removed() {
     world.reachable.remove(&3);
     world.settle();
     assert!(!world.remove(1) && !world.remove(2));
-    assert_eq!(world.standing().spare().needed_nodes, [1, 2]);
-    assert_eq!(world.standing().missing_replicas(), 8);
+    assert_eq!(world.cluster_state().spare().needed_nodes, [1, 2]);
+    assert_eq!(world.cluster_state().missing_replicas(), 8);
     assert!(world.remove(3));
 }
 
 #[test]
 fn of_two_living_nodes_the_second_is_not_removed_after_the_first() {
     let mut world = settled(3);
-    assert!(world.standing().spare().needed_nodes.is_empty() && world.standing().missing_replicas() == 0);
+    assert!(
+        world.cluster_state().spare().needed_nodes.is_empty()
+            && world.cluster_state().missing_replicas() == 0
+    );
     assert!(world.remove(3));
     assert!(!world.remove(2));
     world.settle();
@@ -43,9 +46,9 @@ fn the_next_disk_is_not_swapped_before_the_newcomer_has_taken_its_place() {
     let mut world = without_moves(3);
     assert!(swap_disk(&mut world, 1));
     world.settle();
-    let missing = world.standing().check_in_place(4).unwrap_err();
+    let missing = world.cluster_state().check_in_place(4).unwrap_err();
     assert_eq!(missing, "this node has yet to take its place in shards 0, 1, 2, 3, 4, 5, 6, 7");
-    assert_eq!(world.standing().check_in_place(3), Ok(()), "the others may be restarted");
+    assert_eq!(world.cluster_state().check_in_place(3), Ok(()), "the others may be restarted");
     assert!(!swap_disk(&mut world, 2));
 
     // Its old disk is put back.
@@ -53,7 +56,7 @@ fn the_next_disk_is_not_swapped_before_the_newcomer_has_taken_its_place() {
     world.run(MetaOp::Tune { tunables: Tunables::default() });
     for _ in 0..100 {
         world.round();
-        if world.standing().check_in_place(4).is_ok() {
+        if world.cluster_state().check_in_place(4).is_ok() {
             break;
         }
     }
@@ -62,24 +65,24 @@ fn the_next_disk_is_not_swapped_before_the_newcomer_has_taken_its_place() {
 
 #[test]
 fn a_damaged_node_helps_to_replace_a_dead_one_but_not_to_spare_a_living_one() {
-    let mut standing = settled(3).standing();
-    standing.damaged.insert(2);
-    assert_eq!(standing.spare().needed_nodes, [1, 3]);
-    standing.reachable.remove(&3);
-    standing.reports.values_mut().for_each(|report| report.leader = 1);
-    assert!(standing.groups_needing(&[3].into()).is_empty());
+    let mut cluster = settled(3).cluster_state();
+    cluster.damaged.insert(2);
+    assert_eq!(cluster.spare().needed_nodes, [1, 3]);
+    cluster.reachable.remove(&3);
+    cluster.reports.values_mut().for_each(|report| report.leader = 1);
+    assert!(cluster.groups_needing(&[3].into()).is_empty());
 }
 
 #[test]
 fn it_takes_three_zones_to_survive_one() {
-    let mut standing = settled(4).standing();
-    assert_eq!(standing.spare().needed_zones, Some(Vec::new()));
-    for (node, row) in &mut standing.meta.nodes {
+    let mut cluster = settled(4).cluster_state();
+    assert_eq!(cluster.spare().needed_zones, Some(Vec::new()));
+    for (node, row) in &mut cluster.meta.nodes {
         row.zone = if *node <= 2 { "east" } else { "west" }.to_owned();
     }
-    assert!(standing.spare().needed_zones.is_some_and(|zones| !zones.is_empty()));
-    standing.meta.nodes.values_mut().for_each(|row| row.zone.clear());
-    assert_eq!(standing.spare().needed_zones, None);
+    assert!(cluster.spare().needed_zones.is_some_and(|zones| !zones.is_empty()));
+    cluster.meta.nodes.values_mut().for_each(|row| row.zone.clear());
+    assert_eq!(cluster.spare().needed_zones, None);
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -13,7 +13,7 @@ use super::super::{LeaderReport, META, PlacementStep, plan, targets};
 use crate::peers::holdings::NodeHoldings;
 use crate::placement::controller::absent_nodes::Absences;
 use crate::placement::controller::give_up::{given_up, objection};
-use crate::placement::controller::majority::Standing;
+use crate::placement::controller::majority::ClusterState;
 
 /// How many entries a new copy is behind, and how many it receives in a round.
 const FRESH_LACKS: u64 = 1_000;
@@ -138,7 +138,7 @@ impl World {
     }
 
     /// What a node gathers now: only leaders that can be reached report.
-    pub(super) fn standing(&self) -> Standing {
+    pub(super) fn cluster_state(&self) -> ClusterState {
         let mut reports = self.reports();
         reports.retain(|_, report| self.reachable.contains(&report.leader));
         let holdings = self.reachable.iter().map(|&node| {
@@ -149,8 +149,8 @@ impl World {
                 self.disk_bytes.get(&node).map(|bytes| bytes.saturating_sub(row_bytes.values().sum()));
             (node, NodeHoldings { room_bytes, row_bytes, ..NodeHoldings::default() })
         });
-        let nobody = Standing::new(self.meta(), &BTreeMap::new(), holdings.collect(), Vec::new());
-        Standing { reachable: self.reachable.clone(), reports, ..nobody }
+        let nobody = ClusterState::new(self.meta(), &BTreeMap::new(), holdings.collect(), Vec::new());
+        ClusterState { reachable: self.reachable.clone(), reports, ..nobody }
     }
 
     /// An operator removes a node, dead or alive. Answers whether it is done.
@@ -174,7 +174,7 @@ impl World {
 
     fn give_up(&mut self, op: MetaOp) -> bool {
         let Some(node) = given_up(&self.meta(), &op) else { return false };
-        let is_done = objection(&self.standing(), node, &op).is_none() && self.ask(op).is_ok();
+        let is_done = objection(&self.cluster_state(), node, &op).is_none() && self.ask(op).is_ok();
         if is_done {
             self.reachable.remove(&node);
         }
@@ -221,7 +221,7 @@ impl World {
     fn plan(&mut self) -> Vec<PlacementStep> {
         let meta = self.meta();
         let mut steps = self.absences.on_look(&meta, &self.reachable, self.now);
-        steps.extend(plan(&meta, &self.reachable, &self.reports(), &self.standing().shortage().waiting));
+        steps.extend(plan(&meta, &self.reachable, &self.reports(), &self.cluster_state().shortage().waiting));
         steps
     }
 
