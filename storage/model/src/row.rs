@@ -1,8 +1,9 @@
 //! The rows of a shard's state: the value of each table and how its key is built. Only the replicated state
 //! machines in the cluster crate write them.
 //!
-//! Rows are MessagePack arrays. A field is only ever added at the end, with `#[serde(default)]`; a variant's
-//! number (its serde name) is never changed and never reused. Golden bytes: `row/golden_tests.rs`.
+//! Rows are MessagePack arrays. A field is only ever added at the end, with `#[serde(default)]`, and is left out
+//! while it is empty ([`serialize_row`](crate::serialize_row)). A variant's number (its serde name) is never changed and
+//! never reused. Golden bytes: `row/golden_tests.rs`.
 
 mod access;
 #[cfg(test)]
@@ -41,6 +42,7 @@ mod room;
 mod room_activity;
 mod room_settings;
 mod saved;
+mod serialize;
 mod server;
 mod staff;
 mod suspension;

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use madang_model::GroupId;
 use madang_model::folder_stamp::{FolderStamp, is_old_copy};
 use madang_model::id::ShardId;
 use madang_model::row::Row;
-use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use madang_model::{GroupId, serialize_row};
+use serde::{Deserialize, Serialize};
 
 use super::{
     ClusterKey, ClusterOrigin, HeatLimits, JoinLimits, LiveKey, RetentionLimits, ShardGrowth,
@@ -74,63 +73,19 @@ pub struct MetaRow {
     pub predecessors: Vec<ClusterOrigin>,
 }
 
-/// The row is an array, so a field at its end is left out only together with all that follow. The derived form
-/// would leave out each on its own.
-impl Serialize for MetaRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let is_set = [
-            self.key.is_some(),
-            self.certificate.is_some(),
-            !self.tuned.is_empty(),
-            self.backed_up_ms.is_some(),
-            self.origin.is_some(),
-            self.live_key.is_some(),
-            self.certificate_requests != 0,
-            self.growth.is_some(),
-            !self.predecessors.is_empty(),
-        ];
-        let later_fields = is_set.iter().rposition(|is_set| *is_set).map_or(0, |last| last + 1);
-        let mut row = serializer.serialize_struct("MetaRow", 10 + later_fields)?;
-        row.serialize_field("cluster_id", &ClusterIdBytes(self.cluster_id))?;
-        row.serialize_field("version", &self.version)?;
-        row.serialize_field("shards", &self.shards)?;
-        row.serialize_field("replication", &self.replication)?;
-        row.serialize_field("machine_version", &self.machine_version)?;
-        row.serialize_field("next_node", &self.next_node)?;
-        row.serialize_field("nodes", &self.nodes)?;
-        row.serialize_field("replicas", &self.replicas)?;
-        row.serialize_field("placed_by", &self.placed_by)?;
-        row.serialize_field("tunables", &self.tunables)?;
-        if later_fields > 0 {
-            row.serialize_field("key", &self.key)?;
-        }
-        if later_fields > 1 {
-            row.serialize_field("certificate", &self.certificate)?;
-        }
-        if later_fields > 2 {
-            row.serialize_field("tuned", &self.tuned)?;
-        }
-        if later_fields > 3 {
-            row.serialize_field("backed_up_ms", &self.backed_up_ms)?;
-        }
-        if later_fields > 4 {
-            row.serialize_field("origin", &self.origin)?;
-        }
-        if later_fields > 5 {
-            row.serialize_field("live_key", &self.live_key)?;
-        }
-        if later_fields > 6 {
-            row.serialize_field("certificate_requests", &self.certificate_requests)?;
-        }
-        if later_fields > 7 {
-            row.serialize_field("growth", &self.growth)?;
-        }
-        if later_fields > 8 {
-            row.serialize_field("predecessors", &self.predecessors)?;
-        }
-        row.end()
-    }
-}
+serialize_row! { MetaRow {
+    cluster_id = ClusterIdBytes(*cluster_id),
+    version, shards, replication, machine_version, next_node, nodes, replicas, placed_by, tunables;
+    key if key.is_some(),
+    certificate if certificate.is_some(),
+    tuned if !tuned.is_empty(),
+    backed_up_ms if backed_up_ms.is_some(),
+    origin if origin.is_some(),
+    live_key if live_key.is_some(),
+    certificate_requests if *certificate_requests != 0,
+    growth if growth.is_some(),
+    predecessors if !predecessors.is_empty(),
+} }
 
 /// Writes the id of the cluster as one binary value.
 #[derive(Serialize)]

@@ -1,10 +1,10 @@
 //! Users, their sessions and their room lists.
 
-use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::{BotScopes, CustomData, LateTokens, MemberState, RoomNotifications, Row, Until};
 use crate::id::{FileId, LinkId, RoomId, SessionId, UserId};
+use crate::serialize_row;
 
 /// An account.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -29,32 +29,12 @@ pub struct UserRow {
     pub custom: Option<CustomData>,
 }
 
-/// Writes the fields up to the last one that says something, so that rows of older formats keep their bytes.
-impl Serialize for UserRow {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let fields = match self {
-            Self { custom: Some(_), .. } => 7,
-            Self { picture: Some(_), .. } => 6,
-            Self { state: AccountState::Open, .. } => 4,
-            _ => 5,
-        };
-        let mut row = to.serialize_struct("UserRow", fields)?;
-        row.serialize_field("display_name", &self.display_name)?;
-        row.serialize_field("password_hash", &self.password_hash)?;
-        row.serialize_field("created_ms", &self.created_ms)?;
-        row.serialize_field("sessions", &self.sessions)?;
-        if fields > 4 {
-            row.serialize_field("state", &self.state)?;
-        }
-        if fields > 5 {
-            row.serialize_field("picture", &self.picture)?;
-        }
-        if fields > 6 {
-            row.serialize_field("custom", &self.custom)?;
-        }
-        row.end()
-    }
-}
+serialize_row! { UserRow {
+    display_name, password_hash, created_ms, sessions;
+    state if *state != AccountState::Open,
+    picture if picture.is_some(),
+    custom if custom.is_some(),
+} }
 
 /// How an account came to be, or that it is gone.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,32 +101,15 @@ pub struct SessionRow {
     pub late: Option<LateTokens>,
 }
 
-/// Writes the fields up to the last one that says something, so that rows of older formats keep their bytes.
-impl Serialize for SessionRow {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        #[derive(Serialize)]
-        #[serde(transparent)]
-        struct TokenHash(#[serde(with = "hash_bytes")] [u8; 32]);
+serialize_row! { SessionRow {
+    token_hash = TokenHashBytes(*token_hash), device, created_ms, seen_ms;
+    scopes if scopes.is_some(),
+    late if late.is_some(),
+} }
 
-        let fields = match self {
-            Self { late: Some(_), .. } => 6,
-            Self { scopes: Some(_), .. } => 5,
-            _ => 4,
-        };
-        let mut row = to.serialize_struct("SessionRow", fields)?;
-        row.serialize_field("token_hash", &TokenHash(self.token_hash))?;
-        row.serialize_field("device", &self.device)?;
-        row.serialize_field("created_ms", &self.created_ms)?;
-        row.serialize_field("seen_ms", &self.seen_ms)?;
-        if fields > 4 {
-            row.serialize_field("scopes", &self.scopes)?;
-        }
-        if fields > 5 {
-            row.serialize_field("late", &self.late)?;
-        }
-        row.end()
-    }
-}
+#[derive(Serialize)]
+#[serde(transparent)]
+struct TokenHashBytes(#[serde(with = "hash_bytes")] [u8; 32]);
 
 impl Row for SessionRow {
     const NAME: &'static str = "session row";

@@ -1,10 +1,11 @@
 //! Annotations of messages: edits, reactions, threads, pins and mentions. They are rows beside the room's
 //! log.
 
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::{Content, PollTally, Row};
 use crate::id::{Cid, Emoji, RoomId, UserId};
+use crate::serialize_row;
 
 /// All annotations of one message, read together with the page that shows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
@@ -25,19 +26,11 @@ pub struct AnnotationsRow {
     pub poll: Option<PollTally>,
 }
 
-impl Serialize for AnnotationsRow {
-    /// Fields are known by their position, so an empty one is left out only if none follows.
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let Self { edited, reactions, thread, pinned_ms, imported_reactors, poll } = self;
-        if poll.is_some() {
-            (edited, reactions, thread, pinned_ms, imported_reactors, poll).serialize(to)
-        } else if imported_reactors.is_empty() {
-            (edited, reactions, thread, pinned_ms).serialize(to)
-        } else {
-            (edited, reactions, thread, pinned_ms, imported_reactors).serialize(to)
-        }
-    }
-}
+serialize_row! { AnnotationsRow {
+    edited, reactions, thread, pinned_ms;
+    imported_reactors if !imported_reactors.is_empty(),
+    poll if poll.is_some(),
+} }
 
 impl AnnotationsRow {
     /// Whether there are no annotations, so that no row is stored.

@@ -1,10 +1,10 @@
 //! The content of a message beside its text.
 
-use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::{Button, CustomData, LiveState, Poll};
 use crate::id::{FileId, LinkId, RoomId, UserId};
+use crate::serialize_row;
 
 /// Everything that a message may carry beside its text. A plain message has none of it and stores no bytes
 /// for it.
@@ -45,42 +45,15 @@ pub struct Extra {
     pub live_end_seq: u64,
 }
 
-/// Writes the fields up to the last one that says something, so that rows of older formats keep their bytes.
-impl Serialize for Extra {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let fields = match self {
-            Self { live: Some(_), .. } => 11,
-            Self { server: Some(_), .. } => 9,
-            Self { buttons, .. } if !buttons.is_empty() => 8,
-            Self { custom: Some(_), .. } => 7,
-            Self { automatic: Some(_), .. } => 6,
-            _ => 5,
-        };
-        let mut row = to.serialize_struct("Extra", fields)?;
-        row.serialize_field("content", &self.content)?;
-        row.serialize_field("reply", &self.reply)?;
-        row.serialize_field("thread", &self.thread)?;
-        row.serialize_field("mentions", &self.mentions)?;
-        row.serialize_field("forward", &self.forward)?;
-        if fields > 5 {
-            row.serialize_field("automatic", &self.automatic)?;
-        }
-        if fields > 6 {
-            row.serialize_field("custom", &self.custom)?;
-        }
-        if fields > 7 {
-            row.serialize_field("buttons", &self.buttons)?;
-        }
-        if fields > 8 {
-            row.serialize_field("server", &self.server)?;
-        }
-        if fields > 9 {
-            row.serialize_field("live", &self.live)?;
-            row.serialize_field("live_end_seq", &self.live_end_seq)?;
-        }
-        row.end()
-    }
-}
+serialize_row! { Extra {
+    content, reply, thread, mentions, forward;
+    automatic if automatic.is_some(),
+    custom if custom.is_some(),
+    buttons if !buttons.is_empty(),
+    server if server.is_some(),
+    live if live.is_some(),
+    live_end_seq if live.is_some(),
+} }
 
 /// What wrote a message that no person wrote.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

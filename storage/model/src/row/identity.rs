@@ -1,10 +1,10 @@
 //! Accounts whose users log in elsewhere: which user an identity is, and the way back. From format 4 on.
 
-use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::Row;
 use crate::id::{IdentityId, SessionId, UserId};
+use crate::serialize_row;
 
 /// The user name that an identity has, or will have: the account is created after this row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,26 +46,11 @@ pub struct AccountIdentityRow {
     pub is_readmitted: bool,
 }
 
-/// Writes the fields up to the last one that says something, so that rows of older formats keep their bytes.
-impl Serialize for AccountIdentityRow {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let fields = match self {
-            Self { is_readmitted: true, .. } => 4,
-            Self { newest_issued_ms: Some(_), .. } => 3,
-            _ => 2,
-        };
-        let mut row = to.serialize_struct("AccountIdentityRow", fields)?;
-        row.serialize_field("identity", &self.identity)?;
-        row.serialize_field("ended", &self.ended)?;
-        if fields > 2 {
-            row.serialize_field("newest_issued_ms", &self.newest_issued_ms)?;
-        }
-        if fields > 3 {
-            row.serialize_field("is_readmitted", &self.is_readmitted)?;
-        }
-        row.end()
-    }
-}
+serialize_row! { AccountIdentityRow {
+    identity, ended;
+    newest_issued_ms if newest_issued_ms.is_some(),
+    is_readmitted if *is_readmitted,
+} }
 
 impl Row for AccountIdentityRow {
     const NAME: &'static str = "account identity row";

@@ -1,10 +1,10 @@
 //! Rooms, their members, and the record of sends.
 
-use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::{Features, ReadMarkers, Rights, RoomLife, RoomRetention, Row, Until};
 use crate::id::UserId;
+use crate::serialize_row;
 
 /// A room's summary: everything that a room list shows, in one row.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -106,48 +106,13 @@ impl RoomRow {
     }
 }
 
-/// Written field by field for the same reason as [`MemberRow`].
-impl Serialize for RoomRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let later_fields = match (self.messages_in_threads, self.retention.is_empty()) {
-            _ if self.has_server_row => 3,
-            (0, true) => 0,
-            (_, true) => 1,
-            _ => 2,
-        };
-        let mut row = serializer.serialize_struct("RoomRow", 20 + later_fields)?;
-        row.serialize_field("kind", &self.kind)?;
-        row.serialize_field("title", &self.title)?;
-        row.serialize_field("topic", &self.topic)?;
-        row.serialize_field("created_ms", &self.created_ms)?;
-        row.serialize_field("last_seq", &self.last_seq)?;
-        row.serialize_field("last_message_seq", &self.last_message_seq)?;
-        row.serialize_field("last_event_ms", &self.last_event_ms)?;
-        row.serialize_field("messages", &self.messages)?;
-        row.serialize_field("joined", &self.joined)?;
-        row.serialize_field("invited", &self.invited)?;
-        row.serialize_field("pair", &self.pair)?;
-        row.serialize_field("calls", &self.calls)?;
-        row.serialize_field("life", &self.life)?;
-        row.serialize_field("picture", &self.picture)?;
-        row.serialize_field("features", &self.features)?;
-        row.serialize_field("rights", &self.rights)?;
-        row.serialize_field("slow_mode_s", &self.slow_mode_s)?;
-        row.serialize_field("places_max", &self.places_max)?;
-        row.serialize_field("bans", &self.bans)?;
-        row.serialize_field("sort_title", &self.sort_title)?;
-        if later_fields > 0 {
-            row.serialize_field("messages_in_threads", &self.messages_in_threads)?;
-        }
-        if later_fields > 1 {
-            row.serialize_field("retention", &self.retention)?;
-        }
-        if later_fields > 2 {
-            row.serialize_field("has_server_row", &self.has_server_row)?;
-        }
-        row.end()
-    }
-}
+serialize_row! { RoomRow {
+    kind, title, topic, created_ms, last_seq, last_message_seq, last_event_ms, messages, joined, invited, pair,
+    calls, life, picture, features, rights, slow_mode_s, places_max, bans, sort_title;
+    messages_in_threads if *messages_in_threads != 0,
+    retention if !retention.is_empty(),
+    has_server_row if *has_server_row,
+} }
 
 impl Row for RoomRow {
     const NAME: &'static str = "room row";
@@ -231,38 +196,12 @@ impl MemberRow {
     }
 }
 
-/// The row is an array, so a field at its end is left out only together with all that follow. The derived form
-/// would leave out each on its own.
-impl Serialize for MemberRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let later_fields = match (self.muted_ms, self.read_messages_in_threads) {
-            _ if !self.markers.is_empty() => 3,
-            (0, 0) => 0,
-            (_, 0) => 1,
-            _ => 2,
-        };
-        let mut row = serializer.serialize_struct("MemberRow", 9 + later_fields)?;
-        row.serialize_field("state", &self.state)?;
-        row.serialize_field("role", &self.role)?;
-        row.serialize_field("read_seq", &self.read_seq)?;
-        row.serialize_field("read_messages", &self.read_messages)?;
-        row.serialize_field("mentions", &self.mentions)?;
-        row.serialize_field("received_seq", &self.received_seq)?;
-        row.serialize_field("shown_seq", &self.shown_seq)?;
-        row.serialize_field("muted", &self.muted)?;
-        row.serialize_field("last_send_ms", &self.last_send_ms)?;
-        if later_fields > 0 {
-            row.serialize_field("muted_ms", &self.muted_ms)?;
-        }
-        if later_fields > 1 {
-            row.serialize_field("read_messages_in_threads", &self.read_messages_in_threads)?;
-        }
-        if later_fields > 2 {
-            row.serialize_field("markers", &self.markers)?;
-        }
-        row.end()
-    }
-}
+serialize_row! { MemberRow {
+    state, role, read_seq, read_messages, mentions, received_seq, shown_seq, muted, last_send_ms;
+    muted_ms if *muted_ms != 0,
+    read_messages_in_threads if *read_messages_in_threads != 0,
+    markers if !markers.is_empty(),
+} }
 
 impl Row for MemberRow {
     const NAME: &'static str = "member row";
