@@ -43,9 +43,7 @@ impl ShardCounters {
     }
 }
 
-impl Row for ShardCounters {
-    const NAME: &'static str = "shard counters";
-}
+impl Row for ShardCounters {}
 
 /// Key of [`ShardCounters`] in [`table::SHARD`].
 pub const COUNTERS_KEY: &[u8] = b"counters";

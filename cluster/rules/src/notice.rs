@@ -17,9 +17,7 @@ pub struct NoticedRow {
     pub pos: u64,
 }
 
-impl Row for NoticedRow {
-    const NAME: &'static str = "noticed row";
-}
+impl Row for NoticedRow {}
 
 /// Stores the position; it never goes back.
 pub(super) fn save_position(turn: &mut CommandScope<'_, '_>, pos: u64) -> Result<(), StorageError> {

@@ -48,6 +48,9 @@ mod staff;
 mod suspension;
 mod webhook;
 
+use std::any::type_name;
+use std::fmt::Display;
+
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -286,20 +289,19 @@ const ROW_BYTES: usize = 192;
 
 /// A value stored in one table.
 pub trait Row: Serialize + DeserializeOwned {
-    /// The name of the row in errors.
-    const NAME: &'static str;
-
-    /// Encodes the row.
     fn encode(&self) -> Result<Vec<u8>, StorageError> {
         let mut bytes = Vec::with_capacity(ROW_BYTES);
-        rmp_serde::encode::write(&mut bytes, self)
-            .map_err(|error| StorageError::Corrupt { what: format!("{}: {error}", Self::NAME) })?;
+        rmp_serde::encode::write(&mut bytes, self).map_err(|error| corrupt(type_name::<Self>(), &error))?;
         Ok(bytes)
     }
 
-    /// Decodes a row. Errors: [`StorageError::Corrupt`] names the row.
+    /// Errors: [`StorageError::Corrupt`], with the name of the row's type.
     fn decode(bytes: &[u8]) -> Result<Self, StorageError> {
-        rmp_serde::from_slice(bytes)
-            .map_err(|error| StorageError::Corrupt { what: format!("{}: {error}", Self::NAME) })
+        rmp_serde::from_slice(bytes).map_err(|error| corrupt(type_name::<Self>(), &error))
     }
+}
+
+fn corrupt(type_path: &str, error: &dyn Display) -> StorageError {
+    let name = type_path.rsplit("::").next().unwrap_or(type_path);
+    StorageError::Corrupt { what: format!("{name}: {error}") }
 }

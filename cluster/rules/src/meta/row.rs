@@ -92,9 +92,7 @@ serialize_row! { MetaRow {
 #[serde(transparent)]
 struct ClusterIdBytes(#[serde(with = "serde_id")] [u8; 16]);
 
-impl Row for MetaRow {
-    const NAME: &'static str = "meta row";
-}
+impl Row for MetaRow {}
 
 /// The state of one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

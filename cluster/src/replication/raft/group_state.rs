@@ -51,9 +51,7 @@ impl Applied {
     }
 }
 
-impl Row for Applied {
-    const NAME: &'static str = "applied row";
-}
+impl Row for Applied {}
 
 /// A split that was applied, with the rows of its own with which the new shard begins.
 pub(super) type AppliedSplit = (SplitOp, Vec<(Bytes, Bytes)>);

@@ -33,13 +33,9 @@ pub(crate) struct ShardSeed {
     pub(super) rows: Vec<(Bytes, Bytes)>,
 }
 
-impl Row for ShardSeed {
-    const NAME: &'static str = "seed of a shard";
-}
+impl Row for ShardSeed {}
 
-impl Row for SharedRows {
-    const NAME: &'static str = "leftover rows";
-}
+impl Row for SharedRows {}
 
 impl ShardSeed {
     /// All seeds on this node.

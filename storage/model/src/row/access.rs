@@ -18,9 +18,7 @@ pub struct BanRow {
     pub reason: String,
 }
 
-impl Row for BanRow {
-    const NAME: &'static str = "ban row";
-}
+impl Row for BanRow {}
 
 /// All invitation links of a room. There are few, so one row holds them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,9 +27,7 @@ pub struct LinksRow {
     pub links: Vec<RoomLink>,
 }
 
-impl Row for LinksRow {
-    const NAME: &'static str = "links row";
-}
+impl Row for LinksRow {}
 
 /// One invitation link of a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,9 +66,7 @@ pub struct DefaultRoomsRow {
     pub rooms: Vec<DefaultRoomMark>,
 }
 
-impl Row for DefaultRoomsRow {
-    const NAME: &'static str = "default rooms row";
-}
+impl Row for DefaultRoomsRow {}
 
 /// One default room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,9 +92,7 @@ pub struct FormerMemberRow {
     pub muted_ms: u64,
 }
 
-impl Row for FormerMemberRow {
-    const NAME: &'static str = "left row";
-}
+impl Row for FormerMemberRow {}
 
 /// Rows to delete: all rows under a key prefix, which is the key of this row. The sweeper deletes them in
 /// small steps.
@@ -110,6 +102,4 @@ pub struct SweepRow {
     pub since_ms: u64,
 }
 
-impl Row for SweepRow {
-    const NAME: &'static str = "sweep row";
-}
+impl Row for SweepRow {}

@@ -75,9 +75,7 @@ impl UserRow {
     }
 }
 
-impl Row for UserRow {
-    const NAME: &'static str = "user row";
-}
+impl Row for UserRow {}
 
 /// The session of a logged-in device.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -111,9 +109,7 @@ serialize_row! { SessionRow {
 #[serde(transparent)]
 struct TokenHashBytes(#[serde(with = "hash_bytes")] [u8; 32]);
 
-impl Row for SessionRow {
-    const NAME: &'static str = "session row";
-}
+impl Row for SessionRow {}
 
 /// A room in a user's room list, kept in the user's shard.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -141,9 +137,7 @@ pub struct UserRoomRow {
     pub notify: RoomNotifications,
 }
 
-impl Row for UserRoomRow {
-    const NAME: &'static str = "user room row";
-}
+impl Row for UserRoomRow {}
 
 /// A room that the user is no longer in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -154,9 +148,7 @@ pub struct LeftRoomRow {
     pub pos: u64,
 }
 
-impl Row for LeftRoomRow {
-    const NAME: &'static str = "gone row";
-}
+impl Row for LeftRoomRow {}
 
 /// How far back the tombstones of a user's former rooms reach.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -167,9 +159,7 @@ pub struct LeftRoomsRow {
     pub forgotten_pos: u64,
 }
 
-impl Row for LeftRoomsRow {
-    const NAME: &'static str = "gones row";
-}
+impl Row for LeftRoomsRow {}
 
 /// Serializes 32 bytes as one binary value.
 pub(super) mod hash_bytes {

@@ -39,9 +39,7 @@ impl AnnotationsRow {
     }
 }
 
-impl Row for AnnotationsRow {
-    const NAME: &'static str = "overlay row";
-}
+impl Row for AnnotationsRow {}
 
 /// The latest edit of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,9 +83,7 @@ pub struct VersionRow {
     pub edited_by: Option<Cid>,
 }
 
-impl Row for VersionRow {
-    const NAME: &'static str = "version row";
-}
+impl Row for VersionRow {}
 
 /// One user's reaction to a message. The key holds room, seq, emoji and user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,9 +92,7 @@ pub struct ReactionRow {
     pub at_ms: u64,
 }
 
-impl Row for ReactionRow {
-    const NAME: &'static str = "reaction row";
-}
+impl Row for ReactionRow {}
 
 /// All reactions of one user to one message. The key holds room, user and seq.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,9 +101,7 @@ pub struct MyReactionsRow {
     pub emojis: Vec<Emoji>,
 }
 
-impl Row for MyReactionsRow {
-    const NAME: &'static str = "own reactions row";
-}
+impl Row for MyReactionsRow {}
 
 /// The pinned messages of a room.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,9 +110,7 @@ pub struct PinsRow {
     pub pins: Vec<Pin>,
 }
 
-impl Row for PinsRow {
-    const NAME: &'static str = "pins row";
-}
+impl Row for PinsRow {}
 
 /// One pinned message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -146,9 +136,7 @@ pub struct MentionRow {
     pub room_seq: u64,
 }
 
-impl Row for MentionRow {
-    const NAME: &'static str = "mention row";
-}
+impl Row for MentionRow {}
 
 /// A mention number in a row of its own: how many mentions a user has ever had, or the number of the mention
 /// in one message.
@@ -158,6 +146,4 @@ pub struct MentionNumberRow {
     pub number: u64,
 }
 
-impl Row for MentionNumberRow {
-    const NAME: &'static str = "mention number row";
-}
+impl Row for MentionNumberRow {}

@@ -12,9 +12,7 @@ pub struct BotsRow {
     pub bots: Vec<UserId>,
 }
 
-impl Row for BotsRow {
-    const NAME: &'static str = "bots row";
-}
+impl Row for BotsRow {}
 
 /// The commands that a bot understands, kept in its shard. From format 11 on.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,9 +21,7 @@ pub struct BotCommandsRow {
     pub commands: Vec<BotCommand>,
 }
 
-impl Row for BotCommandsRow {
-    const NAME: &'static str = "bot commands row";
-}
+impl Row for BotCommandsRow {}
 
 /// A command that people send as the message `/name`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -58,9 +58,7 @@ impl ContactRow {
     }
 }
 
-impl Row for ContactRow {
-    const NAME: &'static str = "contact row";
-}
+impl Row for ContactRow {}
 
 /// Whether a block is in force.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,9 +83,7 @@ pub struct BlockRow {
     pub at_ms: u64,
 }
 
-impl Row for BlockRow {
-    const NAME: &'static str = "block row";
-}
+impl Row for BlockRow {}
 
 /// Blocks between the two users of a direct room, kept in the room's shard, even before the room exists.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,9 +94,7 @@ pub struct DirectBlocksRow {
     pub greater: (Blocked, u64),
 }
 
-impl Row for DirectBlocksRow {
-    const NAME: &'static str = "pair row";
-}
+impl Row for DirectBlocksRow {}
 
 /// Who sees a user's read position.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -142,6 +136,4 @@ pub struct ContactSettingsRow {
     pub names: Vec<String>,
 }
 
-impl Row for ContactSettingsRow {
-    const NAME: &'static str = "people row";
-}
+impl Row for ContactSettingsRow {}

@@ -37,9 +37,7 @@ impl EventRow {
     }
 }
 
-impl Row for EventRow {
-    const NAME: &'static str = "event row";
-}
+impl Row for EventRow {}
 
 /// The kinds of events. The serde name is the number on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

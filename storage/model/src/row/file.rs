@@ -21,9 +21,7 @@ pub struct FileRow {
     pub details: FileDetails,
 }
 
-impl Row for FileRow {
-    const NAME: &'static str = "file row";
-}
+impl Row for FileRow {}
 
 /// What a file is, as the node found that took the upload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -150,9 +148,7 @@ impl PictureRow {
     }
 }
 
-impl Row for PictureRow {
-    const NAME: &'static str = "picture row";
-}
+impl Row for PictureRow {}
 
 /// Bytes in the file store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -217,9 +213,7 @@ pub struct FileTotalRow {
     pub version: u64,
 }
 
-impl Row for FileTotalRow {
-    const NAME: &'static str = "file total row";
-}
+impl Row for FileTotalRow {}
 
 #[cfg(test)]
 mod tests {

@@ -25,9 +25,7 @@ pub struct FormerAccounts {
     pub tokens_until_ms: u64,
 }
 
-impl Row for IdentityRow {
-    const NAME: &'static str = "identity row";
-}
+impl Row for IdentityRow {}
 
 /// To whom an account belongs, in the user's shard. It stays when the account is deleted.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -52,9 +50,7 @@ serialize_row! { AccountIdentityRow {
     is_readmitted if *is_readmitted,
 } }
 
-impl Row for AccountIdentityRow {
-    const NAME: &'static str = "account identity row";
-}
+impl Row for AccountIdentityRow {}
 
 /// Of a session whose tokens all came long after their time of issue. Their issuer may date them back, as Entra ID does
 /// by five minutes, so the clock alone does not tell which of them are older than a logout.

@@ -48,9 +48,7 @@ pub struct OpenLiveRow {
     pub open: Vec<OpenLive>,
 }
 
-impl Row for OpenLiveRow {
-    const NAME: &'static str = "open live row";
-}
+impl Row for OpenLiveRow {}
 
 /// A message that is being written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

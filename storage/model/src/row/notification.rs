@@ -23,9 +23,7 @@ fn is_never_paused(paused: &Until) -> bool {
     *paused == Until::OVER
 }
 
-impl Row for NotificationSettingsRow {
-    const NAME: &'static str = "notification settings row";
-}
+impl Row for NotificationSettingsRow {}
 
 /// A device that wants to be called.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -246,9 +244,7 @@ pub struct InboxRow {
     pub delivered: Vec<DeliveredNotification>,
 }
 
-impl Row for InboxRow {
-    const NAME: &'static str = "inbox row";
-}
+impl Row for InboxRow {}
 
 impl InboxRow {
     /// How many entries are unread.
@@ -320,9 +316,7 @@ pub struct QueuedPushRow {
     pub is_update: bool,
 }
 
-impl Row for QueuedPushRow {
-    const NAME: &'static str = "queued push row";
-}
+impl Row for QueuedPushRow {}
 
 /// The notification about a subject: when it is due, which begins its key, and how far the user was called.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -333,6 +327,4 @@ pub struct PushDueRow {
     pub seq: u64,
 }
 
-impl Row for PushDueRow {
-    const NAME: &'static str = "push due row";
-}
+impl Row for PushDueRow {}

@@ -14,9 +14,7 @@ pub struct OutboxRow {
     pub effect: Effect,
 }
 
-impl Row for OutboxRow {
-    const NAME: &'static str = "outbox row";
-}
+impl Row for OutboxRow {}
 
 /// A message from one shard to another. The serde name is the number on disk and on the wire.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

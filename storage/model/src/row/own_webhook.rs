@@ -13,9 +13,7 @@ pub struct OwnWebhooksRow {
     pub webhooks: Vec<ListedWebhook>,
 }
 
-impl Row for OwnWebhooksRow {
-    const NAME: &'static str = "own webhooks row";
-}
+impl Row for OwnWebhooksRow {}
 
 /// An own webhook in the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,9 +54,7 @@ pub struct OwnWebhookRow {
     pub state: ReceiverState,
 }
 
-impl Row for OwnWebhookRow {
-    const NAME: &'static str = "own webhook row";
-}
+impl Row for OwnWebhookRow {}
 
 /// How far an own webhook is in one room's log. In the room's shard, from the first request about the room on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,9 +67,7 @@ pub struct OwnDeliveryRow {
     pub until_seq: u64,
 }
 
-impl Row for OwnDeliveryRow {
-    const NAME: &'static str = "own delivery row";
-}
+impl Row for OwnDeliveryRow {}
 
 #[cfg(test)]
 mod tests {

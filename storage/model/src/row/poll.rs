@@ -69,6 +69,4 @@ pub struct VoteRow {
     pub answers: ChosenAnswers,
 }
 
-impl Row for VoteRow {
-    const NAME: &'static str = "vote row";
-}
+impl Row for VoteRow {}

@@ -19,9 +19,7 @@ pub struct PresenceRow {
     pub said_ms: u64,
 }
 
-impl Row for PresenceRow {
-    const NAME: &'static str = "presence row";
-}
+impl Row for PresenceRow {}
 
 /// Who may see whether a user is online. The serde name is the number on disk.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -114,9 +114,7 @@ serialize_row! { RoomRow {
     has_server_row if *has_server_row,
 } }
 
-impl Row for RoomRow {
-    const NAME: &'static str = "room row";
-}
+impl Row for RoomRow {}
 
 /// One user's membership in a room.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -203,9 +201,7 @@ serialize_row! { MemberRow {
     markers if !markers.is_empty(),
 } }
 
-impl Row for MemberRow {
-    const NAME: &'static str = "member row";
-}
+impl Row for MemberRow {}
 
 /// The record of a send or edit, which recognizes retries. It lives as long as its message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -219,9 +215,7 @@ pub struct SentRow {
     pub hash: Option<u64>,
 }
 
-impl Row for SentRow {
-    const NAME: &'static str = "sent row";
-}
+impl Row for SentRow {}
 
 /// The kinds of rooms. The serde name is the number on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -14,9 +14,7 @@ pub struct SavedRow {
     pub entries: Vec<SavedEntry>,
 }
 
-impl Row for SavedRow {
-    const NAME: &'static str = "saved messages row";
-}
+impl Row for SavedRow {}
 
 /// A reference to a saved message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -21,9 +21,7 @@ pub struct ServerRoomRow {
     pub is_ownerless: bool,
 }
 
-impl Row for ServerRoomRow {
-    const NAME: &'static str = "server room row";
-}
+impl Row for ServerRoomRow {}
 
 /// The audited acts of and on server keys. The serde name is the number on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

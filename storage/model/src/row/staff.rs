@@ -122,9 +122,7 @@ pub struct ReportRow {
     pub steps: Vec<ReportStep>,
 }
 
-impl Row for ReportRow {
-    const NAME: &'static str = "report row";
-}
+impl Row for ReportRow {}
 
 /// The role of a staff member; a higher role includes the rights of lower ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -148,9 +146,7 @@ pub struct StaffRow {
     pub by: UserId,
 }
 
-impl Row for StaffRow {
-    const NAME: &'static str = "staff row";
-}
+impl Row for StaffRow {}
 
 /// An entry of the audit log: what a staff member or moderator did. Written in the same command as the action
 /// itself, never changed.
@@ -162,9 +158,7 @@ pub struct AuditRow {
     pub act: AuditAction,
 }
 
-impl Row for AuditRow {
-    const NAME: &'static str = "audit row";
-}
+impl Row for AuditRow {}
 
 /// The audited actions. The serde name is the number on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -18,9 +18,7 @@ pub struct SuspensionRow {
     pub reason: String,
 }
 
-impl Row for SuspensionRow {
-    const NAME: &'static str = "suspension row";
-}
+impl Row for SuspensionRow {}
 
 /// The copy in the user's shard, where logins are checked. The row stays after the suspension ends, so that
 /// outdated updates are recognized.
@@ -37,6 +35,4 @@ pub struct SuspendedRow {
     pub at_ms: u64,
 }
 
-impl Row for SuspendedRow {
-    const NAME: &'static str = "suspended row";
-}
+impl Row for SuspendedRow {}

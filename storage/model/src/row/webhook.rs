@@ -15,9 +15,7 @@ pub struct WebhooksRow {
     pub webhooks: Vec<RoomWebhook>,
 }
 
-impl Row for WebhooksRow {
-    const NAME: &'static str = "webhooks row";
-}
+impl Row for WebhooksRow {}
 
 /// One webhook: whoever knows its URL may post messages.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,9 +50,7 @@ pub struct WebhookTargetRow {
     pub state: ReceiverState,
 }
 
-impl Row for WebhookTargetRow {
-    const NAME: &'static str = "webhook target row";
-}
+impl Row for WebhookTargetRow {}
 
 /// Whether events reach the receiver.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
