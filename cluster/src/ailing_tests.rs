@@ -61,7 +61,7 @@ async fn a_replica_that_cannot_be_opened_is_tried_again_and_holds_up_no_other() 
     let router = &cluster.parts.router;
     let [ill, well] = [ILL, WELL].map(|shard| router.groups.shard(shard).unwrap());
     let state = router.groups.state();
-    let row = || GroupState::open(state.clone(), ill.id()).unwrap().key(table::SHARD, b"applied");
+    let row = || GroupState::open(state.clone(), ill.id()).unwrap().key(table::id::SHARD, b"applied");
     // On a busy machine the node may open it again before the row is broken. Not every time.
     for moves_at_once in 7..12 {
         for handle in [ill, well] {

@@ -21,5 +21,5 @@ pub(crate) fn formed(shards: u16) -> MetaRow {
     let base = MemoryBase::default();
     let mut rows = RowSet::new(&base);
     meta::apply(&mut rows, &Command::by_node(1, form)).unwrap().unwrap();
-    rows.load(table::SHARD, META_KEY).unwrap().unwrap()
+    rows.load(table::shard_rows(), META_KEY).unwrap().unwrap()
 }

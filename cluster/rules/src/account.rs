@@ -43,7 +43,6 @@ use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AccountState, SessionRow, Until, UserRow, table};
 
 use super::command_scope::{CommandScope, CommandStop, end as end_of};
-use super::rows::{session_key, user_key};
 use crate::account::account_row::{end, mark_seen, save};
 use crate::command::{AccountOp, BotOp, NotificationOp, Refusal, Reply};
 use crate::event::SessionEnd;
@@ -56,7 +55,7 @@ pub(super) fn decide(
     user: &UserId,
     op: &AccountOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    let known: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    let known = turn.rows.load(table::USER, user)?;
     if let AccountOp::Server(op) = op {
         return server::decide(turn, (user, known), op).map(|()| None);
     }
@@ -288,7 +287,7 @@ fn open(
     (session, opened): (&SessionId, &SessionRow),
     sessions_max: u16,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::SESSION, session_key(user, session), opened)?;
+    turn.rows.save(table::SESSION, (user, session), opened)?;
     row.sessions.push(*session);
     let excess = row.sessions.len().saturating_sub(usize::from(sessions_max).max(1));
     let ended: Vec<SessionId> = row.sessions.drain(..excess).collect();

@@ -11,7 +11,7 @@ use madang_model::row::{
 use serde::{Deserialize, Serialize};
 
 use super::audit;
-use super::rows::{RowSet, audit_key, event_key, room_key};
+use super::rows::RowSet;
 use super::time::{BACK_MAX_MS, ShardClock};
 use crate::command::{Refusal, StampedBy};
 use crate::event::{LogChange, RoomEvent, ShardEvent};
@@ -176,8 +176,8 @@ impl CommandScope<'_, '_> {
         let row =
             EventRow { at_ms, user, pos, messages, body, messages_in_threads: head.messages_in_threads };
         let seq = head.last_seq;
-        self.rows.save(table::ROOM_LOG, event_key(room, seq), &row)?;
-        self.rows.save(table::ROOM, room_key(room), head)?;
+        self.rows.save(table::ROOM_LOG, (room, seq), &row)?;
+        self.rows.save(table::ROOM, room, head)?;
         let event = RoomEvent { changes, ..RoomEvent::new(*room, seq, row) };
         self.events.push(ShardEvent::Room(Arc::new(event)));
         Ok(seq)
@@ -187,7 +187,7 @@ impl CommandScope<'_, '_> {
     pub(super) fn effect(&mut self, effect: Effect) -> Result<(), StorageError> {
         self.counters.outbox += 1;
         let id = self.counters.outbox;
-        self.rows.save(table::OUTBOX, id.to_be_bytes().to_vec(), &OutboxRow { effect })?;
+        self.rows.save(table::OUTBOX, id, &OutboxRow { effect })?;
         if self.outbox.is_empty() {
             self.events.push(ShardEvent::Outbox);
         }
@@ -198,7 +198,7 @@ impl CommandScope<'_, '_> {
     /// Writes an entry to the audit log.
     pub(super) fn audit(&mut self, by: &UserId, act: AuditAction) -> Result<(), StorageError> {
         self.counters.audit += 1;
-        let key = audit_key(self.at_ms, self.counters.audit);
+        let key = (self.at_ms, self.counters.audit);
         self.rows.save(table::AUDIT, key, &AuditRow { by: by.clone(), act })
     }
 

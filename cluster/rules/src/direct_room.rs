@@ -2,11 +2,10 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{Blocked, DirectBlocksRow, table};
+use madang_model::row::{Blocked, table};
 use sha2::{Digest, Sha256};
 
 use super::command_scope::CommandScope;
-use super::rows::room_key;
 use crate::command::Refusal;
 
 /// The id of the direct room of two users, independent of their order: the first half of a hash over both
@@ -33,18 +32,18 @@ pub(super) fn apply_block(
     (by, other): (&UserId, &UserId),
     (blocked, version): (Blocked, u64),
 ) -> Result<(), StorageError> {
-    let mut row: DirectBlocksRow = turn.rows.load(table::DIRECT_BLOCKS, &room_key(room))?.unwrap_or_default();
+    let mut row = turn.rows.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
     let side = if by < other { &mut row.lesser } else { &mut row.greater };
     if side.1 >= version {
         return Ok(());
     }
     *side = (blocked, version);
-    turn.rows.save(table::DIRECT_BLOCKS, room_key(room), &row)
+    turn.rows.save(table::DIRECT_BLOCKS, room, &row)
 }
 
 /// Refuses if one of the two users blocks the other. The refusal does not tell which one.
 pub(super) fn check(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<Result<(), Refusal>, StorageError> {
-    let row: Option<DirectBlocksRow> = turn.rows.load(table::DIRECT_BLOCKS, &room_key(room))?;
+    let row = turn.rows.load(table::DIRECT_BLOCKS, room)?;
     let blocked = row.is_some_and(|row| [row.lesser.0, row.greater.0].contains(&Blocked::Yes));
     Ok(if blocked { Err(Refusal::Private) } else { Ok(()) })
 }

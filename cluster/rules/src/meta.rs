@@ -60,14 +60,14 @@ pub fn apply(rows: &mut RowSet<'_>, command: &Command) -> Result<Outcome, Storag
     let Op::Meta(op) = &command.op else {
         return Ok(Err(Refusal::WrongGroup));
     };
-    let known: Option<MetaRow> = rows.load(table::SHARD, META_KEY)?;
+    let known: Option<MetaRow> = rows.load(table::shard_rows(), META_KEY)?;
     let before = known.as_ref().map_or(0, |row| row.version);
     let (row, reply) = match decide(known, op, command.at_ms) {
         Ok(decided) => decided,
         Err(refusal) => return Ok(Err(refusal)),
     };
     if row.version != before {
-        rows.save(table::SHARD, META_KEY.to_vec(), &row)?;
+        rows.save(table::shard_rows(), META_KEY, &row)?;
     }
     Ok(Ok(reply))
 }

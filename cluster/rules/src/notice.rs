@@ -21,9 +21,9 @@ impl Row for NoticedRow {}
 
 /// Stores the position; it never goes back.
 pub(super) fn save_position(turn: &mut CommandScope<'_, '_>, pos: u64) -> Result<(), StorageError> {
-    let known: NoticedRow = turn.rows.load(table::SHARD, NOTICED_KEY)?.unwrap_or_default();
+    let known: NoticedRow = turn.rows.load(table::shard_rows(), NOTICED_KEY)?.unwrap_or_default();
     if known.pos >= pos {
         return Ok(());
     }
-    turn.rows.save(table::SHARD, NOTICED_KEY.to_vec(), &NoticedRow { pos })
+    turn.rows.save(table::shard_rows(), NOTICED_KEY, &NoticedRow { pos })
 }

@@ -7,18 +7,14 @@ use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     AuditAction, ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RoomLife,
-    RoomRow, ServerAct, Switch, WebhookVersion, table,
+    ServerAct, Switch, WebhookVersion, table,
 };
 
 use crate::command::{OwnWebhookOp, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{member_key, room_key, user_key};
 
 /// The most bots with an own webhook: every node that leads a shard reads their list.
 pub const BOT_WEBHOOKS_MAX: u64 = 500;
-
-/// The key of the list in [`table::OWN_WEBHOOKS`].
-pub const OWN_WEBHOOKS_KEY: &[u8] = b"webhooks";
 
 /// Applies one operation.
 pub(super) fn decide(
@@ -118,10 +114,10 @@ fn advance(
     to: &OwnDeliveryRow,
 ) -> Result<(), CommandStop> {
     // The rows of a deleted room may have been swept already.
-    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    let head = turn.rows.load(table::ROOM, room)?;
     head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
-    let key = member_key(room, owner);
-    if turn.rows.load::<OwnDeliveryRow>(table::OWN_DELIVERY, &key)? == from {
+    let key = (room, owner);
+    if turn.rows.load(table::OWN_DELIVERY, key)? == from {
         turn.rows.save(table::OWN_DELIVERY, key, to)?;
     }
     Ok(())
@@ -138,11 +134,11 @@ fn audit(
 }
 
 fn load(turn: &CommandScope<'_, '_>, owner: &UserId) -> Result<Option<OwnWebhookRow>, StorageError> {
-    turn.rows.load(table::OWN_WEBHOOK, &user_key(owner))
+    turn.rows.load(table::OWN_WEBHOOK, owner)
 }
 
 fn load_list(turn: &CommandScope<'_, '_>) -> Result<OwnWebhooksRow, StorageError> {
-    Ok(turn.rows.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY)?.unwrap_or_default())
+    Ok(turn.rows.load(table::OWN_WEBHOOKS, ())?.unwrap_or_default())
 }
 
 /// Writes or removes an owner's webhook, and its line in the list.
@@ -160,9 +156,9 @@ fn save(
             let at = list.webhooks.partition_point(|listed| listed.owner < *owner);
             let OwnWebhookRow { version, created_ms, .. } = *row;
             list.webhooks.insert(at, ListedWebhook { owner: owner.clone(), version, created_ms, posting });
-            turn.rows.save(table::OWN_WEBHOOK, user_key(owner), row)?;
+            turn.rows.save(table::OWN_WEBHOOK, owner, row)?;
         }
-        None => turn.rows.remove(table::OWN_WEBHOOK, user_key(owner)),
+        None => turn.rows.remove(table::OWN_WEBHOOK, owner),
     }
-    turn.rows.save(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY.to_vec(), &list)
+    turn.rows.save(table::OWN_WEBHOOKS, (), &list)
 }

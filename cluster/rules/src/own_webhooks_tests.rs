@@ -2,13 +2,12 @@
 
 use madang_model::id::{LinkId, RoomId, SessionId, UserId};
 use madang_model::row::{
-    OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RoomKind, RoomRow, Row, SigningSecret,
-    Switch, WebhookVersion, table,
+    OwnDeliveryRow, OwnWebhookRow, ReceiverState, RoomKind, RoomRow, Row, SigningSecret, Switch,
+    WebhookVersion, table,
 };
 
 use crate::command::{Op, Outcome, OwnWebhookOp, Refusal};
-use crate::own_webhooks::{BOT_WEBHOOKS_MAX, OWN_WEBHOOKS_KEY};
-use crate::rows::{member_key, room_key, user_key};
+use crate::own_webhooks::BOT_WEBHOOKS_MAX;
 use crate::test_shard::{TestShard, user};
 
 fn run(shard: &mut TestShard, owner: &UserId, op: OwnWebhookOp) -> Outcome {
@@ -30,11 +29,11 @@ fn version(id: u8, changes: u64) -> WebhookVersion {
 }
 
 fn stored(shard: &TestShard, owner: &UserId) -> Option<OwnWebhookRow> {
-    shard.load(table::OWN_WEBHOOK, &user_key(owner))
+    shard.load(table::OWN_WEBHOOK, owner)
 }
 
 fn listed(shard: &TestShard) -> Vec<(WebhookVersion, Switch)> {
-    let list: OwnWebhooksRow = shard.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY).unwrap();
+    let list = shard.load(table::OWN_WEBHOOKS, ()).unwrap();
     list.webhooks.iter().map(|listed| (listed.version, listed.posting)).collect()
 }
 
@@ -96,7 +95,7 @@ fn bots_have_a_limit_which_does_not_keep_the_product_out_and_its_acts_are_audite
     for op in [set(1, Some("shop")), set(1, Some("shop")), delete.clone(), delete] {
         run(&mut shard, &product, op).unwrap();
     }
-    assert_eq!(shard.base.0.keys().filter(|(of, _)| *of == table::AUDIT).count(), 2);
+    assert_eq!(shard.base.0.keys().filter(|(of, _)| *of == table::id::AUDIT).count(), 2);
     assert_eq!(stored(&shard, &product), None);
 }
 
@@ -108,7 +107,7 @@ fn a_former_leader_does_not_move_a_webhook_in_a_room() {
     assert_eq!(run(&mut shard, &bot, advance(None, at(0, 3))), Err(Refusal::NoRoom));
 
     let head = RoomRow::new(RoomKind::Group, "yard".into(), String::new(), 1);
-    shard.base.0.insert((table::ROOM, room_key(&room)), head.encode().unwrap());
+    shard.base.0.insert(table::ROOM.row_key(&room), head.encode().unwrap());
     for (from, to, now) in [
         (None, at(0, 3), at(0, 3)),
         (None, at(0, 5), at(0, 3)),
@@ -116,6 +115,6 @@ fn a_former_leader_does_not_move_a_webhook_in_a_room() {
         (Some(at(0, 3)), at(3, 3), at(3, 6)),
     ] {
         run(&mut shard, &bot, advance(from, to)).unwrap();
-        assert_eq!(shard.load(table::OWN_DELIVERY, &member_key(&room, &bot)), Some(now));
+        assert_eq!(shard.load(table::OWN_DELIVERY, (&room, &bot)), Some(now));
     }
 }

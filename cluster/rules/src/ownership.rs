@@ -3,6 +3,7 @@
 //! Invariant: a command reads and writes only rows of its own slot, and those of [`GROUP_TABLES`].
 
 use madang_model::id::{IdentityId, RoomId};
+use madang_model::row::table::SlotBy;
 use madang_model::row::{EffectTarget, table};
 
 use crate::command::{Op, ReindexOp, SweepOp};
@@ -10,60 +11,33 @@ use crate::slots::Slot;
 use crate::sweep::Swept;
 
 /// The tables whose rows belong to the raft group and to no slot, in ascending order. They stay with a shard that is split.
-pub const GROUP_TABLES: [u8; 3] = [table::SHARD, table::OUTBOX, table::AUDIT];
+pub const GROUP_TABLES: [u8; 3] = [table::id::SHARD, table::id::OUTBOX, table::id::AUDIT];
 
 /// The length of the time with which some keys begin.
 const TIME_BYTES: usize = size_of::<u64>();
 
 /// Whether the keys of a table begin with the id of the room to which the rows belong.
 pub fn is_keyed_by_room(table: u8) -> bool {
-    use table::*;
-    matches!(table, ROOM | MEMBER | DIRECT_BLOCKS | FILE | ROOM_PICTURE) || ROOM_TABLES.contains(&table)
+    table::slot_by(table) == Some(SlotBy::Room)
 }
 
 /// The slot of a row; `None`: it belongs to the group.
 pub fn slot_of_row(table: u8, key: &[u8]) -> Option<Slot> {
-    use table::*;
-    match table {
-        USER
-        | SESSION
-        | USER_ROOM
-        | LEFT_ROOM
-        | LEFT_ROOMS
-        | PRESENCE
-        | CONTACT
-        | BLOCK
-        | CONTACT_SETTINGS
-        | SUSPENDED
-        | MENTION
-        | MENTION_AT
-        | MENTIONS
-        | SAVED
-        | USER_FILES
-        | USER_FILES_SUM
-        | PICTURE
-        | NOTIFICATION_SETTINGS
-        | INBOX
-        | PUSH_DUE
-        | DELETED_ACCOUNT
-        | ACCOUNT_IDENTITY
-        | BOTS
-        | BOT_COMMANDS
-        | OWNER_SUSPENDED => user_first(key),
-        STAFF | REPORT | REPORT_QUEUE | SUSPENSION | SIGN_UP_LINKS | SIGN_UP_USE | DEFAULT_ROOMS
-        | OWN_WEBHOOKS | OWN_WEBHOOK => Some(Slot::of_staff()),
-        NAME | HIDDEN_NAME => key.rsplit(|byte| *byte == 0).next().map(Slot::of_user_name),
-        DIRECTORY => key.last_chunk().map(|id| Slot::of_room(&RoomId(*id))),
-        WAITING_FILE => room_first(key.get(TIME_BYTES..)?),
-        PUSH_QUEUE => user_first(key.get(TIME_BYTES..)?),
-        IDENTITY => key.first_chunk().map(|id| Slot::of_identity(&IdentityId(*id))),
-        SWEEP => match Swept::under(key) {
+    match table::slot_by(table)? {
+        SlotBy::Group => None,
+        SlotBy::Room => room_first(key),
+        SlotBy::RoomAfterTime => room_first(key.get(TIME_BYTES..)?),
+        SlotBy::RoomAtEnd => key.last_chunk().map(|id| Slot::of_room(&RoomId(*id))),
+        SlotBy::User => user_first(key),
+        SlotBy::UserAfterTime => user_first(key.get(TIME_BYTES..)?),
+        SlotBy::UserAtEnd => key.rsplit(|byte| *byte == 0).next().map(Slot::of_user_name),
+        SlotBy::Identity => key.first_chunk().map(|id| Slot::of_identity(&IdentityId(*id))),
+        SlotBy::Staff => Some(Slot::of_staff()),
+        SlotBy::SweptPrefix => match Swept::under(key) {
             Swept::Room(_) | Swept::RoomLink | Swept::Poll => room_first(key),
             Swept::Account => user_first(key),
             Swept::Invitation => Some(Slot::of_staff()),
         },
-        _ if is_keyed_by_room(table) => room_first(key),
-        _ => None,
     }
 }
 
@@ -85,7 +59,7 @@ pub fn slot_of_op(op: &Op) -> Option<Slot> {
             | SweepOp::Expire { room, .. }
             | SweepOp::ReportedFile { room, .. } => Some(Slot::of_room(room)),
             SweepOp::Account { user, .. } => Some(Slot::of_user(user)),
-            SweepOp::Rows { under, .. } | SweepOp::Done { under } => slot_of_row(table::SWEEP, under),
+            SweepOp::Rows { under, .. } | SweepOp::Done { under } => slot_of_row(table::id::SWEEP, under),
             // Each of its rows is judged alone.
             SweepOp::CorrectTimes { .. } | SweepOp::TimesCorrected => None,
         },

@@ -5,6 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use madang_model::row::table::{self, DeletedWith};
 use madang_model::row::{Features, Right, Rights, Role, RoomKind, RoomRow, StaffRole};
 
 /// Every constant and every default variant, as it stands in the source. New ones are added; none is changed. Only a
@@ -34,17 +35,38 @@ fn sources() -> Vec<(PathBuf, String)> {
     found
 }
 
+/// What the list of tables declares: numbers, the keys of single rows, and the tables of each sweep.
+fn declared_tables() -> Vec<String> {
+    let mut found: Vec<String> =
+        table::ALL.iter().map(|table| format!("{} = {}", table.name, table.id)).collect();
+    let single = table::ALL.iter().filter(|table| !table.only_key.is_empty());
+    found.extend(single.map(|table| format!("{}_KEY = b{:?}", table.name, table.only_key)));
+    for (name, deletion) in [
+        ("ROOM", DeletedWith::Room),
+        ("ACCOUNT", DeletedWith::Account),
+        ("INVITATION", DeletedWith::Invitation),
+        ("ROOM_LINK", DeletedWith::RoomLink),
+        ("POLL", DeletedWith::Poll),
+    ] {
+        let swept = table::ALL.iter().filter(|table| table.deleted_with.contains(&deletion));
+        found.push(format!(
+            "{name}_TABLES = [{}]",
+            swept.map(|table| table.name).collect::<Vec<_>>().join(", ")
+        ));
+    }
+    found
+}
+
 #[test]
 fn no_limit_and_no_default_changes() {
-    let mut found = Vec::new();
+    let mut found = declared_tables();
     // The reconciliation after a recovery is in no log, so no replica repeats it.
     let logged = sources().into_iter().filter(|(path, _)| !path.parent().unwrap().ends_with("reconcile"));
     for (_, code) in logged {
         for rest in code.split("const ").skip(1) {
             let Some((name, rest)) = rest.split_once(": ") else { continue };
             let is_constant = name.len() > 1 && name.bytes().all(|b| !b.is_ascii_lowercase() && b != b' ');
-            // The name of a row is for messages to people.
-            if is_constant && !rest.starts_with("&'static str") {
+            if is_constant {
                 found.push(format!(
                     "{name} = {}",
                     rest.split_once(" = ").unwrap().1.split(';').next().unwrap()

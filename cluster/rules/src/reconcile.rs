@@ -15,12 +15,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{Effect, EffectTarget, OutboxRow, RoomRow, Row, UserRow, table};
 
 use crate::command::StampedBy;
 use crate::command_scope::{COUNTERS_KEY, CommandScope, CommandStop, ShardCounters};
 use crate::ownership::slot_of_row;
-use crate::rows::{Base, RowKey, RowSet, room_key, user_key};
+use crate::rows::{Base, RowKey, RowSet};
 use crate::slots::SlotMap;
 
 /// Rows of one table: key and value.
@@ -96,12 +97,13 @@ impl Reconciler<'_> {
         *self.repairs.entry(repair).or_default() += 1;
     }
 
-    fn load<R: Row>(&self, table: u8, key: &[u8]) -> Result<Option<R>, StorageError> {
-        self.shard(self.shard_of(table, key)?)?.get(table, key)?.map(|row| R::decode(&row)).transpose()
+    fn load<K: TableKey, R: Row>(&self, table: Table<K, R>, key: K) -> Result<Option<R>, StorageError> {
+        let (table, key) = table.row_key(key);
+        self.shard(self.shard_of(table, &key)?)?.get(table, &key)?.map(|row| R::decode(&row)).transpose()
     }
 
     fn account(&self, user: &UserId) -> Result<Option<UserRow>, StorageError> {
-        self.load(table::USER, &user_key(user))
+        self.load(table::USER, user)
     }
 
     fn is_deleted(&self, user: &UserId) -> Result<bool, StorageError> {
@@ -109,20 +111,24 @@ impl Reconciler<'_> {
     }
 
     fn room(&self, room: &RoomId) -> Result<Option<RoomRow>, StorageError> {
-        self.load(table::ROOM, &room_key(room))
+        self.load(table::ROOM, room)
     }
 
     fn counters(&self, shard: ShardId) -> Result<ShardCounters, StorageError> {
-        let row = self.shard(shard)?.get(table::SHARD, COUNTERS_KEY)?;
+        let row = self.shard(shard)?.get(table::id::SHARD, COUNTERS_KEY)?;
         Ok(row.map(|row| ShardCounters::decode(&row)).transpose()?.unwrap_or_default())
     }
 
-    fn save<R: Row>(&mut self, table: u8, key: &[u8], row: &R) -> Result<(), StorageError> {
-        self.store(self.shard_of(table, key)?, [((table, key.to_vec()), Some(row.encode()?))].into())
+    fn save<K: TableKey, R: Row>(&mut self, table: Table<K, R>, key: K, row: &R) -> Result<(), StorageError> {
+        self.write(table.row_key(key), Some(row.encode()?))
     }
 
-    fn remove(&mut self, table: u8, key: &[u8]) -> Result<(), StorageError> {
-        self.store(self.shard_of(table, key)?, [((table, key.to_vec()), None)].into())
+    fn remove<K: TableKey, R>(&mut self, table: Table<K, R>, key: K) -> Result<(), StorageError> {
+        self.write(table.row_key(key), None)
+    }
+
+    fn write(&mut self, (table, key): RowKey, row: Option<Vec<u8>>) -> Result<(), StorageError> {
+        self.store(self.shard_of(table, &key)?, [((table, key), row)].into())
     }
 
     /// Runs a part of a state machine in a shard, as a command would. A refusal changes nothing.
@@ -141,7 +147,7 @@ impl Reconciler<'_> {
             outbox: Vec::new(),
         };
         match run(&mut turn) {
-            Ok(()) => rows.save(table::SHARD, COUNTERS_KEY.to_vec(), &counters)?,
+            Ok(()) => rows.save(table::shard_rows(), COUNTERS_KEY, &counters)?,
             Err(CommandStop::Refused(_)) => return Ok(()),
             Err(CommandStop::Failed(error)) => return Err(error),
         }
@@ -163,14 +169,14 @@ impl Reconciler<'_> {
         let mut has_delivered = true;
         while std::mem::take(&mut has_delivered) {
             for shard in self.slots.all() {
-                self.each_in(shard, table::OUTBOX, &mut |all, key, row| {
+                self.each_in(shard, table::id::OUTBOX, &mut |all, key, row| {
                     let OutboxRow { effect } = OutboxRow::decode(row)?;
                     if !is_due(&effect) {
                         return Ok(());
                     }
                     has_delivered = true;
                     all.apply(effect)?;
-                    all.store(shard, [((table::OUTBOX, key.to_vec()), None)].into())
+                    all.store(shard, [((table::id::OUTBOX, key.to_vec()), None)].into())
                 })?;
             }
         }

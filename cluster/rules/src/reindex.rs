@@ -2,11 +2,10 @@
 //! change from build to build. Here it is only checked that the shown name has not changed in the meantime.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{RoomKind, RoomLife, RoomRow, UserRow, table};
+use madang_model::row::{RoomKind, RoomLife, table};
 
 use super::account;
 use super::command_scope::{CommandScope, CommandStop};
-use super::rows::{directory_key, room_key, user_key};
 use crate::command::ReindexOp;
 
 /// Applies one step.
@@ -23,7 +22,7 @@ fn file_user(
     display_name: &str,
     names: &[String],
 ) -> Result<(), CommandStop> {
-    let row: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    let row = turn.rows.load(table::USER, user)?;
     if row.is_some_and(|row| row.display_name == display_name) {
         account::account_row::set_search_names(turn, user, names)?;
     }
@@ -36,14 +35,13 @@ fn file_room(
     title: &str,
     sort_title: &str,
 ) -> Result<(), CommandStop> {
-    let key = room_key(room);
-    let Some(mut head) = turn.rows.load::<RoomRow>(table::ROOM, &key)? else { return Ok(()) };
+    let Some(mut head) = turn.rows.load(table::ROOM, room)? else { return Ok(()) };
     // Only live rooms are in the directory.
     if head.kind != RoomKind::Open || head.life != RoomLife::Live || head.title != title {
         return Ok(());
     }
-    turn.rows.remove(table::DIRECTORY, directory_key(&head.sort_title, room));
-    turn.rows.mark(table::DIRECTORY, directory_key(sort_title, room));
+    turn.rows.remove(table::DIRECTORY, (&head.sort_title, room));
+    turn.rows.mark(table::DIRECTORY, (sort_title, room));
     sort_title.clone_into(&mut head.sort_title);
-    Ok(turn.rows.save(table::ROOM, key, &head)?)
+    Ok(turn.rows.save(table::ROOM, room, &head)?)
 }

@@ -13,7 +13,7 @@ mod recovery;
 mod scope;
 mod splits;
 
-use madang_model::row::{EventRow, Row, table};
+use madang_model::row::{Row, table};
 use proptest::prelude::*;
 
 use self::permissions::Before;
@@ -123,7 +123,7 @@ proptest! {
     fn repeating_every_send_changes_nothing(commands in commands()) {
         let sends = |command: &&Command| matches!(&command.op, Op::Room { op: RoomOp::Send { .. }, .. });
         let messages = |replica: &Replica| {
-            let log = invariants::rows::<EventRow>(&replica.base, table::ROOM_LOG);
+            let log = invariants::rows(&replica.base, table::ROOM_LOG);
             log.into_values().filter(|row| row.body.is_message()).count()
         };
         let mut twice = Vec::new();

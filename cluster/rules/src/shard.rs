@@ -45,7 +45,7 @@ pub fn apply(
         Op::Noticed(pos) => Ok(notice::save_position(&mut turn, *pos)?).map(|()| None),
         Op::OutboxDone(ids) => {
             for id in ids {
-                turn.rows.remove(table::OUTBOX, id.to_be_bytes().to_vec());
+                turn.rows.remove(table::OUTBOX, *id);
             }
             Ok(None)
         }

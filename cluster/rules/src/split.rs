@@ -50,9 +50,9 @@ impl SplitOp {
         counters: &ShardCounters,
     ) -> Result<Vec<(RowKey, Vec<u8>)>, StorageError> {
         let counters = ShardCounters { held: Some(self.held(self.given)), ..counters.clone() };
-        let noticed = rows.bytes_of(table::SHARD, NOTICED_KEY)?.map(|row| (NOTICED_KEY, row));
+        let noticed = rows.bytes_of(table::id::SHARD, NOTICED_KEY)?.map(|row| (NOTICED_KEY, row));
         let first = [(COUNTERS_KEY, counters.encode()?)].into_iter().chain(noticed);
-        Ok(first.map(|(key, row)| ((table::SHARD, key.to_vec()), row)).collect())
+        Ok(first.map(|(key, row)| ((table::id::SHARD, key.to_vec()), row)).collect())
     }
 
     fn held(&self, slots: SlotRange) -> HeldSlots {

@@ -13,7 +13,6 @@ use madang_model::id::UserId;
 use madang_model::row::{AuditAction, StaffRole, StaffRow, table};
 
 use super::command_scope::{CommandScope, CommandStop};
-use super::rows::user_key;
 use crate::command::{Authority, Refusal, StaffOp};
 
 /// Applies one command.
@@ -74,7 +73,7 @@ fn rank(turn: &CommandScope<'_, '_>, by: &UserId, standing: Authority) -> Result
     if standing == Authority::Named {
         return Ok(StaffRole::Admin);
     }
-    let row: Option<StaffRow> = turn.rows.load(table::STAFF, &user_key(by))?;
+    let row = turn.rows.load(table::STAFF, by)?;
     Ok(row.ok_or(Refusal::NotStaff)?.role)
 }
 
@@ -84,17 +83,16 @@ fn appoint(
     user: &UserId,
     role: Option<StaffRole>,
 ) -> Result<(), StorageError> {
-    let key = user_key(user);
-    let known: Option<StaffRow> = turn.rows.load(table::STAFF, &key)?;
+    let known = turn.rows.load(table::STAFF, user)?;
     if known.map(|known| known.role) == role {
         return Ok(());
     }
     match role {
         Some(role) => {
             let row = StaffRow { role, at_ms: turn.at_ms, by: by.clone() };
-            turn.rows.save(table::STAFF, key, &row)?;
+            turn.rows.save(table::STAFF, user, &row)?;
         }
-        None => turn.rows.remove(table::STAFF, key),
+        None => turn.rows.remove(table::STAFF, user),
     }
     turn.audit(by, AuditAction::Appointed { user: user.clone(), role })
 }

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use madang_model::id::{LinkId, RoomId, UserId};
-use madang_model::row::{SweepRow, table};
+use madang_model::row::table::{self, DeletedWith};
 
 use super::account::deletion;
 use super::command_scope::{CommandScope, CommandStop};
@@ -30,7 +30,7 @@ pub(super) fn decide(turn: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<()
 
 /// Completes a sweep, unless a deleted room still has members.
 fn done(turn: &mut CommandScope<'_, '_>, under: &[u8]) -> Result<(), CommandStop> {
-    if turn.rows.load::<SweepRow>(table::SWEEP, under)?.is_none() {
+    if turn.rows.load(table::SWEEP, under)?.is_none() {
         return Ok(());
     }
     if let Swept::Room(room) = Swept::under(under)
@@ -38,20 +38,20 @@ fn done(turn: &mut CommandScope<'_, '_>, under: &[u8]) -> Result<(), CommandStop
     {
         return Ok(());
     }
-    turn.rows.remove(table::SWEEP, under.to_vec());
+    turn.rows.remove(table::SWEEP, under);
     Ok(())
 }
 
 /// Deletes rows only under a registered prefix, and only from the tables that belong to it.
 fn rows(turn: &mut CommandScope<'_, '_>, under: &[u8], table: u8, keys: &[Bytes]) -> Result<(), CommandStop> {
-    if turn.rows.load::<SweepRow>(table::SWEEP, under)?.is_none() {
+    if turn.rows.load(table::SWEEP, under)?.is_none() {
         return Ok(());
     }
     if !Swept::under(under).tables().contains(&table) {
         return Err(Refusal::WrongGroup.into());
     }
     for key in keys {
-        turn.rows.remove(table, [under, key].concat());
+        turn.rows.write((table, [under, key].concat()), None);
     }
     Ok(())
 }
@@ -90,19 +90,24 @@ impl Swept {
     }
 
     /// The tables with rows under the prefix.
-    pub fn tables(&self) -> &'static [u8] {
-        match self {
-            Self::Room(_) => &table::ROOM_TABLES,
-            Self::Account => &table::ACCOUNT_TABLES,
-            Self::Invitation => &[table::SIGN_UP_USE],
-            Self::RoomLink => &[table::LINK_USE],
-            Self::Poll => &[table::VOTE],
-        }
+    pub fn tables(&self) -> Vec<u8> {
+        table::deleted_with(match self {
+            Self::Room(_) => DeletedWith::Room,
+            Self::Account => DeletedWith::Account,
+            Self::Invitation => DeletedWith::Invitation,
+            Self::RoomLink => DeletedWith::RoomLink,
+            Self::Poll => DeletedWith::Poll,
+        })
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
+    use madang_model::id::{USER_ID_BYTES_MAX, USER_ID_BYTES_MIN};
+    use madang_model::row::table::{SignUpLink, TableKey};
+
     use super::*;
 
     #[test]
@@ -110,10 +115,37 @@ mod tests {
         assert_eq!(Swept::under(&[1; 16]), Swept::Room(RoomId([1; 16])));
         assert_eq!(Swept::under(&[1; 32]), Swept::RoomLink);
         // A room and a seq that look as much like a name as they can.
-        assert_eq!(Swept::under(&crate::rows::votes_prefix(&RoomId([b'a'; 16]), 0x6100)), Swept::Poll);
+        assert_eq!(Swept::under(&(&RoomId([b'a'; 16]), 0x6100_u64).key_prefix()), Swept::Poll);
         assert_eq!(Swept::under(&[[9; 16].as_slice(), &[0]].concat()), Swept::Invitation);
         for name in ["jun", "fifteen-letters", "sixteen--letters", &"x".repeat(31), &"x".repeat(32)] {
             assert_eq!(Swept::under(format!("{name}\0").as_bytes()), Swept::Account, "{name}");
+        }
+    }
+
+    #[test]
+    fn the_prefixes_of_two_kinds_of_sweeps_never_collide() {
+        let (room, link) = (RoomId([0xff; 16]), LinkId([0xfe; 16]));
+        let of_fixed_length = [
+            (room.key_prefix(), Swept::Room(room)),
+            (SignUpLink(link).key_prefix(), Swept::Invitation),
+            ((&room, &link).key_prefix(), Swept::RoomLink),
+            ((&room, 0x100_u64).key_prefix(), Swept::Poll),
+        ];
+        let lengths: BTreeSet<usize> = of_fixed_length.iter().map(|(prefix, _)| prefix.len()).collect();
+        assert_eq!(lengths.len(), of_fixed_length.len(), "two kinds have prefixes of one length");
+        // An account's prefix can have any of these lengths.
+        let users =
+            (USER_ID_BYTES_MIN..=USER_ID_BYTES_MAX).map(|bytes| UserId::parse(&"x".repeat(bytes)).unwrap());
+        let mut swept = BTreeSet::new();
+        for (prefix, kind) in users.map(|user| (user.key_prefix(), Swept::Account)).chain(of_fixed_length) {
+            assert_eq!(Swept::under(&prefix), kind, "{prefix:02x?}");
+            swept.insert(kind.tables());
+        }
+        for deletion in table::ALL.iter().flat_map(|table| table.deleted_with) {
+            assert!(
+                swept.contains(&table::deleted_with(*deletion)),
+                "{deletion:?} has no prefix in this test"
+            );
         }
     }
 }

@@ -1,6 +1,7 @@
 //! A shard for tests of its state machines: runs commands by script, and keeps what they write and tell.
 
 use madang_model::id::UserId;
+use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{AuditAction, AuditRow, Effect, OutboxRow, Row, ServerAct, table};
 
 use super::command::{AccountOp, Command, Op, Outcome, StampedBy};
@@ -45,13 +46,13 @@ impl TestShard {
         self.apply(Op::User { user: user(who), op })
     }
 
-    pub(super) fn load<R: Row>(&self, table: u8, key: &[u8]) -> Option<R> {
+    pub(super) fn load<K: TableKey, R: Row>(&self, table: Table<K, R>, key: K) -> Option<R> {
         RowSet::new(&self.base).load(table, key).unwrap()
     }
 
     /// The audit log, which must have only acts of the server key `shop`, or on it.
     pub(super) fn server_acts(&self) -> Vec<ServerAct> {
-        let log = self.base.0.iter().filter(|((table, _), _)| *table == table::AUDIT);
+        let log = self.base.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
         let act = |row: &[u8]| match AuditRow::decode(row).unwrap().act {
             AuditAction::Server { key, act, .. } if key == "shop" => act,
             other => panic!("{other:?}"),
@@ -61,14 +62,14 @@ impl TestShard {
 
     /// The effects that wait for delivery, in order.
     pub(super) fn effects(&self) -> Vec<Effect> {
-        let outbox = self.base.0.iter().filter(|((table, _), _)| *table == table::OUTBOX);
+        let outbox = self.base.0.iter().filter(|((table, _), _)| *table == table::id::OUTBOX);
         outbox.map(|(_, row)| OutboxRow::decode(row).unwrap().effect).collect()
     }
 
     /// The same; they do not wait any more.
     pub(super) fn take_effects(&mut self) -> Vec<Effect> {
         let effects = self.effects();
-        self.base.0.retain(|(table, _), _| *table != table::OUTBOX);
+        self.base.0.retain(|(table, _), _| *table != table::id::OUTBOX);
         effects
     }
 }

@@ -21,15 +21,15 @@ pub(super) const BACK_MAX_MS: u64 = 1_000;
 pub const SETTLED_AFTER_MS: u64 = 60_000;
 /// The tables with timestamps that decisions depend on.
 pub const TABLES: [u8; 9] = [
-    table::ROOM,
-    table::MEMBER,
-    table::FORMER_MEMBER,
-    table::BAN,
-    table::LINKS,
-    table::SUSPENDED,
-    table::OWNER_SUSPENDED,
-    table::PRESENCE,
-    table::SIGN_UP_LINKS,
+    table::id::ROOM,
+    table::id::MEMBER,
+    table::id::FORMER_MEMBER,
+    table::id::BAN,
+    table::id::LINKS,
+    table::id::SUSPENDED,
+    table::id::OWNER_SUSPENDED,
+    table::id::PRESENCE,
+    table::id::SIGN_UP_LINKS,
 ];
 
 /// The state of a shard's clock.
@@ -111,30 +111,32 @@ impl Correction {
     /// The row cannot be decoded.
     pub fn of(self, table: u8, row: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
         match table {
-            table::ROOM => changed(row, |room: &mut RoomRow| {
+            table::id::ROOM => changed(row, |room: &mut RoomRow| {
                 room.created_ms = self.point(room.created_ms);
                 room.last_event_ms = self.point(room.last_event_ms);
             }),
-            table::MEMBER => changed(row, |member: &mut MemberRow| {
+            table::id::MEMBER => changed(row, |member: &mut MemberRow| {
                 (member.muted_ms, member.muted) = self.span(member.muted_ms, member.muted);
                 member.last_send_ms = self.point(member.last_send_ms);
             }),
-            table::FORMER_MEMBER => changed(row, |left: &mut FormerMemberRow| {
+            table::id::FORMER_MEMBER => changed(row, |left: &mut FormerMemberRow| {
                 (left.muted_ms, left.muted) = self.span(left.muted_ms, left.muted);
                 left.last_send_ms = self.point(left.last_send_ms);
             }),
-            table::BAN => {
+            table::id::BAN => {
                 changed(row, |ban: &mut BanRow| (ban.at_ms, ban.until) = self.span(ban.at_ms, ban.until))
             }
-            table::LINKS | table::SIGN_UP_LINKS => changed(row, |links: &mut LinksRow| {
+            table::id::LINKS | table::id::SIGN_UP_LINKS => changed(row, |links: &mut LinksRow| {
                 for link in &mut links.links {
                     (link.made_ms, link.until) = self.span(link.made_ms, link.until);
                 }
             }),
-            table::SUSPENDED | table::OWNER_SUSPENDED => changed(row, |suspended: &mut SuspendedRow| {
-                (suspended.at_ms, suspended.until) = self.span(suspended.at_ms, suspended.until);
-            }),
-            table::PRESENCE => changed(row, |presence: &mut PresenceRow| {
+            table::id::SUSPENDED | table::id::OWNER_SUSPENDED => {
+                changed(row, |suspended: &mut SuspendedRow| {
+                    (suspended.at_ms, suspended.until) = self.span(suspended.at_ms, suspended.until);
+                })
+            }
+            table::id::PRESENCE => changed(row, |presence: &mut PresenceRow| {
                 if let Some(status) = &mut presence.status {
                     let until = status.expires_ms.map_or(Until::FOREVER, Until);
                     let (said_ms, until) = self.span(presence.said_ms, until);
@@ -183,7 +185,7 @@ pub(super) fn correct_rows(
             && let Some(row) = turn.rows.bytes_of(table, key)?
             && let Some(row) = correction.of(table, &row)?
         {
-            turn.rows.put(table, key.to_vec(), row);
+            turn.rows.write((table, key.to_vec()), Some(row));
         }
     }
     Ok(())

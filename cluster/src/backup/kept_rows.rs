@@ -4,22 +4,22 @@
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::id::UserId;
+use madang_model::row::table::TableKey;
 use madang_model::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, table};
 use madang_rules::meta::{META_KEY, MetaRow};
-use madang_rules::rows::user_key;
 
 /// The value that is kept of a row; `None`: nothing. The tokens of bots are sessions too. `key` begins with the table.
 pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
     let row = match key.first().copied() {
-        Some(table::SESSION | table::USER) if is_of_server(key) => return Ok(Some(value)),
-        Some(table::SESSION | table::PUSH_QUEUE) => return Ok(None),
-        Some(table::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
-        Some(table::NOTIFICATION_SETTINGS) => {
+        Some(table::id::SESSION | table::id::USER) if is_of_server(key) => return Ok(Some(value)),
+        Some(table::id::SESSION | table::id::PUSH_QUEUE) => return Ok(None),
+        Some(table::id::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
+        Some(table::id::NOTIFICATION_SETTINGS) => {
             let row = NotificationSettingsRow::decode(&value)?;
             NotificationSettingsRow { devices: Vec::new(), ..row }.encode()?
         }
-        Some(table::PUSH_DUE) => PushDueRow { due_ms: 0, ..PushDueRow::decode(&value)? }.encode()?,
-        Some(table::SHARD) if key.get(1..) == Some(META_KEY) => {
+        Some(table::id::PUSH_DUE) => PushDueRow { due_ms: 0, ..PushDueRow::decode(&value)? }.encode()?,
+        Some(table::id::SHARD) if key.get(1..) == Some(META_KEY) => {
             MetaRow::decode(&value)?.without_live_key().encode()?
         }
         _ => return Ok(Some(value)),
@@ -30,7 +30,7 @@ pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageErr
 /// Whether the key, behind its table, begins with the account whose sessions are the server keys.
 fn is_of_server(key: &[u8]) -> bool {
     let user = key.get(1..).and_then(|rest| rest.split(|byte| *byte == 0).next());
-    user == Some(user_key(&UserId::of_server()).as_slice())
+    user == Some(UserId::of_server().key_bytes().as_slice())
 }
 
 #[cfg(test)]
@@ -58,26 +58,26 @@ mod tests {
             picture: None,
             custom: None,
         };
-        assert_eq!(after(table::USER, &user), UserRow { sessions: vec![], ..user.clone() });
+        assert_eq!(after(table::id::USER, &user), UserRow { sessions: vec![], ..user.clone() });
         let device =
             PushDevice { session, address: PushAddress::Page, language: PushLanguage::Korean, closes: false };
         let settings =
             NotificationSettingsRow { devices: vec![device], ..NotificationSettingsRow::default() };
-        assert_eq!(after(table::NOTIFICATION_SETTINGS, &settings), NotificationSettingsRow::default());
+        assert_eq!(after(table::id::NOTIFICATION_SETTINGS, &settings), NotificationSettingsRow::default());
         let due = PushDueRow { due_ms: 5, seq: 6 };
-        assert_eq!(after(table::PUSH_DUE, &due), PushDueRow { due_ms: 0, seq: 6 });
-        for gone in [table::SESSION, table::PUSH_QUEUE] {
+        assert_eq!(after(table::id::PUSH_DUE, &due), PushDueRow { due_ms: 0, seq: 6 });
+        for gone in [table::id::SESSION, table::id::PUSH_QUEUE] {
             assert_eq!(kept(&[gone], Bytes::new()).unwrap(), None);
         }
         let other = Bytes::from_static(b"anything");
-        assert_eq!(kept(&[table::OUTBOX], other.clone()).unwrap(), Some(other));
+        assert_eq!(kept(&[table::id::OUTBOX], other.clone()).unwrap(), Some(other));
     }
 
     #[test]
     fn server_keys_stay() {
         let (server, row) = (UserId::of_server(), Bytes::from_static(b"as it is"));
-        let session = madang_rules::rows::session_key(&server, &SessionId([1; 16]));
-        for (table, key) in [(table::USER, user_key(&server)), (table::SESSION, session)] {
+        let session = table::SESSION.row_key((&server, &SessionId([1; 16])));
+        for (table, key) in [table::USER.row_key(&server), session] {
             assert_eq!(kept(&[vec![table], key].concat(), row.clone()).unwrap(), Some(row.clone()));
         }
     }

@@ -132,12 +132,13 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let store = StateStore::open(folder.path(), &StateOptions::default()).unwrap();
         let mut batch = StateBatch::new();
-        let key =
-            |number: u32| [[0, 0, 0, 0, 0, 0, table::ROOM_LOG].as_slice(), &number.to_be_bytes()].concat();
+        let key = |number: u32| {
+            [[0, 0, 0, 0, 0, 0, table::id::ROOM_LOG].as_slice(), &number.to_be_bytes()].concat()
+        };
         for number in 0..20_000 {
             batch.put(&key(number * 2), &[u8::try_from(number % 251).unwrap(); 1_000]);
         }
-        batch.put(&[0, 1, 0, 0, 0, 0, table::ROOM_LOG], b"of another group");
+        batch.put(&[0, 1, 0, 0, 0, 0, table::id::ROOM_LOG], b"of another group");
         store.write(batch).unwrap();
         let before = parts(&store);
         let rows: Vec<BackupRow> =

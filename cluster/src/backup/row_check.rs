@@ -38,13 +38,13 @@ impl BackupCheck {
         check_row(table, value)?;
         let room = key.get(..ROOM_BYTES).unwrap_or_default();
         match table {
-            table::SHARD if key == COUNTERS_KEY => {
+            table::id::SHARD if key == COUNTERS_KEY => {
                 ShardCounters::decode(value)?;
             }
-            table::SHARD if key == META_KEY => {
+            table::id::SHARD if key == META_KEY => {
                 MetaRow::decode(value)?;
             }
-            table::ROOM => {
+            table::id::ROOM => {
                 let row = RoomRow::decode(value)?;
                 // The rows of a deleted room are removed in any order.
                 if row.life != RoomLife::Deleted {
@@ -53,7 +53,7 @@ impl BackupCheck {
                     self.rooms.insert(key.to_vec(), (counts, RoomCounts::default()));
                 }
             }
-            table::MEMBER => {
+            table::id::MEMBER => {
                 let state = MemberRow::decode(value)?.state;
                 if let Some((_, found)) = self.rooms.get_mut(room) {
                     match state {
@@ -62,7 +62,7 @@ impl BackupCheck {
                     }
                 }
             }
-            table::ROOM_LOG => {
+            table::id::ROOM_LOG => {
                 if let Some((_, found)) = self.rooms.get_mut(room) {
                     found.events += 1;
                 }
@@ -85,7 +85,7 @@ impl BackupCheck {
 
 /// META's state, from the rows of its group.
 pub fn meta_row(rows: &[BackupRow]) -> Result<MetaRow, StorageError> {
-    let is_meta = |(key, _): &&BackupRow| key.split_first() == Some((&table::SHARD, META_KEY));
+    let is_meta = |(key, _): &&BackupRow| key.split_first() == Some((&table::id::SHARD, META_KEY));
     let missing = || StorageError::Corrupt { what: "the backup has no row of META".to_owned() };
     MetaRow::decode(&rows.iter().find(is_meta).ok_or_else(missing)?.1)
 }
@@ -95,8 +95,10 @@ pub fn stored_files(rows: &[BackupRow]) -> Result<Vec<StoredFile>, StorageError>
     let mut files = Vec::new();
     for (key, value) in rows {
         match key.first() {
-            Some(&table::FILE) => files.extend(FileRow::decode(value)?.details.stored().copied()),
-            Some(&(table::PICTURE | table::ROOM_PICTURE)) => files.push(PictureRow::decode(value)?.stored),
+            Some(&table::id::FILE) => files.extend(FileRow::decode(value)?.details.stored().copied()),
+            Some(&(table::id::PICTURE | table::id::ROOM_PICTURE)) => {
+                files.push(PictureRow::decode(value)?.stored)
+            }
             _ => {}
         }
     }

@@ -125,7 +125,7 @@ impl Sweeper<'_> {
                 return Ok(SweepLeft::More);
             }
         }
-        for table in swept.tables() {
+        for table in &swept.tables() {
             let keys = self.rows()?.keys(*table, under, SweepOp::ROWS_MAX)?;
             if !keys.is_empty() {
                 self.propose(SweepOp::Rows { under: under.clone(), table: *table, keys }).await?;

@@ -117,7 +117,7 @@ impl Recovery {
 
     /// Writes all shards into empty stores, and makes them agree. A lost shard begins without rows.
     pub async fn write(&self, log: LogStore, state: StateStore) -> Result<RecoveredRows, ClusterError> {
-        let meta = ([&[table::SHARD], META_KEY].concat().into(), self.meta.encode()?.into());
+        let meta = ([&[table::id::SHARD], META_KEY].concat().into(), self.meta.encode()?.into());
         let restore = Restore::begin(log.clone(), state.clone(), &[meta]).await?;
         carry_count_over(self.logs.iter(), &log);
         let (slots, mut files, mut written) = (self.meta.slots(), BTreeMap::new(), Vec::new());

@@ -101,7 +101,7 @@ impl Restore {
     /// Completes the data, once all shards are written. From then on the node can start.
     pub async fn finish(self) -> Result<(), ClusterError> {
         let meta = RestoredGroup::begin(self.log.clone(), self.state.clone(), GroupId::META)?;
-        let key = [&[table::SHARD], META_KEY].concat();
+        let key = [&[table::id::SHARD], META_KEY].concat();
         meta.write(vec![(key.into(), self.row.encode()?.into())])?;
         self.finish_group(GroupId::META, meta).await?;
         remember(&self.log, &self.row).await?;
@@ -142,7 +142,7 @@ impl RestoredShard<'_> {
 
 /// Sends no old events to webhooks. Comes last, since it needs the rooms.
 fn skip_webhooks(state: &GroupState) -> Result<(), StorageError> {
-    let prefix = state.key(table::WEBHOOK_TARGET, &[]);
+    let prefix = state.key(table::id::WEBHOOK_TARGET, &[]);
     let mut targets = Vec::new();
     state.store().scan(
         &KeyRange::prefix(&prefix),
@@ -156,7 +156,7 @@ fn skip_webhooks(state: &GroupState) -> Result<(), StorageError> {
     let mut batch = StateBatch::new();
     for (key, value) in targets {
         let room = key.get(prefix.len()..prefix.len() + ROOM_BYTES).unwrap_or_default();
-        let Some(room) = state.store().get(&state.key(table::ROOM, room))? else { continue };
+        let Some(room) = state.store().get(&state.key(table::id::ROOM, room))? else { continue };
         let target = restored_target(WebhookTargetRow::decode(&value)?, RoomRow::decode(&room)?.last_seq);
         batch.put(&key, &target.encode()?);
     }

@@ -66,17 +66,17 @@ fn joined(rows: &[BackupRow]) -> (Joined, Joined) {
     let (mut members, mut listed) = (Joined::new(), BTreeMap::new());
     let of =
         |wanted: u8| rows.iter().filter(move |(key, _)| key[0] == wanted).map(|(key, row)| (&key[1..], row));
-    for (key, row) in of(table::MEMBER) {
+    for (key, row) in of(table::id::MEMBER) {
         if MemberRow::decode(row).unwrap().state == MemberState::Joined {
             members.insert((key[16..].to_vec(), key[..16].to_vec()));
         }
     }
-    for (key, row) in of(table::USER_ROOM) {
+    for (key, row) in of(table::id::USER_ROOM) {
         let (user, room) = key.split_at(key.len() - 16);
         let row = UserRoomRow::decode(row).unwrap();
         listed.insert((user[..user.len() - 1].to_vec(), room.to_vec()), (row.room_seq, row.state));
     }
-    for (_, row) in of(table::OUTBOX) {
+    for (_, row) in of(table::id::OUTBOX) {
         if let Effect::UserRoom { user, room, state, room_seq, .. } = OutboxRow::decode(row).unwrap().effect {
             let known = listed.entry((user.as_str().into(), room.0.to_vec())).or_insert((0, None));
             if known.0 < room_seq {

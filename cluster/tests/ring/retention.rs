@@ -83,6 +83,6 @@ async fn every_replica_removes_the_same_rows_also_one_that_was_away() {
     assert_eq!(all[0], all[1]);
     assert_eq!(all[0], all[2]);
     let of = |wanted: u8| all[0].keys().filter(|key| key[0] == wanted).count();
-    assert_eq!(of(table::ROOM_LOG), 2, "the new message and the notice");
-    assert_eq!(of(table::SENT), OLD + 1, "a repeated import must not bring them back");
+    assert_eq!(of(table::id::ROOM_LOG), 2, "the new message and the notice");
+    assert_eq!(of(table::id::SENT), OLD + 1, "a repeated import must not bring them back");
 }

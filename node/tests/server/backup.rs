@@ -219,8 +219,8 @@ async fn a_backup_has_no_sessions_and_no_tokens_of_bots() {
     back_up(&node, &folder, 1).unwrap();
     let parts = files(&folder.path().join("objects")).into_values();
     let rows: Vec<_> = parts.flat_map(|part| unpack_part(&part).unwrap()).collect();
-    assert_eq!(rows.iter().filter(|(key, _)| key[0] == table::SESSION).count(), 0);
-    let users = rows.iter().filter(|(key, _)| key[0] == table::USER);
+    assert_eq!(rows.iter().filter(|(key, _)| key[0] == table::id::SESSION).count(), 0);
+    let users = rows.iter().filter(|(key, _)| key[0] == table::id::USER);
     let sessions: Vec<usize> = users.map(|(_, row)| UserRow::decode(row).unwrap().sessions.len()).collect();
     assert_eq!(sessions, [0, 0]);
     minji.ask("me", json!({})).await;

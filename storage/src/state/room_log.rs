@@ -8,7 +8,7 @@ use std::ops::{ControlFlow, Range};
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, ShardId};
-use madang_model::row::table::ROOM_LOG;
+use madang_model::row::table;
 
 use super::key::{KeyBuilder, KeyReader, prefix_end};
 use super::scan::{Direction, KeyRange, ScanEnd, ScanLimit};
@@ -32,7 +32,7 @@ pub fn room_log_key(shard: ShardId, generation: u32, room: RoomId, seq: u64) -> 
 }
 
 fn room_prefix(shard: ShardId, generation: u32, room: RoomId) -> KeyBuilder {
-    KeyBuilder::new(shard, generation, ROOM_LOG).id(&room.0)
+    KeyBuilder::new(shard, generation, table::id::ROOM_LOG).id(&room.0)
 }
 
 impl StateStore {

@@ -2,12 +2,11 @@
 
 use madang_model::StorageError;
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::{SessionRow, UserRow, table};
+use madang_model::row::{UserRow, table};
 
 use super::{identity, notifications, search_names};
 use crate::command_scope::CommandScope;
 use crate::event::{SessionEnd, ShardEvent};
-use crate::rows::{session_key, user_key};
 
 /// Replaces the names under which searches find the user.
 pub(crate) fn set_search_names(
@@ -27,7 +26,7 @@ pub(crate) fn end(
 ) -> Result<(), StorageError> {
     identity::remember_ended(turn, user, sessions)?;
     for session in sessions {
-        turn.rows.remove(table::SESSION, session_key(user, session));
+        turn.rows.remove(table::SESSION, (user, session));
         turn.tell(ShardEvent::SessionEnded { user: user.clone(), session: *session, why });
     }
     notifications::remove_devices(turn, user, sessions)
@@ -39,8 +38,8 @@ pub(crate) fn mark_seen(
     user: &UserId,
     session: &SessionId,
 ) -> Result<(), StorageError> {
-    let key = session_key(user, session);
-    let Some(mut row) = turn.rows.load::<SessionRow>(table::SESSION, &key)? else { return Ok(()) };
+    let key = (user, session);
+    let Some(mut row) = turn.rows.load(table::SESSION, key)? else { return Ok(()) };
     row.seen_ms = turn.later(turn.at_ms, row.seen_ms);
     turn.rows.save(table::SESSION, key, &row)
 }
@@ -50,5 +49,5 @@ pub(crate) fn save(
     user: &UserId,
     row: &UserRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::USER, user_key(user), row)
+    turn.rows.save(table::USER, user, row)
 }

@@ -12,7 +12,6 @@ use super::deletion;
 use crate::command::{BotOp, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::{SessionEnd, ShardEvent};
-use crate::rows::{session_key, user_key};
 
 /// Applies an operation to an existing account.
 pub(super) fn decide(
@@ -48,7 +47,7 @@ pub(super) fn decide(
                 scopes,
                 late: None,
             };
-            turn.rows.save(table::SESSION, session_key(user, session), &added)?;
+            turn.rows.save(table::SESSION, (user, session), &added)?;
             row.sessions.push(*session);
             Ok(save(turn, user, &row)?)
         }
@@ -62,14 +61,10 @@ fn set_commands(
     commands: &[BotCommand],
 ) -> Result<(), StorageError> {
     if !commands.is_empty() {
-        return turn.rows.save(
-            table::BOT_COMMANDS,
-            user_key(bot),
-            &BotCommandsRow { commands: commands.to_vec() },
-        );
+        return turn.rows.save(table::BOT_COMMANDS, bot, &BotCommandsRow { commands: commands.to_vec() });
     }
-    if turn.rows.has(table::BOT_COMMANDS, &user_key(bot))? {
-        turn.rows.remove(table::BOT_COMMANDS, user_key(bot));
+    if turn.rows.has(table::BOT_COMMANDS, bot)? {
+        turn.rows.remove(table::BOT_COMMANDS, bot);
     }
     Ok(())
 }
@@ -88,7 +83,7 @@ fn list(
         return Err(Refusal::TooMany { what: "bots".to_owned(), max: u64::from(bots_max) }.into());
     }
     row.bots.push(bot.clone());
-    Ok(turn.rows.save(table::BOTS, user_key(user), &row)?)
+    Ok(turn.rows.save(table::BOTS, user, &row)?)
 }
 
 /// Takes a bot off its owner's list. Repeats change nothing.
@@ -103,10 +98,10 @@ pub(crate) fn unlist(
     match row.bots.len() {
         same if same == before => Ok(()),
         0 => {
-            turn.rows.remove(table::BOTS, user_key(owner));
+            turn.rows.remove(table::BOTS, owner);
             Ok(())
         }
-        _ => turn.rows.save(table::BOTS, user_key(owner), &row),
+        _ => turn.rows.save(table::BOTS, owner, &row),
     }
 }
 
@@ -118,13 +113,13 @@ pub(super) fn deleted(
 ) -> Result<(), StorageError> {
     if let Some(owner) = row.bot_owner() {
         turn.effect(Effect::BotDeleted { bot: user.clone(), owner: owner.clone() })?;
-        turn.rows.remove(table::OWNER_SUSPENDED, user_key(user));
+        turn.rows.remove(table::OWNER_SUSPENDED, user);
         set_commands(turn, user, &[])?;
     }
     for bot in load(turn, user)?.bots {
         turn.effect(Effect::OwnerDeleted { bot, owner: user.clone() })?;
     }
-    turn.rows.remove(table::BOTS, user_key(user));
+    turn.rows.remove(table::BOTS, user);
     Ok(())
 }
 
@@ -134,7 +129,7 @@ pub(crate) fn owner_deleted(
     bot: &UserId,
     owner: &UserId,
 ) -> Result<(), CommandStop> {
-    match turn.rows.load::<UserRow>(table::USER, &user_key(bot))? {
+    match turn.rows.load(table::USER, bot)? {
         Some(row) if row.bot_owner() == Some(owner) => deletion::delete(turn, (bot, row), None, None),
         _ => Ok(()),
     }
@@ -158,11 +153,10 @@ pub(crate) fn owner_suspended(
     bot: &UserId,
     now: &SuspendedRow,
 ) -> Result<(), StorageError> {
-    let key = user_key(bot);
-    let known: SuspendedRow = turn.rows.load(table::OWNER_SUSPENDED, &key)?.unwrap_or_default();
-    let row = turn.rows.load::<UserRow>(table::USER, &key)?.filter(|row| row.bot_owner().is_some());
+    let known = turn.rows.load(table::OWNER_SUSPENDED, bot)?.unwrap_or_default();
+    let row = turn.rows.load(table::USER, bot)?.filter(|row| row.bot_owner().is_some());
     let Some(row) = row.filter(|_| known.version < now.version) else { return Ok(()) };
-    turn.rows.save(table::OWNER_SUSPENDED, key, now)?;
+    turn.rows.save(table::OWNER_SUSPENDED, bot, now)?;
     if now.until.holds(turn.at_ms) {
         pause(turn, bot, &row);
     }
@@ -190,7 +184,7 @@ pub(crate) fn answer_invitation(
     if state != Some(MemberState::Invited) {
         return Ok(());
     }
-    let row: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    let row = turn.rows.load(table::USER, user)?;
     if row.is_some_and(|row| row.bot_owner().is_some()) {
         turn.effect(Effect::Accepted { room: *room, bot: user.clone(), room_seq })?;
     }
@@ -198,5 +192,5 @@ pub(crate) fn answer_invitation(
 }
 
 fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<BotsRow, StorageError> {
-    Ok(turn.rows.load(table::BOTS, &user_key(user))?.unwrap_or_default())
+    Ok(turn.rows.load(table::BOTS, user)?.unwrap_or_default())
 }

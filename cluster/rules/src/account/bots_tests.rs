@@ -1,13 +1,10 @@
 //! Bots by script: their limits, their tokens, and what becomes of them with their owner.
 
 use madang_model::id::{RoomId, SessionId, UserId};
-use madang_model::row::{
-    BotScope, BotsRow, Effect, MemberState, SessionRow, SuspendedRow, Until, UserRow, table,
-};
+use madang_model::row::{BotScope, Effect, MemberState, SuspendedRow, Until, table};
 
 use crate::command::{AccountOp, BotOp, Op, Refusal};
 use crate::event::{SessionEnd, ShardEvent};
-use crate::rows::{session_key, user_key};
 use crate::test_shard::{TestShard, sign_up, user};
 
 /// A shard with the owner and a bot that has a token.
@@ -33,11 +30,11 @@ impl TestShard {
     }
 
     fn bots(&self, of: &str) -> Vec<UserId> {
-        self.load::<BotsRow>(table::BOTS, &user_key(&user(of))).unwrap_or_default().bots
+        self.load(table::BOTS, &user(of)).unwrap_or_default().bots
     }
 
     fn is_deleted(&self, who: &str) -> bool {
-        self.load::<UserRow>(table::USER, &user_key(&user(who))).unwrap().is_deleted()
+        self.load(table::USER, &user(who)).unwrap().is_deleted()
     }
 
     fn ended(&self) -> Vec<SessionEnd> {
@@ -88,7 +85,7 @@ fn one_token_too_many_is_refused_and_ends_no_other() {
     shard.ok("ci", token(2));
     let refused = shard.tell("ci", token(3)).unwrap_err();
     assert_eq!(refused, Refusal::TooMany { what: "tokens of this bot".to_owned(), max: 2 });
-    let row: SessionRow = shard.load(table::SESSION, &session_key(&user("ci"), &SessionId([1; 16]))).unwrap();
+    let row = shard.load(table::SESSION, (&user("ci"), &SessionId([1; 16]))).unwrap();
     assert!(row.scopes.unwrap().has(BotScope::Send) && !row.scopes.unwrap().has(BotScope::Read));
     assert_eq!(shard.tell("minji", token(4)), Err(Refusal::NoUser), "people log in");
     let (session, token_hash, device) = (SessionId([5; 16]), [5; 32], String::new());
@@ -111,9 +108,7 @@ fn bots_go_with_their_owner_and_leave_the_list_when_they_go_alone() {
     shard.deliver();
     assert!(shard.is_deleted("ci"));
     assert_eq!(shard.ended(), [SessionEnd::Revoked]);
-    assert!(
-        shard.load::<SessionRow>(table::SESSION, &session_key(&user("ci"), &SessionId([1; 16]))).is_none()
-    );
+    assert!(shard.load(table::SESSION, (&user("ci"), &SessionId([1; 16]))).is_none());
 }
 
 #[test]
@@ -123,12 +118,12 @@ fn a_suspended_owner_pauses_the_bots_and_their_tokens_stay() {
     shard.deliver();
     assert_eq!(shard.ended(), [SessionEnd::Suspended]);
     let pause = |shard: &TestShard| {
-        let row: SuspendedRow = shard.load(table::OWNER_SUSPENDED, &user_key(&user("ci"))).unwrap();
+        let row = shard.load(table::OWNER_SUSPENDED, &user("ci")).unwrap();
         row.until.holds(5)
     };
     assert!(pause(&shard));
-    let key = session_key(&user("ci"), &SessionId([1; 16]));
-    assert!(shard.load::<SessionRow>(table::SESSION, &key).is_some());
+    let key = (&user("ci"), &SessionId([1; 16]));
+    assert!(shard.load(table::SESSION, key).is_some());
     shard.apply(suspended(Until::OVER, 3)).unwrap();
     shard.deliver();
     assert!(!pause(&shard));

@@ -17,7 +17,6 @@ use crate::command::{ContactOp, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::direct_room::direct_room;
 use crate::event::ShardEvent;
-use crate::rows::{other_key, user_key};
 
 /// The most contacts and contact requests of a user.
 pub const CONTACTS_MAX: u32 = 5_000;
@@ -85,8 +84,8 @@ pub(super) fn forget(
         people.blocks = people.blocks.saturating_sub(1);
         save(turn, user, &people)?;
     }
-    turn.rows.remove(table::CONTACT, other_key(user, other));
-    turn.rows.remove(table::BLOCK, other_key(user, other));
+    turn.rows.remove(table::CONTACT, (user, other));
+    turn.rows.remove(table::BLOCK, (user, other));
     Ok(())
 }
 
@@ -111,7 +110,7 @@ pub(crate) fn blocks(
     user: &UserId,
     other: &UserId,
 ) -> Result<bool, StorageError> {
-    let row: Option<BlockRow> = turn.rows.load(table::BLOCK, &other_key(user, other))?;
+    let row = turn.rows.load(table::BLOCK, (user, other))?;
     Ok(row.is_some_and(|row| row.blocked == Blocked::Yes))
 }
 
@@ -196,8 +195,8 @@ fn set_block(
     other: &UserId,
     blocked: Blocked,
 ) -> Result<(), StorageError> {
-    let key = other_key(user, other);
-    let known: BlockRow = turn.rows.load(table::BLOCK, &key)?.unwrap_or_default();
+    let key = (user, other);
+    let known = turn.rows.load(table::BLOCK, key)?.unwrap_or_default();
     let version = known.version + 1;
     turn.rows.save(table::BLOCK, key, &BlockRow { blocked, version, at_ms: turn.at_ms })?;
     let (by, other) = (user.clone(), other.clone());
@@ -251,16 +250,16 @@ fn set(
         let (user, other, at_ms) = (user.clone(), other.clone(), row.at_ms);
         turn.tell(ShardEvent::Contact { user, other, relation: is, at_ms });
     }
-    turn.rows.save(table::CONTACT, other_key(user, other), &row)
+    turn.rows.save(table::CONTACT, (user, other), &row)
 }
 
 fn contact(turn: &CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<ContactRow, StorageError> {
-    Ok(turn.rows.load(table::CONTACT, &other_key(user, other))?.unwrap_or_default())
+    Ok(turn.rows.load(table::CONTACT, (user, other))?.unwrap_or_default())
 }
 
 /// Loads the user's contact counts and privacy settings.
 pub(super) fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<ContactSettingsRow, StorageError> {
-    Ok(turn.rows.load(table::CONTACT_SETTINGS, &user_key(user))?.unwrap_or_default())
+    Ok(turn.rows.load(table::CONTACT_SETTINGS, user)?.unwrap_or_default())
 }
 
 /// Saves them.
@@ -269,5 +268,5 @@ pub(super) fn save(
     user: &UserId,
     row: &ContactSettingsRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::CONTACT_SETTINGS, user_key(user), row)
+    turn.rows.save(table::CONTACT_SETTINGS, user, row)
 }

@@ -1,9 +1,10 @@
 //! Contacts and blocks of two users in two shards: by script, and with effects in any order and repeated.
 
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{
     Blocked, ContactRow, ContactSettingsRow, DirectBlocksRow, Effect, Findable, MemberState, ReadPrivacy,
-    Relation, Row, UserRoomRow, table,
+    Relation, Row, table,
 };
 use proptest::prelude::*;
 
@@ -11,7 +12,6 @@ use super::contacts::CONTACTS_MAX;
 use crate::command::{AccountOp, ContactOp, Op, Outcome, Refusal};
 use crate::direct_room::direct_room;
 use crate::event::ShardEvent;
-use crate::rows::{name_key, other_key, room_key, user_key, user_room_key};
 use crate::test_shard::TestShard;
 
 /// Two users, each in a shard of their own; their direct room is in the first.
@@ -55,7 +55,7 @@ impl World {
 
     fn relation(&self, index: usize) -> Relation {
         let row: Option<ContactRow> =
-            self.shards[index].load(table::CONTACT, &other_key(&user(index), &user(1 - index)));
+            self.shards[index].load(table::CONTACT, (&user(index), &user(1 - index)));
         row.unwrap_or_default().relation()
     }
 
@@ -64,13 +64,11 @@ impl World {
     }
 
     fn people(&self, index: usize) -> ContactSettingsRow {
-        self.shards[index].load(table::CONTACT_SETTINGS, &user_key(&user(index))).unwrap_or_default()
+        self.shards[index].load(table::CONTACT_SETTINGS, &user(index)).unwrap_or_default()
     }
 
     fn pair(&self) -> DirectBlocksRow {
-        self.shards[0]
-            .load(table::DIRECT_BLOCKS, &room_key(&direct_room(&user(0), &user(1))))
-            .unwrap_or_default()
+        self.shards[0].load(table::DIRECT_BLOCKS, &direct_room(&user(0), &user(1))).unwrap_or_default()
     }
 }
 
@@ -129,10 +127,7 @@ fn who_asks_somebody_whose_list_is_full_hears_so_and_may_ask_again() {
     let mut world = World::new();
     let full = ContactSettingsRow { contacts: CONTACTS_MAX, ..world.people(1) };
     let fill = |world: &mut World, people: &ContactSettingsRow| {
-        world.shards[1]
-            .base
-            .0
-            .insert((table::CONTACT_SETTINGS, user_key(&user(1))), people.encode().unwrap());
+        world.shards[1].base.0.insert(table::CONTACT_SETTINGS.row_key(&user(1)), people.encode().unwrap());
     };
     fill(&mut world, &full);
     world.ask(0, ContactOp::Request(user(1))).unwrap();
@@ -170,14 +165,14 @@ fn an_invitation_on_its_way_when_the_block_is_made_is_declined_back() {
         world.shards[1].take_effects()
     };
     assert_eq!(answers(&mut world, 5), [Effect::Declined { room, user: user(1), room_seq: 5 }]);
-    let key = user_room_key(&user(1), &room);
-    let row = world.shards[1].load::<UserRoomRow>(table::USER_ROOM, &key).unwrap();
+    let key = (&user(1), &room);
+    let row = world.shards[1].load(table::USER_ROOM, key).unwrap();
     assert_eq!((row.state, row.by), (None, None));
     // The repeat has already been answered.
     assert_eq!(answers(&mut world, 5), []);
     world.ask(1, ContactOp::Unblock(user(0))).unwrap();
     assert_eq!(answers(&mut world, 6), []);
-    let row = world.shards[1].load::<UserRoomRow>(table::USER_ROOM, &key).unwrap();
+    let row = world.shards[1].load(table::USER_ROOM, key).unwrap();
     assert_eq!((row.state, row.by), (Some(MemberState::Invited), Some(user(0))));
 }
 
@@ -185,10 +180,10 @@ fn an_invitation_on_its_way_when_the_block_is_made_is_declined_back() {
 fn names_follow_their_user_and_hide_when_told_to() {
     let mut world = World::new();
     let is_in = |table: u8, world: &World, name: &str| {
-        world.shards[0].base.0.contains_key(&(table, name_key(name, &user(0))))
+        world.shards[0].base.0.contains_key(&(table, (name, &user(0)).key_bytes()))
     };
-    let found = |world: &World, name: &str| is_in(table::NAME, world, name);
-    let in_rooms = |world: &World, name: &str| is_in(table::HIDDEN_NAME, world, name);
+    let found = |world: &World, name: &str| is_in(table::id::NAME, world, name);
+    let in_rooms = |world: &World, name: &str| is_in(table::id::HIDDEN_NAME, world, name);
     assert!(found(&world, "x") && found(&world, "jun"));
     let op = AccountOp::SetProfile { display_name: "Y".into(), names: vec!["y".into()] };
     world.shards[0].tell(NAMES[0], op).unwrap();

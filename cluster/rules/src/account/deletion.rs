@@ -7,9 +7,9 @@
 
 use madang_model::StorageError;
 use madang_model::id::UserId;
+use madang_model::row::table::TableKey;
 use madang_model::row::{
-    AccountState, AuditAction, Blocked, Effect, NotificationSubject, PresenceRow, SweepRow, UserRoomRow,
-    UserRow, table,
+    AccountState, AuditAction, Blocked, Effect, NotificationSubject, PresenceRow, SweepRow, UserRow, table,
 };
 
 use super::account_row::{end, save};
@@ -18,11 +18,11 @@ use crate::command::{AccountSweep, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::direct_room::direct_room;
 use crate::event::{SessionEnd, ShardEvent};
-use crate::rows::{user_key, user_prefix, user_room_key};
 
 /// Rows that exist once per user and go with the first command. [`table::CONTACT_SETTINGS`] is needed until the last
 /// step. What stays besides the account's own row are counters.
-const ROWS: [u8; 4] = [table::PRESENCE, table::NOTIFICATION_SETTINGS, table::INBOX, table::PICTURE];
+const ROWS: [u8; 4] =
+    [table::id::PRESENCE, table::id::NOTIFICATION_SETTINGS, table::id::INBOX, table::id::PICTURE];
 
 /// Deletes the account, if the password that was checked is still the one.
 pub(super) fn delete(
@@ -38,7 +38,7 @@ pub(super) fn delete(
     search_names::forget(turn, user)?;
     super::saved::forget(turn, user)?;
     for table in ROWS {
-        turn.rows.remove(table, user_key(user));
+        turn.rows.write((table, user.key_bytes()), None);
     }
     turn.tell(ShardEvent::Presence { user: user.clone(), row: PresenceRow::default() });
     bots::deleted(turn, user, &row)?;
@@ -54,14 +54,14 @@ pub(super) fn delete(
 
 /// Whether the account was deleted.
 pub(super) fn is_deleted(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<bool, StorageError> {
-    let row: Option<UserRow> = turn.rows.load(table::USER, &user_key(user))?;
+    let row = turn.rows.load(table::USER, user)?;
     Ok(row.is_some_and(|row| row.is_deleted()))
 }
 
 /// Makes the leader look for what is left of a deleted account. Rooms and other users may have added something
 /// before they learned of the deletion.
 pub(super) fn resume(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
-    turn.rows.save(table::DELETED_ACCOUNT, user_key(user), &SweepRow { since_ms: turn.at_ms })
+    turn.rows.save(table::DELETED_ACCOUNT, user, &SweepRow { since_ms: turn.at_ms })
 }
 
 /// Applies one step.
@@ -76,8 +76,8 @@ pub(crate) fn sweep(
     match step {
         AccountSweep::FormerRooms(rooms) => {
             for room in rooms {
-                let key = user_room_key(user, room);
-                let row: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+                let key = (user, room);
+                let row = turn.rows.load(table::USER_ROOM, key)?;
                 if row.is_some_and(|row| row.state.is_none()) {
                     turn.rows.remove(table::USER_ROOM, key);
                 }
@@ -85,7 +85,7 @@ pub(crate) fn sweep(
         }
         AccountSweep::DirectRoom(other) => {
             let room = direct_room(user, other);
-            turn.rows.remove(table::USER_ROOM, user_room_key(user, &room));
+            turn.rows.remove(table::USER_ROOM, (user, &room));
             notifications::forget(turn, user, &NotificationSubject::Room(room))?;
             // No later change of the block can have a newer version.
             let (by, other, version) = (user.clone(), other.clone(), u64::MAX);
@@ -107,9 +107,9 @@ fn done(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageErr
     if people.contacts > 0 || people.blocks > 0 {
         return Ok(());
     }
-    turn.rows.remove(table::CONTACT_SETTINGS, user_key(user));
-    turn.rows.remove(table::DELETED_ACCOUNT, user_key(user));
-    turn.rows.save(table::SWEEP, user_prefix(user), &SweepRow { since_ms: turn.at_ms })?;
+    turn.rows.remove(table::CONTACT_SETTINGS, user);
+    turn.rows.remove(table::DELETED_ACCOUNT, user);
+    turn.rows.save(table::SWEEP, &user.key_prefix(), &SweepRow { since_ms: turn.at_ms })?;
     turn.tell(ShardEvent::Sweep);
     Ok(())
 }

@@ -1,13 +1,11 @@
 //! Deletion of accounts by script: what goes at once, and what goes in steps.
 
 use madang_model::id::{FileId, RoomId, SessionId};
-use madang_model::row::{
-    AccountState, Effect, FileHash, MemberState, PictureRow, StoredFile, UserRoomRow, UserRow, table,
-};
+use madang_model::row::table::{Table, TableKey};
+use madang_model::row::{AccountState, Effect, FileHash, MemberState, PictureRow, StoredFile, table};
 
 use crate::command::{AccountOp, AccountSweep, ContactOp, Op, Refusal, SweepOp};
 use crate::direct_room::direct_room;
-use crate::rows::{user_key, user_prefix, user_room_key};
 use crate::test_shard::{TestShard, sign_up, user};
 
 const ROOM: RoomId = RoomId([1; 16]);
@@ -35,12 +33,12 @@ impl TestShard {
         self.apply(Op::Effect(effect)).unwrap();
     }
 
-    fn has(&self, table: u8, key: Vec<u8>) -> bool {
-        self.base.0.contains_key(&(table, key))
+    fn has<K: TableKey, R>(&self, table: Table<K, R>, key: K) -> bool {
+        self.base.0.contains_key(&table.row_key(key))
     }
 
     fn rows_of(&self, name: &str, tables: &[u8]) -> usize {
-        let (one, many) = (user_key(&user(name)), user_prefix(&user(name)));
+        let (one, many) = (user(name).key_bytes(), user(name).key_prefix());
         let keys = self.base.0.keys().filter(|(table, _)| tables.contains(table));
         keys.filter(|(_, key)| *key == one || key.starts_with(&many)).count()
     }
@@ -56,16 +54,16 @@ fn a_deleted_account_has_no_name_no_session_and_no_successor() {
     let stored = StoredFile { hash: FileHash([5; 32]), bytes: 6 };
     let picture = PictureRow { picture: FileId([4; 16]), mime: "image/png".to_owned(), stored };
     shard.tell("minji", AccountOp::SetPicture(Some(picture))).unwrap();
-    assert!(shard.has(table::PICTURE, user_key(&user("minji"))));
+    assert!(shard.has(table::PICTURE, &user("minji")));
     assert_eq!(shard.tell("minji", delete("another hash")), Err(Refusal::PasswordChanged));
     for _ in 0..2 {
         shard.tell("minji", delete("hash")).unwrap();
     }
-    let row: UserRow = shard.load(table::USER, &user_key(&user("minji"))).unwrap();
+    let row = shard.load(table::USER, &user("minji")).unwrap();
     assert_eq!((row.display_name.as_str(), row.password_hash.as_str()), ("", ""));
     assert_eq!((row.state, row.picture), (AccountState::Deleted { at_ms: 5 }, None));
-    assert_eq!(shard.rows_of("minji", &[table::SESSION, table::PRESENCE, table::PICTURE]), 0);
-    let names = shard.base.0.keys().filter(|(table, _)| *table == table::NAME);
+    assert_eq!(shard.rows_of("minji", &[table::id::SESSION, table::id::PRESENCE, table::id::PICTURE]), 0);
+    let names = shard.base.0.keys().filter(|(table, _)| *table == table::id::NAME);
     assert!(names.clone().all(|(_, key)| !key.ends_with(b"minji")) && names.count() == 2, "jun is found");
     assert_eq!(shard.tell("minji", sign_up("minji")), Err(Refusal::UserExists));
     let profile = AccountOp::SetProfile { display_name: "M".into(), names: vec!["m".into()] };
@@ -79,13 +77,17 @@ fn rooms_and_contacts_are_left_in_steps_and_then_nothing_is_left_to_do() {
     shard.tell("minji", AccountOp::Contact(ContactOp::Request(user("jun")))).unwrap();
     shard.tell("minji", AccountOp::Contact(ContactOp::Block(user("kay")))).unwrap();
     shard.step(AccountSweep::Contacts(vec![user("jun")]));
-    assert_eq!(shard.rows_of("minji", &[table::CONTACT]), 1, "nothing happens to an account that is there");
+    assert_eq!(
+        shard.rows_of("minji", &[table::id::CONTACT]),
+        1,
+        "nothing happens to an account that is there"
+    );
 
     shard.tell("minji", delete("hash")).unwrap();
     shard.step(AccountSweep::Done);
-    assert!(shard.has(table::DELETED_ACCOUNT, user_key(&user("minji"))), "contacts are left");
+    assert!(shard.has(table::DELETED_ACCOUNT, &user("minji")), "contacts are left");
     shard.step(AccountSweep::Contacts(vec![user("jun"), user("kay")]));
-    assert_eq!(shard.rows_of("minji", &[table::CONTACT, table::BLOCK]), 0);
+    assert_eq!(shard.rows_of("minji", &[table::id::CONTACT, table::id::BLOCK]), 0);
     let ended = |effect: &Effect| matches!(effect, Effect::Contact { to, side, .. } if *to == user("jun") && side.given == 0);
     assert!(shard.effects().iter().any(ended), "jun's list learns of it");
     shard.step(AccountSweep::DirectRoom(user("jun")));
@@ -94,10 +96,10 @@ fn rooms_and_contacts_are_left_in_steps_and_then_nothing_is_left_to_do() {
     assert!(shard.effects().iter().any(closed));
 
     shard.room(None, 2);
-    assert_eq!(shard.rows_of("minji", &[table::USER_ROOM]), 0);
+    assert_eq!(shard.rows_of("minji", &[table::id::USER_ROOM]), 0);
     shard.step(AccountSweep::Done);
-    assert!(!shard.has(table::DELETED_ACCOUNT, user_key(&user("minji"))));
-    assert!(shard.has(table::SWEEP, user_prefix(&user("minji"))));
+    assert!(!shard.has(table::DELETED_ACCOUNT, &user("minji")));
+    assert!(shard.has(table::SWEEP, &user("minji").key_prefix()));
 }
 
 #[test]
@@ -106,13 +108,13 @@ fn a_room_that_learns_of_the_deletion_late_is_left_too() {
     shard.tell("minji", delete("hash")).unwrap();
     shard.step(AccountSweep::Done);
     shard.room(Some(MemberState::Invited), 3);
-    assert!(shard.has(table::DELETED_ACCOUNT, user_key(&user("minji"))), "it is looked for again");
+    assert!(shard.has(table::DELETED_ACCOUNT, &user("minji")), "it is looked for again");
     shard.step(AccountSweep::FormerRooms(vec![ROOM]));
-    let key = user_room_key(&user("minji"), &ROOM);
-    let row: UserRoomRow = shard.load(table::USER_ROOM, &key).unwrap();
+    let key = (&user("minji"), &ROOM);
+    let row = shard.load(table::USER_ROOM, key).unwrap();
     assert_eq!(row.state, Some(MemberState::Invited), "it is forgotten only once it is left");
     shard.room(None, 2);
-    assert!(shard.has(table::USER_ROOM, key.clone()), "an overtaken update changes nothing");
+    assert!(shard.has(table::USER_ROOM, key), "an overtaken update changes nothing");
     shard.room(None, 4);
     assert!(!shard.has(table::USER_ROOM, key));
 }

@@ -5,7 +5,6 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::{FileTotalRow, table};
 
 use crate::command_scope::CommandScope;
-use crate::rows::{user_key, user_room_key};
 
 /// Sets the size of the user's files in `room`. An older report is dropped.
 pub(crate) fn apply_total(
@@ -14,14 +13,14 @@ pub(crate) fn apply_total(
     room: &RoomId,
     total: FileTotalRow,
 ) -> Result<(), StorageError> {
-    let key = user_room_key(user, room);
-    let known: FileTotalRow = turn.rows.load(table::USER_FILES, &key)?.unwrap_or_default();
+    let key = (user, room);
+    let known = turn.rows.load(table::USER_FILES, key)?.unwrap_or_default();
     if known.version >= total.version {
         return Ok(());
     }
-    let sum: FileTotalRow = turn.rows.load(table::USER_FILES_SUM, &user_key(user))?.unwrap_or_default();
+    let sum = turn.rows.load(table::USER_FILES_SUM, user)?.unwrap_or_default();
     let bytes = sum.bytes.saturating_sub(known.bytes).saturating_add(total.bytes);
     let sum = FileTotalRow { bytes, version: sum.version + 1 };
-    turn.rows.save(table::USER_FILES_SUM, user_key(user), &sum)?;
+    turn.rows.save(table::USER_FILES_SUM, user, &sum)?;
     turn.rows.save(table::USER_FILES, key, &total)
 }

@@ -16,7 +16,6 @@ use madang_model::row::{
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{identity_key, session_key, user_key};
 
 /// Ended sessions of an account that are remembered. Those that are forgotten count as ended with the oldest of them.
 pub(super) const ENDED_MAX: usize = 64;
@@ -32,8 +31,7 @@ pub(crate) fn name(
     user: &UserId,
     (instead_of, tokens_until_ms): (Option<&UserId>, Option<u64>),
 ) -> Result<(), StorageError> {
-    let key = identity_key(identity);
-    let known: Option<IdentityRow> = turn.rows.load(table::IDENTITY, &key)?;
+    let known = turn.rows.load(table::IDENTITY, identity)?;
     if known.as_ref().map(|row| &row.user) != instead_of {
         return Ok(());
     }
@@ -44,7 +42,7 @@ pub(crate) fn name(
         }
         None => known.former,
     });
-    turn.rows.save(table::IDENTITY, key, &IdentityRow { user: user.clone(), former })
+    turn.rows.save(table::IDENTITY, identity, &IdentityRow { user: user.clone(), former })
 }
 
 /// Whether the account was created for this identity. It may be deleted by now.
@@ -98,8 +96,8 @@ pub(super) fn take_token(
     user: &UserId,
     (session, issued_ms): (&SessionId, u64),
 ) -> Result<(), StorageError> {
-    let key = session_key(user, session);
-    let Some(row) = turn.rows.load::<SessionRow>(table::SESSION, &key)? else { return Ok(()) };
+    let key = (user, session);
+    let Some(row) = turn.rows.load(table::SESSION, key)? else { return Ok(()) };
     let created_ms = row.created_ms.min(issued_ms);
     let late = row.late.and_then(|late| with_token(late, issued_ms, turn.at_ms));
     if (created_ms, late) == (row.created_ms, row.late) {
@@ -141,7 +139,7 @@ pub(super) fn remember_ended(
     let stood_for_forgotten = row.ended.first().copied().filter(|_| row.ended.len() >= ENDED_MAX);
     row.ended.retain(|(ended, _)| !sessions.contains(ended));
     for session in sessions {
-        let open: Option<SessionRow> = turn.rows.load(table::SESSION, &session_key(user, session))?;
+        let open = turn.rows.load(table::SESSION, (user, session))?;
         let late = open.and_then(|open| open.late);
         row.ended.push((*session, late.map_or(turn.at_ms, |late| end_for_issuer(late, turn.at_ms))));
     }
@@ -180,9 +178,9 @@ fn save(
     user: &UserId,
     row: &AccountIdentityRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::ACCOUNT_IDENTITY, user_key(user), row)
+    turn.rows.save(table::ACCOUNT_IDENTITY, user, row)
 }
 
 fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<Option<AccountIdentityRow>, StorageError> {
-    turn.rows.load(table::ACCOUNT_IDENTITY, &user_key(user))
+    turn.rows.load(table::ACCOUNT_IDENTITY, user)
 }

@@ -1,15 +1,13 @@
 //! Accounts of identities by script: names, sign-up, and which tokens open a session.
 
 use madang_model::id::{IdentityId, SessionId, UserId};
-use madang_model::row::{
-    AccountIdentityRow, AuditAction, AuditRow, FormerAccounts, IdentityRow, Row, SessionRow, UserRow, table,
-};
+use madang_model::row::{AccountIdentityRow, AuditAction, AuditRow, FormerAccounts, IdentityRow, Row, table};
 use proptest::prelude::*;
 
 use super::identity::ENDED_MAX;
 use crate::command::{AccountOp, Command, Op, Outcome, Refusal};
 use crate::command_scope::ShardCounters;
-use crate::rows::{MemoryBase, RowSet, identity_key, session_key, user_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::shard::apply;
 
 const MINJI: IdentityId = IdentityId([1; 32]);
@@ -34,21 +32,20 @@ impl Shard {
     }
 
     fn name_of(&self, identity: IdentityId) -> IdentityRow {
-        RowSet::new(&self.0).load(table::IDENTITY, &identity_key(&identity)).unwrap().unwrap()
+        RowSet::new(&self.0).load(table::IDENTITY, &identity).unwrap().unwrap()
     }
 
     fn link(&self) -> AccountIdentityRow {
-        RowSet::new(&self.0).load(table::ACCOUNT_IDENTITY, &user_key(&user("minji"))).unwrap().unwrap()
+        RowSet::new(&self.0).load(table::ACCOUNT_IDENTITY, &user("minji")).unwrap().unwrap()
     }
 
     fn sessions(&self) -> Vec<SessionId> {
-        let row: Option<UserRow> = RowSet::new(&self.0).load(table::USER, &user_key(&user("minji"))).unwrap();
+        let row = RowSet::new(&self.0).load(table::USER, &user("minji")).unwrap();
         row.unwrap().sessions
     }
 
     fn opened_by_tokens_of_ms(&self, session: SessionId) -> u64 {
-        let row: Option<SessionRow> =
-            RowSet::new(&self.0).load(table::SESSION, &session_key(&user("minji"), &session)).unwrap();
+        let row = RowSet::new(&self.0).load(table::SESSION, (&user("minji"), &session)).unwrap();
         row.unwrap().created_ms
     }
 }
@@ -281,7 +278,7 @@ fn only_the_identity_of_a_deleted_account_is_readmitted_and_that_is_audited_once
     shard.account(4, readmit()).unwrap();
     shard.account(5, readmit()).unwrap();
     assert!(shard.link().is_readmitted);
-    let audit = shard.0.0.iter().filter(|((table, _), _)| *table == table::AUDIT);
+    let audit = shard.0.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
     let audit: Vec<AuditRow> = audit.map(|(_, row)| AuditRow::decode(row).unwrap()).collect();
     assert_eq!(audit, [AuditRow { by: user("root"), act: AuditAction::Readmitted { user: user("minji") } }]);
     assert_eq!(shard.account(6, token(PHONE, 6)), Err(Refusal::NoUser), "the account itself stays deleted");

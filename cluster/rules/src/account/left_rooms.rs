@@ -5,10 +5,9 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{LeftRoomRow, LeftRoomsRow, UserRoomRow, table};
+use madang_model::row::{LeftRoomRow, table};
 
 use crate::command_scope::CommandScope;
-use crate::rows::{left_room_key, user_key, user_room_key};
 
 /// How many tombstones are kept; each further one deletes the oldest. After that many later removals of the
 /// same user, an outdated update is no longer recognized.
@@ -21,24 +20,24 @@ pub(super) fn remember(
     room: &RoomId,
     pos: u64,
 ) -> Result<(), StorageError> {
-    let mut gones: LeftRoomsRow = turn.rows.load(table::LEFT_ROOMS, &user_key(user))?.unwrap_or_default();
+    let mut gones = turn.rows.load(table::LEFT_ROOMS, user)?.unwrap_or_default();
     gones.number += 1;
-    turn.rows.save(table::LEFT_ROOM, left_room_key(user, gones.number), &LeftRoomRow { room: *room, pos })?;
+    turn.rows.save(table::LEFT_ROOM, (user, gones.number), &LeftRoomRow { room: *room, pos })?;
     if let Some(oldest) = gones.number.checked_sub(GONE_MAX)
         && let Some(pos) = forget(turn, user, oldest)?
     {
         gones.forgotten_pos = pos;
     }
-    turn.rows.save(table::LEFT_ROOMS, user_key(user), &gones)
+    turn.rows.save(table::LEFT_ROOMS, user, &gones)
 }
 
 /// Deletes an old tombstone, unless the user has returned to the room. Answers its position in the feed.
 fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId, number: u64) -> Result<Option<u64>, StorageError> {
-    let key = left_room_key(user, number);
-    let Some(gone) = turn.rows.load::<LeftRoomRow>(table::LEFT_ROOM, &key)? else { return Ok(None) };
+    let key = (user, number);
+    let Some(gone) = turn.rows.load(table::LEFT_ROOM, key)? else { return Ok(None) };
     turn.rows.remove(table::LEFT_ROOM, key);
-    let key = user_room_key(user, &gone.room);
-    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    let key = (user, &gone.room);
+    let known = turn.rows.load(table::USER_ROOM, key)?;
     if known.is_none_or(|known| known.pos != gone.pos) {
         return Ok(None);
     }
@@ -48,7 +47,7 @@ fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId, number: u64) -> Result
 
 #[cfg(test)]
 mod tests {
-    use madang_model::row::{Effect, MemberState, Row};
+    use madang_model::row::{Effect, LeftRoomsRow, MemberState, Row, UserRoomRow};
 
     use super::*;
     use crate::command::{Command, Op};
@@ -74,13 +73,13 @@ mod tests {
         }
 
         fn rooms(&self, state: Option<MemberState>) -> Vec<UserRoomRow> {
-            let rows = self.base.0.iter().filter(|((table, _), _)| *table == table::USER_ROOM);
+            let rows = self.base.0.iter().filter(|((table, _), _)| *table == table::id::USER_ROOM);
             let rows = rows.map(|(_, row)| UserRoomRow::decode(row).unwrap());
             rows.filter(|row| row.state == state).collect()
         }
 
         fn gones(&self) -> LeftRoomsRow {
-            RowSet::new(&self.base).load(table::LEFT_ROOMS, &user_key(&jun())).unwrap().unwrap_or_default()
+            RowSet::new(&self.base).load(table::LEFT_ROOMS, &jun()).unwrap().unwrap_or_default()
         }
     }
 
@@ -113,7 +112,7 @@ mod tests {
         let oldest = list.rooms(None).iter().map(|row| row.pos).min().unwrap();
         assert_eq!(list.gones().forgotten_pos, oldest - 1, "all from there on are still told");
         let of_table = |wanted| list.base.0.keys().filter(|(table, _)| *table == wanted).count() as u64;
-        assert_eq!(of_table(table::LEFT_ROOM), GONE_MAX);
+        assert_eq!(of_table(table::id::LEFT_ROOM), GONE_MAX);
     }
 
     #[test]
@@ -128,8 +127,8 @@ mod tests {
         for room in 2_000..2_000 + GONE_MAX - 1 {
             list.tell(room, None, 5);
         }
-        let key = user_room_key(&jun(), &id(7));
-        let kept = |list: &List| list.base.0.contains_key(&(table::USER_ROOM, key.clone()));
+        let key = table::USER_ROOM.row_key((&jun(), &id(7)));
+        let kept = |list: &List| list.base.0.contains_key(&key);
         assert!(kept(&list));
         list.tell(3_000, None, 5);
         assert!(!kept(&list));

@@ -5,7 +5,6 @@ use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MentionNumberRow, MentionRow, Switch, table};
 
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{mention_at_key, mention_key, user_key};
 
 /// How many mentions are kept; each further one deletes the oldest.
 pub(crate) const MENTIONS_MAX: u64 = 1_000;
@@ -22,35 +21,35 @@ pub(crate) fn apply_mention(
     state: Switch,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    let at = mention_at_key(user, room, seq);
-    let known: Option<MentionNumberRow> = turn.rows.load(table::MENTION_AT, &at)?;
+    let at = (user, room, seq);
+    let known = turn.rows.load(table::MENTION_AT, at)?;
     if let Some(MentionNumberRow { number }) = known
-        && let Some(row) = turn.rows.load::<MentionRow>(table::MENTION, &mention_key(user, number))?
+        && let Some(row) = turn.rows.load(table::MENTION, (user, number))?
     {
         if row.room_seq < room_seq {
             let row = MentionRow { state, room_seq, ..row };
-            turn.rows.save(table::MENTION, mention_key(user, number), &row)?;
+            turn.rows.save(table::MENTION, (user, number), &row)?;
         }
         return Ok(());
     }
     if state == Switch::Off {
         return Ok(());
     }
-    let newest: MentionNumberRow = turn.rows.load(table::MENTIONS, &user_key(user))?.unwrap_or_default();
+    let newest = turn.rows.load(table::MENTIONS, user)?.unwrap_or_default();
     let number = newest.number + 1;
-    turn.rows.save(table::MENTIONS, user_key(user), &MentionNumberRow { number })?;
+    turn.rows.save(table::MENTIONS, user, &MentionNumberRow { number })?;
     turn.rows.save(table::MENTION_AT, at, &MentionNumberRow { number })?;
     let row = MentionRow { room: *room, seq, state, room_seq };
-    turn.rows.save(table::MENTION, mention_key(user, number), &row)?;
+    turn.rows.save(table::MENTION, (user, number), &row)?;
     drop_oldest(turn, user, number)
 }
 
 /// Deletes the mention that no longer fits into the list.
 fn drop_oldest(turn: &mut CommandScope<'_, '_>, user: &UserId, newest: u64) -> Result<(), CommandStop> {
     let Some(oldest) = newest.checked_sub(MENTIONS_MAX) else { return Ok(()) };
-    let key = mention_key(user, oldest);
-    if let Some(row) = turn.rows.load::<MentionRow>(table::MENTION, &key)? {
-        turn.rows.remove(table::MENTION_AT, mention_at_key(user, &row.room, row.seq));
+    let key = (user, oldest);
+    if let Some(row) = turn.rows.load(table::MENTION, key)? {
+        turn.rows.remove(table::MENTION_AT, (user, &row.room, row.seq));
         turn.rows.remove(table::MENTION, key);
     }
     Ok(())

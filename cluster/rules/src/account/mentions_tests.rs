@@ -1,12 +1,12 @@
 //! A user's list of mentions by script: repeats, late updates, and the length of the list.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{Effect, MentionNumberRow, MentionRow, Row, Switch, table};
+use madang_model::row::{Effect, MentionRow, Row, Switch, table};
 
 use super::mentions::MENTIONS_MAX;
 use crate::command::{Command, Op};
 use crate::command_scope::ShardCounters;
-use crate::rows::{MemoryBase, RowSet, user_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::shard::apply;
 
 fn minji() -> UserId {
@@ -23,7 +23,7 @@ fn tell(base: &mut MemoryBase, seq: u64, state: Switch, room_seq: u64) {
 }
 
 fn list(base: &MemoryBase) -> Vec<(u64, Switch)> {
-    let rows = base.0.iter().filter(|((table, _), _)| *table == table::MENTION);
+    let rows = base.0.iter().filter(|((table, _), _)| *table == table::id::MENTION);
     rows.map(|(_, row)| MentionRow::decode(row).unwrap()).map(|row| (row.seq, row.state)).collect()
 }
 
@@ -53,9 +53,8 @@ fn the_oldest_make_room_for_the_newest() {
     let seqs: Vec<u64> = list(&base).into_iter().map(|(seq, _)| seq).collect();
     assert_eq!(seqs, (11..=MENTIONS_MAX + 10).collect::<Vec<_>>());
     let of = |wanted| base.0.keys().filter(|(table, _)| *table == wanted).count() as u64;
-    assert_eq!(of(table::MENTION_AT), MENTIONS_MAX);
-    let newest: Option<MentionNumberRow> =
-        RowSet::new(&base).load(table::MENTIONS, &user_key(&minji())).unwrap();
+    assert_eq!(of(table::id::MENTION_AT), MENTIONS_MAX);
+    let newest = RowSet::new(&base).load(table::MENTIONS, &minji()).unwrap();
     assert_eq!(newest.unwrap().number, MENTIONS_MAX + 10);
 }
 

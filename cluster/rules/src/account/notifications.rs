@@ -7,7 +7,7 @@ use madang_model::StorageError;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
     InboxEntry, InboxRow, NotificationReason, NotificationSettingsRow, NotificationSubject, PushAddress,
-    PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, Until, UserRoomRow, UserRow, table,
+    PushDevice, PushDueRow, QueuedPushRow, RoomNotifications, Switch, Until, UserRow, table,
 };
 
 use crate::command::{
@@ -15,7 +15,6 @@ use crate::command::{
 };
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
-use crate::rows::{push_due_key, push_queue_key, user_key, user_room_key};
 
 /// How many entries an inbox keeps; each further one deletes the oldest.
 pub const INBOX_MAX: usize = 100;
@@ -37,7 +36,7 @@ pub(super) fn decide(
                 Some(QuietHoursChange::Set(hours)) => settings.quiet_hours = Some(hours.clone()),
                 Some(QuietHoursChange::Clear) => settings.quiet_hours = None,
             }
-            turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)?;
+            turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
         }
         NotificationOp::SetRoom(room, notify) => set_room(turn, user, room, *notify)?,
         NotificationOp::Call(call) => apply_call(turn, user, call)?,
@@ -48,7 +47,7 @@ pub(super) fn decide(
         NotificationOp::Pause(for_ms) => {
             let paused = if *for_ms == 0 { Until::OVER } else { Until(turn.at_ms.saturating_add(*for_ms)) };
             let settings = NotificationSettingsRow { paused, ..load(turn, user)? };
-            turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)?;
+            turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
         }
         NotificationOp::Correct(all) => corrections::correct(turn, user, all)?,
         NotificationOp::Delivered(delivery) => corrections::delivered(turn, user, delivery)?,
@@ -68,11 +67,11 @@ pub(super) fn remove_devices(
     if settings.devices.len() == before {
         return Ok(());
     }
-    turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)
+    turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)
 }
 
 fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<NotificationSettingsRow, StorageError> {
-    Ok(turn.rows.load(table::NOTIFICATION_SETTINGS, &user_key(user))?.unwrap_or_default())
+    Ok(turn.rows.load(table::NOTIFICATION_SETTINGS, user)?.unwrap_or_default())
 }
 
 fn add_device(
@@ -95,7 +94,7 @@ fn add_device(
     };
     settings.devices.retain(|known| !is_same(known));
     settings.devices.push(device.clone());
-    Ok(turn.rows.save(table::NOTIFICATION_SETTINGS, user_key(user), &settings)?)
+    Ok(turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?)
 }
 
 fn set_room(
@@ -104,8 +103,8 @@ fn set_room(
     room: &RoomId,
     notify: RoomNotifications,
 ) -> Result<(), CommandStop> {
-    let key = user_room_key(user, room);
-    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    let key = (user, room);
+    let known = turn.rows.load(table::USER_ROOM, key)?;
     let mut row = known.filter(|row| row.state.is_some()).ok_or(Refusal::NoRoom)?;
     if row.notify == notify {
         return Ok(());
@@ -160,7 +159,7 @@ fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
 }
 
 fn load_inbox(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<InboxRow, StorageError> {
-    Ok(turn.rows.load(table::INBOX, &user_key(user))?.unwrap_or_default())
+    Ok(turn.rows.load(table::INBOX, user)?.unwrap_or_default())
 }
 
 fn save_inbox(
@@ -169,7 +168,7 @@ fn save_inbox(
     inbox: &InboxRow,
     read: Vec<NotificationSubject>,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::INBOX, user_key(user), inbox)?;
+    turn.rows.save(table::INBOX, user, inbox)?;
     turn.tell(ShardEvent::Inbox { user: user.clone(), unread: inbox.unread(), read });
     Ok(())
 }
@@ -188,7 +187,7 @@ fn queue(
     let Some((known_ms, known)) = queued(turn, &new.user, &new.subject)? else {
         return save_queued(turn, due_ms.max(1), &new);
     };
-    turn.rows.remove(table::PUSH_QUEUE, push_queue_key(known_ms, &new.user, &new.subject));
+    turn.rows.remove(table::PUSH_QUEUE, (known_ms, &new.user, &new.subject));
     // Its delivery replaces what is shown too.
     if known.is_update {
         return save_queued(turn, due_ms.max(1), &new);
@@ -211,7 +210,7 @@ fn push_due(
     user: &UserId,
     subject: &NotificationSubject,
 ) -> Result<PushDueRow, StorageError> {
-    Ok(turn.rows.load(table::PUSH_DUE, &push_due_key(user, subject))?.unwrap_or_default())
+    Ok(turn.rows.load(table::PUSH_DUE, (user, subject))?.unwrap_or_default())
 }
 
 fn queued(
@@ -223,7 +222,7 @@ fn queued(
     if due_ms == 0 {
         return Ok(None);
     }
-    let row = turn.rows.load(table::PUSH_QUEUE, &push_queue_key(due_ms, user, subject))?;
+    let row = turn.rows.load(table::PUSH_QUEUE, (due_ms, user, subject))?;
     Ok(row.map(|row| (due_ms, row)))
 }
 
@@ -233,16 +232,16 @@ fn save_queued(
     row: &QueuedPushRow,
 ) -> Result<(), StorageError> {
     let due = PushDueRow { due_ms, seq: row.seq };
-    turn.rows.save(table::PUSH_DUE, push_due_key(&row.user, &row.subject), &due)?;
-    turn.rows.save(table::PUSH_QUEUE, push_queue_key(due_ms, &row.user, &row.subject), row)
+    turn.rows.save(table::PUSH_DUE, (&row.user, &row.subject), &due)?;
+    turn.rows.save(table::PUSH_QUEUE, (due_ms, &row.user, &row.subject), row)
 }
 
 fn unqueue(
     turn: &mut CommandScope<'_, '_>,
     (due_ms, row): (u64, &QueuedPushRow),
 ) -> Result<(), StorageError> {
-    turn.rows.remove(table::PUSH_QUEUE, push_queue_key(due_ms, &row.user, &row.subject));
-    let key = push_due_key(&row.user, &row.subject);
+    turn.rows.remove(table::PUSH_QUEUE, (due_ms, &row.user, &row.subject));
+    let key = (&row.user, &row.subject);
     if matches!(row.subject, NotificationSubject::Room(_)) {
         return turn.rows.save(table::PUSH_DUE, key, &PushDueRow { due_ms: 0, seq: row.seq });
     }
@@ -291,10 +290,10 @@ pub(super) fn forget(
     subject: &NotificationSubject,
 ) -> Result<(), StorageError> {
     if let Some((due_ms, _)) = queued(turn, user, subject)? {
-        turn.rows.remove(table::PUSH_QUEUE, push_queue_key(due_ms, user, subject));
+        turn.rows.remove(table::PUSH_QUEUE, (due_ms, user, subject));
     }
-    let key = push_due_key(user, subject);
-    if turn.rows.has(table::PUSH_DUE, &key)? {
+    let key = (user, subject);
+    if turn.rows.has(table::PUSH_DUE, key)? {
         turn.rows.remove(table::PUSH_DUE, key);
     }
     Ok(())

@@ -2,7 +2,7 @@
 
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, InboxRow, NotificationReason as Reason, NotificationSettingsRow,
+    DeliveredNotification, InboxEntry, InboxRow, NotificationReason as Reason,
     NotificationSubject as Subject, PushAddress, PushDevice, PushLanguage, QueuedPushRow, Row, Switch, table,
 };
 
@@ -14,7 +14,7 @@ use crate::command::{
 };
 use crate::command_scope::ShardCounters;
 use crate::event::ShardEvent;
-use crate::rows::{MemoryBase, RowSet, user_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::shard::apply;
 
 const ROOM: RoomId = RoomId([7; 16]);
@@ -75,18 +75,16 @@ impl Callee {
     }
 
     fn devices(&self) -> Vec<SessionId> {
-        let key = user_key(&minji());
-        let row: Option<NotificationSettingsRow> =
-            RowSet::new(&self.base).load(table::NOTIFICATION_SETTINGS, &key).unwrap();
+        let row = RowSet::new(&self.base).load(table::NOTIFICATION_SETTINGS, &minji()).unwrap();
         row.unwrap_or_default().devices.into_iter().map(|device| device.session).collect()
     }
 
     fn inbox(&self) -> InboxRow {
-        RowSet::new(&self.base).load(table::INBOX, &user_key(&minji())).unwrap().unwrap_or_default()
+        RowSet::new(&self.base).load(table::INBOX, &minji()).unwrap().unwrap_or_default()
     }
 
     fn queue(&self) -> Vec<(u64, QueuedPushRow)> {
-        let rows = self.base.0.iter().filter(|((table, _), _)| *table == table::PUSH_QUEUE);
+        let rows = self.base.0.iter().filter(|((table, _), _)| *table == table::id::PUSH_QUEUE);
         let queue: Vec<_> = rows
             .map(|((_, key), row)| {
                 (u64::from_be_bytes(*key.first_chunk().unwrap()), QueuedPushRow::decode(row).unwrap())

@@ -6,7 +6,6 @@ use madang_model::id::UserId;
 use madang_model::row::{PictureRow, UserRow, table};
 
 use crate::command_scope::CommandScope;
-use crate::rows::user_key;
 
 /// Sets or removes the picture. The caller saves the user's row.
 pub(super) fn set(
@@ -16,9 +15,9 @@ pub(super) fn set(
 ) -> Result<(), StorageError> {
     row.picture = picture.map(|picture| picture.picture);
     match picture {
-        Some(picture) => turn.rows.save(table::PICTURE, user_key(user), picture),
+        Some(picture) => turn.rows.save(table::PICTURE, user, picture),
         None => {
-            turn.rows.remove(table::PICTURE, user_key(user));
+            turn.rows.remove(table::PICTURE, user);
             Ok(())
         }
     }

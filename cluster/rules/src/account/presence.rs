@@ -1,12 +1,11 @@
 //! A user's visibility, status and time of last activity.
 
 use madang_model::id::UserId;
-use madang_model::row::{PresenceRow, Until, table};
+use madang_model::row::{Until, table};
 
 use crate::command::{PresenceOp, StatusChange};
 use crate::command_scope::{CommandScope, CommandStop, end};
 use crate::event::ShardEvent;
-use crate::rows::user_key;
 
 /// Applies one command of a user who has an account. Publishes nothing if nothing changed.
 pub(super) fn decide(
@@ -14,8 +13,7 @@ pub(super) fn decide(
     user: &UserId,
     op: &PresenceOp,
 ) -> Result<(), CommandStop> {
-    let key = user_key(user);
-    let known: PresenceRow = turn.rows.load(table::PRESENCE, &key)?.unwrap_or_default();
+    let known = turn.rows.load(table::PRESENCE, user)?.unwrap_or_default();
     let mut row = known.clone();
     match op {
         PresenceOp::Show { visibility, status, status_for_ms } => {
@@ -42,7 +40,7 @@ pub(super) fn decide(
     if row == known {
         return Ok(());
     }
-    turn.rows.save(table::PRESENCE, key, &row)?;
+    turn.rows.save(table::PRESENCE, user, &row)?;
     if matches!(op, PresenceOp::Show { .. }) {
         turn.tell(ShardEvent::Presence { user: user.clone(), row });
     }

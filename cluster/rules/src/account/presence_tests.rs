@@ -5,7 +5,6 @@ use proptest::prelude::*;
 
 use crate::command::{AccountOp, PresenceOp, Refusal, StatusChange};
 use crate::event::ShardEvent;
-use crate::rows::user_key;
 use crate::test_shard::{TestShard, user};
 
 impl TestShard {
@@ -14,7 +13,7 @@ impl TestShard {
     }
 
     fn row(&self) -> PresenceRow {
-        self.load(table::PRESENCE, &user_key(&user("minji"))).unwrap_or_default()
+        self.load(table::PRESENCE, &user("minji")).unwrap_or_default()
     }
 
     /// What others heard.

@@ -8,7 +8,6 @@ use super::{bots, contacts, deletion, left_rooms, notifications};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
-use crate::rows::user_room_key;
 
 /// A user's new state in a room, as the room decided it.
 pub(crate) struct NewListEntry<'a> {
@@ -32,8 +31,8 @@ pub(crate) fn apply_state(
     place: &NewListEntry<'_>,
 ) -> Result<(), StorageError> {
     let NewListEntry { room, room_seq, by, at_ms, .. } = *place;
-    let key = user_room_key(user, room);
-    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    let key = (user, room);
+    let known = turn.rows.load(table::USER_ROOM, key)?;
     if known.as_ref().is_some_and(|known| known.room_seq >= room_seq) {
         return Ok(());
     }
@@ -79,8 +78,8 @@ pub(super) fn set(
     room: &RoomId,
     (quiet, pinned): (Option<Until>, Option<Switch>),
 ) -> Result<(), CommandStop> {
-    let key = user_room_key(user, room);
-    let known: Option<UserRoomRow> = turn.rows.load(table::USER_ROOM, &key)?;
+    let key = (user, room);
+    let known = turn.rows.load(table::USER_ROOM, key)?;
     let mut row = known.filter(|row| row.state == Some(MemberState::Joined)).ok_or(Refusal::NoRoom)?;
     let before = (row.quiet, row.pinned_ms);
     row.quiet = quiet.unwrap_or(row.quiet);

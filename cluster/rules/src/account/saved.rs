@@ -2,12 +2,11 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{SavedEntry, SavedRow, Switch, table};
+use madang_model::row::{SavedEntry, Switch, table};
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
-use crate::rows::user_key;
 
 /// The most saved messages of a user. They are one row.
 pub const SAVED_MAX: usize = 500;
@@ -19,7 +18,7 @@ pub(super) fn set(
     (room, seq): (RoomId, u64),
     to: Switch,
 ) -> Result<(), CommandStop> {
-    let mut row: SavedRow = turn.rows.load(table::SAVED, &user_key(user))?.unwrap_or_default();
+    let mut row = turn.rows.load(table::SAVED, user)?.unwrap_or_default();
     match (row.entries.iter().position(|entry| (entry.room, entry.seq) == (room, seq)), to) {
         (Some(_), Switch::On) | (None, Switch::Off) => return Ok(()),
         (Some(index), Switch::Off) => _ = row.entries.remove(index),
@@ -31,15 +30,15 @@ pub(super) fn set(
             row.entries.push(SavedEntry { number: row.number, room, seq, at_ms: turn.at_ms });
         }
     }
-    turn.rows.save(table::SAVED, user_key(user), &row)?;
+    turn.rows.save(table::SAVED, user, &row)?;
     turn.tell(ShardEvent::Saved { user: user.clone(), room, seq, to });
     Ok(())
 }
 
 /// Removes the list of a deleted account. Without one nothing is written, as in the releases that know none.
 pub(super) fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
-    if turn.rows.has(table::SAVED, &user_key(user))? {
-        turn.rows.remove(table::SAVED, user_key(user));
+    if turn.rows.has(table::SAVED, user)? {
+        turn.rows.remove(table::SAVED, user);
     }
     Ok(())
 }
@@ -57,7 +56,7 @@ mod tests {
     }
 
     fn seqs(shard: &TestShard) -> Option<Vec<u64>> {
-        let row: SavedRow = shard.load(table::SAVED, &user_key(&user("minji")))?;
+        let row = shard.load(table::SAVED, &user("minji"))?;
         Some(row.entries.iter().map(|entry| entry.seq).collect())
     }
 

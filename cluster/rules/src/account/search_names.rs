@@ -3,11 +3,11 @@
 
 use madang_model::StorageError;
 use madang_model::id::UserId;
+use madang_model::row::table::Table;
 use madang_model::row::{ContactSettingsRow, Findable, table};
 
 use super::contacts;
 use crate::command_scope::CommandScope;
-use crate::rows::name_key;
 
 /// Replaces the user's names in the index.
 pub(super) fn rename(
@@ -54,11 +54,11 @@ fn put_in(turn: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsR
     }
 }
 
-fn keys<'a>(user: &'a UserId, row: &'a ContactSettingsRow) -> impl Iterator<Item = Vec<u8>> + 'a {
-    row.names.iter().map(String::as_str).chain([user.as_str()]).map(|name| name_key(name, user))
+fn keys<'a>(user: &'a UserId, row: &'a ContactSettingsRow) -> impl Iterator<Item = (&'a str, &'a UserId)> {
+    row.names.iter().map(String::as_str).chain([user.as_str()]).map(move |name| (name, user))
 }
 
-fn index(findable: Findable) -> u8 {
+fn index<'a>(findable: Findable) -> Table<(&'a str, &'a UserId), ()> {
     match findable {
         Findable::Yes => table::NAME,
         Findable::No => table::HIDDEN_NAME,

@@ -10,7 +10,6 @@ use crate::audit;
 use crate::command::{Refusal, ServerAccountOp};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::SessionEnd;
-use crate::rows::session_key;
 
 /// The most server keys of a cluster.
 pub const SERVER_KEYS_MAX: u64 = 100;
@@ -69,7 +68,7 @@ fn add_key(
     if row.sessions.len() as u64 >= SERVER_KEYS_MAX {
         return Err(Refusal::TooMany { what: "server keys".to_owned(), max: SERVER_KEYS_MAX }.into());
     }
-    turn.rows.save(table::SESSION, session_key(server, session), key)?;
+    turn.rows.save(table::SESSION, (server, session), key)?;
     row.sessions.push(*session);
     save(turn, server, &row)?;
     Ok(turn.audit(by, audit::of_key(&key.device, ServerAct::KeyMade, None))?)
@@ -81,7 +80,7 @@ fn revoke_key(
     session: &SessionId,
     by: &UserId,
 ) -> Result<(), CommandStop> {
-    let key: Option<SessionRow> = turn.rows.load(table::SESSION, &session_key(server, session))?;
+    let key = turn.rows.load(table::SESSION, (server, session))?;
     let Some((mut row, key)) = known.zip(key) else { return Ok(()) };
     row.sessions.retain(|open| open != session);
     end(turn, server, &[*session], SessionEnd::Revoked)?;

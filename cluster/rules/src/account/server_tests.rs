@@ -6,7 +6,6 @@ use madang_model::row::{BotCommand, BotCommandsRow, BotScope, CustomData, Server
 use super::SERVER_KEYS_MAX;
 use crate::command::{AccountOp, BotOp, Refusal, ServerAccountOp};
 use crate::event::{SessionEnd, ShardEvent};
-use crate::rows::user_key;
 use crate::test_shard::{TestShard, sign_up, user};
 
 const DELETE: AccountOp = AccountOp::Delete { checked: None, by: None };
@@ -18,7 +17,7 @@ fn add_key(number: u64) -> AccountOp {
 }
 
 fn row(shard: &TestShard, who: &str) -> UserRow {
-    shard.load(table::USER, &user_key(&user(who))).unwrap()
+    shard.load(table::USER, &user(who)).unwrap()
 }
 
 #[test]
@@ -31,7 +30,7 @@ fn a_key_is_made_once_and_ends_as_a_session() {
     let ended = ShardEvent::SessionEnded { user: user("_server"), session, why: SessionEnd::Revoked };
     assert_eq!(shard.events, [ended]);
     assert_eq!(shard.server_acts(), [ServerAct::KeyMade, ServerAct::KeyRevoked]);
-    assert!(shard.base.0.keys().all(|(table, _)| [table::USER, table::AUDIT].contains(table)));
+    assert!(shard.base.0.keys().all(|(table, _)| [table::id::USER, table::id::AUDIT].contains(table)));
 }
 
 #[test]
@@ -82,8 +81,7 @@ fn only_a_bot_has_commands_and_they_go_with_it() {
     let set = AccountOp::Bot(BotOp::SetCommands(commands.clone()));
     assert_eq!(shard.tell("jun", set.clone()), Err(Refusal::NoUser));
     shard.tell("ci", set).unwrap();
-    let stored =
-        |shard: &TestShard| shard.load::<BotCommandsRow>(table::BOT_COMMANDS, &user_key(&user("ci")));
+    let stored = |shard: &TestShard| shard.load(table::BOT_COMMANDS, &user("ci"));
     assert_eq!(stored(&shard), Some(BotCommandsRow { commands }));
     shard.tell("ci", DELETE).unwrap();
     assert_eq!(stored(&shard), None);

@@ -2,13 +2,12 @@
 
 use madang_model::StorageError;
 use madang_model::id::UserId;
-use madang_model::row::{SuspendedRow, UserRow, table};
+use madang_model::row::{SuspendedRow, table};
 
 use super::bots;
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::SessionEnd;
-use crate::rows::user_key;
 
 /// Applies the decision of the staff shard and ends the user's sessions. Updates with a version that is not
 /// newer are dropped.
@@ -17,17 +16,16 @@ pub(crate) fn apply_suspension(
     user: &UserId,
     now: &SuspendedRow,
 ) -> Result<(), StorageError> {
-    let key = user_key(user);
-    let known: SuspendedRow = turn.rows.load(table::SUSPENDED, &key)?.unwrap_or_default();
+    let known = turn.rows.load(table::SUSPENDED, user)?.unwrap_or_default();
     if known.version >= now.version {
         return Ok(());
     }
-    turn.rows.save(table::SUSPENDED, key.clone(), now)?;
+    turn.rows.save(table::SUSPENDED, user, now)?;
     bots::tell_suspension(turn, user, now)?;
     if !now.until.holds(turn.at_ms) {
         return Ok(());
     }
-    let Some(mut row) = turn.rows.load::<UserRow>(table::USER, &key)? else { return Ok(()) };
+    let Some(mut row) = turn.rows.load(table::USER, user)? else { return Ok(()) };
     if row.bot_owner().is_some() {
         bots::pause(turn, user, &row);
         return Ok(());
@@ -39,7 +37,7 @@ pub(crate) fn apply_suspension(
 
 /// Refuses a login while the user is suspended.
 pub(super) fn check(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<(), CommandStop> {
-    let row: Option<SuspendedRow> = turn.rows.load(table::SUSPENDED, &user_key(user))?;
+    let row = turn.rows.load(table::SUSPENDED, user)?;
     match row.filter(|row| row.until.holds(turn.at_ms)) {
         Some(SuspendedRow { until, reason, .. }) => {
             Err(Refusal::Suspended { reason, retry_after_ms: until.remaining_ms(turn.at_ms) }.into())

@@ -35,7 +35,7 @@ impl TestShard {
     }
 
     fn acts(&self) -> Vec<AuditAction> {
-        let audit = self.base.0.iter().filter(|((table, _), _)| *table == table::AUDIT);
+        let audit = self.base.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
         audit.map(|(_, row)| AuditRow::decode(row).unwrap().act).collect()
     }
 }

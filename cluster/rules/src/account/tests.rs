@@ -1,14 +1,12 @@
 //! Commands on accounts, by script.
 
 use madang_model::id::{FileId, SessionId, UserId};
-use madang_model::row::{
-    AuditAction, AuditRow, FileHash, PictureRow, Row, SessionRow, StoredFile, UserRow, table,
-};
+use madang_model::row::{AuditAction, AuditRow, FileHash, PictureRow, Row, StoredFile, UserRow, table};
 
 use crate::command::{AccountOp, Command, Op, Outcome, Refusal};
 use crate::command_scope::ShardCounters;
 use crate::event::ShardEvent;
-use crate::rows::{MemoryBase, RowSet, session_key, user_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::shard::apply;
 
 #[derive(Default)]
@@ -39,18 +37,18 @@ impl Account {
     }
 
     fn row(&self) -> UserRow {
-        RowSet::new(&self.base).load(table::USER, &user_key(&minji())).unwrap().unwrap()
+        RowSet::new(&self.base).load(table::USER, &minji()).unwrap().unwrap()
     }
 
     /// Takes the entries out of the audit log.
     fn take_acts(&mut self) -> Vec<AuditAction> {
-        let of_audit = self.base.0.extract_if(.., |(table, _), _| *table == table::AUDIT);
+        let of_audit = self.base.0.extract_if(.., |(table, _), _| *table == table::id::AUDIT);
         of_audit.map(|(_, row)| AuditRow::decode(&row).unwrap().act).collect()
     }
 
     fn has_session(&self, session: SessionId) -> bool {
-        let key = session_key(&minji(), &session);
-        RowSet::new(&self.base).load::<SessionRow>(table::SESSION, &key).unwrap().is_some()
+        let key = (&minji(), &session);
+        RowSet::new(&self.base).load(table::SESSION, key).unwrap().is_some()
     }
 }
 
@@ -96,8 +94,7 @@ fn a_new_picture_takes_the_place_of_the_old_one() {
         PictureRow { picture: FileId([n; 16]), mime: "image/png".into(), stored }
     };
     let stored = |account: &Account| {
-        let row: Option<PictureRow> =
-            RowSet::new(&account.base).load(table::PICTURE, &user_key(&minji())).unwrap();
+        let row = RowSet::new(&account.base).load(table::PICTURE, &minji()).unwrap();
         assert_eq!(account.row().picture, row.as_ref().map(|row| row.picture), "both rows tell the same");
         row
     };

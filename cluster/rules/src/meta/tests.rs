@@ -68,7 +68,7 @@ impl Meta {
     }
 
     fn row(&self) -> MetaRow {
-        RowSet::new(&self.base).load(table::SHARD, META_KEY).unwrap().unwrap()
+        RowSet::new(&self.base).load(table::shard_rows(), META_KEY).unwrap().unwrap()
     }
 
     fn state(&self, node: u64) -> NodeState {

@@ -4,44 +4,43 @@ use madang_model::StorageError;
 use madang_model::id::UserId;
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{
-    AccountIdentityRow, AccountState, BotsRow, Effect, EventRow, IdentityRow, ReportRow, Row, SuspendedRow,
-    SuspensionRow, SweepRow, Until, UserRow, table,
+    AccountIdentityRow, AccountState, BotsRow, Effect, EventRow, ReportRow, Row, SuspendedRow, SuspensionRow,
+    SweepRow, Until, UserRow, table,
 };
 
 use super::{Reconciler, Repair, split_user};
 use crate::account::identity;
-use crate::rows::{identity_key, user_key};
 
 /// The tables whose keys have a user name, and how many bytes come before it.
 const NAMES_IN_KEYS: [(u8, usize); 12] = [
-    (table::MEMBER, 16),
-    (table::BAN, 16),
-    (table::FORMER_MEMBER, 16),
-    (table::BROUGHT_IN, 16),
-    (table::FILE_TOTAL, 16),
-    (table::MY_REACTIONS, 16),
-    (table::VOTE, 24),
-    (table::LINK_USE, 32),
-    (table::SIGN_UP_USE, 17),
-    (table::STAFF, 0),
-    (table::SUSPENSION, 0),
-    (table::OWN_WEBHOOK, 0),
+    (table::id::MEMBER, 16),
+    (table::id::BAN, 16),
+    (table::id::FORMER_MEMBER, 16),
+    (table::id::BROUGHT_IN, 16),
+    (table::id::FILE_TOTAL, 16),
+    (table::id::MY_REACTIONS, 16),
+    (table::id::VOTE, 24),
+    (table::id::LINK_USE, 32),
+    (table::id::SIGN_UP_USE, 17),
+    (table::id::STAFF, 0),
+    (table::id::SUSPENSION, 0),
+    (table::id::OWN_WEBHOOK, 0),
 ];
 /// How many names are remembered as checked. The authors of one room repeat.
 const CHECKED_MAX: usize = 10_000;
 
 pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
     reserve_names(all)?;
-    all.each(table::ACCOUNT_IDENTITY, link_identity)?;
+    all.each(table::id::ACCOUNT_IDENTITY, link_identity)?;
     keep_later_suspensions(all)?;
-    all.each(table::SUSPENSION, copy_suspension)?;
-    all.each(table::SUSPENDED, copy_suspension)?;
-    all.each(table::USER, follow_owner)?;
-    all.each(table::BOTS, unlist_lost_bots)?;
-    all.each(table::STAFF, |all, key, _| {
+    all.each(table::id::SUSPENSION, copy_suspension)?;
+    all.each(table::id::SUSPENDED, copy_suspension)?;
+    all.each(table::id::USER, follow_owner)?;
+    all.each(table::id::BOTS, unlist_lost_bots)?;
+    all.each(table::id::STAFF, |all, key, _| {
         if all.is_deleted(&split_user(key)?.0)? {
             all.count(Repair::Staff);
-            all.remove(table::STAFF, key)?;
+            all.remove(table::STAFF.by_bytes(), key)?;
         }
         Ok(())
     })
@@ -52,19 +51,19 @@ fn reserve_names(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
     for (table, before) in NAMES_IN_KEYS {
         all.each(table, |all, key, _| reserve(all, &split_user(key.get(before..).unwrap_or_default())?.0))?;
     }
-    for table in [table::CONTACT, table::BLOCK] {
+    for table in [table::id::CONTACT, table::id::BLOCK] {
         all.each(table, |all, key, _| {
             let (user, other) = split_user(key)?;
             reserve(all, &user)?;
             reserve(all, &split_user(other)?.0)
         })?;
     }
-    all.each(table::ROOM_LOG, |all, _, row| {
+    all.each(table::id::ROOM_LOG, |all, _, row| {
         let event = EventRow::decode(row)?;
         event.removed_user().into_iter().chain([&event.user]).try_for_each(|user| reserve(all, user))
     })?;
-    all.each(table::REPORT, |all, _, row| reserve(all, &ReportRow::decode(row)?.by))?;
-    all.each(table::USER, |all, _, row| {
+    all.each(table::id::REPORT, |all, _, row| reserve(all, &ReportRow::decode(row)?.by))?;
+    all.each(table::id::USER, |all, _, row| {
         UserRow::decode(row)?.bot_owner().map_or(Ok(()), |owner| reserve(all, owner))
     })
 }
@@ -88,8 +87,8 @@ fn reserve(all: &mut Reconciler<'_>, user: &UserId) -> Result<(), StorageError> 
         custom: None,
     };
     all.count(Repair::ReservedName);
-    all.save(table::USER, &user_key(user), &row)?;
-    all.save(table::DELETED_ACCOUNT, &user_key(user), &SweepRow { since_ms: all.now_ms })
+    all.save(table::USER, user, &row)?;
+    all.save(table::DELETED_ACCOUNT, user, &SweepRow { since_ms: all.now_ms })
 }
 
 /// An identity names the newest account that was created for it. One that names somebody else's account stays as it is:
@@ -97,7 +96,7 @@ fn reserve(all: &mut Reconciler<'_>, user: &UserId) -> Result<(), StorageError> 
 fn link_identity(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), StorageError> {
     let (user, id) = (split_user(key)?.0, AccountIdentityRow::decode(row)?.identity);
     let Some(account) = all.account(&user)? else { return Ok(()) };
-    let named = all.load::<IdentityRow>(table::IDENTITY, &identity_key(&id))?.map(|row| row.user);
+    let named = all.load(table::IDENTITY, &id)?.map(|row| row.user);
     if named.as_ref() == Some(&user) {
         return Ok(());
     }
@@ -106,7 +105,7 @@ fn link_identity(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(),
         && let Some(other) = all.account(named)?
         && other.state != (AccountState::Deleted { at_ms: 0 })
     {
-        let link: Option<AccountIdentityRow> = all.load(table::ACCOUNT_IDENTITY, &user_key(named))?;
+        let link = all.load(table::ACCOUNT_IDENTITY, named)?;
         if link.is_none_or(|link| link.identity != id) || other.created_ms >= account.created_ms {
             return Ok(());
         }
@@ -123,7 +122,7 @@ fn link_identity(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(),
 /// Gives the staff's shard the decisions that it has lost, from the copies of users and of their bots. Its counter is raised
 /// to their versions, or these users would drop its next decisions.
 fn keep_later_suspensions(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
-    all.each(table::OWNER_SUSPENDED, |all, key, row| {
+    all.each(table::id::OWNER_SUSPENDED, |all, key, row| {
         let Some(AccountState::Bot { owner }) = all.account(&split_user(key)?.0)?.map(|row| row.state) else {
             return Ok(());
         };
@@ -131,7 +130,7 @@ fn keep_later_suspensions(all: &mut Reconciler<'_>) -> Result<(), StorageError> 
     })?;
     let staff = all.slots.staff_shard();
     let (known, by) = (all.counters(staff)?.audit, split_user(OPERATOR_NAME.as_bytes())?.0);
-    all.each(table::SUSPENDED, |all, key, row| {
+    all.each(table::id::SUSPENDED, |all, key, row| {
         let SuspendedRow { until, reason, version, .. } = SuspendedRow::decode(row)?;
         if version <= known {
             return Ok(());
@@ -141,11 +140,11 @@ fn keep_later_suspensions(all: &mut Reconciler<'_>) -> Result<(), StorageError> 
             turn.counters.audit = turn.counters.audit.max(version);
             if until.holds(turn.at_ms) {
                 // Nobody is suspended while on the staff, so the dismissal is lost too.
-                turn.rows.remove(table::STAFF, key.to_vec());
+                turn.rows.remove(table::STAFF.by_bytes(), key);
                 let row = SuspensionRow { by: by.clone(), at_ms: turn.at_ms, until, reason };
-                turn.rows.save(table::SUSPENSION, key.to_vec(), &row)?;
+                turn.rows.save(table::SUSPENSION.by_bytes(), key, &row)?;
             } else {
-                turn.rows.remove(table::SUSPENSION, key.to_vec());
+                turn.rows.remove(table::SUSPENSION.by_bytes(), key);
             }
             Ok(())
         })
@@ -154,9 +153,9 @@ fn keep_later_suspensions(all: &mut Reconciler<'_>) -> Result<(), StorageError> 
 
 /// Makes the user's copy say what the staff has decided.
 fn copy_suspension(all: &mut Reconciler<'_>, key: &[u8], _: &[u8]) -> Result<(), StorageError> {
-    let decided: Option<SuspensionRow> = all.load(table::SUSPENSION, key)?;
+    let decided = all.load(table::SUSPENSION.by_bytes(), key)?;
     let (until, reason) = decided.map_or((Until::OVER, String::new()), |row| (row.until, row.reason));
-    let copy: SuspendedRow = all.load(table::SUSPENDED, key)?.unwrap_or_default();
+    let copy = all.load(table::SUSPENDED.by_bytes(), key)?.unwrap_or_default();
     if copy.until == until || !copy.until.max(until).holds(all.now_ms) {
         return Ok(());
     }
@@ -173,18 +172,18 @@ fn copy_suspension(all: &mut Reconciler<'_>, key: &[u8], _: &[u8]) -> Result<(),
 /// A bot is deleted or suspended with its owner, and is in its owner's list.
 fn follow_owner(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), StorageError> {
     let AccountState::Bot { owner } = UserRow::decode(row)?.state else { return Ok(()) };
-    let (bot, of_owner) = (split_user(key)?.0, user_key(&owner));
+    let bot = split_user(key)?.0;
     if all.is_deleted(&owner)? {
         all.count(Repair::Bot);
         return all.apply(Effect::OwnerDeleted { bot, owner });
     }
-    let mut list: BotsRow = all.load(table::BOTS, &of_owner)?.unwrap_or_default();
+    let mut list = all.load(table::BOTS, &owner)?.unwrap_or_default();
     if !list.bots.contains(&bot) {
         list.bots.push(bot.clone());
         all.count(Repair::Bot);
-        all.save(table::BOTS, &of_owner, &list)?;
+        all.save(table::BOTS, &owner, &list)?;
     }
-    let suspended = all.load(table::SUSPENDED, &of_owner)?;
+    let suspended = all.load(table::SUSPENDED, &owner)?;
     suspended.map_or(Ok(()), |now| all.apply(Effect::OwnerSuspended { bot, now }))
 }
 

@@ -2,19 +2,18 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BlockRow, ContactRow, ContactSide, DirectBlocksRow, Relation, Row, table};
+use madang_model::row::{BlockRow, ContactRow, ContactSide, Relation, Row, table};
 
 use super::{Reconciler, Repair, split_room, split_user};
 use crate::account::contacts;
 use crate::direct_room::direct_room;
-use crate::rows::{other_key, room_key};
 
 pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
-    all.each(table::CONTACT, merge_sides)?;
-    all.each(table::BLOCK, draft_block)?;
-    all.each(table::DIRECT_BLOCKS, |all, key, _| {
+    all.each(table::id::CONTACT, merge_sides)?;
+    all.each(table::id::BLOCK, draft_block)?;
+    all.each(table::id::DIRECT_BLOCKS, |all, key, _| {
         // The visit of the room's row has removed its draft.
-        if all.load::<DirectBlocksRow>(table::DIRECT_BLOCKS, key)?.is_none() {
+        if all.load(table::DIRECT_BLOCKS.by_bytes(), key)?.is_none() {
             return Ok(());
         }
         replace_by_draft(all, &split_room(key)?.0)
@@ -25,8 +24,8 @@ pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
 fn merge_sides(all: &mut Reconciler<'_>, key: &[u8], _: &[u8]) -> Result<(), StorageError> {
     let (user, other) = split_user(key)?;
     let other = split_user(other)?.0;
-    let row: ContactRow = all.load(table::CONTACT, key)?.unwrap_or_default();
-    let reverse: Option<ContactRow> = all.load(table::CONTACT, &other_key(&other, &user))?;
+    let row = all.load(table::CONTACT, (&user, &other))?.unwrap_or_default();
+    let reverse = all.load(table::CONTACT, (&other, &user))?;
     if reverse.is_none() && all.is_deleted(&other)? {
         let ended = ContactSide { version: row.theirs.version + 1, given: 0, cancelled: row.mine.given };
         let theirs = if row.relation() == Relation::None { row.theirs } else { ended };
@@ -63,14 +62,14 @@ fn draft_block(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), S
     let (user, other) = split_user(key)?;
     let (other, BlockRow { blocked, version, .. }) = (split_user(other)?.0, BlockRow::decode(row)?);
     let key = draft_key(&direct_room(&user, &other));
-    let mut draft: DirectBlocksRow = all.load(table::DIRECT_BLOCKS, &key)?.unwrap_or_default();
+    let mut draft = all.load(table::DIRECT_BLOCKS.by_bytes(), &key)?.unwrap_or_default();
     *(if user < other { &mut draft.lesser } else { &mut draft.greater }) = (blocked, version);
-    all.save(table::DIRECT_BLOCKS, &key, &draft)
+    all.save(table::DIRECT_BLOCKS.by_bytes(), &key, &draft)
 }
 
 fn replace_by_draft(all: &mut Reconciler<'_>, room: &RoomId) -> Result<(), StorageError> {
-    let stored: DirectBlocksRow = all.load(table::DIRECT_BLOCKS, &room_key(room))?.unwrap_or_default();
-    let mut draft: DirectBlocksRow = all.load(table::DIRECT_BLOCKS, &draft_key(room))?.unwrap_or_default();
+    let stored = all.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
+    let mut draft = all.load(table::DIRECT_BLOCKS.by_bytes(), &draft_key(room))?.unwrap_or_default();
     // A deleted account has no rows of blocks, and its direct rooms stay closed.
     if let Some((lesser, greater)) = all.room(room)?.and_then(|row| row.pair) {
         if all.is_deleted(&lesser)? {
@@ -80,10 +79,10 @@ fn replace_by_draft(all: &mut Reconciler<'_>, room: &RoomId) -> Result<(), Stora
             draft.greater = stored.greater;
         }
     }
-    all.remove(table::DIRECT_BLOCKS, &draft_key(room))?;
+    all.remove(table::DIRECT_BLOCKS.by_bytes(), &draft_key(room))?;
     if draft == stored {
         return Ok(());
     }
     all.count(Repair::Block);
-    all.save(table::DIRECT_BLOCKS, &room_key(room), &draft)
+    all.save(table::DIRECT_BLOCKS, room, &draft)
 }

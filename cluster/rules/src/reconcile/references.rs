@@ -8,14 +8,13 @@ use madang_model::row::{
 };
 
 use super::{Reconciler, Repair, split_room, split_user};
-use crate::rows::mention_at_key;
 
 pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
-    all.each(table::MENTION, mention)?;
-    all.each(table::INBOX, inbox)?;
-    all.each(table::PUSH_DUE, push_due)?;
-    all.each(table::SAVED, saved)?;
-    all.each(table::REPORT, report)
+    all.each(table::id::MENTION, mention)?;
+    all.each(table::id::INBOX, inbox)?;
+    all.each(table::id::PUSH_DUE, push_due)?;
+    all.each(table::id::SAVED, saved)?;
+    all.each(table::id::REPORT, report)
 }
 
 fn is_lost(all: &Reconciler<'_>, room: &RoomId, seq: u64) -> Result<bool, StorageError> {
@@ -26,12 +25,16 @@ fn mention(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), Stora
     let row = MentionRow::decode(row)?;
     if is_lost(all, &row.room, row.seq)? {
         all.count(Repair::Reference);
-        all.remove(table::MENTION_AT, &mention_at_key(&split_user(key)?.0, &row.room, row.seq))?;
-        all.remove(table::MENTION, key)?;
+        all.remove(table::MENTION_AT, (&split_user(key)?.0, &row.room, row.seq))?;
+        all.remove(table::MENTION.by_bytes(), key)?;
     } else if is_lost(all, &row.room, row.room_seq)? {
         // An edit is lost. Readers check whether the message names the user.
         all.count(Repair::Reference);
-        all.save(table::MENTION, key, &MentionRow { state: Switch::On, room_seq: row.seq, ..row })?;
+        all.save(
+            table::MENTION.by_bytes(),
+            key,
+            &MentionRow { state: Switch::On, room_seq: row.seq, ..row },
+        )?;
     }
     Ok(())
 }
@@ -48,7 +51,7 @@ fn inbox(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), Storage
     if entries.len() + delivered.len() == before {
         return Ok(());
     }
-    all.save(table::INBOX, key, &InboxRow { entries, delivered })
+    all.save(table::INBOX.by_bytes(), key, &InboxRow { entries, delivered })
 }
 
 /// The row would keep the user from being notified of the new events up to its seq.
@@ -57,7 +60,7 @@ fn push_due(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), Stor
     let [1..=4, subject @ ..] = split_user(key)?.1 else { return Ok(()) };
     if is_lost(all, &split_room(subject)?.0, PushDueRow::decode(row)?.seq)? {
         all.count(Repair::Reference);
-        all.remove(table::PUSH_DUE, key)?;
+        all.remove(table::PUSH_DUE.by_bytes(), key)?;
     }
     Ok(())
 }
@@ -66,7 +69,11 @@ fn saved(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), Storage
     let SavedRow { number, entries } = SavedRow::decode(row)?;
     let before = entries.len();
     let entries = without(all, entries, |all, entry| is_lost(all, &entry.room, entry.seq))?;
-    if entries.len() == before { Ok(()) } else { all.save(table::SAVED, key, &SavedRow { number, entries }) }
+    if entries.len() == before {
+        Ok(())
+    } else {
+        all.save(table::SAVED.by_bytes(), key, &SavedRow { number, entries })
+    }
 }
 
 /// The report of a lost message becomes one of its author, and keeps its quotes. The staff would delete another message.
@@ -77,7 +84,7 @@ fn report(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), Storag
     {
         let target = ReportTarget::User(user.clone());
         all.count(Repair::Reference);
-        all.save(table::REPORT, key, &ReportRow { target, ..row })?;
+        all.save(table::REPORT.by_bytes(), key, &ReportRow { target, ..row })?;
     }
     Ok(())
 }

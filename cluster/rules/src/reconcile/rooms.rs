@@ -3,8 +3,8 @@
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    DirectBlocksRow, Effect, EventRow, FileTotalRow, MemberRow, MemberState, MentionNumberRow, RoomLife,
-    RoomRow, Row, SweepRow, Switch, UserRoomRow, table,
+    Effect, FileTotalRow, MemberRow, MemberState, RoomLife, RoomRow, Row, SweepRow, Switch, UserRoomRow,
+    table,
 };
 
 use super::{Reconciler, Repair, split_room, split_user};
@@ -12,29 +12,28 @@ use crate::account::bots;
 use crate::account::mentions::MENTIONS_MAX;
 use crate::command::RoomOp;
 use crate::room;
-use crate::rows::{event_key, member_key, mention_at_key, room_key, user_key, user_room_key};
 
 /// In place of its seq, marks a member's entry that names a lost event, until the member is visited. The log may have grown
 /// by then.
 const LOST_SEQ: u64 = u64::MAX;
 
 pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
-    all.each(table::USER_ROOM, check_entry)?;
-    all.each(table::MEMBER, |all, key, _| {
+    all.each(table::id::USER_ROOM, check_entry)?;
+    all.each(table::id::MEMBER, |all, key, _| {
         let (room, user) = split_room(key)?;
         let user = split_user(user)?.0;
         repeat_departure(all, &room, &user)?;
         // The members of a deleted room are being removed, and their lists follow.
         let head = all.room(&room)?.filter(|head| head.life != RoomLife::Deleted);
-        let Some((head, member)) = head.zip(all.load(table::MEMBER, key)?) else { return Ok(()) };
+        let Some((head, member)) = head.zip(all.load(table::MEMBER, (&room, &user))?) else { return Ok(()) };
         list_room(all, (&room, &head), (&user, &member))?;
         list_mentions(all, &room, (&user, &member))
     })?;
-    all.each(table::USER_FILES, |all, key, _| {
+    all.each(table::id::USER_FILES, |all, key, _| {
         let (user, room) = split_user(key)?;
         copy_file_total(all, &split_room(room)?.0, &user)
     })?;
-    all.each(table::FILE_TOTAL, |all, key, _| {
+    all.each(table::id::FILE_TOTAL, |all, key, _| {
         let (room, user) = split_room(key)?;
         copy_file_total(all, &room, &split_user(user)?.0)
     })
@@ -44,8 +43,9 @@ pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
 fn check_entry(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), StorageError> {
     let (user, room) = split_user(key)?;
     let (room, entry) = (split_room(room)?.0, UserRoomRow::decode(row)?);
+    let key = (&user, &room);
     let is_lost = all.room(&room)?.is_none_or(|head| head.last_seq < entry.room_seq);
-    let is_member = all.load::<MemberRow>(table::MEMBER, &member_key(&room, &user))?.is_some();
+    let is_member = all.load(table::MEMBER, (&room, &user))?.is_some();
     match (is_member, is_lost, entry.state) {
         (true, true, _) => all.save(table::USER_ROOM, key, &UserRoomRow { room_seq: LOST_SEQ, ..entry }),
         (true, false, _) | (false, false, None) => Ok(()),
@@ -60,14 +60,14 @@ fn check_entry(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), S
 /// The user left or was removed in the time that the room has lost, and must not get back in. An owner stays while others
 /// are there, since the successor is unknown.
 fn repeat_departure(all: &mut Reconciler<'_>, room: &RoomId, user: &UserId) -> Result<(), StorageError> {
-    let key = user_room_key(user, room);
-    let entry: Option<UserRoomRow> = all.load(table::USER_ROOM, &key)?;
+    let key = (user, room);
+    let entry = all.load(table::USER_ROOM, key)?;
     if entry.is_none_or(|entry| (entry.state, entry.room_seq) != (None, LOST_SEQ)) {
         return Ok(());
     }
-    all.remove(table::USER_ROOM, &key)?;
+    all.remove(table::USER_ROOM, key)?;
     all.change(all.slots.of_room(room), |turn| room::decide(turn, room, user, &RoomOp::Leave).map(drop))?;
-    if all.load::<MemberRow>(table::MEMBER, &member_key(room, user))?.is_none() {
+    if all.load(table::MEMBER, (room, user))?.is_none() {
         all.count(Repair::Departure);
     }
     Ok(())
@@ -79,13 +79,13 @@ fn list_room(
     (room, head): (&RoomId, &RoomRow),
     (user, member): (&UserId, &MemberRow),
 ) -> Result<(), StorageError> {
-    let key = user_room_key(user, room);
-    let entry: Option<UserRoomRow> = all.load(table::USER_ROOM, &key)?;
+    let key = (user, room);
+    let entry = all.load(table::USER_ROOM, key)?;
     if all.is_deleted(user)? {
         if entry.is_none() && has_closed(all, (room, head), user)? {
             return Ok(());
         }
-        all.save(table::DELETED_ACCOUNT, &user_key(user), &SweepRow { since_ms: all.now_ms })?;
+        all.save(table::DELETED_ACCOUNT, user, &SweepRow { since_ms: all.now_ms })?;
     }
     // The marker of an invited user is the seq of the invitation. A member's marker is near that of the entering, or behind.
     let (state, room_seq) = (Some(member.state), member.read_seq.max(1));
@@ -105,10 +105,10 @@ fn list_room(
         Some(entry) if is_invited && (entry.state, entry.room_seq) == (None, room_seq) => {
             return all.apply(Effect::Declined { room: *room, user: user.clone(), room_seq });
         }
-        Some(entry) => all.save(table::USER_ROOM, &key, &UserRoomRow { room_seq: 0, ..entry })?,
+        Some(entry) => all.save(table::USER_ROOM, key, &UserRoomRow { room_seq: 0, ..entry })?,
         None => {}
     }
-    let event: Option<EventRow> = all.load(table::ROOM_LOG, &event_key(room, room_seq))?;
+    let event = all.load(table::ROOM_LOG, (room, room_seq))?;
     let at_ms = event.as_ref().map_or(head.last_event_ms, |event| event.at_ms);
     let by = event.filter(|_| is_invited).map(|event| event.user);
     all.count(Repair::RoomList);
@@ -122,7 +122,7 @@ fn has_closed(
     user: &UserId,
 ) -> Result<bool, StorageError> {
     let Some((lesser, _)) = &head.pair else { return Ok(false) };
-    let row: DirectBlocksRow = all.load(table::DIRECT_BLOCKS, &room_key(room))?.unwrap_or_default();
+    let row = all.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
     let (_, version) = if user == lesser { row.lesser } else { row.greater };
     Ok(version == u64::MAX)
 }
@@ -134,9 +134,8 @@ fn list_mentions(
     (user, member): (&UserId, &MemberRow),
 ) -> Result<(), StorageError> {
     for &seq in &member.mentions {
-        let newest: MentionNumberRow = all.load(table::MENTIONS, &user_key(user))?.unwrap_or_default();
-        let known: Option<MentionNumberRow> =
-            all.load(table::MENTION_AT, &mention_at_key(user, room, seq))?;
+        let newest = all.load(table::MENTIONS, user)?.unwrap_or_default();
+        let known = all.load(table::MENTION_AT, (user, room, seq))?;
         if known.is_none() && newest.number < MENTIONS_MAX && !all.is_deleted(user)? {
             all.count(Repair::Reference);
             let (user, state) = (user.clone(), Switch::On);
@@ -148,14 +147,14 @@ fn list_mentions(
 
 /// Also the version is copied: with a newer one, the user's shard would drop the room's next reports.
 fn copy_file_total(all: &mut Reconciler<'_>, room: &RoomId, user: &UserId) -> Result<(), StorageError> {
-    let key = user_room_key(user, room);
-    let total: FileTotalRow = all.load(table::FILE_TOTAL, &member_key(room, user))?.unwrap_or_default();
-    let copy: FileTotalRow = all.load(table::USER_FILES, &key)?.unwrap_or_default();
+    let key = (user, room);
+    let total = all.load(table::FILE_TOTAL, (room, user))?.unwrap_or_default();
+    let copy = all.load(table::USER_FILES, key)?.unwrap_or_default();
     if copy.bytes != total.bytes {
-        let sum: FileTotalRow = all.load(table::USER_FILES_SUM, &user_key(user))?.unwrap_or_default();
+        let sum = all.load(table::USER_FILES_SUM, user)?.unwrap_or_default();
         let bytes = sum.bytes.saturating_sub(copy.bytes).saturating_add(total.bytes);
         all.count(Repair::FileTotal);
-        all.save(table::USER_FILES_SUM, &user_key(user), &FileTotalRow { bytes, version: sum.version + 1 })?;
+        all.save(table::USER_FILES_SUM, user, &FileTotalRow { bytes, version: sum.version + 1 })?;
     }
-    if copy == total { Ok(()) } else { all.save(table::USER_FILES, &key, &total) }
+    if copy == total { Ok(()) } else { all.save(table::USER_FILES, key, &total) }
 }

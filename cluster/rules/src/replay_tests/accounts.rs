@@ -3,28 +3,28 @@
 use std::collections::BTreeSet;
 
 use madang_model::id::UserId;
-use madang_model::row::{AccountIdentityRow, PictureRow, UserRow, table};
+use madang_model::row::table::{self, TableKey};
 
 use super::invariants::{count, rows};
 use super::notifications;
-use crate::rows::{MemoryBase, session_key, user_prefix};
+use crate::rows::MemoryBase;
 
 /// Every session row belongs to a session in the account's list, and the other way round. The picture of an account is
 /// the one in its own table.
 pub(super) fn check(base: &MemoryBase) {
     notifications::check(base);
-    let mut pictures = rows::<PictureRow>(base, table::PICTURE);
-    for (key, row) in rows::<UserRow>(base, table::USER) {
+    let mut pictures = rows(base, table::PICTURE);
+    for (key, row) in rows(base, table::USER) {
         assert_eq!(pictures.remove(&key).map(|picture| picture.picture), row.picture, "{row:?}");
         let user = UserId::stored(std::str::from_utf8(&key).unwrap()).unwrap();
         for session in &row.sessions {
-            assert!(base.0.contains_key(&(table::SESSION, session_key(&user, session))), "{user}: {row:?}");
+            assert!(base.0.contains_key(&table::SESSION.row_key((&user, session))), "{user}: {row:?}");
         }
-        assert_eq!(count(base, table::SESSION, &user_prefix(&user)), row.sessions.len() as u64, "{user}");
+        assert_eq!(count(base, table::id::SESSION, &user.key_prefix()), row.sessions.len() as u64, "{user}");
     }
     assert!(pictures.is_empty(), "pictures of nobody: {pictures:?}");
-    let accounts = rows::<UserRow>(base, table::USER);
-    for (key, row) in rows::<AccountIdentityRow>(base, table::ACCOUNT_IDENTITY) {
+    let accounts = rows(base, table::USER);
+    for (key, row) in rows(base, table::ACCOUNT_IDENTITY) {
         assert!(accounts.contains_key(&key), "{row:?} has no account");
         let ended: BTreeSet<_> = row.ended.iter().map(|(session, _)| session).collect();
         assert_eq!(ended.len(), row.ended.len(), "{row:?}");

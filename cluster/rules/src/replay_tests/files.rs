@@ -3,25 +3,23 @@
 use std::collections::BTreeMap;
 
 use madang_model::id::{FileId, RoomId};
-use madang_model::row::{
-    Content, EventBody, EventRow, FileRow, FileState, FileTotalRow, MediaPlace, RoomLife, RoomRow, Row, table,
-};
+use madang_model::row::{Content, EventBody, FileState, FileTotalRow, MediaPlace, RoomLife, Row, table};
 
 use super::invariants::rows;
-use crate::rows::{FILES_KEY, MemoryBase, waiting_file_key};
+use crate::rows::{FILES_KEY, MemoryBase};
 
 /// Each file that waits is in the list of those. Each other one is named by its message, or is evidence. The
 /// sizes add up.
 pub(super) fn check(base: &MemoryBase) {
-    let (files, log) = (rows::<FileRow>(base, table::FILE), rows::<EventRow>(base, table::ROOM_LOG));
-    let heads = rows::<RoomRow>(base, table::ROOM);
-    for (room, picture) in rows::<madang_model::row::PictureRow>(base, table::ROOM_PICTURE) {
+    let (files, log) = (rows(base, table::FILE), rows(base, table::ROOM_LOG));
+    let heads = rows(base, table::ROOM);
+    for (room, picture) in rows(base, table::ROOM_PICTURE) {
         assert!(
             heads[&room].life != RoomLife::Deleted && heads[&room].picture == picture.name(),
             "{picture:?}"
         );
     }
-    let waiting = base.0.keys().filter(|(table, _)| *table == table::WAITING_FILE).count();
+    let waiting = base.0.keys().filter(|(table, _)| *table == table::id::WAITING_FILE).count();
     let states = files.values().filter(|row| row.state == FileState::Waiting).count();
     assert_eq!(waiting, states);
     let (mut all, mut of_users) = (0, BTreeMap::<Vec<u8>, u64>::new());
@@ -34,7 +32,7 @@ pub(super) fn check(base: &MemoryBase) {
         *of_users.entry([&room.0, row.user.as_str().as_bytes()].concat()).or_default() += row.details.bytes();
         match row.state {
             FileState::Waiting => {
-                let listed = (table::WAITING_FILE, waiting_file_key(row.at_ms, &room, &file));
+                let listed = table::WAITING_FILE.row_key((row.at_ms, &room, &file));
                 assert!(base.0.contains_key(&listed), "{row:?}");
             }
             FileState::Sent { seq } | FileState::Reported { seq } | FileState::Held { seq } => {
@@ -49,17 +47,17 @@ pub(super) fn check(base: &MemoryBase) {
             FileState::Evidence => {}
         }
     }
-    let total = base.0.get(&(table::SHARD, FILES_KEY.to_vec()));
+    let total = base.0.get(&(table::id::SHARD, FILES_KEY.to_vec()));
     let total = total.map(|bytes| FileTotalRow::decode(bytes).unwrap()).unwrap_or_default();
     assert_eq!(total.bytes, all);
-    for (key, row) in rows::<FileTotalRow>(base, table::FILE_TOTAL) {
+    for (key, row) in rows(base, table::FILE_TOTAL) {
         let lives = heads.get(&key[..16]).is_some_and(|head| head.life != RoomLife::Deleted);
         assert!(!lives || of_users.get(&key).copied().unwrap_or_default() == row.bytes, "{row:?}");
     }
-    let sums = rows::<FileTotalRow>(base, table::USER_FILES_SUM);
+    let sums = rows(base, table::USER_FILES_SUM);
     for (user, sum) in sums {
         let prefix = [user.as_slice(), &[0]].concat();
-        let of_user = rows::<FileTotalRow>(base, table::USER_FILES).into_iter();
+        let of_user = rows(base, table::USER_FILES).into_iter();
         let added: u64 = of_user.filter(|(key, _)| key.starts_with(&prefix)).map(|(_, row)| row.bytes).sum();
         assert_eq!(sum.bytes, added);
     }

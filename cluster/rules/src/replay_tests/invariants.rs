@@ -2,16 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use madang_model::row::table::{DeletedWith, Table};
 use madang_model::row::{
-    AnnotationsRow, EventBody, EventRow, LinksRow, MemberRow, MemberState, MyReactionsRow, OpenLiveRow,
-    PinsRow, Role, RoomKind, RoomLife, RoomRow, Row, SentRow, ServerRoomRow, Switch, VoteRow, table,
+    EventBody, EventRow, MemberRow, MemberState, Role, RoomKind, RoomLife, RoomRow, Row, SentRow,
+    ServerRoomRow, Switch, table,
 };
 
 use crate::event::ShardEvent;
 use crate::rows::MemoryBase;
 
-pub(super) fn rows<R: Row>(base: &MemoryBase, wanted: u8) -> BTreeMap<Vec<u8>, R> {
-    let of_table = base.0.iter().filter(|((table, _), _)| *table == wanted);
+pub(super) fn rows<K, R: Row>(base: &MemoryBase, wanted: Table<K, R>) -> BTreeMap<Vec<u8>, R> {
+    let of_table = base.0.iter().filter(|((table, _), _)| *table == u8::from(wanted));
     of_table.map(|((_, key), bytes)| (key.clone(), R::decode(bytes).unwrap())).collect()
 }
 
@@ -24,12 +25,12 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
     check_that_deleted_texts_are_gone(base, events);
     // The rows of a deleted room are removed in any order.
     let base = &living(base);
-    let log = rows::<EventRow>(base, table::ROOM_LOG);
-    let members = rows::<MemberRow>(base, table::MEMBER);
-    for (room, head) in rows::<RoomRow>(base, table::ROOM) {
+    let log = rows(base, table::ROOM_LOG);
+    let members = rows(base, table::MEMBER);
+    for (room, head) in rows(base, table::ROOM) {
         let of_room: Vec<&MemberRow> =
             members.iter().filter(|(key, _)| key.starts_with(&room)).map(|(_, row)| row).collect();
-        let of_server = rows::<ServerRoomRow>(base, table::SERVER_ROOM).remove(&room);
+        let of_server = rows(base, table::SERVER_ROOM).remove(&room);
         assert_eq!(head.has_server_row, of_server.is_some(), "{head:?}");
         check_people(&head, &of_server.unwrap_or_default(), &of_room);
         let seqs: Vec<u64> =
@@ -48,12 +49,13 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
 
 /// The rows without those of deleted rooms, except the room rows themselves.
 fn living(base: &MemoryBase) -> MemoryBase {
-    let heads = rows::<RoomRow>(base, table::ROOM);
+    let heads = rows(base, table::ROOM);
     let is_dead = |room: &[u8]| heads.get(room).is_none_or(|head| head.life == RoomLife::Deleted);
+    let of_rooms = table::deleted_with(DeletedWith::Room);
     let stays = |table: u8, key: &[u8]| match table {
-        table::MEMBER => !heads.contains_key(&key[..16]) || !is_dead(&key[..16]),
-        table::ROOM => !is_dead(key),
-        table => !table::ROOM_TABLES.contains(&table) || !is_dead(&key[..16]),
+        table::id::MEMBER => !heads.contains_key(&key[..16]) || !is_dead(&key[..16]),
+        table::id::ROOM => !is_dead(key),
+        table => !of_rooms.contains(&table) || !is_dead(&key[..16]),
     };
     let mut living = base.clone();
     living.0.retain(|(table, key), _| stays(*table, key));
@@ -63,23 +65,26 @@ fn living(base: &MemoryBase) -> MemoryBase {
 /// Bans and directory entries match their counts. Each link has at least as many rows of uses as it counts.
 /// No member has a row of a former membership.
 fn check_doors(base: &MemoryBase) {
-    let heads = rows::<RoomRow>(base, table::ROOM);
+    let heads = rows(base, table::ROOM);
     for (room, head) in &heads {
-        assert_eq!(head.bans, count(base, table::BAN, room), "{head:?}");
+        assert_eq!(head.bans, count(base, table::id::BAN, room), "{head:?}");
         let listed = head.kind == RoomKind::Open && head.life == RoomLife::Live;
         let in_directory =
-            base.0.keys().filter(|(table, key)| *table == table::DIRECTORY && key.ends_with(room));
+            base.0.keys().filter(|(table, key)| *table == table::id::DIRECTORY && key.ends_with(room));
         assert_eq!(in_directory.count(), usize::from(listed), "{head:?}");
     }
-    for (room, links) in rows::<LinksRow>(base, table::LINKS) {
+    for (room, links) in rows(base, table::LINKS) {
         for link in links.links {
             assert!(link.uses_max.is_none_or(|max| link.uses <= max), "{link:?}");
-            let used = count(base, table::LINK_USE, &[room.as_slice(), &link.id.0].concat());
+            let used = count(base, table::id::LINK_USE, &[room.as_slice(), &link.id.0].concat());
             assert!(used >= u64::from(link.uses), "{link:?} was used {used} times");
         }
     }
-    for key in base.0.keys().filter(|(table, _)| *table == table::FORMER_MEMBER).map(|(_, key)| key) {
-        assert!(!base.0.contains_key(&(table::MEMBER, key.clone())), "who is inside has left nothing behind");
+    for key in base.0.keys().filter(|(table, _)| *table == table::id::FORMER_MEMBER).map(|(_, key)| key) {
+        assert!(
+            !base.0.contains_key(&(table::id::MEMBER, key.clone())),
+            "who is inside has left nothing behind"
+        );
     }
 }
 
@@ -105,9 +110,9 @@ fn check_people(head: &RoomRow, of_server: &ServerRoomRow, people: &[&MemberRow]
 
 /// One row for each message, each press and each edit with a cid. Those of imported messages stay for good.
 fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
-    let heads = rows::<RoomRow>(base, table::ROOM);
+    let heads = rows(base, table::ROOM);
     let is_left = |(key, row): &(Vec<u8>, SentRow)| row.seq > heads[&key[..16]].retention.expired.through;
-    let (left, expired): (Vec<_>, Vec<_>) = rows::<SentRow>(base, table::SENT).into_iter().partition(is_left);
+    let (left, expired): (Vec<_>, Vec<_>) = rows(base, table::SENT).into_iter().partition(is_left);
     assert!(expired.iter().all(|(_, row)| row.hash.is_none()), "{expired:?}");
     let named = log.values().filter(|row| match &row.body {
         EventBody::Edited { cid, .. } => cid.is_some(),
@@ -118,18 +123,18 @@ fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
 }
 
 fn check_what_hangs_on_messages(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
-    let overlays = rows::<AnnotationsRow>(base, table::ANNOTATIONS);
-    let pins = rows::<PinsRow>(base, table::PINS);
+    let overlays = rows(base, table::ANNOTATIONS);
+    let pins = rows(base, table::PINS);
     for (key, overlay) in &overlays {
         assert!(!overlay.is_empty());
         let body = &log[key].body;
         assert!(body.is_message());
-        assert_eq!(overlay.thread.map_or(0, |thread| thread.replies), count(base, table::THREAD, key));
-        assert_eq!(overlay.edited.map_or(0, |edited| edited.count), count(base, table::VERSION, key));
+        assert_eq!(overlay.thread.map_or(0, |thread| thread.replies), count(base, table::id::THREAD, key));
+        assert_eq!(overlay.edited.map_or(0, |edited| edited.count), count(base, table::id::VERSION, key));
         let counted: u64 = overlay.reactions.iter().map(|reaction| reaction.count).sum();
         assert!(overlay.reactions.iter().all(|reaction| reaction.count > 0));
         if matches!(body, EventBody::Message { .. }) {
-            assert_eq!(counted, count(base, table::REACTION, key));
+            assert_eq!(counted, count(base, table::id::REACTION, key));
         }
         let (room, seq) = (&key[..16], number(&key[16..]));
         let pinned = pins.get(room).is_some_and(|row| row.pins.iter().any(|pin| pin.seq == seq));
@@ -137,15 +142,15 @@ fn check_what_hangs_on_messages(base: &MemoryBase, log: &BTreeMap<Vec<u8>, Event
     }
     let pinned: usize = pins.values().map(|row| row.pins.len()).sum();
     assert_eq!(pinned, overlays.values().filter(|overlay| overlay.pinned_ms.is_some()).count());
-    let mine = rows::<MyReactionsRow>(base, table::MY_REACTIONS);
+    let mine = rows(base, table::MY_REACTIONS);
     let mine: usize = mine.values().map(|row| row.emojis.len()).sum();
-    assert_eq!(mine as u64, count(base, table::REACTION, &[]));
+    assert_eq!(mine as u64, count(base, table::id::REACTION, &[]));
 }
 
 /// The table of open messages names exactly those that are being written, under their senders.
 fn check_open_live(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
     let mut listed = BTreeSet::new();
-    for (key, row) in rows::<OpenLiveRow>(base, table::OPEN_LIVE) {
+    for (key, row) in rows(base, table::OPEN_LIVE) {
         assert!(!row.open.is_empty());
         listed.extend(row.open.iter().map(|open| (key.clone(), open.seq)));
     }
@@ -160,10 +165,10 @@ fn check_open_live(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
 
 /// A result is the sum of its votes. Votes without a result are about to be swept.
 fn check_votes(base: &MemoryBase) {
-    let mut votes = rows::<VoteRow>(base, table::VOTE);
-    for (poll, overlay) in rows::<AnnotationsRow>(base, table::ANNOTATIONS) {
+    let mut votes = rows(base, table::VOTE);
+    for (poll, overlay) in rows(base, table::ANNOTATIONS) {
         let Some(tally) = overlay.poll else { continue };
-        assert_eq!(tally.voters, count(base, table::VOTE, &poll));
+        assert_eq!(tally.voters, count(base, table::id::VOTE, &poll));
         for (answer, counted) in (0..).zip(tally.counts) {
             let chosen =
                 votes.iter().filter(|(key, row)| key.starts_with(&poll) && row.answers.contains(&answer));
@@ -171,7 +176,7 @@ fn check_votes(base: &MemoryBase) {
         }
         votes.retain(|key, _| !key.starts_with(&poll));
     }
-    assert!(votes.keys().all(|key| count(base, table::SWEEP, &key[..24]) == 1), "{votes:?}");
+    assert!(votes.keys().all(|key| count(base, table::id::SWEEP, &key[..24]) == 1), "{votes:?}");
 }
 
 /// No row contains any version of a deleted message's text.

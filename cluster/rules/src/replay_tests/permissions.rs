@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 
 use madang_model::id::{LinkSecret, RoomId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{
-    BanRow, Content, EventBody, EventRow, Everybody, LinksRow, MemberRow, MemberState, Right, Role,
-    RoomChange, RoomKind, RoomLife, RoomLink, RoomRow, StaffRole, StaffRow, Switch, WebhooksRow, table,
+    Content, EventBody, Everybody, MemberRow, MemberState, Right, Role, RoomChange, RoomKind, RoomLife,
+    RoomLink, RoomRow, StaffRole, Switch, table,
 };
 
 use crate::command::{
@@ -15,7 +16,7 @@ use crate::command::{
 };
 use crate::event::RoomEvent;
 use crate::room::links::link_id;
-use crate::rows::{MemoryBase, RowSet, event_key, link_use_key, member_key, room_key, user_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::time::BACK_MAX_MS;
 
 /// A room as it was before a command.
@@ -27,22 +28,21 @@ pub(super) struct Before<'a> {
 
 impl<'a> Before<'a> {
     pub(super) fn new(base: &'a MemoryBase, room: RoomId) -> Self {
-        let head = RowSet::new(base).load(table::ROOM, &room_key(&room)).unwrap();
+        let head = RowSet::new(base).load(table::ROOM, &room).unwrap();
         Self { base, room, head }
     }
 
     fn member(&self, user: &UserId) -> Option<MemberRow> {
-        RowSet::new(self.base).load(table::MEMBER, &member_key(&self.room, user)).unwrap()
+        RowSet::new(self.base).load(table::MEMBER, (&self.room, user)).unwrap()
     }
 
     fn sender(&self, seq: u64) -> UserId {
-        let row: Option<EventRow> =
-            RowSet::new(self.base).load(table::ROOM_LOG, &event_key(&self.room, seq)).unwrap();
+        let row = RowSet::new(self.base).load(table::ROOM_LOG, (&self.room, seq)).unwrap();
         row.unwrap().user
     }
 
     fn links(&self, base: &MemoryBase) -> Vec<RoomLink> {
-        let row: Option<LinksRow> = RowSet::new(base).load(table::LINKS, &room_key(&self.room)).unwrap();
+        let row = RowSet::new(base).load(table::LINKS, &self.room).unwrap();
         row.unwrap_or_default().links
     }
 
@@ -74,8 +74,7 @@ impl<'a> Before<'a> {
         }
         if let Op::Room { op: RoomOp::Webhook(WebhookOp::Post { webhook, .. }), .. } = op {
             // Whoever knows the URL of a webhook may post.
-            let row: Option<WebhooksRow> =
-                RowSet::new(self.base).load(table::WEBHOOKS, &room_key(&self.room)).unwrap();
+            let row = RowSet::new(self.base).load(table::WEBHOOKS, &self.room).unwrap();
             let is_known = row.unwrap_or_default().webhooks.iter().any(|known| known.id == *webhook);
             assert!(is_known && head.life == RoomLife::Live, "{event:?} in {head:?}");
             return;
@@ -215,8 +214,8 @@ impl<'a> Before<'a> {
     }
 
     fn is_banned(&self, user: &UserId, now_ms: u64) -> bool {
-        let key = member_key(&self.room, user);
-        let ban: Option<BanRow> = RowSet::new(self.base).load(table::BAN, &key).unwrap();
+        let key = (&self.room, user);
+        let ban = RowSet::new(self.base).load(table::BAN, key).unwrap();
         ban.is_some_and(|ban| ban.until.holds(now_ms))
     }
 
@@ -226,8 +225,8 @@ impl<'a> Before<'a> {
         let by_link = |secret: &LinkSecret| {
             let link = self.links(self.base).into_iter().find(|link| link.id == link_id(secret));
             link.is_some_and(|link| {
-                let used = link_use_key(&self.room, &link.id, user);
-                let counted = self.base.0.contains_key(&(table::LINK_USE, used));
+                let used = (&self.room, &link.id, user).key_bytes();
+                let counted = self.base.0.contains_key(&(table::id::LINK_USE, used));
                 let maker = self.member(&link.by).filter(|maker| maker.state == MemberState::Joined);
                 let invites = self.head.as_ref().map(|head| head.rights.least(Right::Invite));
                 link.until.holds(now_ms)
@@ -240,7 +239,7 @@ impl<'a> Before<'a> {
             Op::Room { op: RoomOp::Newcomer(NewcomerOp::BringIn { by }), .. } => {
                 let marker = self.member(by).filter(|marker| marker.state == MemberState::Joined);
                 let invites = self.head.as_ref().map(|head| head.rights.least(Right::Invite));
-                let is_first = !self.base.0.contains_key(&(table::BROUGHT_IN, member_key(&self.room, user)));
+                let is_first = !self.base.0.contains_key(&table::BROUGHT_IN.row_key((&self.room, user)));
                 is_first && marker.is_some_and(|marker| is_open || Some(marker.role) >= invites)
             }
             _ => is_invited || is_open,
@@ -281,19 +280,22 @@ pub(super) fn check_desk(before: &MemoryBase, after: &MemoryBase, op: &Op) {
         rows.map(|((_, key), row)| (key.clone(), row.clone())).collect()
     };
     let Op::Staff { by, standing, .. } = op else { return };
-    let listed: Option<StaffRow> = RowSet::new(before).load(table::STAFF, &user_key(by)).unwrap();
+    let listed = RowSet::new(before).load(table::STAFF, by).unwrap();
     let rank = match standing {
         Authority::Named => Some(StaffRole::Admin),
         Authority::Listed => listed.map(|row| row.role),
     };
-    if [table::STAFF, table::DEFAULT_ROOMS].into_iter().any(|table| of(before, table) != of(after, table)) {
+    if [table::id::STAFF, table::id::DEFAULT_ROOMS]
+        .into_iter()
+        .any(|table| of(before, table) != of(after, table))
+    {
         assert_eq!(rank, Some(StaffRole::Admin), "{op:?}");
     }
-    if of(before, table::SUSPENSION) != of(after, table::SUSPENSION) {
+    if of(before, table::id::SUSPENSION) != of(after, table::id::SUSPENSION) {
         assert!(rank.is_some(), "{op:?}");
     }
-    let known = of(before, table::REPORT);
-    if of(after, table::REPORT).iter().any(|(key, row)| known.get(key).is_some_and(|old| old != row)) {
+    let known = of(before, table::id::REPORT);
+    if of(after, table::id::REPORT).iter().any(|(key, row)| known.get(key).is_some_and(|old| old != row)) {
         assert!(rank.is_some(), "{op:?}");
     }
 }

@@ -6,7 +6,7 @@ mod history;
 use std::collections::BTreeMap;
 
 use madang_model::StorageError;
-use madang_model::row::{Effect, OutboxRow, PushDueRow, Row, table};
+use madang_model::row::{Effect, PushDueRow, Row, table};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree;
@@ -50,8 +50,8 @@ impl Shards {
     fn take_effects(&mut self) -> Vec<Effect> {
         let mut effects = Vec::new();
         for shard in &mut self.0 {
-            for (key, row) in invariants::rows::<OutboxRow>(&shard.base, table::OUTBOX) {
-                shard.base.0.remove(&(table::OUTBOX, key));
+            for (key, row) in invariants::rows(&shard.base, table::OUTBOX) {
+                shard.base.0.remove(&(table::id::OUTBOX, key));
                 effects.push(row.effect);
             }
         }
@@ -61,11 +61,11 @@ impl Shards {
     fn folder(&self, shard: usize) -> MemoryBase {
         let mut rows = self.0[shard].base.clone();
         // A new cluster does not get the notifications that waited.
-        rows.0.retain(|(table, _), _| *table != table::PUSH_QUEUE);
-        for (key, row) in invariants::rows::<PushDueRow>(&rows, table::PUSH_DUE) {
-            rows.0.insert((table::PUSH_DUE, key), PushDueRow { due_ms: 0, ..row }.encode().unwrap());
+        rows.0.retain(|(table, _), _| *table != table::id::PUSH_QUEUE);
+        for (key, row) in invariants::rows(&rows, table::PUSH_DUE) {
+            rows.0.insert((table::id::PUSH_DUE, key), PushDueRow { due_ms: 0, ..row }.encode().unwrap());
         }
-        rows.0.insert((table::SHARD, COUNTERS_KEY.to_vec()), self.0[shard].counters.encode().unwrap());
+        rows.0.insert((table::id::SHARD, COUNTERS_KEY.to_vec()), self.0[shard].counters.encode().unwrap());
         rows
     }
 }

@@ -1,12 +1,13 @@
 //! A command changes only rows in its scope: those of its room, of its user, or of the staff shard.
 
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::table::{DeletedWith, TableKey};
 use madang_model::row::{Effect, EffectTarget, table};
 
 use crate::command::{AccountOp, Op, OwnWebhookOp, ReindexOp, SweepOp};
 use crate::notice::NOTICED_KEY;
 use crate::room::evidence_room;
-use crate::rows::{FILES_KEY, MemoryBase, RowKey, member_key, user_key, user_prefix};
+use crate::rows::{FILES_KEY, MemoryBase, RowKey};
 
 /// Panics if the command changed a row outside its scope.
 pub(super) fn check(before: &MemoryBase, after: &MemoryBase, op: &Op) {
@@ -16,7 +17,7 @@ pub(super) fn check(before: &MemoryBase, after: &MemoryBase, op: &Op) {
     };
     let all = changed(before, after).into_iter().chain(changed(after, before));
     // Any command may have effects on other shards.
-    for (table, key) in all.filter(|(table, _)| *table != table::OUTBOX) {
+    for (table, key) in all.filter(|(table, _)| *table != table::id::OUTBOX) {
         assert!(is_its_own(op, table, &key), "{op:?} changed {key:02x?} of table {table}");
     }
 }
@@ -24,7 +25,7 @@ pub(super) fn check(before: &MemoryBase, after: &MemoryBase, op: &Op) {
 fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
     match op {
         Op::Room { room, .. } => {
-            of_room(room, table, key) || of_files(room, table, key) || table == table::AUDIT
+            of_room(room, table, key) || of_files(room, table, key) || table == table::id::AUDIT
         }
         // What others do to an account is audited with it.
         Op::User {
@@ -35,89 +36,102 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
                 | AccountOp::GivePassword { .. }
                 | AccountOp::Server(_)
                 | AccountOp::Readmit { .. },
-        } => table == table::AUDIT || of_user(user, table, key),
+        } => table == table::id::AUDIT || of_user(user, table, key),
         Op::User { user, .. } => of_user(user, table, key),
         Op::Sweep(SweepOp::Account { user, .. }) => {
-            (table == table::SWEEP && key == user_prefix(user)) || of_user(user, table, key)
+            (table == table::id::SWEEP && key == user.key_prefix()) || of_user(user, table, key)
         }
         Op::Effect(effect) => of_effect(effect, table, key),
         Op::Staff { .. } => {
-            [table::STAFF, table::REPORT, table::REPORT_QUEUE, table::AUDIT, table::SUSPENSION]
-                .contains(&table)
-                || [table::SIGN_UP_LINKS, table::SIGN_UP_USE, table::DEFAULT_ROOMS].contains(&table)
-                || (table == table::SWEEP && key.len() == 17)
+            [
+                table::id::STAFF,
+                table::id::REPORT,
+                table::id::REPORT_QUEUE,
+                table::id::AUDIT,
+                table::id::SUSPENSION,
+            ]
+            .contains(&table)
+                || [table::id::SIGN_UP_LINKS, table::id::SIGN_UP_USE, table::id::DEFAULT_ROOMS]
+                    .contains(&table)
+                || (table == table::id::SWEEP && key.len() == 17)
         }
         Op::Sweep(SweepOp::Members { room, .. }) => {
-            [table::ROOM, table::MEMBER].contains(&table) && key.starts_with(&room.0)
+            [table::id::ROOM, table::id::MEMBER].contains(&table) && key.starts_with(&room.0)
         }
         Op::Sweep(SweepOp::Rows { under, table: swept, .. }) => table == *swept && key.starts_with(under),
         Op::Sweep(SweepOp::Files { room, .. } | SweepOp::ReportedFile { room, .. }) => {
             of_files(room, table, key)
         }
         Op::Sweep(SweepOp::Expire { room, .. }) => of_room(room, table, key) || of_files(room, table, key),
-        Op::Sweep(SweepOp::Done { under }) => [table::ROOM, table::SWEEP].contains(&table) && key == under,
+        Op::Sweep(SweepOp::Done { under }) => {
+            [table::id::ROOM, table::id::SWEEP].contains(&table) && key == under
+        }
         Op::Reindex(ReindexOp::User { user, .. }) => {
-            [table::CONTACT_SETTINGS, table::NAME, table::HIDDEN_NAME].contains(&table)
+            [table::id::CONTACT_SETTINGS, table::id::NAME, table::id::HIDDEN_NAME].contains(&table)
                 && of_user(user, table, key)
         }
         Op::Reindex(ReindexOp::Room { room, .. }) => {
-            [table::ROOM, table::DIRECTORY].contains(&table) && of_room(room, table, key)
+            [table::id::ROOM, table::id::DIRECTORY].contains(&table) && of_room(room, table, key)
         }
         Op::Sweep(SweepOp::CorrectTimes { table: wrong, keys }) => {
             table == *wrong && keys.iter().any(|wrong| key == wrong)
         }
         Op::OwnWebhook { owner, op: OwnWebhookOp::Advance { room, .. } } => {
-            table == table::OWN_DELIVERY && key == member_key(room, owner)
+            table == table::id::OWN_DELIVERY && key == (room, owner).key_bytes()
         }
         Op::OwnWebhook { owner, .. } => {
-            [table::OWN_WEBHOOKS, table::AUDIT].contains(&table)
-                || (table == table::OWN_WEBHOOK && key == user_key(owner))
+            [table::id::OWN_WEBHOOKS, table::id::AUDIT].contains(&table)
+                || (table == table::id::OWN_WEBHOOK && key == owner.key_bytes())
         }
-        Op::NameIdentity { identity, .. } => table == table::IDENTITY && key == identity.0,
-        Op::Noticed(_) => table == table::SHARD && key == NOTICED_KEY,
+        Op::NameIdentity { identity, .. } => table == table::id::IDENTITY && key == identity.0,
+        Op::Noticed(_) => table == table::id::SHARD && key == NOTICED_KEY,
         Op::Sweep(SweepOp::TimesCorrected) | Op::OutboxDone(_) | Op::Split(_) | Op::Meta(_) => false,
     }
 }
 
 fn of_files(room: &RoomId, table: u8, key: &[u8]) -> bool {
     match table {
-        table::FILE | table::FILE_TOTAL => {
+        table::id::FILE | table::id::FILE_TOTAL => {
             key.starts_with(&room.0) || key.starts_with(&evidence_room(room).0)
         }
-        table::WAITING_FILE => key[8..].starts_with(&room.0),
-        table => table == table::SHARD && key == FILES_KEY,
+        table::id::WAITING_FILE => key[8..].starts_with(&room.0),
+        table => table == table::id::SHARD && key == FILES_KEY,
     }
 }
 
 fn of_room(room: &RoomId, table: u8, key: &[u8]) -> bool {
     match table {
-        table::DIRECTORY => key.ends_with(&room.0),
-        table::ROOM | table::MEMBER | table::SWEEP | table::ROOM_PICTURE => key.starts_with(&room.0),
-        table => table::ROOM_TABLES.contains(&table) && key.starts_with(&room.0),
+        table::id::DIRECTORY => key.ends_with(&room.0),
+        table::id::ROOM | table::id::MEMBER | table::id::SWEEP | table::id::ROOM_PICTURE => {
+            key.starts_with(&room.0)
+        }
+        table => table::deleted_with(DeletedWith::Room).contains(&table) && key.starts_with(&room.0),
     }
 }
 
 fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
     match table {
-        table::LEFT_ROOMS
-        | table::USER
-        | table::PICTURE
-        | table::SAVED
-        | table::PRESENCE
-        | table::CONTACT_SETTINGS
-        | table::SUSPENDED
-        | table::OWNER_SUSPENDED
-        | table::BOTS
-        | table::BOT_COMMANDS
-        | table::ACCOUNT_IDENTITY
-        | table::DELETED_ACCOUNT => key == user_key(user),
-        table::SESSION | table::USER_ROOM | table::LEFT_ROOM | table::CONTACT | table::BLOCK => {
-            key.starts_with(&user_prefix(user))
-        }
-        table::NOTIFICATION_SETTINGS | table::INBOX => key == user_key(user),
-        table::PUSH_DUE => key.starts_with(&user_prefix(user)),
-        table::PUSH_QUEUE => key[8..].starts_with(&user_prefix(user)),
-        table::NAME | table::HIDDEN_NAME => key.ends_with(user.as_str().as_bytes()),
+        table::id::LEFT_ROOMS
+        | table::id::USER
+        | table::id::PICTURE
+        | table::id::SAVED
+        | table::id::PRESENCE
+        | table::id::CONTACT_SETTINGS
+        | table::id::SUSPENDED
+        | table::id::OWNER_SUSPENDED
+        | table::id::BOTS
+        | table::id::BOT_COMMANDS
+        | table::id::ACCOUNT_IDENTITY
+        | table::id::DELETED_ACCOUNT => key == user.key_bytes(),
+        table::id::SESSION
+        | table::id::USER_ROOM
+        | table::id::LEFT_ROOM
+        | table::id::CONTACT
+        | table::id::BLOCK => key.starts_with(&user.key_prefix()),
+        table::id::NOTIFICATION_SETTINGS | table::id::INBOX => key == user.key_bytes(),
+        table::id::PUSH_DUE => key.starts_with(&user.key_prefix()),
+        table::id::PUSH_QUEUE => key[8..].starts_with(&user.key_prefix()),
+        table::id::NAME | table::id::HIDDEN_NAME => key.ends_with(user.as_str().as_bytes()),
         _ => false,
     }
 }
@@ -125,14 +139,14 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
 fn of_effect(effect: &Effect, table: u8, key: &[u8]) -> bool {
     match effect.target() {
         EffectTarget::User(user) => match table {
-            table::MENTIONS => key == user_key(user),
-            table::USER_FILES_SUM => key == user_key(user),
-            table::USER_FILES => key.starts_with(&user_prefix(user)),
-            table::MENTION | table::MENTION_AT => key.starts_with(&user_prefix(user)),
+            table::id::MENTIONS => key == user.key_bytes(),
+            table::id::USER_FILES_SUM => key == user.key_bytes(),
+            table::id::USER_FILES => key.starts_with(&user.key_prefix()),
+            table::id::MENTION | table::id::MENTION_AT => key.starts_with(&user.key_prefix()),
             _ => of_user(user, table, key),
         },
         EffectTarget::Room(room) => {
-            (table == table::DIRECT_BLOCKS && key == room.0) || of_room(room, table, key)
+            (table == table::id::DIRECT_BLOCKS && key == room.0) || of_room(room, table, key)
         }
     }
 }

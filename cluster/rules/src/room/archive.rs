@@ -2,13 +2,13 @@
 
 use madang_model::StorageError;
 use madang_model::id::RoomId;
+use madang_model::row::table::TableKey;
 use madang_model::row::{EventBody, RoomKind, RoomLife, RoomRow, SweepRow, table};
 
 use super::MemberContext;
 use super::rights::RoomAction;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
-use crate::rows::{directory_key, room_key};
 
 /// Archives, restores or deletes the room, if the member may.
 pub(super) fn turn_to(
@@ -44,7 +44,7 @@ pub(super) fn set_life(
     turn.log(place.room, &mut place.room_row, place.user, body)?;
     if life == RoomLife::Deleted {
         super::picture::forget(turn, place.room)?;
-        turn.rows.save(table::SWEEP, room_key(place.room), &SweepRow { since_ms: place.now_ms })?;
+        turn.rows.save(table::SWEEP, &place.room.key_prefix(), &SweepRow { since_ms: place.now_ms })?;
         turn.tell(ShardEvent::Sweep);
     }
     Ok(())
@@ -64,15 +64,14 @@ pub(super) fn remove_from_directory(turn: &mut CommandScope<'_, '_>, place: &Mem
     }
 }
 
-fn listed_at(place: &MemberContext<'_>) -> Option<Vec<u8>> {
-    (place.room_row.kind == RoomKind::Open).then(|| directory_key(&place.room_row.sort_title, place.room))
+fn listed_at<'a>(place: &'a MemberContext<'_>) -> Option<(&'a str, &'a RoomId)> {
+    (place.room_row.kind == RoomKind::Open).then_some((place.room_row.sort_title.as_str(), place.room))
 }
 
 /// Reduces a deleted room's row to the fact that its id is taken. Answers false, and changes nothing, while
 /// the room still has members.
 pub(crate) fn bury(turn: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<bool, StorageError> {
-    let key = room_key(room);
-    let Some(head) = turn.rows.load::<RoomRow>(table::ROOM, &key)? else { return Ok(true) };
+    let Some(head) = turn.rows.load(table::ROOM, room)? else { return Ok(true) };
     if head.life != RoomLife::Deleted || head.joined + head.invited > 0 {
         return Ok(false);
     }
@@ -82,6 +81,6 @@ pub(crate) fn bury(turn: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<boo
         last_event_ms: head.last_event_ms,
         ..RoomRow::new(head.kind, String::new(), String::new(), head.created_ms)
     };
-    turn.rows.save(table::ROOM, key, &stone)?;
+    turn.rows.save(table::ROOM, room, &stone)?;
     Ok(true)
 }

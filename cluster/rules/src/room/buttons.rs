@@ -7,7 +7,6 @@ use sha2::{Digest, Sha256};
 use super::{MemberContext, message, send};
 use crate::command::{Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::sent_key;
 
 /// Logs a press at most once. It needs no right to send, so buttons work where only the staff of a room speaks.
 pub(super) fn press(
@@ -32,6 +31,6 @@ pub(super) fn press(
     let body = EventBody::Pressed { target, cid: cid.clone(), button: button.to_owned() };
     let seq = turn.log(place.room, &mut place.room_row, place.user, body)?;
     let sent = SentRow { seq, at_ms: place.room_row.last_event_ms, hash: Some(hash) };
-    turn.rows.save(table::SENT, sent_key(place.room, place.user, cid), &sent)?;
+    turn.rows.save(table::SENT, (place.room, place.user, cid), &sent)?;
     Ok(message::logged(&place))
 }

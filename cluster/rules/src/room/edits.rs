@@ -18,7 +18,6 @@ use crate::command::{Refusal, Repeat, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
 use crate::room::message;
-use crate::rows::{event_key, sent_key, version_key};
 
 /// The most edits of one message, and so the most older versions kept.
 pub const EDITS_MAX: u64 = 100;
@@ -34,7 +33,7 @@ pub(super) fn edit(
     place.joined()?;
     let hash = edit_hash(target, to);
     if let Some(cid) = cid
-        && let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &sent_key(place.room, place.user, cid))?
+        && let Some(sent) = turn.rows.load(table::SENT, (place.room, place.user, cid))?
     {
         return if sent.hash.is_none_or(|known| known == hash) {
             Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })
@@ -79,7 +78,7 @@ pub(super) fn edit(
     }
     if let Some(cid) = cid {
         let sent = SentRow { seq, at_ms: place.room_row.last_event_ms, hash: Some(hash) };
-        turn.rows.save(table::SENT, sent_key(place.room, place.user, cid), &sent)?;
+        turn.rows.save(table::SENT, (place.room, place.user, cid), &sent)?;
     }
     Ok(message::logged(&place))
 }
@@ -126,7 +125,7 @@ fn keep_version(
     let (at_ms, number) = edited.map_or((message.at_ms, 1), |edited| (edited.at_ms, edited.count + 1));
     let (text, content) = (message.text.clone(), message.extra.content.clone());
     let version = VersionRow { at_ms, text, content, edited_by: cid.cloned() };
-    turn.rows.save(table::VERSION, version_key(room, message.seq, number), &version)
+    turn.rows.save(table::VERSION, (room, message.seq, number), &version)
 }
 
 /// Removes the text from the newest edit event of a message. The end of one that was written live is such an event.
@@ -140,8 +139,8 @@ pub(super) fn forget_edit(
     if seq == 0 {
         return Ok(None);
     }
-    let key = event_key(room, seq);
-    let Some(row) = turn.rows.load::<EventRow>(table::ROOM_LOG, &key)? else { return Ok(None) };
+    let key = (room, seq);
+    let Some(row) = turn.rows.load(table::ROOM_LOG, key)? else { return Ok(None) };
     let EventBody::Edited { target, cid, .. } = row.body else { return Ok(None) };
     let body = EventBody::Edited { target, cid, now: None };
     turn.rows.save(table::ROOM_LOG, key, &EventRow { body: body.clone(), ..row })?;
@@ -235,8 +234,8 @@ pub(super) fn forget_versions(
 ) -> Result<(), StorageError> {
     forget_hash(turn, room, user, cid)?;
     for number in 1..=edited.map_or(0, |edited| edited.count) {
-        let key = version_key(room, seq, number);
-        if let Some(version) = turn.rows.load::<VersionRow>(table::VERSION, &key)? {
+        let key = (room, seq, number);
+        if let Some(version) = turn.rows.load(table::VERSION, key)? {
             if let Some(cid) = &version.edited_by {
                 forget_hash(turn, room, user, cid)?;
             }
@@ -253,8 +252,8 @@ fn forget_hash(
     user: &UserId,
     cid: &Cid,
 ) -> Result<(), StorageError> {
-    let key = sent_key(room, user, cid);
-    match turn.rows.load::<SentRow>(table::SENT, &key)? {
+    let key = (room, user, cid);
+    match turn.rows.load(table::SENT, key)? {
         Some(sent) => turn.rows.save(table::SENT, key, &SentRow { hash: None, ..sent }),
         None => Ok(()),
     }

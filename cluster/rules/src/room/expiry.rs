@@ -8,7 +8,6 @@ use madang_model::row::{DefaultRetention, EventBody, EventRow, ExpiredLog, Extra
 
 use super::{edits, files, live, message, pins, polls, reactions};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{annotations_key, event_key, room_key, sent_key, thread_key};
 
 /// The most events that one step removes. A replica reads two rows for each.
 pub const EVENTS_PER_STEP: usize = 250;
@@ -44,7 +43,7 @@ pub(crate) fn expire(
     room: &RoomId,
     default: DefaultRetention,
 ) -> Result<(), CommandStop> {
-    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    let head = turn.rows.load(table::ROOM, room)?;
     let Some(mut head) = head.filter(|head| head.life != RoomLife::Deleted) else { return Ok(()) };
     let Some(newest) = load(turn, room, head.last_seq)? else { return Ok(()) };
     let before = head.retention.expired;
@@ -61,7 +60,7 @@ pub(crate) fn expire(
         let by = (&newest.user, head.last_event_ms);
         turn.log_imported(room, &mut head, by, notice, Vec::new())?;
     } else if expired != before {
-        turn.rows.save(table::ROOM, room_key(room), &head)?;
+        turn.rows.save(table::ROOM, room, &head)?;
     }
     Ok(())
 }
@@ -78,7 +77,7 @@ fn next(
 }
 
 fn load(turn: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<EventRow>, StorageError> {
-    turn.rows.load(table::ROOM_LOG, &event_key(room, seq))
+    turn.rows.load(table::ROOM_LOG, (room, seq))
 }
 
 /// Removes the oldest event.
@@ -103,9 +102,9 @@ fn remove(
         _ => {}
     }
     if let Some(cid) = sent_as(event, before) {
-        turn.rows.remove(table::SENT, sent_key(room, &event.user, cid));
+        turn.rows.remove(table::SENT, (room, &event.user, cid));
     }
-    turn.rows.remove(table::ROOM_LOG, event_key(room, seq));
+    turn.rows.remove(table::ROOM_LOG, (room, seq));
     // Nobody needs to be told that a notice is gone.
     let told = if is_notice(event) && before.told == before.through { seq } else { before.told };
     let (messages, messages_in_threads) = (event.messages, event.messages_in_threads);
@@ -154,14 +153,14 @@ fn forget_marks(
     seq: u64,
     thread: Option<u64>,
 ) -> Result<(), StorageError> {
-    let marks = annotations_key(room, seq);
-    if turn.rows.has(table::ANNOTATIONS, &marks)? {
+    let marks = (room, seq);
+    if turn.rows.has(table::ANNOTATIONS, marks)? {
         let reactors = message::annotations(turn, room, seq)?.imported_reactors;
         reactions::forget_all(turn, room, &reactors, seq)?;
         turn.rows.remove(table::ANNOTATIONS, marks);
     }
     if let Some(root) = thread {
-        turn.rows.remove(table::THREAD, thread_key(room, root, seq));
+        turn.rows.remove(table::THREAD, (room, root, seq));
     }
     Ok(())
 }

@@ -34,7 +34,7 @@ impl TestRoom {
 
     /// The seqs that are left.
     fn seqs(&self) -> Vec<u64> {
-        let log = self.base.0.keys().filter(|(table, _)| *table == table::ROOM_LOG);
+        let log = self.base.0.keys().filter(|(table, _)| *table == table::id::ROOM_LOG);
         log.map(|(_, key)| u64::from_be_bytes(key[16..].try_into().unwrap())).collect()
     }
 
@@ -167,9 +167,9 @@ fn what_hangs_on_a_message_goes_with_it() {
 
     assert_eq!(room.texts(), ["a reply"], "a thread loses its first message, not its replies");
     let rows = |wanted: u8| room.base.0.keys().filter(|(table, _)| *table == wanted).count();
-    let gone = [table::ANNOTATIONS, table::VERSION, table::REACTION, table::MY_REACTIONS];
+    let gone = [table::id::ANNOTATIONS, table::id::VERSION, table::id::REACTION, table::id::MY_REACTIONS];
     assert_eq!(gone.map(rows), [0; 4]);
-    assert_eq!((rows(table::SENT), rows(table::THREAD)), (2, 1), "of the reply, and of the edit");
+    assert_eq!((rows(table::id::SENT), rows(table::id::THREAD)), (2, 1), "of the reply, and of the edit");
     let holds = |row: &[u8], text: &str| row.windows(text.len()).any(|part| part == text.as_bytes());
     for text in ["first words", "other words"] {
         assert!(!room.base.0.values().any(|row| holds(row, text)), "{text}");
@@ -241,7 +241,7 @@ fn imported_reactions_go_with_their_message_also_if_it_was_deleted() {
     let target = room.head().last_seq;
     room.ok("jun", RoomOp::Message(MessageOp::Delete { target }));
     let rows = |room: &TestRoom| {
-        [table::REACTION, table::MY_REACTIONS]
+        [table::id::REACTION, table::id::MY_REACTIONS]
             .map(|wanted| room.base.0.keys().filter(|(table, _)| *table == wanted).count())
     };
     assert_eq!(rows(&room), [4, 2]);

@@ -2,15 +2,16 @@
 //! those that no row names.
 
 use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
     Content, Effect, FileDetails, FileKind, FileRow, FileState, FileTotalRow, Media, MediaPlace, RoomLife,
-    RoomRow, Switch, table,
+    Switch, table,
 };
 
 use super::{MemberContext, message};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{FILES_KEY, file_key, member_key, room_key, waiting_file_key};
+use crate::rows::FILES_KEY;
 use crate::slots::{SLOTS, SlotMap};
 
 /// How long a file may wait for a message that names it, in milliseconds.
@@ -30,14 +31,14 @@ pub(super) fn add(
     details: &FileDetails,
 ) -> Result<(), CommandStop> {
     place.may_take_part()?;
-    let key = file_key(place.room, file);
-    if let Some(known) = turn.rows.load::<FileRow>(table::FILE, &key)? {
+    let key = (place.room, file);
+    if let Some(known) = turn.rows.load(table::FILE, key)? {
         return if known.user == *place.user { Ok(()) } else { Err(Refusal::NoFile.into()) };
     }
     let (user, at_ms, details) = (place.user.clone(), turn.at_ms, details.clone());
     let bytes = details.bytes();
     turn.rows.save(table::FILE, key, &FileRow { user, at_ms, state: FileState::Waiting, details })?;
-    turn.rows.mark(table::WAITING_FILE, waiting_file_key(at_ms, place.room, file));
+    turn.rows.mark(table::WAITING_FILE, (at_ms, place.room, file));
     count(turn, place.room, place.user, i128::from(bytes))
 }
 
@@ -48,7 +49,7 @@ pub(super) fn named(
     content: &Content,
 ) -> Result<Option<WaitingFile>, CommandStop> {
     let Some(file) = file_of(content) else { return Ok(None) };
-    let row: Option<FileRow> = turn.rows.load(table::FILE, &file_key(place.room, &file))?;
+    let row = turn.rows.load(table::FILE, (place.room, &file))?;
     let is_ready = |row: &FileRow| row.user == *place.user && row.state == FileState::Waiting;
     Ok(Some(WaitingFile { file, row: row.filter(is_ready).ok_or(Refusal::NoFile)? }))
 }
@@ -64,9 +65,9 @@ impl WaitingFile {
         content: Content,
     ) -> Result<Content, CommandStop> {
         let Self { file, row } = self;
-        turn.rows.remove(table::WAITING_FILE, waiting_file_key(row.at_ms, room, &file));
+        turn.rows.remove(table::WAITING_FILE, (row.at_ms, room, &file));
         let row = FileRow { state: FileState::Sent { seq }, ..row };
-        turn.rows.save(table::FILE, file_key(room, &file), &row)?;
+        turn.rows.save(table::FILE, (room, &file), &row)?;
         let FileDetails { name, mime, kind, original, width, height, duration_ms, .. } = row.details;
         let known = |said: Media| Media {
             place: MediaPlace::File(file),
@@ -99,8 +100,8 @@ pub(super) fn report(
     place.joined()?;
     let message = message::find_alive(turn, place.room, seq)?;
     let Some(file) = file_of(&message.extra.content) else { return Ok(()) };
-    let key = file_key(place.room, &file);
-    if let Some(row) = turn.rows.load::<FileRow>(table::FILE, &key)? {
+    let key = (place.room, &file);
+    if let Some(row) = turn.rows.load(table::FILE, key)? {
         turn.rows.save(table::FILE, key, &FileRow { state, ..row })?;
     }
     Ok(())
@@ -113,8 +114,8 @@ pub(super) fn release(
     content: &Content,
 ) -> Result<(), CommandStop> {
     let Some(file) = file_of(content) else { return Ok(()) };
-    let key = file_key(room, &file);
-    match turn.rows.load::<FileRow>(table::FILE, &key)? {
+    let key = (room, &file);
+    match turn.rows.load(table::FILE, key)? {
         Some(row) if matches!(row.state, FileState::Reported { .. }) => {
             Ok(turn.rows.save(table::FILE, key, &FileRow { state: FileState::Evidence, ..row })?)
         }
@@ -129,10 +130,10 @@ pub(crate) fn sweep_files(
     room: &RoomId,
     files: &[FileId],
 ) -> Result<(), CommandStop> {
-    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    let head = turn.rows.load(table::ROOM, room)?;
     let is_deleted = head.is_none_or(|head| head.life == RoomLife::Deleted);
     for file in files {
-        let Some(row) = turn.rows.load::<FileRow>(table::FILE, &file_key(room, file))? else { continue };
+        let Some(row) = turn.rows.load(table::FILE, (room, file))? else { continue };
         let waited_ms = turn.at_ms.saturating_sub(row.at_ms);
         if is_deleted || row.state == FileState::Waiting && waited_ms >= WAITING_FILE_MS {
             take_out(turn, room, file, row)?;
@@ -148,8 +149,8 @@ pub(crate) fn review_reported(
     file: &FileId,
     needed: Switch,
 ) -> Result<(), CommandStop> {
-    let key = file_key(room, file);
-    let Some(row) = turn.rows.load::<FileRow>(table::FILE, &key)? else { return Ok(()) };
+    let key = (room, file);
+    let Some(row) = turn.rows.load(table::FILE, key)? else { return Ok(()) };
     let state = match (row.state, needed) {
         (FileState::Reported { seq }, Switch::On) => FileState::Held { seq },
         (FileState::Reported { seq } | FileState::Held { seq }, Switch::Off) => FileState::Sent { seq },
@@ -200,11 +201,11 @@ fn keep_as_evidence(
     remove(turn, room, file, &row)?;
     let (room, bytes) = (evidence_room(room), row.details.bytes());
     // The id of a forwarded file can be used again.
-    if turn.rows.has(table::FILE, &file_key(&room, file))? {
+    if turn.rows.has(table::FILE, (&room, file))? {
         return Ok(());
     }
     count(turn, &room, &row.user, i128::from(bytes))?;
-    Ok(turn.rows.save(table::FILE, file_key(&room, file), &FileRow { state: FileState::Evidence, ..row })?)
+    Ok(turn.rows.save(table::FILE, (&room, file), &FileRow { state: FileState::Evidence, ..row })?)
 }
 
 fn remove(
@@ -213,9 +214,9 @@ fn remove(
     file: &FileId,
     row: &FileRow,
 ) -> Result<(), CommandStop> {
-    turn.rows.remove(table::FILE, file_key(room, file));
+    turn.rows.remove(table::FILE, (room, file));
     if row.state == FileState::Waiting {
-        turn.rows.remove(table::WAITING_FILE, waiting_file_key(row.at_ms, room, file));
+        turn.rows.remove(table::WAITING_FILE, (row.at_ms, room, file));
     }
     let bytes = row.details.bytes();
     count(turn, room, &row.user, -i128::from(bytes))
@@ -233,14 +234,14 @@ fn count(
     // The files of a new shard stay in the total of the one that it was split from, so its own may go below zero.
     let wrapping = |bytes: i128| bytes.rem_euclid(1 << u64::BITS);
     let of_shard: fn(i128) -> i128 = if turn.counters.held.is_some() { wrapping } else { bounded };
-    let mut of = |table: u8, key: Vec<u8>, fit: fn(i128) -> i128| {
-        let known: FileTotalRow = turn.rows.load(table, &key)?.unwrap_or_default();
+    let mut of = |table: Table<&[u8], FileTotalRow>, key: &[u8], fit: fn(i128) -> i128| {
+        let known = turn.rows.load(table, key)?.unwrap_or_default();
         let bytes = u64::try_from(fit(i128::from(known.bytes) + change)).unwrap_or_default();
         let total = FileTotalRow { bytes, version: known.version + 1 };
         turn.rows.save(table, key, &total).map(|()| total)
     };
-    of(table::SHARD, FILES_KEY.to_vec(), of_shard)?;
-    let total = of(table::FILE_TOTAL, member_key(room, user), bounded)?;
+    of(table::shard_rows(), FILES_KEY, of_shard)?;
+    let total = of(table::FILE_TOTAL.by_bytes(), &(room, user).key_bytes(), bounded)?;
     Ok(turn.effect(Effect::Files { user: user.clone(), room: *room, total })?)
 }
 

@@ -2,14 +2,14 @@
 
 use madang_model::id::FileId;
 use madang_model::row::{
-    Content, Effect, EventBody, Extra, FileDetails, FileHash, FileKind, FileRow, FileState, Media,
-    MediaPlace, OutboxRow, RoomKind, Row, StoredFile, Switch, table,
+    Content, Effect, EventBody, Extra, FileDetails, FileHash, FileKind, FileState, Media, MediaPlace,
+    OutboxRow, RoomKind, Row, StoredFile, Switch, table,
 };
 
 use super::test_room::{ROOM, TestRoom, cid};
 use super::{WAITING_FILE_MS, evidence_room};
 use crate::command::{FileOp, MessageOp, ModerationOp, Op, Refusal, Reply, RoomOp, StandsIn, SweepOp};
-use crate::rows::{RowSet, file_key};
+use crate::rows::RowSet;
 
 const FILE: FileId = FileId([9; 16]);
 
@@ -45,13 +45,13 @@ fn room() -> TestRoom {
 }
 
 fn state(room: &TestRoom, file: FileId) -> Option<FileState> {
-    let row: Option<FileRow> = RowSet::new(&room.base).load(table::FILE, &file_key(&ROOM, &file)).unwrap();
+    let row = RowSet::new(&room.base).load(table::FILE, (&ROOM, &file)).unwrap();
     row.map(|row| row.state)
 }
 
 /// What the newest effect says of the size of a user's files.
 fn told_bytes(room: &TestRoom) -> u64 {
-    let effects = room.base.0.iter().filter(|((table, _), _)| *table == table::OUTBOX);
+    let effects = room.base.0.iter().filter(|((table, _), _)| *table == table::id::OUTBOX);
     let newest = effects.filter_map(|(_, row)| match OutboxRow::decode(row).unwrap().effect {
         Effect::Files { total, .. } => Some(total),
         _ => None,
@@ -117,7 +117,7 @@ fn a_reported_file_outlasts_its_message_and_its_room_until_no_report_needs_it() 
         (kept.0, evidence_room(&kept)),
         ([255, 255, 0, 0, 7, 132, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1], kept)
     );
-    let is_kept = |room: &TestRoom| room.base.0.contains_key(&(table::FILE, file_key(&kept, &FILE)));
+    let is_kept = |room: &TestRoom| room.base.0.contains_key(&table::FILE.row_key((&kept, &FILE)));
     let review = |room: &mut TestRoom, under, needed| {
         room.apply(Op::Sweep(SweepOp::ReportedFile { room: under, file: FILE, needed })).unwrap();
     };

@@ -15,7 +15,6 @@ use crate::command::{ImportOp, ImportedMessage, Refusal, Reply, StandsIn};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
 use crate::room::restrictions::ban_of;
-use crate::rows::{room_key, sent_key};
 
 /// Applies one operation. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
@@ -55,7 +54,7 @@ pub(super) fn decide(
             enter(turn, &mut place, members)?;
             let row = &mut place.room_row;
             row.places_max = row.places_max.max(row.joined + row.invited);
-            turn.rows.save(table::ROOM, room_key(room), row)?;
+            turn.rows.save(table::ROOM, room, row)?;
             Ok(None)
         }
     }
@@ -67,7 +66,7 @@ fn begin(
     user: &UserId,
     (title, topic, created_ms): (&str, &str, u64),
 ) -> Result<(), CommandStop> {
-    if let Some(known) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+    if let Some(known) = turn.rows.load(table::ROOM, room)? {
         let is_deleted = known.life == RoomLife::Deleted;
         return if is_deleted { Err(Refusal::NoRoom.into()) } else { Ok(()) };
     }
@@ -86,7 +85,7 @@ fn begin_direct(
     created_ms: u64,
 ) -> Result<(), CommandStop> {
     let pair = settings::direct_pair(RoomKind::Direct, user, std::slice::from_ref(with))?;
-    if let Some(known) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+    if let Some(known) = turn.rows.load(table::ROOM, room)? {
         return if known.pair == pair { Ok(()) } else { Err(Refusal::RoomExists.into()) };
     }
     let (kind, created_ms) = (RoomKind::Direct, created_ms.min(turn.at_ms));
@@ -109,14 +108,14 @@ fn add(
 ) -> Result<bool, StorageError> {
     let ImportedMessage { user, cid, text, root, stands_in, .. } = message;
     let at_ms = message.at_ms.min(turn.at_ms);
-    let key = sent_key(place.room, user, cid);
-    if turn.rows.load::<SentRow>(table::SENT, &key)?.is_some() {
+    let key = (place.room, user, cid);
+    if turn.rows.load(table::SENT, key)?.is_some() {
         return Ok(false);
     }
     let mut extra = Extra { automatic: Some(AutomaticAuthor::Import), ..Extra::default() };
     let mut changes: Vec<LogChange> = Vec::new();
     if let Some((author, root)) = root
-        && let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &sent_key(place.room, author, root))?
+        && let Some(sent) = turn.rows.load(table::SENT, (place.room, author, root))?
     {
         match threads::root(turn, place, sent.seq) {
             Ok(root) => {
@@ -178,5 +177,5 @@ fn admit(
     if life == RoomLife::Live {
         archive::add_to_directory(turn, place);
     }
-    Ok(turn.rows.save(table::ROOM, room_key(place.room), &place.room_row)?)
+    Ok(turn.rows.save(table::ROOM, place.room, &place.room_row)?)
 }

@@ -7,7 +7,6 @@ use super::test_room::{ROOM, TestRoom, cid, send, user};
 use crate::command::{
     ImportOp, ImportedMessage, MessageOp, ModerationOp, Outcome, Refusal, Reply, RoomOp, StampedBy, StandsIn,
 };
-use crate::rows::directory_key;
 
 /// Long after everything that is imported.
 const NOW: u64 = 1_700_000_000_000;
@@ -57,7 +56,7 @@ impl TestRoom {
     }
 
     fn is_listed(&self) -> bool {
-        self.base.0.contains_key(&(table::DIRECTORY, directory_key("s", &ROOM)))
+        self.base.0.contains_key(&table::DIRECTORY.row_key(("s", &ROOM)))
     }
 }
 
@@ -98,9 +97,9 @@ fn the_same_import_changes_nothing_and_a_later_one_adds_what_is_new() {
     room.import(ImportOp::Begin { title: "other".into(), topic: String::new(), created_ms: 1 }).unwrap();
     assert_eq!(room.add(&messages), 0);
     room.import(open).unwrap();
-    room.base.0.retain(|(table, _), _| *table != table::SHARD);
+    room.base.0.retain(|(table, _), _| *table != table::id::SHARD);
     let mut expected = before;
-    expected.0.retain(|(table, _), _| *table != table::SHARD);
+    expected.0.retain(|(table, _), _| *table != table::id::SHARD);
     assert_eq!(room.base, expected, "who has left does not come back either");
 
     room.ok("jun", send("x", "after the move"));

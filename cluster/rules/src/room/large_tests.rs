@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use madang_model::StorageError;
+use madang_model::row::table::TableKey;
 use madang_model::row::{
     Ballot, Content, Everybody, Extra, MemberRow, MemberState, Mentions, Poll, PollChoice, Role, RoomKind,
     RoomRow, Row, Switch, table,
@@ -15,7 +16,7 @@ use madang_model::row::{
 use super::test_room::{ROOM, TestRoom, cid, send, user};
 use crate::command::{Command, MessageOp, Op, RoomOp, StandsIn};
 use crate::command_scope::ShardCounters;
-use crate::rows::{Base, MemoryBase, RowSet, member_key, room_key};
+use crate::rows::{Base, MemoryBase, RowSet};
 use crate::shard::apply;
 
 const MANY: u64 = 100_000;
@@ -50,13 +51,13 @@ fn room_of(others: u64) -> TestRoom {
     yard.ok("owner", send("a", "hi"));
     let row = MemberRow::new(MemberState::Joined, Role::Member, 1, 0).encode().unwrap();
     let members = (0..others).map(|number| {
-        let key = member_key(&ROOM, &user(&format!("m{number}")));
-        ((table::MEMBER, key.to_vec()), Some(row.clone()))
+        let key = (&ROOM, &user(&format!("m{number}"))).key_bytes();
+        ((table::id::MEMBER, key), Some(row.clone()))
     });
     let members: BTreeMap<_, _> = members.collect();
     yard.base.write(members);
     let head = RoomRow { joined: 3 + others, places_max: 3 * MANY, ..yard.head() };
-    let key = (table::ROOM, room_key(&ROOM).to_vec());
+    let key = table::ROOM.row_key(&ROOM);
     yard.base.write(BTreeMap::from([(key, Some(head.encode().unwrap()))]));
     yard
 }

@@ -2,6 +2,7 @@
 
 use madang_model::StorageError;
 use madang_model::id::{LinkId, LinkSecret, RoomId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{
     LinksRow, MemberRow, Right, RoomAuditAction, RoomLink, RoomRow, SweepRow, Until, table,
 };
@@ -13,7 +14,6 @@ use crate::audit;
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop, end};
 use crate::event::ShardEvent;
-use crate::rows::{link_prefix, link_use_key, member_key, room_key};
 
 /// The most links of a room.
 pub const LINKS_MAX: u64 = 50;
@@ -65,7 +65,7 @@ pub(super) fn make(
     row.links = kept;
     let (by, made_ms) = (place.user.clone(), place.now_ms);
     row.links.push(RoomLink { id, secret, by, made_ms, until, uses_max, uses: 0, signs_up: false });
-    turn.rows.save(table::LINKS, room_key(place.room), &row)?;
+    turn.rows.save(table::LINKS, place.room, &row)?;
     Ok(())
 }
 
@@ -105,7 +105,7 @@ pub(super) fn revoke(
     if link.by != *place.user {
         turn.audit(place.user, audit::in_room(place.room, Some(&link.by), RoomAuditAction::LinkRevoked))?;
     }
-    turn.rows.save(table::LINKS, room_key(place.room), &row)?;
+    turn.rows.save(table::LINKS, place.room, &row)?;
     sweep_uses(turn, place, id)?;
     Ok(())
 }
@@ -123,9 +123,9 @@ pub(super) fn join(
     let id = link_id(secret);
     let mut row = load(turn, place.room)?;
     let link = row.links.iter_mut().find(|link| link.id == id).ok_or(Refusal::LinkExpired)?;
-    let used_key = link_use_key(place.room, &id, place.user);
-    let used = turn.rows.has(table::LINK_USE, &used_key)?;
-    let maker: Option<MemberRow> = turn.rows.load(table::MEMBER, &member_key(place.room, &link.by))?;
+    let used_key = (place.room, &id, place.user);
+    let used = turn.rows.has(table::LINK_USE, used_key)?;
+    let maker = turn.rows.load(table::MEMBER, (place.room, &link.by))?;
     // A user who is already counted uses up no further place, so the limit of uses does not apply. Expiry and
     // the creator's rights still do.
     let asked = if used { RoomLink { uses_max: None, ..link.clone() } } else { link.clone() };
@@ -138,13 +138,13 @@ pub(super) fn join(
     membership::enter(turn, place)?;
     if !used {
         turn.rows.mark(table::LINK_USE, used_key);
-        turn.rows.save(table::LINKS, room_key(place.room), &row)?;
+        turn.rows.save(table::LINKS, place.room, &row)?;
     }
     Ok(())
 }
 
 pub(super) fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<LinksRow, StorageError> {
-    Ok(turn.rows.load(table::LINKS, &room_key(room))?.unwrap_or_default())
+    Ok(turn.rows.load(table::LINKS, room)?.unwrap_or_default())
 }
 
 /// Deletes the record of who joined through a deleted link.
@@ -154,7 +154,7 @@ fn sweep_uses(
     id: LinkId,
 ) -> Result<(), StorageError> {
     let row = SweepRow { since_ms: place.now_ms };
-    turn.rows.save(table::SWEEP, link_prefix(place.room, &id), &row)?;
+    turn.rows.save(table::SWEEP, &(place.room, &id).key_prefix(), &row)?;
     turn.tell(ShardEvent::Sweep);
     Ok(())
 }

@@ -6,15 +6,14 @@
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Content, EditedTo, EventBody, EventRow, Everybody, Extra, LiveEnd, LiveState, Mentions, OpenLive,
-    OpenLiveRow, ServerAct, table,
+    Content, EditedTo, EventBody, Everybody, Extra, LiveEnd, LiveState, Mentions, OpenLive, OpenLiveRow,
+    ServerAct, table,
 };
 
 use super::message::LoggedMessage;
 use super::{MemberContext, markers, mentions, message, server};
 use crate::command::{LiveOp, Refusal, Repeat, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{event_key, member_key};
 
 /// The most messages that one sender writes at once in one room.
 pub const OPEN_LIVE_MAX: u64 = 20;
@@ -65,7 +64,7 @@ pub(super) fn open(
 ) -> Result<(), StorageError> {
     let mut row = load(turn, place.room, place.user)?;
     row.open.push(OpenLive { seq, at_ms: place.now_ms });
-    turn.rows.save(table::OPEN_LIVE, member_key(place.room, place.user), &row)
+    turn.rows.save(table::OPEN_LIVE, (place.room, place.user), &row)
 }
 
 /// Notes that the message at `seq` is no longer being written.
@@ -78,10 +77,10 @@ pub(super) fn forget(
     let mut row = load(turn, room, sender)?;
     row.open.retain(|open| open.seq != seq);
     if row.open.is_empty() {
-        turn.rows.remove(table::OPEN_LIVE, member_key(room, sender));
+        turn.rows.remove(table::OPEN_LIVE, (room, sender));
         return Ok(());
     }
-    turn.rows.save(table::OPEN_LIVE, member_key(room, sender), &row)
+    turn.rows.save(table::OPEN_LIVE, (room, sender), &row)
 }
 
 /// What a message is at its end.
@@ -113,7 +112,7 @@ fn finish(
         Some(LiveState::Writing) => {}
         Some(LiveState::Finished | LiveState::Stopped) if message.text == said.text => {
             let seq = message.extra.live_end_seq;
-            let end: Option<EventRow> = turn.rows.load(table::ROOM_LOG, &event_key(place.room, seq))?;
+            let end = turn.rows.load(table::ROOM_LOG, (place.room, seq))?;
             return Ok(Reply::Sent { seq, at_ms: end.ok_or(Refusal::LiveEnded)?.at_ms, dup: Repeat::Again });
         }
         Some(_) => return Err(Refusal::LiveEnded.into()),
@@ -192,5 +191,5 @@ fn log_end(
 }
 
 fn load(turn: &CommandScope<'_, '_>, room: &RoomId, sender: &UserId) -> Result<OpenLiveRow, StorageError> {
-    Ok(turn.rows.load(table::OPEN_LIVE, &member_key(room, sender))?.unwrap_or_default())
+    Ok(turn.rows.load(table::OPEN_LIVE, (room, sender))?.unwrap_or_default())
 }

@@ -2,7 +2,7 @@
 
 use madang_model::row::{
     Button, Content, CustomData, DefaultRetention, EditedTo, EventBody, Extra, LiveEnd, LiveState, Mentions,
-    OpenLiveRow, Retention, RoomKind, ServerAct, Switch, Until, table,
+    Retention, RoomKind, ServerAct, Switch, Until, table,
 };
 
 use super::OPEN_LIVE_MAX;
@@ -10,7 +10,6 @@ use super::test_room::{ROOM, TestRoom, cid, send, user};
 use crate::command::{
     LiveOp, MessageOp, ModerationOp, Op, Refusal, Repeat, Reply, RoomOp, StandsIn, SweepOp,
 };
-use crate::rows::member_key;
 
 /// Seq of the message that the bot is writing, behind the creation, two invitations and two entries.
 const LIVE: u64 = 6;
@@ -75,7 +74,7 @@ fn message(room: &TestRoom) -> (String, Extra) {
 }
 
 fn open_seqs(room: &TestRoom) -> Option<Vec<u64>> {
-    let row: OpenLiveRow = room.load(table::OPEN_LIVE, &member_key(&ROOM, &user("bot")))?;
+    let row = room.load(table::OPEN_LIVE, (&ROOM, &user("bot")))?;
     Some(row.open.iter().map(|open| open.seq).collect())
 }
 

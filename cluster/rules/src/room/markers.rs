@@ -9,7 +9,7 @@
 use madang_model::StorageError;
 use madang_model::id::UserId;
 use madang_model::row::{
-    EventRow, Extra, MemberRow, MemberState, ReadPrivacy, Switch, ThreadMarker, UnreadCounts, table,
+    Extra, MemberRow, MemberState, ReadPrivacy, Switch, ThreadMarker, UnreadCounts, table,
 };
 
 use super::member_rows::save_member;
@@ -18,7 +18,6 @@ use super::{MemberContext, receipts};
 use crate::command::{MarkerMove, Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
-use crate::rows::event_key;
 
 /// How many markers of threads a member keeps in one room.
 pub const THREAD_MARKERS_MAX: usize = 50;
@@ -274,7 +273,7 @@ fn counters_at(
     place: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Option<(u64, u64)>, StorageError> {
-    let event: Option<EventRow> = turn.rows.load(table::ROOM_LOG, &event_key(place.room, seq))?;
+    let event = turn.rows.load(table::ROOM_LOG, (place.room, seq))?;
     Ok(event.map(|event| (event.messages, event.messages_in_threads)))
 }
 

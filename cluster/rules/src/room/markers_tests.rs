@@ -10,7 +10,7 @@ use super::test_room::{ROOM, TestRoom, cid, create, user};
 use crate::command::{MarkerMove, MessageOp, Op, Refusal, Reply, RoomOp, StandsIn, SweepOp};
 use crate::direct_room::direct_room;
 use crate::event::ShardEvent;
-use crate::rows::{RowSet, member_key};
+use crate::rows::RowSet;
 
 fn room() -> TestRoom {
     let mut room = TestRoom::of(RoomKind::Open, &[]);
@@ -44,7 +44,7 @@ fn mark(room: &mut TestRoom, who: &str, moved: MarkerMove) -> Reply {
 }
 
 fn row(room: &TestRoom, who: &str) -> MemberRow {
-    RowSet::new(&room.base).load(table::MEMBER, &member_key(&ROOM, &user(who))).unwrap().unwrap()
+    RowSet::new(&room.base).load(table::MEMBER, (&ROOM, &user(who))).unwrap().unwrap()
 }
 
 fn followed(room: &TestRoom, who: &str) -> Vec<u64> {
@@ -158,8 +158,8 @@ fn both_follow_the_threads_of_a_direct_room() {
     {
         shard.apply(Op::Room { room, user: user("jun"), op }).unwrap();
     }
-    let key = member_key(&room, &user("minji"));
-    let minji: MemberRow = RowSet::new(&shard.base).load(table::MEMBER, &key).unwrap().unwrap();
+    let key = (&room, &user("minji"));
+    let minji = RowSet::new(&shard.base).load(table::MEMBER, key).unwrap().unwrap();
     assert_eq!(minji.markers.of_thread(2).map(|thread| thread.follows), Some(Switch::On));
 }
 

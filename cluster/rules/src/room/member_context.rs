@@ -7,7 +7,6 @@ use madang_model::row::{BanRow, MemberRow, MemberState, RoomKind, RoomLife, Room
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::direct_room;
-use crate::rows::{member_key, room_key};
 
 /// An existing room and the sender's membership in it.
 pub(crate) struct MemberContext<'a> {
@@ -28,9 +27,9 @@ impl<'a> MemberContext<'a> {
         room: &'a RoomId,
         user: &'a UserId,
     ) -> Result<Self, CommandStop> {
-        let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+        let head = turn.rows.load(table::ROOM, room)?;
         let head = head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
-        let me: Option<MemberRow> = turn.rows.load(table::MEMBER, &member_key(room, user))?;
+        let me = turn.rows.load(table::MEMBER, (room, user))?;
         let ban = if me.is_none() { crate::room::restrictions::ban_of(turn, room, user)? } else { None };
         let now_ms = turn.time(&head);
         Ok(Self { room, user, room_row: head, me, ban, now_ms })
@@ -79,6 +78,6 @@ impl<'a> MemberContext<'a> {
         turn: &CommandScope<'_, '_>,
         user: &UserId,
     ) -> Result<Option<MemberRow>, StorageError> {
-        turn.rows.load(table::MEMBER, &member_key(self.room, user))
+        turn.rows.load(table::MEMBER, (self.room, user))
     }
 }

@@ -6,7 +6,6 @@ use madang_model::row::{Effect, MemberRow, MemberState, RoomRow, table};
 
 use crate::command::Refusal;
 use crate::command_scope::CommandScope;
-use crate::rows::member_key;
 
 /// The upper bound of the member limit that a room's admins can set.
 pub const PLACES_CEILING: u64 = 10_000_000;
@@ -18,7 +17,7 @@ pub(super) fn save_member(
     user: &UserId,
     row: &MemberRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::MEMBER, member_key(room, user), row)
+    turn.rows.save(table::MEMBER, (room, user), row)
 }
 
 /// Sends the new state to the user's own shard.

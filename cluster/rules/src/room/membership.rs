@@ -8,7 +8,6 @@ use super::rights::RoomAction;
 use super::{MemberContext, moderation, roles, server};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::member_key;
 
 /// Joins an open room, or accepts an invitation. Repeats change nothing.
 pub(super) fn join(
@@ -146,7 +145,7 @@ pub(super) fn remove(
     };
     *count = count.saturating_sub(1);
     let seq = turn.log(place.room, &mut place.room_row, place.user, body)?;
-    turn.rows.remove(table::MEMBER, member_key(place.room, target));
+    turn.rows.remove(table::MEMBER, (place.room, target));
     moderation::save_former_member(turn, place, target, row)?;
     notify_user_shard(turn, place.room, target, None, seq)?;
     Ok(())

@@ -8,7 +8,6 @@ use super::MemberContext;
 use crate::command::{Refusal, Repeat, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
-use crate::rows::{annotations_key, event_key};
 
 /// A message that is not deleted, with its fields.
 pub(super) struct LoggedMessage {
@@ -37,7 +36,7 @@ pub(super) fn find(
     room: &RoomId,
     seq: u64,
 ) -> Result<FoundMessage, CommandStop> {
-    let row: EventRow = turn.rows.load(table::ROOM_LOG, &event_key(room, seq))?.ok_or(Refusal::NoMessage)?;
+    let row = turn.rows.load(table::ROOM_LOG, (room, seq))?.ok_or(Refusal::NoMessage)?;
     match row.body.clone() {
         EventBody::Message { cid, text, extra } => {
             let (at_ms, user, extra) =
@@ -74,7 +73,7 @@ impl LoggedMessage {
         room: &RoomId,
         body: EventBody,
     ) -> Result<(), StorageError> {
-        turn.rows.save(table::ROOM_LOG, event_key(room, self.seq), &EventRow { body, ..self.row })
+        turn.rows.save(table::ROOM_LOG, (room, self.seq), &EventRow { body, ..self.row })
     }
 }
 
@@ -84,7 +83,7 @@ pub(super) fn annotations(
     room: &RoomId,
     seq: u64,
 ) -> Result<AnnotationsRow, StorageError> {
-    Ok(turn.rows.load(table::ANNOTATIONS, &annotations_key(room, seq))?.unwrap_or_default())
+    Ok(turn.rows.load(table::ANNOTATIONS, (room, seq))?.unwrap_or_default())
 }
 
 /// Saves the annotations of a message. Answers the change for the feed; `body` is the message's new content,
@@ -96,7 +95,7 @@ pub(super) fn save_annotations(
     overlay: AnnotationsRow,
     body: Option<EventBody>,
 ) -> Result<LogChange, StorageError> {
-    let key = annotations_key(room, seq);
+    let key = (room, seq);
     if overlay.is_empty() {
         turn.rows.remove(table::ANNOTATIONS, key);
         return Ok(LogChange { seq, body, overlay: None });

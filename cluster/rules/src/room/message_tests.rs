@@ -3,7 +3,7 @@
 
 use madang_model::id::Emoji;
 use madang_model::row::{
-    Content, EditedTo, Effect, EventBody, Everybody, Extra, Forward, InThread, Mentions, OutboxRow, PinsRow,
+    Content, EditedTo, Effect, EventBody, Everybody, Extra, Forward, InThread, Mentions, OutboxRow,
     ReactionCount, Role, RoomKind, Row, Switch, ThreadMark, table,
 };
 
@@ -11,7 +11,7 @@ use super::test_room::{ROOM, TestRoom, cid, send, user};
 use super::{EDITS_MAX, PINS_MAX, REACTION_KINDS_MAX, UNREAD_MENTIONS_MAX};
 use crate::command::{MessageOp, Outcome, Refusal, Repeat, Reply, RoomOp, StandsIn};
 use crate::event::ShardEvent;
-use crate::rows::{RowSet, room_key};
+use crate::rows::RowSet;
 
 /// An open room with the members `jun` and `sora`, in which the owner has sent `one` (seq 4).
 fn talk() -> TestRoom {
@@ -212,13 +212,9 @@ fn reactions_are_counted_once_a_person_and_can_be_taken_back() {
     assert_eq!(counts, [1, 2, 1, 0, 1]);
     yard.ok("sora", react(ONE, "👍", Switch::Off));
     assert!(yard.overlay(ONE).is_empty());
-    assert!(
-        !yard
-            .base
-            .0
-            .keys()
-            .any(|(table, _)| { [table::ANNOTATIONS, table::REACTION, table::MY_REACTIONS].contains(table) })
-    );
+    assert!(!yard.base.0.keys().any(|(table, _)| {
+        [table::id::ANNOTATIONS, table::id::REACTION, table::id::MY_REACTIONS].contains(table)
+    }));
 }
 
 #[test]
@@ -294,7 +290,7 @@ fn pins_are_few_and_go_with_their_message() {
     assert!(is_repeat(&yard.run("owner", pin(ONE, Switch::On))));
     assert_eq!(yard.overlay(ONE).pinned_ms, Some(60));
     let pins = |yard: &TestRoom| -> Vec<u64> {
-        let row: PinsRow = RowSet::new(&yard.base).load(table::PINS, &room_key(&ROOM)).unwrap().unwrap();
+        let row = RowSet::new(&yard.base).load(table::PINS, &ROOM).unwrap().unwrap();
         row.pins.iter().map(|pin| pin.seq).collect()
     };
     assert_eq!(pins(&yard), [ONE]);
@@ -340,7 +336,7 @@ fn the_shards_of_those_who_are_called_are_told() {
         .base
         .0
         .iter()
-        .filter(|((table, _), _)| *table == table::OUTBOX)
+        .filter(|((table, _), _)| *table == table::id::OUTBOX)
         .map(|(_, row)| OutboxRow::decode(row).unwrap().effect)
         .filter(|effect| matches!(effect, Effect::Mention { .. }))
         .collect();

@@ -10,7 +10,6 @@ use super::{MemberContext, membership};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop, end};
 use crate::room::restrictions::{ban_of, forget_ban, waits};
-use crate::rows::{member_key, room_key};
 
 /// The most bans of a room.
 pub const BANS_MAX: u64 = 10_000;
@@ -56,7 +55,7 @@ pub(super) fn ban(
         None => place.room_row.bans += 1,
     }
     let ban = BanRow { by: place.user.clone(), at_ms: place.now_ms, until, reason: reason.to_owned() };
-    turn.rows.save(table::BAN, member_key(place.room, target), &ban)?;
+    turn.rows.save(table::BAN, (place.room, target), &ban)?;
     let body = EventBody::Banned { target: target.clone(), until, reason: reason.to_owned() };
     match row {
         Some(row) => membership::remove(turn, place, &row, target, body),
@@ -80,7 +79,7 @@ pub(super) fn unban(
         let body = EventBody::Unbanned { target: target.clone() };
         turn.log(place.room, &mut place.room_row, place.user, body)?;
     } else {
-        turn.rows.save(table::ROOM, room_key(place.room), &place.room_row)?;
+        turn.rows.save(table::ROOM, place.room, &place.room_row)?;
     }
     Ok(())
 }
@@ -122,7 +121,7 @@ pub(super) fn save_former_member(
     if row.muted.holds(place.now_ms) || waits(&place.room_row, row, place.now_ms) {
         let left =
             FormerMemberRow { muted: row.muted, last_send_ms: row.last_send_ms, muted_ms: row.muted_ms };
-        turn.rows.save(table::FORMER_MEMBER, member_key(place.room, user), &left)?;
+        turn.rows.save(table::FORMER_MEMBER, (place.room, user), &left)?;
     }
     Ok(())
 }
@@ -134,8 +133,8 @@ pub(super) fn restore_former_member(
     user: &UserId,
     row: &mut MemberRow,
 ) -> Result<(), StorageError> {
-    let key = member_key(room, user);
-    if let Some(left) = turn.rows.load::<FormerMemberRow>(table::FORMER_MEMBER, &key)? {
+    let key = (room, user);
+    if let Some(left) = turn.rows.load(table::FORMER_MEMBER, key)? {
         (row.muted, row.muted_ms, row.last_send_ms) = (left.muted, left.muted_ms, left.last_send_ms);
         turn.rows.remove(table::FORMER_MEMBER, key);
     }

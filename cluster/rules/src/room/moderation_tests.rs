@@ -1,16 +1,17 @@
 //! Moderation by script: bans, mutes, slow mode, links, archiving and deleting.
 
 use madang_model::id::{Emoji, LinkSecret, UserId};
+use madang_model::row::table::{DeletedWith, TableKey};
 use madang_model::row::{
-    AuditAction, AuditRow, EditedTo, EventBody, Feature, LinksRow, MemberRow, Mentions, Right, Role,
-    RoomAuditAction, RoomChange, RoomKind, RoomLife, Row, Switch, Until, table,
+    AuditAction, AuditRow, EditedTo, EventBody, Feature, LinksRow, Mentions, Right, Role, RoomAuditAction,
+    RoomChange, RoomKind, RoomLife, Row, Switch, Until, table,
 };
 
 use super::links::{LINKS_MAX, link_id};
 use super::test_room::{ROOM, TestRoom, create, send, user};
 use crate::command::{MessageOp, ModerationOp, Op, Refusal, Repeat, Reply, RoomOp, SweepOp};
 use crate::event::ShardEvent;
-use crate::rows::{RowSet, directory_key, member_key, room_key};
+use crate::rows::RowSet;
 
 fn ban(target: &str, until: Until) -> RoomOp {
     RoomOp::Moderation(ModerationOp::Ban { target: user(target), until, reason: "spam".into(), for_ms: None })
@@ -44,7 +45,7 @@ fn reword(target: u64, text: &str) -> RoomOp {
 }
 
 fn links(yard: &TestRoom) -> LinksRow {
-    RowSet::new(&yard.base).load(table::LINKS, &room_key(&ROOM)).unwrap().unwrap_or_default()
+    RowSet::new(&yard.base).load(table::LINKS, &ROOM).unwrap().unwrap_or_default()
 }
 
 fn open_room(people: &[&str]) -> TestRoom {
@@ -243,7 +244,7 @@ fn what_is_configured_and_whose_link_is_taken_away_is_in_the_audit_log() {
     let revoke = |secret| RoomOp::Moderation(ModerationOp::RevokeLink(link_id(&LinkSecret([secret; 16]))));
     yard.ok("jun", revoke(1));
     let audit = |yard: &TestRoom| {
-        let rows = yard.base.0.iter().filter(|((table, _), _)| *table == table::AUDIT);
+        let rows = yard.base.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
         rows.map(|(_, row)| AuditRow::decode(row).unwrap()).collect::<Vec<_>>()
     };
     assert_eq!(audit(&yard), [], "one's own, and a title, are no power over others");
@@ -297,16 +298,16 @@ fn an_archived_room_is_read_and_kept_in_order_and_nothing_else() {
 fn the_directory_follows_title_archive_and_end() {
     let mut yard = TestRoom::of(RoomKind::Open, &[]);
     let listed = |yard: &TestRoom| -> Vec<Vec<u8>> {
-        let keys = yard.base.0.keys().filter(|(table, _)| *table == table::DIRECTORY);
+        let keys = yard.base.0.keys().filter(|(table, _)| *table == table::id::DIRECTORY);
         keys.map(|(_, key)| key.clone()).collect()
     };
-    assert_eq!(listed(&yard), [directory_key("", &ROOM)]);
+    assert_eq!(listed(&yard), [("", &ROOM).key_bytes()]);
     yard.ok("owner", change(RoomChange { title: Some("Yard".into()), ..RoomChange::default() }));
-    assert_eq!(listed(&yard), [directory_key("yard", &ROOM)]);
+    assert_eq!(listed(&yard), [("yard", &ROOM).key_bytes()]);
     yard.ok("owner", RoomOp::Moderation(ModerationOp::Archive));
     assert!(listed(&yard).is_empty());
     yard.ok("owner", RoomOp::Moderation(ModerationOp::Unarchive));
-    assert_eq!(listed(&yard), [directory_key("yard", &ROOM)]);
+    assert_eq!(listed(&yard), [("yard", &ROOM).key_bytes()]);
     yard.ok("owner", RoomOp::Moderation(ModerationOp::Delete));
     assert!(listed(&yard).is_empty());
 }
@@ -394,7 +395,7 @@ fn sweep_twice(yard: &mut TestRoom, people: &[&str]) {
     let users: Vec<UserId> = people.iter().map(|name| user(name)).collect();
     let under = bytes::Bytes::copy_from_slice(&ROOM.0);
     let mut steps = vec![SweepOp::Members { room: ROOM, users }];
-    for table in table::ROOM_TABLES {
+    for table in table::deleted_with(DeletedWith::Room) {
         let of_room = yard.base.0.keys().filter(|(at, key)| *at == table && key.starts_with(&ROOM.0));
         let keys = of_room.map(|(_, key)| bytes::Bytes::copy_from_slice(&key[16..])).collect();
         steps.push(SweepOp::Rows { under: under.clone(), table, keys });
@@ -406,8 +407,8 @@ fn sweep_twice(yard: &mut TestRoom, people: &[&str]) {
         }
     }
     let left: Vec<u8> =
-        yard.base.0.keys().map(|(table, _)| *table).filter(|table| *table != table::AUDIT).collect();
-    assert!(left.iter().all(|at| [table::ROOM, table::OUTBOX].contains(at)), "{left:?}");
+        yard.base.0.keys().map(|(table, _)| *table).filter(|table| *table != table::id::AUDIT).collect();
+    assert!(left.iter().all(|at| [table::id::ROOM, table::id::OUTBOX].contains(at)), "{left:?}");
     let head = yard.head();
     assert_eq!((head.life, head.joined, head.title.as_str()), (RoomLife::Deleted, 0, ""));
 }
@@ -420,11 +421,11 @@ fn only_what_is_gone_can_be_swept() {
     yard.apply(Op::Sweep(SweepOp::Members { room: ROOM, users: vec![user("jun")] })).unwrap();
     let under = bytes::Bytes::copy_from_slice(&ROOM.0);
     let keys = vec![bytes::Bytes::copy_from_slice(&3_u64.to_be_bytes())];
-    yard.apply(Op::Sweep(SweepOp::Rows { under: under.clone(), table: table::ROOM_LOG, keys })).unwrap();
+    yard.apply(Op::Sweep(SweepOp::Rows { under: under.clone(), table: table::id::ROOM_LOG, keys })).unwrap();
     assert_eq!(yard.base, before);
     yard.ok("owner", RoomOp::Moderation(ModerationOp::Delete));
-    let people = SweepOp::Rows { under, table: table::USER, keys: vec![] };
+    let people = SweepOp::Rows { under, table: table::id::USER, keys: vec![] };
     assert_eq!(yard.apply(Op::Sweep(people)), Err(Refusal::WrongGroup));
-    let row = RowSet::new(&yard.base).load::<MemberRow>(table::MEMBER, &member_key(&ROOM, &user("jun")));
+    let row = RowSet::new(&yard.base).load(table::MEMBER, (&ROOM, &user("jun")));
     assert!(row.unwrap().is_some());
 }

@@ -2,12 +2,12 @@
 //! can shorten it.
 
 use madang_model::id::LinkSecret;
-use madang_model::row::{FormerMemberRow, MemberRow, Role, RoomChange, RoomKind, Until, table};
+use madang_model::row::{Role, RoomChange, RoomKind, Until, table};
 use proptest::prelude::*;
 
 use super::test_room::{ROOM, TestRoom, send, user};
 use crate::command::{ModerationOp, Refusal, RoomOp};
-use crate::rows::{RowSet, member_key};
+use crate::rows::RowSet;
 
 const PEOPLE: [&str; 4] = ["owner", "jun", "sora", "mina"];
 
@@ -17,9 +17,9 @@ fn mute(target: &str, until: Until) -> RoomOp {
 
 /// Until when a user is muted, inside the room or not.
 fn muted(yard: &TestRoom, who: &str) -> Until {
-    let (rows, key) = (RowSet::new(&yard.base), member_key(&ROOM, &user(who)));
-    let inside: Option<MemberRow> = rows.load(table::MEMBER, &key).unwrap();
-    let left: Option<FormerMemberRow> = rows.load(table::FORMER_MEMBER, &key).unwrap();
+    let (rows, key) = (RowSet::new(&yard.base), (&ROOM, &user(who)));
+    let inside = rows.load(table::MEMBER, key).unwrap();
+    let left = rows.load(table::FORMER_MEMBER, key).unwrap();
     let until = inside.map(|row| row.muted).or(left.map(|row| row.muted)).unwrap_or_default();
     if until.holds(yard.now) { until } else { Until::OVER }
 }

@@ -16,7 +16,6 @@ use super::{MemberContext, membership};
 use crate::audit;
 use crate::command::{NewcomerOp, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{link_use_key, member_key, room_key};
 
 /// Whether this member may have everybody brought in: anybody in an open room, and in a group who could invite them all.
 /// So the staff gets into no group by marking it, and nobody becomes the owner of an empty room by being brought in.
@@ -70,8 +69,8 @@ fn take_use(
     let id = link_id(secret);
     let link = links::load(turn, place.room)?.links.into_iter().find(|link| link.id == id && link.signs_up);
     let link = link.ok_or(Refusal::LinkExpired)?;
-    let key = link_use_key(place.room, &id, place.user);
-    let is_counted = turn.rows.has(table::LINK_USE, &key)?;
+    let key = (place.room, &id, place.user);
+    let is_counted = turn.rows.has(table::LINK_USE, key)?;
     let maker = place.other(turn, &link.by)?;
     let asked = if is_counted { RoomLink { uses_max: None, ..link } } else { link };
     if !admits(&place.room_row, &asked, maker.as_ref(), place.now_ms) {
@@ -93,9 +92,9 @@ fn return_use(
     place: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), StorageError> {
-    let key = link_use_key(place.room, &id, place.user);
+    let key = (place.room, &id, place.user);
     let is_known = links::load(turn, place.room)?.links.iter().any(|link| link.id == id && link.signs_up);
-    if !is_known || place.is_inside() || !turn.rows.has(table::LINK_USE, &key)? {
+    if !is_known || place.is_inside() || !turn.rows.has(table::LINK_USE, key)? {
         return Ok(());
     }
     turn.rows.remove(table::LINK_USE, key);
@@ -110,7 +109,7 @@ fn change_link(
 ) -> Result<(), StorageError> {
     let mut row = links::load(turn, place.room)?;
     row.links.iter_mut().filter(|link| link.id == id).for_each(change);
-    turn.rows.save(table::LINKS, room_key(place.room), &row)
+    turn.rows.save(table::LINKS, place.room, &row)
 }
 
 /// Makes the user a member, once: a repeat that comes late brings nobody back who has left since.
@@ -122,8 +121,8 @@ fn bring_in(
     if !may_bring_in(&place.room_row, place.other(turn, by)?.as_ref()) {
         return Err(Refusal::Forbidden.into());
     }
-    let key = member_key(place.room, place.user);
-    if turn.rows.has(table::BROUGHT_IN, &key)? {
+    let key = (place.room, place.user);
+    if turn.rows.has(table::BROUGHT_IN, key)? {
         return Ok(());
     }
     if !place.is_inside() {

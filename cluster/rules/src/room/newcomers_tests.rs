@@ -1,12 +1,11 @@
 //! Links that sign up, and default rooms, by script.
 
 use madang_model::id::LinkSecret;
-use madang_model::row::{LinksRow, Role, RoomChange, RoomKind, Until, table};
+use madang_model::row::{Role, RoomChange, RoomKind, Until, table};
 
 use super::links::link_id;
 use super::test_room::{ROOM, TestRoom, user};
 use crate::command::{ModerationOp, NewcomerOp, Refusal, RoomOp};
-use crate::rows::room_key;
 
 const SECRET: LinkSecret = LinkSecret([7; 16]);
 const TAKE: RoomOp = RoomOp::Newcomer(NewcomerOp::TakeUse(SECRET));
@@ -19,7 +18,7 @@ fn with_link(uses_max: u32) -> TestRoom {
 }
 
 fn uses(yard: &TestRoom) -> u32 {
-    yard.load::<LinksRow>(table::LINKS, &room_key(&ROOM)).unwrap().links[0].uses
+    yard.load(table::LINKS, &ROOM).unwrap().links[0].uses
 }
 
 fn bring_in(by: &str) -> RoomOp {

@@ -7,7 +7,6 @@ use madang_model::row::{PictureRow, RoomChange, table};
 
 use super::{MemberContext, settings};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::room_key;
 
 /// Sets the picture, instead of any other. A repeat logs nothing.
 pub(super) fn set(
@@ -21,13 +20,13 @@ pub(super) fn set(
         &RoomChange { picture: Some(picture.name()), ..RoomChange::default() },
         "",
     )?;
-    Ok(turn.rows.save(table::ROOM_PICTURE, room_key(place.room), picture)?)
+    Ok(turn.rows.save(table::ROOM_PICTURE, place.room, picture)?)
 }
 
 /// Removes the row. Without one nothing is written, as in the releases that know none.
 pub(super) fn forget(turn: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<(), StorageError> {
-    if turn.rows.has(table::ROOM_PICTURE, &room_key(room))? {
-        turn.rows.remove(table::ROOM_PICTURE, room_key(room));
+    if turn.rows.has(table::ROOM_PICTURE, room)? {
+        turn.rows.remove(table::ROOM_PICTURE, room);
     }
     Ok(())
 }
@@ -70,11 +69,7 @@ mod tests {
             room.ok("owner", upload(1));
             assert_eq!(PictureRow::id_in(&room.head().picture), Some(FileId([1; 16])));
             room.ok("owner", op.clone());
-            assert_eq!(
-                room.load::<PictureRow>(table::ROOM_PICTURE, &room_key(&ROOM)),
-                left.map(picture),
-                "{op:?}"
-            );
+            assert_eq!(room.load(table::ROOM_PICTURE, &ROOM), left.map(picture), "{op:?}");
         }
     }
 

@@ -8,7 +8,6 @@ use super::rights::RoomAction;
 use super::{MemberContext, message};
 use crate::command::{Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::room_key;
 
 /// The most pinned messages of a room.
 pub const PINS_MAX: usize = 50;
@@ -53,16 +52,16 @@ fn put_on(
         return Err(Refusal::TooMany { what, max: PINS_MAX as u64 }.into());
     }
     row.pins.push(Pin { seq, user: place.user.clone(), at_ms });
-    Ok(turn.rows.save(table::PINS, room_key(place.room), &row)?)
+    Ok(turn.rows.save(table::PINS, place.room, &row)?)
 }
 
 /// Removes a message from the room's list of pins.
 pub(super) fn take_off(turn: &mut CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<(), StorageError> {
     let mut row = load(turn, room)?;
     row.pins.retain(|pin| pin.seq != seq);
-    turn.rows.save(table::PINS, room_key(room), &row)
+    turn.rows.save(table::PINS, room, &row)
 }
 
 fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<PinsRow, StorageError> {
-    Ok(turn.rows.load(table::PINS, &room_key(room))?.unwrap_or_default())
+    Ok(turn.rows.load(table::PINS, room)?.unwrap_or_default())
 }

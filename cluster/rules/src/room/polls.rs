@@ -5,6 +5,7 @@
 
 use madang_model::StorageError;
 use madang_model::id::RoomId;
+use madang_model::row::table::TableKey;
 use madang_model::row::{
     AnnotationsRow, Ballot, ChosenAnswers, Content, EventBody, Poll, PollChoice, PollTally, SweepRow,
     VoteRow, table,
@@ -16,7 +17,6 @@ use super::{MemberContext, message};
 use crate::command::{Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::ShardEvent;
-use crate::rows::{vote_key, votes_prefix};
 
 /// Sets the user's whole choice. A repeat changes nothing, and succeeds also after the end.
 ///
@@ -31,8 +31,8 @@ pub(super) fn vote(
     let asked = message::find_alive(turn, place.room, target)?;
     let poll = poll_of(&asked)?;
     check_choice(poll, answers)?;
-    let key = vote_key(place.room, target, place.user);
-    let before = turn.rows.load::<VoteRow>(table::VOTE, &key)?.map(|row| row.answers).unwrap_or_default();
+    let key = (place.room, target, place.user);
+    let before = turn.rows.load(table::VOTE, key)?.map(|row| row.answers).unwrap_or_default();
     if before == *answers {
         return Ok(message::unchanged(&place));
     }
@@ -91,7 +91,7 @@ pub(super) fn forget(
     overlay: &AnnotationsRow,
 ) -> Result<(), StorageError> {
     if overlay.poll.as_ref().is_some_and(|tally| tally.voters > 0) {
-        turn.rows.save(table::SWEEP, votes_prefix(room, seq), &SweepRow { since_ms: turn.at_ms })?;
+        turn.rows.save(table::SWEEP, &(room, seq).key_prefix(), &SweepRow { since_ms: turn.at_ms })?;
         turn.tell(ShardEvent::Sweep);
     }
     Ok(())

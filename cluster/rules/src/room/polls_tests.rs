@@ -1,5 +1,6 @@
 //! Polls, by script.
 
+use madang_model::row::table::TableKey;
 use madang_model::row::{
     Ballot, Content, DefaultRetention, EditedTo, EventBody, Extra, Mentions, Poll, PollChoice, Retention,
     Right, Role, RoomChange, RoomKind, Switch, Until, table,
@@ -10,7 +11,6 @@ use crate::command::{
     MessageOp, ModerationOp, Op, Outcome, Refusal, Repeat, Reply, RoomOp, StandsIn, SweepOp,
 };
 use crate::event::ShardEvent;
-use crate::rows::votes_prefix;
 
 /// The seq of the poll.
 const POLL: u64 = 4;
@@ -83,7 +83,7 @@ fn only_the_key_of_its_row_names_the_voter_of_a_secret_poll() {
     let names_her = |bytes: &[u8]| bytes.windows(4).any(|part| part == b"sora");
     let written = yard.base.0.iter().filter(|(key, row)| before.0.get(*key) != Some(*row));
     let naming = written.filter(|((_, key), row)| names_her(key) || names_her(row));
-    assert_eq!(naming.map(|((table, _), _)| *table).collect::<Vec<_>>(), [table::VOTE]);
+    assert_eq!(naming.map(|((table, _), _)| *table).collect::<Vec<_>>(), [table::id::VOTE]);
     assert!(!format!("{:?}", &yard.events[heard..]).contains("sora"));
     let voted = EventBody::Voted { target: POLL, answers: None, counts: vec![0, 1, 0], voters: 1 };
     assert_eq!((yard.entry(POLL + 1).user, yard.entry(POLL + 1).body), (user("jun"), voted));
@@ -154,9 +154,9 @@ fn votes_are_swept_when_their_poll_is_deleted_or_expires() {
     for removal in [delete, Op::Sweep(SweepOp::Expire { room: ROOM, default })] {
         let mut yard = asked(PollChoice::One, Ballot::Secret);
         yard.ok("sora", vote(&[1]));
-        let under = bytes::Bytes::from(votes_prefix(&ROOM, POLL));
-        let sweep = Op::Sweep(SweepOp::Rows { under, table: table::VOTE, keys: vec!["sora".into()] });
-        let has_votes = |yard: &TestRoom| yard.base.0.keys().any(|(table, _)| *table == table::VOTE);
+        let under = bytes::Bytes::from((&ROOM, POLL).key_prefix());
+        let sweep = Op::Sweep(SweepOp::Rows { under, table: table::id::VOTE, keys: vec!["sora".into()] });
+        let has_votes = |yard: &TestRoom| yard.base.0.keys().any(|(table, _)| *table == table::id::VOTE);
         yard.apply(sweep.clone()).unwrap();
         assert!(has_votes(&yard), "the poll is still there");
         yard.now += 25 * 3_600_000;

@@ -2,14 +2,11 @@
 
 use madang_model::StorageError;
 use madang_model::id::{Emoji, RoomId, UserId};
-use madang_model::row::{
-    AnnotationsRow, EventBody, Feature, MyReactionsRow, ReactionCount, ReactionRow, Switch, table,
-};
+use madang_model::row::{AnnotationsRow, EventBody, Feature, ReactionCount, ReactionRow, Switch, table};
 
 use super::{MemberContext, message};
 use crate::command::{Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{my_reactions_key, reaction_key};
 
 /// The most different emojis on one message.
 pub const REACTION_KINDS_MAX: usize = 20;
@@ -29,15 +26,15 @@ pub(super) fn react(
         place.has(Feature::Reactions)?;
     }
     message::find_alive(turn, place.room, target)?;
-    let my_key = my_reactions_key(place.room, place.user, target);
-    let mut mine: MyReactionsRow = turn.rows.load(table::MY_REACTIONS, &my_key)?.unwrap_or_default();
+    let my_key = (place.room, place.user, target);
+    let mut mine = turn.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
     let mut overlay = message::annotations(turn, place.room, target)?;
     let count = match (to, mine.emojis.contains(emoji)) {
         (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(&place)),
         (Switch::On, false) => one_more(&mut overlay, emoji)?,
         (Switch::Off, true) => one_less(&mut overlay, emoji),
     };
-    let key = reaction_key(place.room, target, emoji, place.user);
+    let key = (place.room, target, emoji, place.user);
     match to {
         Switch::On => {
             let at_ms = turn.time(&place.room_row);
@@ -71,8 +68,8 @@ pub(super) fn import(
 ) -> Result<(), StorageError> {
     let mut overlay = AnnotationsRow::default();
     for (emoji, user) in reactions {
-        let my_key = my_reactions_key(room, user, target);
-        let mut mine: MyReactionsRow = turn.rows.load(table::MY_REACTIONS, &my_key)?.unwrap_or_default();
+        let my_key = (room, user, target);
+        let mut mine = turn.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
         if mine.emojis.contains(emoji) || one_more(&mut overlay, emoji).is_err() {
             continue;
         }
@@ -81,7 +78,7 @@ pub(super) fn import(
         }
         mine.emojis.push(emoji.clone());
         turn.rows.save(table::MY_REACTIONS, my_key, &mine)?;
-        turn.rows.save(table::REACTION, reaction_key(room, target, emoji, user), &ReactionRow { at_ms })?;
+        turn.rows.save(table::REACTION, (room, target, emoji, user), &ReactionRow { at_ms })?;
     }
     if !overlay.is_empty() {
         let saved = message::save_annotations(turn, room, target, overlay, None)?;
@@ -98,8 +95,7 @@ pub(super) fn forget_all(
     target: u64,
 ) -> Result<(), StorageError> {
     for user in users {
-        let mine: Option<MyReactionsRow> =
-            turn.rows.load(table::MY_REACTIONS, &my_reactions_key(room, user, target))?;
+        let mine = turn.rows.load(table::MY_REACTIONS, (room, user, target))?;
         for emoji in mine.unwrap_or_default().emojis {
             forget(turn, room, user, target, &emoji)?;
         }
@@ -115,11 +111,11 @@ pub(super) fn forget(
     target: u64,
     emoji: &Emoji,
 ) -> Result<(), StorageError> {
-    let my_key = my_reactions_key(room, user, target);
-    let Some(mut mine) = turn.rows.load::<MyReactionsRow>(table::MY_REACTIONS, &my_key)? else {
+    let my_key = (room, user, target);
+    let Some(mut mine) = turn.rows.load(table::MY_REACTIONS, my_key)? else {
         return Ok(());
     };
-    turn.rows.remove(table::REACTION, reaction_key(room, target, emoji, user));
+    turn.rows.remove(table::REACTION, (room, target, emoji, user));
     mine.emojis.retain(|known| known != emoji);
     if mine.emojis.is_empty() {
         turn.rows.remove(table::MY_REACTIONS, my_key);

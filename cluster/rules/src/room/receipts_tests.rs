@@ -9,7 +9,7 @@ use super::test_room::{ROOM, TestRoom, cid, create, send, user};
 use crate::command::{MessageOp, ModerationOp, Op, Refusal, Repeat, Reply, RoomOp};
 use crate::direct_room::direct_room;
 use crate::event::ShardEvent;
-use crate::rows::{RowSet, member_key};
+use crate::rows::RowSet;
 
 fn receipts(yard: &mut TestRoom) -> Vec<(u64, u64)> {
     let told = yard.events.iter().filter_map(|event| match event {
@@ -22,7 +22,7 @@ fn receipts(yard: &mut TestRoom) -> Vec<(u64, u64)> {
 }
 
 fn row(yard: &TestRoom, who: &str) -> MemberRow {
-    RowSet::new(&yard.base).load(table::MEMBER, &member_key(&ROOM, &user(who))).unwrap().unwrap()
+    RowSet::new(&yard.base).load(table::MEMBER, (&ROOM, &user(who))).unwrap().unwrap()
 }
 
 #[test]

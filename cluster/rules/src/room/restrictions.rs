@@ -2,17 +2,16 @@
 
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BanRow, FormerMemberRow, MemberRow, RoomKind, RoomRow, table};
+use madang_model::row::{BanRow, MemberRow, RoomKind, RoomRow, table};
 
 use crate::command::{BotEntry, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::room::MemberContext;
 use crate::room::rights::MODERATING_ROLE;
-use crate::rows::member_key;
 
 /// Deletes a ban without logging it. The caller saves the room's row.
 pub(crate) fn forget_ban(turn: &mut CommandScope<'_, '_>, place: &mut MemberContext<'_>, target: &UserId) {
-    turn.rows.remove(table::BAN, member_key(place.room, target));
+    turn.rows.remove(table::BAN, (place.room, target));
     place.room_row.bans = place.room_row.bans.saturating_sub(1);
 }
 
@@ -22,7 +21,7 @@ pub(crate) fn ban_of(
     room: &RoomId,
     user: &UserId,
 ) -> Result<Option<BanRow>, StorageError> {
-    turn.rows.load(table::BAN, &member_key(room, user))
+    turn.rows.load(table::BAN, (room, user))
 }
 
 /// Refuses the entry of a bot whose owner is banned or muted, also if the owner has left since.
@@ -51,8 +50,7 @@ pub(super) fn check_owner_of_new_bot(
     owner: &UserId,
 ) -> Result<(), CommandStop> {
     place.check_ban(ban_of(turn, place.room, owner)?.as_ref())?;
-    let former: Option<FormerMemberRow> =
-        turn.rows.load(table::FORMER_MEMBER, &member_key(place.room, owner))?;
+    let former = turn.rows.load(table::FORMER_MEMBER, (place.room, owner))?;
     let muted = place.other(turn, owner)?.map(|row| row.muted).or(former.map(|row| row.muted));
     match muted.filter(|muted| muted.holds(place.now_ms)) {
         Some(muted) => Err(Refusal::Muted { retry_after_ms: muted.remaining_ms(place.now_ms) }.into()),

@@ -12,7 +12,7 @@ use proptest::prelude::*;
 
 use super::test_room::{ROOM, TestRoom, cid, send, user};
 use crate::command::{ModerationOp, Op, RoomOp, SweepOp};
-use crate::rows::{RowSet, room_key};
+use crate::rows::RowSet;
 
 const PEOPLE: [&str; 5] = ["owner", "aa", "bb", "cc", "dd"];
 
@@ -28,9 +28,9 @@ struct Picture {
 fn look(yard: &TestRoom) -> Picture {
     let name = |key: &[u8]| UserId::parse(std::str::from_utf8(&key[16..]).unwrap()).unwrap();
     let of = |wanted| yard.base.0.iter().filter(move |((table, _), _)| *table == wanted);
-    let members = of(table::MEMBER).map(|((_, key), row)| (name(key), MemberRow::decode(row).unwrap()));
-    let bans = of(table::BAN).map(|((_, key), row)| (name(key), BanRow::decode(row).unwrap()));
-    let links = RowSet::new(&yard.base).load(table::LINKS, &room_key(&ROOM)).unwrap().unwrap_or_default();
+    let members = of(table::id::MEMBER).map(|((_, key), row)| (name(key), MemberRow::decode(row).unwrap()));
+    let bans = of(table::id::BAN).map(|((_, key), row)| (name(key), BanRow::decode(row).unwrap()));
+    let links = RowSet::new(&yard.base).load(table::LINKS, &ROOM).unwrap().unwrap_or_default();
     Picture { head: yard.head(), members: members.collect(), bans: bans.collect(), links }
 }
 

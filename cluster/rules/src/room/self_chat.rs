@@ -8,7 +8,6 @@ use super::member_rows::{notify_user_shard, save_member};
 use super::{MemberContext, archive};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::room_key;
 
 /// Creates the room. A repeat changes nothing.
 pub(super) fn create(
@@ -16,7 +15,7 @@ pub(super) fn create(
     room: &RoomId,
     user: &UserId,
 ) -> Result<(), CommandStop> {
-    if let Some(known) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+    if let Some(known) = turn.rows.load(table::ROOM, room)? {
         return if known.is_self_chat_of(user) { Ok(()) } else { Err(Refusal::RoomExists.into()) };
     }
     let kind = RoomKind::Direct;

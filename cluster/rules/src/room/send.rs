@@ -11,7 +11,6 @@ use crate::command::{Refusal, Repeat, Reply, StandsIn};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
 use crate::fault_switch::FaultSwitch;
-use crate::rows::sent_key;
 
 /// The content of a send.
 pub(super) struct SendCommand<'a> {
@@ -86,7 +85,7 @@ pub(super) fn repeated(
     cid: &Cid,
     hash: u64,
 ) -> Result<Option<Reply>, CommandStop> {
-    let sent: Option<SentRow> = turn.rows.load(table::SENT, &sent_key(place.room, place.user, cid))?;
+    let sent = turn.rows.load(table::SENT, (place.room, place.user, cid))?;
     match sent.filter(|_| turn.rows.fault_switch() != FaultSwitch::WithoutDedup) {
         Some(sent) if sent.hash.is_some_and(|known| known != hash) => Err(Refusal::CidConflict.into()),
         Some(sent) => Ok(Some(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })),
@@ -101,7 +100,7 @@ fn check_order(
     said: &SendCommand<'_>,
 ) -> Result<(), CommandStop> {
     match said.after {
-        Some(after) if !turn.rows.has(table::SENT, &sent_key(place.room, place.user, after))? => {
+        Some(after) if !turn.rows.has(table::SENT, (place.room, place.user, after))? => {
             Err(Refusal::OutOfOrder.into())
         }
         _ => Ok(()),
@@ -125,7 +124,7 @@ fn log_message(
     let body = EventBody::Message { cid: said.cid.clone(), text: said.text.to_owned(), extra };
     let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
     let at_ms = place.room_row.last_event_ms;
-    let key = sent_key(place.room, place.user, said.cid);
+    let key = (place.room, place.user, said.cid);
     turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
     if let Some(key) = said.extra.and_then(|extra| extra.server.as_ref()) {
         server::audit_message(turn, place, (key, ServerAct::MessageSent), seq)?;

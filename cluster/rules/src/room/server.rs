@@ -15,7 +15,6 @@ use super::member_rows::check_places;
 use super::{MemberContext, membership, restrictions, roles, settings};
 use crate::command::{Refusal, ServerRoomOp};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::room_key;
 
 /// The id of the room that a product calls `key`, so that all nodes come to the same room. The id of a deleted room is
 /// taken for ever: the key then stands for that of the next `generation`, from 0.
@@ -92,7 +91,7 @@ pub(super) fn row_of(
     if !place.room_row.has_server_row {
         return Ok(ServerRoomRow::default());
     }
-    Ok(turn.rows.load(table::SERVER_ROOM, &room_key(place.room))?.unwrap_or_default())
+    Ok(turn.rows.load(table::SERVER_ROOM, place.room)?.unwrap_or_default())
 }
 
 /// Creates the room with its members in one step, so that nobody finds half a room. Like the operations below, it answers
@@ -103,11 +102,11 @@ fn create(
     (mut head, row): (RoomRow, &ServerRoomRow),
     members: &[UserId],
 ) -> Result<Option<ServerAct>, CommandStop> {
-    if let Some(known) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+    if let Some(known) = turn.rows.load(table::ROOM, room)? {
         if known.life == RoomLife::Deleted {
             return Err(Refusal::NoRoom.into());
         }
-        let known: Option<ServerRoomRow> = turn.rows.load(table::SERVER_ROOM, &room_key(room))?;
+        let known = turn.rows.load(table::SERVER_ROOM, room)?;
         let is_same = known.is_some_and(|known| known.is_ownerless && known.key == row.key);
         return if is_same { Ok(None) } else { Err(Refusal::RoomExists.into()) };
     }
@@ -116,7 +115,7 @@ fn create(
     // There is no owner, and no lower role can change this.
     head.rights.set(Right::Invite, Role::Owner);
     head.has_server_row = true;
-    turn.rows.save(table::SERVER_ROOM, room_key(room), row)?;
+    turn.rows.save(table::SERVER_ROOM, room, row)?;
     let created = EventBody::Created { kind: head.kind, title: head.title.clone() };
     turn.log(room, &mut head, server, created)?;
     for member in members {
@@ -137,9 +136,9 @@ fn change(
     let custom = custom.filter(|custom| known.custom.as_ref() != Some(*custom));
     if let Some(custom) = custom {
         let row = ServerRoomRow { custom: Some(custom.clone()), ..known };
-        turn.rows.save(table::SERVER_ROOM, room_key(place.room), &row)?;
+        turn.rows.save(table::SERVER_ROOM, place.room, &row)?;
         place.room_row.has_server_row = true;
-        turn.rows.save(table::ROOM, room_key(place.room), &place.room_row)?;
+        turn.rows.save(table::ROOM, place.room, &place.room_row)?;
     }
     settings::apply_change(turn, &mut place, asked, sort_title)?;
     Ok((custom.is_some() || place.room_row.last_seq > last_seq).then_some(ServerAct::RoomChanged))

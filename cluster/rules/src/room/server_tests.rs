@@ -9,7 +9,6 @@ use super::test_room::{ROOM, TestRoom, cid, user};
 use crate::command::{
     MessageOp, ModerationOp, Outcome, Refusal, Repeat, Reply, RoomOp, ServerRoomOp, StaffRoomOp, StandsIn,
 };
-use crate::rows::room_key;
 
 fn serve(room: &mut TestRoom, op: ServerRoomOp) -> Outcome {
     room.run("_server", RoomOp::ByServer { key: "shop".into(), op })
@@ -88,7 +87,7 @@ fn each_change_is_audited_once_and_a_repeat_is_not() {
     assert_eq!((room.role("sora"), room.role("jun")), (Some(Role::Admin), None));
     assert_eq!(room.log().pop().unwrap().1, EventBody::Kicked { target: user("jun") });
     let row = ServerRoomRow { key: Some("order-7".into()), custom, is_ownerless: true };
-    assert_eq!(room.load(table::SERVER_ROOM, &room_key(&ROOM)), Some(row));
+    assert_eq!(room.load(table::SERVER_ROOM, &ROOM), Some(row));
     let [made, added, changed] = [ServerAct::RoomCreated, ServerAct::MemberAdded, ServerAct::RoomChanged];
     assert_eq!(room.server_acts(), [made, added, ServerAct::RoleChanged, ServerAct::MemberRemoved, changed]);
 }

@@ -13,7 +13,6 @@ use super::{MemberContext, archive};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::direct_room;
-use crate::rows::{directory_key, room_key};
 
 /// Creates a room. If a direct room exists already, the command succeeds for its two users.
 pub(super) fn create(
@@ -25,7 +24,7 @@ pub(super) fn create(
     members: &[UserId],
 ) -> Result<(), CommandStop> {
     let pair = direct_pair(kind, user, members)?;
-    if let Some(existing) = turn.rows.load::<RoomRow>(table::ROOM, &room_key(room))? {
+    if let Some(existing) = turn.rows.load(table::ROOM, room)? {
         return if pair.is_some() && existing.pair == pair {
             Ok(())
         } else {
@@ -64,7 +63,7 @@ pub(super) fn create(
         notify_invited(turn, room, guest, user, seq)?;
     }
     if kind == RoomKind::Open {
-        turn.rows.mark(table::DIRECTORY, directory_key(sort_title, room));
+        turn.rows.mark(table::DIRECTORY, (sort_title, room));
     }
     Ok(())
 }

@@ -1,11 +1,10 @@
 //! Removes the members of a deleted room, in small steps.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberRow, MemberState, RoomLife, RoomRow, table};
+use madang_model::row::{MemberState, RoomLife, table};
 
 use super::member_rows::notify_user_shard;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{member_key, room_key};
 
 /// Deletes the rows of these members and informs their shards. Does nothing if the room is not deleted.
 pub(crate) fn sweep_members(
@@ -13,11 +12,11 @@ pub(crate) fn sweep_members(
     room: &RoomId,
     users: &[UserId],
 ) -> Result<(), CommandStop> {
-    let head: Option<RoomRow> = turn.rows.load(table::ROOM, &room_key(room))?;
+    let head = turn.rows.load(table::ROOM, room)?;
     let Some(mut head) = head.filter(|head| head.life == RoomLife::Deleted) else { return Ok(()) };
     for user in users {
-        let key = member_key(room, user);
-        let Some(row) = turn.rows.load::<MemberRow>(table::MEMBER, &key)? else { continue };
+        let key = (room, user);
+        let Some(row) = turn.rows.load(table::MEMBER, key)? else { continue };
         let count = match row.state {
             MemberState::Joined => &mut head.joined,
             MemberState::Invited => &mut head.invited,
@@ -27,6 +26,6 @@ pub(crate) fn sweep_members(
         // The seq of the room's last event: their shards drop updates that are older.
         notify_user_shard(turn, room, user, None, head.last_seq)?;
     }
-    turn.rows.save(table::ROOM, room_key(room), &head)?;
+    turn.rows.save(table::ROOM, room, &head)?;
     Ok(())
 }

@@ -3,11 +3,11 @@
 use std::ops::{Deref, DerefMut};
 
 use madang_model::id::{Cid, RoomId};
-use madang_model::row::{AnnotationsRow, EventBody, EventRow, MemberRow, Role, RoomKind, RoomRow, table};
+use madang_model::row::{AnnotationsRow, EventBody, EventRow, Role, RoomKind, RoomRow, table};
 
 use crate::command::{Op, Outcome, Reply, RoomOp, StandsIn};
 use crate::event::ShardEvent;
-use crate::rows::{RowSet, annotations_key, event_key, member_key, room_key};
+use crate::rows::RowSet;
 use crate::test_shard::TestShard;
 pub(super) use crate::test_shard::user;
 
@@ -48,11 +48,11 @@ impl TestRoom {
     }
 
     pub(super) fn head(&self) -> RoomRow {
-        RowSet::new(&self.base).load(table::ROOM, &room_key(&ROOM)).unwrap().unwrap()
+        RowSet::new(&self.base).load(table::ROOM, &ROOM).unwrap().unwrap()
     }
 
     pub(super) fn role(&self, who: &str) -> Option<Role> {
-        let row = RowSet::new(&self.base).load::<MemberRow>(table::MEMBER, &member_key(&ROOM, &user(who)));
+        let row = RowSet::new(&self.base).load(table::MEMBER, (&ROOM, &user(who)));
         row.unwrap().map(|row| row.role)
     }
 
@@ -65,12 +65,12 @@ impl TestRoom {
 
     /// The current content of an event in the log.
     pub(super) fn entry(&self, seq: u64) -> EventRow {
-        RowSet::new(&self.base).load(table::ROOM_LOG, &event_key(&ROOM, seq)).unwrap().unwrap()
+        RowSet::new(&self.base).load(table::ROOM_LOG, (&ROOM, seq)).unwrap().unwrap()
     }
 
     /// The annotations of a message.
     pub(super) fn overlay(&self, seq: u64) -> AnnotationsRow {
-        let row = RowSet::new(&self.base).load(table::ANNOTATIONS, &annotations_key(&ROOM, seq));
+        let row = RowSet::new(&self.base).load(table::ANNOTATIONS, (&ROOM, seq));
         row.unwrap().unwrap_or_default()
     }
 

@@ -10,7 +10,6 @@ use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
 use crate::room::message;
-use crate::rows::thread_key;
 
 /// A message that is the root of a thread, or may become one.
 pub(super) struct Root {
@@ -47,7 +46,7 @@ impl Root {
     ) -> Result<(InThread, LogChange), StorageError> {
         let number = self.overlay.thread.map_or(1, |thread| thread.replies + 1);
         self.overlay.thread = Some(ThreadMark { replies: number, last_seq: seq });
-        turn.rows.mark(table::THREAD, thread_key(room, self.seq, seq));
+        turn.rows.mark(table::THREAD, (room, self.seq, seq));
         let change = message::save_annotations(turn, room, self.seq, self.overlay, None)?;
         Ok((InThread { root: self.seq, number }, change))
     }

@@ -2,11 +2,12 @@
 
 use bytes::Bytes;
 use madang_model::id::LinkSecret;
-use madang_model::row::{BanRow, LinksRow, MemberRow, RoomChange, RoomKind, Until, table};
+use madang_model::row::table::TableKey;
+use madang_model::row::{BanRow, RoomChange, RoomKind, Until, table};
 
 use super::test_room::{ROOM, TestRoom, send, user};
 use crate::command::{ModerationOp, Op, Outcome, Refusal, Reply, RoomOp, StampedBy, SweepOp};
-use crate::rows::{RowSet, member_key, room_key};
+use crate::rows::RowSet;
 use crate::time::SETTLED_AFTER_MS;
 
 const MINUTE: u64 = 60_000;
@@ -108,8 +109,13 @@ fn slow_mode_does_not_wait_for_a_time_that_was_wrong() {
 }
 
 fn set_right(yard: &mut TestRoom) {
-    let (room, jun) = (Bytes::from(room_key(&ROOM)), Bytes::from(member_key(&ROOM, &user("jun"))));
-    let rows = [(table::ROOM, &room), (table::LINKS, &room), (table::MEMBER, &jun), (table::BAN, &jun)];
+    let (room, jun) = (Bytes::from(ROOM.key_bytes()), Bytes::from((&ROOM, &user("jun")).key_bytes()));
+    let rows = [
+        (table::id::ROOM, &room),
+        (table::id::LINKS, &room),
+        (table::id::MEMBER, &jun),
+        (table::id::BAN, &jun),
+    ];
     for (table, key) in rows {
         yard.apply(Op::Sweep(SweepOp::CorrectTimes { table, keys: vec![key.clone()] })).unwrap();
     }
@@ -132,11 +138,11 @@ fn what_was_written_while_the_clock_was_ahead_is_set_right_when_it_has_been_righ
     set_right(&mut yard);
     let back_ms = 2 * HOUR + 30 - MINUTE;
     assert_eq!(yard.head().last_event_ms, ahead.last_event_ms - back_ms);
-    let (rows, key) = (RowSet::new(&yard.base), member_key(&ROOM, &user("jun")));
-    let member: MemberRow = rows.load(table::MEMBER, &key).unwrap().unwrap();
+    let (rows, key) = (RowSet::new(&yard.base), (&ROOM, &user("jun")));
+    let member = rows.load(table::MEMBER, key).unwrap().unwrap();
     assert_eq!(member.muted, Until(member.muted_ms + 10 * MINUTE));
     assert_eq!(member.muted_ms, RIGHT + MINUTE - 10);
-    let links: LinksRow = rows.load(table::LINKS, &room_key(&ROOM)).unwrap().unwrap();
+    let links = rows.load(table::LINKS, &ROOM).unwrap().unwrap();
     assert_eq!(links.links[0].until, Until(links.links[0].made_ms + HOUR));
     assert_eq!(links.links[0].made_ms, RIGHT + MINUTE);
     yard.now = RIGHT + 11 * MINUTE;
@@ -152,7 +158,7 @@ fn a_clock_that_was_set_back_by_mistake_changes_nothing_for_good() {
         RoomOp::Moderation(ModerationOp::Ban { target, until, reason, for_ms: Some(10 * MINUTE) }),
     );
     let ban = |yard: &TestRoom| -> BanRow {
-        RowSet::new(&yard.base).load(table::BAN, &member_key(&ROOM, &user("jun"))).unwrap().unwrap()
+        RowSet::new(&yard.base).load(table::BAN, (&ROOM, &user("jun"))).unwrap().unwrap()
     };
     let before = ban(&yard);
     for now in [RIGHT - 9 * HOUR, RIGHT - 9 * HOUR + MINUTE / 2, RIGHT + MINUTE, RIGHT + 5 * MINUTE] {

@@ -16,7 +16,6 @@ use super::{MemberContext, mentions};
 use crate::audit;
 use crate::command::{DeliveredUpTo, Refusal, Repeat, Reply, StandsIn, WebhookOp, WebhookTarget};
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{room_key, sent_key, webhook_key};
 
 /// The most webhooks of a room.
 pub const WEBHOOKS_MAX: u64 = 20;
@@ -65,13 +64,13 @@ fn add(
     }
     let (name, by, created_ms) = (name.to_owned(), place.user.clone(), turn.at_ms);
     row.webhooks.push(RoomWebhook { id, name, by, created_ms, stopped_ms: 0 });
-    turn.rows.save(table::WEBHOOKS, room_key(place.room), &row)?;
+    turn.rows.save(table::WEBHOOKS, place.room, &row)?;
     if let Some(WebhookTarget { address, secret, bot }) = target.cloned() {
         // Only what happens from now on is posted.
         let (done_seq, until_seq) = (place.room_row.last_seq, place.room_row.last_seq);
         let state = ReceiverState::Working;
         let target = WebhookTargetRow { address, secret, bot, done_seq, until_seq, state };
-        turn.rows.save(table::WEBHOOK_TARGET, webhook_key(place.room, &id), &target)?;
+        turn.rows.save(table::WEBHOOK_TARGET, (place.room, &id), &target)?;
     }
     Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookAdded))?)
 }
@@ -115,7 +114,7 @@ fn take_over(
         }
     }
     (webhook.by, webhook.stopped_ms) = (place.user.clone(), 0);
-    Ok(turn.rows.save(table::WEBHOOKS, room_key(place.room), &row)?)
+    Ok(turn.rows.save(table::WEBHOOKS, place.room, &row)?)
 }
 
 /// Stops the webhooks of a user until somebody takes them over.
@@ -131,7 +130,7 @@ fn stop_all_of(
         webhook.stopped_ms = turn.at_ms.max(1);
         fail(turn, room, webhook.id, why, 0)?;
     }
-    if row == before { Ok(()) } else { turn.rows.save(table::WEBHOOKS, room_key(room), &row) }
+    if row == before { Ok(()) } else { turn.rows.save(table::WEBHOOKS, room, &row) }
 }
 
 /// Deletes a webhook. Deleting an unknown one succeeds.
@@ -140,8 +139,8 @@ fn remove(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>, id: LinkId
     let mut row = load(turn, place.room)?;
     let Some(at) = row.webhooks.iter().position(|webhook| webhook.id == id) else { return Ok(()) };
     row.webhooks.remove(at);
-    turn.rows.save(table::WEBHOOKS, room_key(place.room), &row)?;
-    turn.rows.remove(table::WEBHOOK_TARGET, webhook_key(place.room, &id));
+    turn.rows.save(table::WEBHOOKS, place.room, &row)?;
+    turn.rows.remove(table::WEBHOOK_TARGET, (place.room, &id));
     Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookRemoved))?)
 }
 
@@ -182,8 +181,8 @@ fn post(
     let extra = Extra { mentions: mentions.clone(), automatic, ..Extra::default() };
     let (after, stands_in) = (None, StandsIn::Room);
     let hash = SendCommand { cid, text, extra: Some(&extra), after, stands_in }.hash()?;
-    let key = sent_key(place.room, place.user, cid);
-    if let Some(sent) = turn.rows.load::<SentRow>(table::SENT, &key)? {
+    let key = (place.room, place.user, cid);
+    if let Some(sent) = turn.rows.load(table::SENT, key)? {
         if sent.hash.is_some_and(|known| known != hash) {
             return Err(Refusal::CidConflict.into());
         }
@@ -254,7 +253,7 @@ fn fail(
 }
 
 fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<WebhooksRow, StorageError> {
-    Ok(turn.rows.load(table::WEBHOOKS, &room_key(room))?.unwrap_or_default())
+    Ok(turn.rows.load(table::WEBHOOKS, room)?.unwrap_or_default())
 }
 
 fn load_target(
@@ -262,7 +261,7 @@ fn load_target(
     room: &RoomId,
     id: LinkId,
 ) -> Result<Option<WebhookTargetRow>, StorageError> {
-    turn.rows.load(table::WEBHOOK_TARGET, &webhook_key(room, &id))
+    turn.rows.load(table::WEBHOOK_TARGET, (room, &id))
 }
 
 fn save_target(
@@ -271,5 +270,5 @@ fn save_target(
     id: LinkId,
     row: &WebhookTargetRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::WEBHOOK_TARGET, webhook_key(room, &id), row)
+    turn.rows.save(table::WEBHOOK_TARGET, (room, &id), row)
 }

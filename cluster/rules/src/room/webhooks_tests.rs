@@ -10,7 +10,7 @@ use super::test_room::{ROOM, TestRoom, cid, send, user};
 use crate::command::{
     DeliveredUpTo, MessageOp, ModerationOp, Outcome, Refusal, Repeat, Reply, RoomOp, WebhookOp, WebhookTarget,
 };
-use crate::rows::{RowSet, webhook_key};
+use crate::rows::RowSet;
 
 const CI: LinkId = LinkId([7; 16]);
 
@@ -35,7 +35,7 @@ impl TestRoom {
     }
 
     fn target(&self) -> Option<WebhookTargetRow> {
-        RowSet::new(&self.base).load(table::WEBHOOK_TARGET, &webhook_key(&ROOM, &CI)).unwrap()
+        RowSet::new(&self.base).load(table::WEBHOOK_TARGET, (&ROOM, &CI)).unwrap()
     }
 
     fn deliver(&mut self, from: DeliveredUpTo, to: DeliveredUpTo) -> DeliveredUpTo {

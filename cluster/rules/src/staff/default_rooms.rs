@@ -1,12 +1,11 @@
 //! The list of default rooms: those that everybody is brought into. Each room decides whom it takes.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{DefaultRoomMark, DefaultRoomsRow, RoomAuditAction, Switch, table};
+use madang_model::row::{DefaultRoomMark, RoomAuditAction, Switch, table};
 
 use crate::audit;
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::DEFAULT_ROOMS_KEY;
 
 /// The most default rooms: a sign-up waits for each.
 pub const DEFAULT_ROOMS_MAX: u64 = 20;
@@ -18,8 +17,7 @@ pub(super) fn set(
     room: &RoomId,
     to: Switch,
 ) -> Result<(), CommandStop> {
-    let mut row: DefaultRoomsRow =
-        turn.rows.load(table::DEFAULT_ROOMS, DEFAULT_ROOMS_KEY)?.unwrap_or_default();
+    let mut row = turn.rows.load(table::DEFAULT_ROOMS, ())?.unwrap_or_default();
     let marked_by = row.rooms.iter().find(|mark| mark.room == *room).map(|mark| &mark.by);
     if marked_by == (to == Switch::On).then_some(by) {
         return Ok(());
@@ -35,6 +33,6 @@ pub(super) fn set(
             RoomAuditAction::DefaultSet
         }
     };
-    turn.rows.save(table::DEFAULT_ROOMS, DEFAULT_ROOMS_KEY.to_vec(), &row)?;
+    turn.rows.save(table::DEFAULT_ROOMS, (), &row)?;
     Ok(turn.audit(by, audit::in_room(room, None, act))?)
 }

@@ -8,7 +8,6 @@ use madang_model::row::{
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
-use crate::rows::{queue_key, report_key};
 
 /// How many state changes are kept with a report.
 const STEPS_MAX: usize = 20;
@@ -28,7 +27,7 @@ pub(super) fn take_in(
     by: &UserId,
     words: &ReportText<'_>,
 ) -> Result<(), StorageError> {
-    if turn.rows.load::<ReportRow>(table::REPORT, &report_key(&report))?.is_some() {
+    if turn.rows.load(table::REPORT, &report)?.is_some() {
         return Ok(());
     }
     let row = ReportRow {
@@ -41,8 +40,8 @@ pub(super) fn take_in(
         state: ReportState::Open,
         steps: Vec::new(),
     };
-    turn.rows.mark(table::REPORT_QUEUE, queue_key(row.state, row.at_ms, &report));
-    turn.rows.save(table::REPORT, report_key(&report), &row)
+    turn.rows.mark(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
+    turn.rows.save(table::REPORT, &report, &row)
 }
 
 /// Changes the state of a report, if the staff member may do that.
@@ -53,20 +52,20 @@ pub(super) fn advance(
     to: ReportState,
     note: &str,
 ) -> Result<(), CommandStop> {
-    let row: Option<ReportRow> = turn.rows.load(table::REPORT, &report_key(&report))?;
+    let row = turn.rows.load(table::REPORT, &report)?;
     let mut row = row.ok_or(Refusal::NoReport)?;
     let last = row.steps.last().map(|step| &step.by);
     if row.state == to && (to == ReportState::Open || last == Some(by)) {
         return Ok(());
     }
     check(&row, (by, rank), to)?;
-    turn.rows.remove(table::REPORT_QUEUE, queue_key(row.state, row.at_ms, &report));
-    turn.rows.mark(table::REPORT_QUEUE, queue_key(to, row.at_ms, &report));
+    turn.rows.remove(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
+    turn.rows.mark(table::REPORT_QUEUE, (to, row.at_ms, &report));
     row.state = to;
     row.steps.push(ReportStep { at_ms: turn.at_ms, by: by.clone(), state: to, note: note.to_owned() });
     let excess = row.steps.len().saturating_sub(STEPS_MAX);
     row.steps.drain(..excess);
-    turn.rows.save(table::REPORT, report_key(&report), &row)?;
+    turn.rows.save(table::REPORT, &report, &row)?;
     turn.audit(by, AuditAction::Report { report, state: to, note: note.to_owned() })?;
     Ok(())
 }

@@ -5,13 +5,13 @@
 
 use madang_model::StorageError;
 use madang_model::id::{LinkId, LinkSecret, UserId};
+use madang_model::row::table::{SignUpLink, TableKey};
 use madang_model::row::{AuditAction, LinksRow, RoomLink, SweepRow, Until, table};
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop, end};
 use crate::event::ShardEvent;
 use crate::room::links::link_id;
-use crate::rows::{SIGN_UP_LINKS_KEY, sign_up_prefix, sign_up_use_key};
 
 /// The most valid invitations at a time.
 pub const INVITATIONS_MAX: u64 = 200;
@@ -86,8 +86,8 @@ pub(super) fn take(
 ) -> Result<(), CommandStop> {
     let id = link_id(secret);
     let mut row = load(turn)?;
-    let key = sign_up_use_key(&id, user);
-    if turn.rows.has(table::SIGN_UP_USE, &key)? && row.links.iter().any(|link| link.id == id) {
+    let key = (SignUpLink(id), user);
+    if turn.rows.has(table::SIGN_UP_USE, key)? && row.links.iter().any(|link| link.id == id) {
         return Ok(());
     }
     admitting(&row, secret, turn.at_ms)?;
@@ -104,8 +104,8 @@ pub(super) fn give_back(
     user: &UserId,
     link: LinkId,
 ) -> Result<(), StorageError> {
-    let key = sign_up_use_key(&link, user);
-    if !turn.rows.has(table::SIGN_UP_USE, &key)? {
+    let key = (SignUpLink(link), user);
+    if !turn.rows.has(table::SIGN_UP_USE, key)? {
         return Ok(());
     }
     turn.rows.remove(table::SIGN_UP_USE, key);
@@ -117,16 +117,16 @@ pub(super) fn give_back(
 }
 
 fn load(turn: &CommandScope<'_, '_>) -> Result<LinksRow, StorageError> {
-    Ok(turn.rows.load(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY)?.unwrap_or_default())
+    Ok(turn.rows.load(table::SIGN_UP_LINKS, ())?.unwrap_or_default())
 }
 
 fn save(turn: &mut CommandScope<'_, '_>, row: &LinksRow) -> Result<(), StorageError> {
-    turn.rows.save(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY.to_vec(), row)
+    turn.rows.save(table::SIGN_UP_LINKS, (), row)
 }
 
 /// Deletes the record of who signed up with a deleted invitation.
 fn sweep_uses(turn: &mut CommandScope<'_, '_>, link: LinkId) -> Result<(), StorageError> {
-    turn.rows.save(table::SWEEP, sign_up_prefix(&link), &SweepRow { since_ms: turn.at_ms })?;
+    turn.rows.save(table::SWEEP, &SignUpLink(link).key_prefix(), &SweepRow { since_ms: turn.at_ms })?;
     turn.tell(ShardEvent::Sweep);
     Ok(())
 }

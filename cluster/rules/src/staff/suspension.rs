@@ -2,11 +2,10 @@
 
 use madang_model::StorageError;
 use madang_model::id::UserId;
-use madang_model::row::{AuditAction, Effect, StaffRow, SuspendedRow, SuspensionRow, Until, table};
+use madang_model::row::{AuditAction, Effect, SuspendedRow, SuspensionRow, Until, table};
 
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop, end};
-use crate::rows::user_key;
 
 /// A suspension with the same duration and reason within this time is a retry.
 const REPEATED_WITHIN_MS: u64 = 10_000;
@@ -23,11 +22,10 @@ pub(super) fn suspend(
     if user == by {
         return Err(Refusal::Yourself.into());
     }
-    let key = user_key(user);
-    if turn.rows.load::<StaffRow>(table::STAFF, &key)?.is_some() {
+    if turn.rows.load(table::STAFF, user)?.is_some() {
         return Err(Refusal::OfStaff.into());
     }
-    let known: Option<SuspensionRow> = turn.rows.load(table::SUSPENSION, &key)?;
+    let known = turn.rows.load(table::SUSPENSION, user)?;
     // The end of a retry is slightly later, since it is counted from the command's time.
     let repeated_within_ms = for_ms.map_or(0, |_| REPEATED_WITHIN_MS);
     let is_same = |known: &SuspensionRow| known.until.0.abs_diff(until.0) <= repeated_within_ms;
@@ -35,7 +33,7 @@ pub(super) fn suspend(
         return Ok(());
     }
     let row = SuspensionRow { by: by.clone(), at_ms: turn.at_ms, until, reason: reason.to_owned() };
-    turn.rows.save(table::SUSPENSION, key, &row)?;
+    turn.rows.save(table::SUSPENSION, user, &row)?;
     turn.audit(by, AuditAction::Suspended { user: user.clone(), until, reason: reason.to_owned() })?;
     Ok(tell(turn, user, until, reason)?)
 }
@@ -46,11 +44,10 @@ pub(super) fn restore(
     by: &UserId,
     user: &UserId,
 ) -> Result<(), StorageError> {
-    let key = user_key(user);
-    if !turn.rows.has(table::SUSPENSION, &key)? {
+    if !turn.rows.has(table::SUSPENSION, user)? {
         return Ok(());
     }
-    turn.rows.remove(table::SUSPENSION, key);
+    turn.rows.remove(table::SUSPENSION, user);
     turn.audit(by, AuditAction::Restored { user: user.clone() })?;
     tell(turn, user, Until::OVER, "")
 }

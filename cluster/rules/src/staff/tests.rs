@@ -2,13 +2,13 @@
 
 use madang_model::id::{LinkSecret, ReportId, UserId};
 use madang_model::row::{
-    AuditAction, AuditRow, Reason, ReportQuote, ReportRow, ReportState, ReportTarget, Row, StaffRole, table,
+    AuditAction, AuditRow, Reason, ReportQuote, ReportState, ReportTarget, Row, StaffRole, table,
 };
 
 use crate::command::{Authority, Command, Op, Outcome, Refusal, StaffOp};
 use crate::command_scope::ShardCounters;
 use crate::room::links::link_id;
-use crate::rows::{MemoryBase, RowSet, report_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::shard::apply;
 use crate::staff::sign_up_links::INVITATIONS_MAX;
 
@@ -54,16 +54,16 @@ impl Desk {
     }
 
     fn state(&self) -> ReportState {
-        RowSet::new(&self.base).load::<ReportRow>(table::REPORT, &report_key(&REPORT)).unwrap().unwrap().state
+        RowSet::new(&self.base).load(table::REPORT, &REPORT).unwrap().unwrap().state
     }
 
     fn audit(&self) -> Vec<AuditRow> {
-        let of_audit = self.base.0.iter().filter(|((table, _), _)| *table == table::AUDIT);
+        let of_audit = self.base.0.iter().filter(|((table, _), _)| *table == table::id::AUDIT);
         of_audit.map(|(_, row)| AuditRow::decode(row).unwrap()).collect()
     }
 
     fn queue(&self) -> Vec<u8> {
-        let of_queue = self.base.0.keys().filter(|(table, _)| *table == table::REPORT_QUEUE);
+        let of_queue = self.base.0.keys().filter(|(table, _)| *table == table::id::REPORT_QUEUE);
         of_queue.map(|(_, key)| key[0]).collect()
     }
 }

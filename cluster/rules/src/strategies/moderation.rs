@@ -2,13 +2,13 @@
 
 use bytes::Bytes;
 use madang_model::id::{LinkSecret, RoomId, UserId};
+use madang_model::row::table::{DeletedWith, TableKey};
 use madang_model::row::{DefaultRetention, Feature, Retention, Right, RoomChange, Until, table};
 use proptest::prelude::*;
 
 use super::commands::{SEQS, role, room, switch, user};
 use crate::command::{BotEntry, ModerationOp, NewcomerOp, RoomOp, StaffRoomOp, SweepOp};
 use crate::room::links::link_id;
-use crate::rows::{link_prefix, member_key, room_key};
 
 /// Few secrets, so that commands refer to existing links.
 fn secret() -> impl Strategy<Value = LinkSecret> {
@@ -104,8 +104,8 @@ pub(super) fn op() -> impl Strategy<Value = RoomOp> {
 
 /// A prefix that can be swept: a room, or a link of a room.
 fn under() -> impl Strategy<Value = Bytes> {
-    let of_link = (room(), secret()).prop_map(|(room, secret)| link_prefix(&room, &link_id(&secret)));
-    prop_oneof![2 => room().prop_map(|room| room_key(&room)), 1 => of_link].prop_map(Bytes::from)
+    let of_link = (room(), secret()).prop_map(|(room, secret)| (&room, &link_id(&secret)).key_prefix());
+    prop_oneof![2 => room().prop_map(|room| room.key_bytes()), 1 => of_link].prop_map(Bytes::from)
 }
 
 fn keys() -> impl Strategy<Value = Vec<Bytes>> {
@@ -117,16 +117,16 @@ fn keys() -> impl Strategy<Value = Vec<Bytes>> {
 
 /// Corrections of timestamps, whether they are wrong or not.
 fn set_right() -> impl Strategy<Value = SweepOp> {
-    let of_member = (room(), user()).prop_map(|(room, user)| member_key(&room, &user));
-    let key = prop_oneof![1 => room().prop_map(|room| room_key(&room)), 2 => of_member];
+    let of_member = (room(), user()).prop_map(|(room, user)| (&room, &user).key_bytes());
+    let key = prop_oneof![1 => room().prop_map(|room| room.key_bytes()), 2 => of_member];
     let keys = prop::collection::vec(key.prop_map(Bytes::from), 0..6);
-    (prop::sample::select(vec![table::MEMBER, table::BAN, table::FORMER_MEMBER]), keys)
+    (prop::sample::select(vec![table::id::MEMBER, table::id::BAN, table::id::FORMER_MEMBER]), keys)
         .prop_map(|(table, keys)| SweepOp::CorrectTimes { table, keys })
 }
 
 /// A step of a sweep, whether there is anything to sweep or not.
 pub(super) fn sweep() -> impl Strategy<Value = SweepOp> {
-    let tables = [table::ROOM_TABLES.as_slice(), &[table::MEMBER, table::USER]].concat();
+    let tables = [table::deleted_with(DeletedWith::Room), vec![table::id::MEMBER, table::id::USER]].concat();
     let people = prop::collection::vec(user(), 0..4);
     prop_oneof![
         2 => (room(), people).prop_map(|(room, users): (RoomId, Vec<UserId>)| SweepOp::Members { room, users }),

@@ -96,7 +96,7 @@ mod tests {
             run(MetaOp::Join { node: node(id) });
             run(MetaOp::NodeStarted { node: id, now: node(id) });
         }
-        RowSet::new(&base).load(table::SHARD, META_KEY).unwrap().unwrap()
+        RowSet::new(&base).load(table::shard_rows(), META_KEY).unwrap().unwrap()
     }
 
     /// The same voters for META and the shard, led by the first.

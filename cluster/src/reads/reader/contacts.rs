@@ -1,11 +1,9 @@
 //! Reads of contacts, blocks and search names.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{
-    BlockRow, ContactRow, ContactSettingsRow, MemberState, Row, UserRoomRow, UserRow, table,
-};
+use madang_model::row::table::{Table, TableKey};
+use madang_model::row::{BlockRow, ContactRow, ContactSettingsRow, MemberState, Row, UserRow, table};
 use madang_rules::account::NO_PASSWORD;
-use madang_rules::rows::{other_key, user_key, user_prefix, user_room_key};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
@@ -22,7 +20,7 @@ reads! {
     pub fn contact(user: &UserId, other: &UserId) -> Option<ContactRow>,
         wire: "1" Contact(user: UserId, other: UserId) => "1" Contact,
         scope: of_user(user), many_rows: false,
-        read: |local| local.load(table::CONTACT, &other_key(user, other));
+        read: |local| local.load(table::CONTACT, (user, other));
 
     /// All current and former contacts of a user, ordered by their ids, after `after`.
     pub fn contacts(user: &UserId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, ContactRow)>,
@@ -34,7 +32,7 @@ reads! {
     pub fn block(user: &UserId, other: &UserId) -> Option<BlockRow>,
         wire: "3" Block(user: UserId, other: UserId) => "3" Block,
         scope: of_user(user), many_rows: false,
-        read: |local| local.load(table::BLOCK, &other_key(user, other));
+        read: |local| local.load(table::BLOCK, (user, other));
 
     /// All current and former blocks by a user, ordered by the blocked users' ids, after `after`.
     pub fn blocks(user: &UserId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, BlockRow)>,
@@ -46,7 +44,7 @@ reads! {
     pub fn people(user: &UserId) -> Option<ContactSettingsRow>,
         wire: "5" People(user: UserId) => "5" People,
         scope: of_user(user), many_rows: false,
-        read: |local| local.load(table::CONTACT_SETTINGS, &user_key(user));
+        read: |local| local.load(table::CONTACT_SETTINGS, user);
 
     /// Names of this shard's findable users that begin with `prefix`, in order, after `after`.
     pub fn names(prefix: &str, after: Option<&Name>, limit: usize) -> Vec<Name>,
@@ -109,7 +107,7 @@ fn never_in(
         if !can_come || user.is_server() || row.is_deleted() || row.bot_owner().is_some() {
             continue;
         }
-        let listed: Option<UserRoomRow> = local.load(table::USER_ROOM, &user_room_key(&user, room))?;
+        let listed = local.load(table::USER_ROOM, (&user, room))?;
         if listed.is_none_or(|listed| listed.state == Some(MemberState::Invited)) {
             found.push(user);
         }
@@ -120,13 +118,13 @@ fn never_in(
 /// A user's rows about other users, ordered by their ids, after `after`.
 fn others<R: Row>(
     local: &LocalReader,
-    table: u8,
+    table: Table<(&UserId, &UserId), R>,
     user: &UserId,
     after: Option<&UserId>,
     limit: usize,
 ) -> Result<Vec<(UserId, R)>, ClusterError> {
     let after = after.map(|after| after.as_str().as_bytes());
-    local.list(table, &user_prefix(user), after, limit, |key, bytes| {
+    local.list(table, &user.key_prefix(), after, limit, |key, bytes| {
         Ok((text_id(key, UserId::parse)?, R::decode(bytes)?))
     })
 }
@@ -149,7 +147,7 @@ pub(crate) fn all_names(
 /// Names in one index that begin with `prefix`, in order, after `after`.
 pub(crate) fn names(
     local: &LocalReader,
-    index: u8,
+    index: Table<(&str, &UserId), ()>,
     prefix: &str,
     after: Option<&Name>,
     limit: usize,

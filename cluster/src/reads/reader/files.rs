@@ -2,8 +2,9 @@
 
 use madang_model::StorageError;
 use madang_model::id::{FileId, RoomId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{FileRow, FileTotalRow, PictureRow, Row, table};
-use madang_rules::rows::{FILES_KEY, file_key, room_key, user_key};
+use madang_rules::rows::FILES_KEY;
 
 use super::ShardReader;
 use super::local::{LocalReader, odd_key, text_id};
@@ -32,7 +33,7 @@ reads! {
     pub fn file_bytes_of(user: &UserId) -> u64,
         wire: "3" BytesOfUser(user: UserId) => Bytes,
         scope: of_user(user), many_rows: false,
-        read: |local| local.load(table::USER_FILES_SUM, &user_key(user)).map(total_bytes);
+        read: |local| local.load(table::USER_FILES_SUM, user).map(total_bytes);
 
     /// The size of all files of the shard, in bytes.
     pub fn file_bytes() -> u64,
@@ -44,7 +45,7 @@ reads! {
     fn picture_as_list(user: &UserId) -> Vec<(UserId, PictureRow)>,
         wire: "5" Picture(user: UserId) => Pictures,
         scope: of_user(user), many_rows: false,
-        read: |local| Ok(as_list(user, local.load(table::PICTURE, &user_key(user))?));
+        read: |local| Ok(as_list(user, local.load(table::PICTURE, user)?));
 
     /// All profile pictures of the shard by user, after this one. Only from format 4 on.
     pub fn pictures(after: Option<UserId>, limit: usize) -> Vec<(UserId, PictureRow)>,
@@ -56,7 +57,7 @@ reads! {
     fn room_picture_as_list(room: &RoomId) -> Vec<(RoomId, PictureRow)>,
         wire: "22" RoomPicture(room: RoomId) => RoomPictures,
         scope: of_room(room), many_rows: false,
-        read: |local| Ok(as_list(room, local.load(table::ROOM_PICTURE, &room_key(room))?));
+        read: |local| Ok(as_list(room, local.load(table::ROOM_PICTURE, room)?));
 
     /// All uploaded pictures of the shard's rooms by room, after this one. Only from format 9 on.
     pub fn room_pictures(after: Option<RoomId>, limit: usize) -> Vec<(RoomId, PictureRow)>,
@@ -83,7 +84,7 @@ impl ShardReader {
 }
 
 fn file_as_list(local: &LocalReader, room: &RoomId, file: &FileId) -> Result<Vec<FileEntry>, ClusterError> {
-    let row: Option<FileRow> = local.load(table::FILE, &file_key(room, file))?;
+    let row = local.load(table::FILE, (room, file))?;
     Ok(row.map(|row| (*room, *file, row)).into_iter().collect())
 }
 
@@ -92,7 +93,7 @@ fn files(
     after: Option<(RoomId, FileId)>,
     limit: usize,
 ) -> Result<Vec<FileEntry>, ClusterError> {
-    let after = after.map(|(room, file)| file_key(&room, &file));
+    let after = after.map(|(room, file)| (&room, &file).key_bytes());
     local.list(table::FILE, &[], after.as_deref(), limit, |key, bytes| {
         let (room, file) = ids(key)?;
         Ok((room, file, FileRow::decode(bytes)?))
@@ -113,7 +114,7 @@ fn pictures(
     after: Option<&UserId>,
     limit: usize,
 ) -> Result<Vec<(UserId, PictureRow)>, ClusterError> {
-    let after = after.map(user_key);
+    let after = after.map(TableKey::key_bytes);
     local.list(table::PICTURE, &[], after.as_deref(), limit, |key, bytes| {
         Ok((text_id(key, UserId::parse)?, PictureRow::decode(bytes)?))
     })
@@ -124,7 +125,7 @@ fn room_pictures(
     after: Option<&RoomId>,
     limit: usize,
 ) -> Result<Vec<(RoomId, PictureRow)>, ClusterError> {
-    let after = after.map(room_key);
+    let after = after.map(TableKey::key_bytes);
     local.list(table::ROOM_PICTURE, &[], after.as_deref(), limit, |key, bytes| {
         Ok((key.try_into().map(RoomId).map_err(|_| odd_key(key))?, PictureRow::decode(bytes)?))
     })

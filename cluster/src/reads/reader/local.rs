@@ -8,15 +8,13 @@ use std::sync::Arc;
 
 use madang_model::StorageError;
 use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
+use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
-    AccountIdentityRow, DirectBlocksRow, Effect, EventRow, IdentityRow, LeftRoomsRow, MemberRow, OutboxRow,
-    PresenceRow, RoomActivity, RoomRow, Row, SessionRow, UserRoomRow, UserRow, table,
+    AccountIdentityRow, DirectBlocksRow, Effect, EventRow, IdentityRow, MemberRow, OutboxRow, PresenceRow,
+    RoomActivity, RoomRow, Row, SessionRow, UserRoomRow, UserRow, table,
 };
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::event::RoomEvent;
-use madang_rules::rows::{
-    event_key, identity_key, member_key, room_key, session_key, user_key, user_prefix, user_room_key,
-};
 use madang_rules::slots::{SlotMap, SlotRange};
 use madang_storage::{Direction, KeyRange, RoomPage, RoomPageLimit, ScanLimit, StateStore, prefix_end};
 
@@ -66,7 +64,7 @@ impl LocalReader {
 
     /// A room's row.
     pub(crate) fn room(&self, room: &RoomId) -> Result<Option<RoomRow>, ClusterError> {
-        self.load(table::ROOM, &room_key(room))
+        self.load(table::ROOM, room)
     }
 
     /// The newest seq of each room; 0 if it does not exist.
@@ -94,8 +92,7 @@ impl LocalReader {
     }
 
     fn stored_activity(&self, rooms: &[RoomId]) -> Result<Vec<Option<RoomActivity>>, ClusterError> {
-        let keys: Vec<Vec<u8>> = rooms.iter().map(room_key).collect();
-        self.decode_all(table::ROOM, &keys, RoomActivity::decode)
+        self.decode_all(table::ROOM, rooms, RoomActivity::decode)
     }
 
     /// The position of the shard's feed, and the ends of these rooms' logs.
@@ -106,9 +103,9 @@ impl LocalReader {
             return Ok(LogEnds { pos, rooms: Vec::new() });
         }
         let heads = self.newest_seqs(rooms)?;
-        let keys: Vec<Vec<u8>> = heads.iter().map(|(room, seq)| event_key(room, *seq)).collect();
+        let keys = heads.iter().map(|(room, seq)| (room, *seq));
         // A room without events has no event with seq 0 either.
-        let newest = self.load_all::<EventRow>(table::ROOM_LOG, &keys)?.into_iter();
+        let newest = self.load_all(table::ROOM_LOG, keys)?.into_iter();
         let tail = |((room, seq), event): ((RoomId, u64), Option<EventRow>)| LogEnd {
             room,
             seq,
@@ -119,7 +116,7 @@ impl LocalReader {
 
     /// A user's membership in a room.
     pub(crate) fn member(&self, room: &RoomId, user: &UserId) -> Result<Option<MemberRow>, ClusterError> {
-        self.load(table::MEMBER, &member_key(room, user))
+        self.load(table::MEMBER, (room, user))
     }
 
     /// A page of a room's log, limited by events and by bytes of stored rows (one event always fits).
@@ -152,7 +149,7 @@ impl LocalReader {
 
     /// An account.
     pub(crate) fn user(&self, user: &UserId) -> Result<Option<UserRow>, ClusterError> {
-        self.load(table::USER, &user_key(user))
+        self.load(table::USER, user)
     }
 
     /// One of a user's sessions.
@@ -161,27 +158,27 @@ impl LocalReader {
         user: &UserId,
         session: &SessionId,
     ) -> Result<Option<SessionRow>, ClusterError> {
-        self.load(table::SESSION, &session_key(user, session))
+        self.load(table::SESSION, (user, session))
     }
 
     /// Which user an identity is.
     pub(crate) fn identity(&self, identity: &IdentityId) -> Result<Option<IdentityRow>, ClusterError> {
-        self.load(table::IDENTITY, &identity_key(identity))
+        self.load(table::IDENTITY, identity)
     }
 
     /// To which identity an account belongs.
     pub(crate) fn account_identity(&self, user: &UserId) -> Result<Option<AccountIdentityRow>, ClusterError> {
-        self.load(table::ACCOUNT_IDENTITY, &user_key(user))
+        self.load(table::ACCOUNT_IDENTITY, user)
     }
 
     /// Blocks between the two users of a direct room.
     pub(crate) fn pair(&self, room: &RoomId) -> Result<Option<DirectBlocksRow>, ClusterError> {
-        self.load(table::DIRECT_BLOCKS, &room_key(room))
+        self.load(table::DIRECT_BLOCKS, room)
     }
 
     /// A user's stored presence.
     pub(crate) fn presence(&self, user: &UserId) -> Result<Option<PresenceRow>, ClusterError> {
-        self.load(table::PRESENCE, &user_key(user))
+        self.load(table::PRESENCE, user)
     }
 
     /// All rooms in a user's list, including tombstones of former rooms.
@@ -195,14 +192,14 @@ impl LocalReader {
         user: &UserId,
         limit: usize,
     ) -> Result<Vec<(RoomId, UserRoomRow)>, ClusterError> {
-        self.list(table::USER_ROOM, &user_prefix(user), None, limit, |key, bytes| {
+        self.list(table::USER_ROOM, &user.key_prefix(), None, limit, |key, bytes| {
             Ok((room_id(key)?, UserRoomRow::decode(bytes)?))
         })
     }
 
     /// How far back the user's tombstones reach: all after this position of the shard's feed exist.
     pub(crate) fn gone_before(&self, user: &UserId) -> Result<u64, ClusterError> {
-        let gones: Option<LeftRoomsRow> = self.load(table::LEFT_ROOMS, &user_key(user))?;
+        let gones = self.load(table::LEFT_ROOMS, user)?;
         Ok(gones.map_or(0, |gones| gones.forgotten_pos))
     }
 
@@ -212,7 +209,7 @@ impl LocalReader {
         user: &UserId,
         room: &RoomId,
     ) -> Result<Option<UserRoomRow>, ClusterError> {
-        self.load(table::USER_ROOM, &user_room_key(user, room))
+        self.load(table::USER_ROOM, (user, room))
     }
 
     /// The oldest undelivered effects with an id above `after`.
@@ -225,12 +222,12 @@ impl LocalReader {
 
     /// A row of the group itself.
     pub(crate) fn own<R: Row>(&self, key: &[u8]) -> Result<Option<R>, ClusterError> {
-        self.load(table::SHARD, key)
+        self.load(table::shard_rows(), key)
     }
 
     /// The shard number and the generation in the keys of rooms' logs.
     pub(super) fn room_logs(&self) -> (ShardId, u32) {
-        let KeyPrefix { shard, generation } = self.state.layout().prefix_of(table::ROOM_LOG);
+        let KeyPrefix { shard, generation } = self.state.layout().prefix_of(table::id::ROOM_LOG);
         (ShardId(shard), generation)
     }
 
@@ -239,28 +236,34 @@ impl LocalReader {
         &self.state
     }
 
-    pub(super) fn load<R: Row>(&self, table: u8, key: &[u8]) -> Result<Option<R>, ClusterError> {
-        let row = self.store.get(&self.state.key(table, key))?;
+    pub(super) fn load<K: TableKey, R: Row>(
+        &self,
+        table: Table<K, R>,
+        key: K,
+    ) -> Result<Option<R>, ClusterError> {
+        let (table, key) = table.row_key(key);
+        let row = self.store.get(&self.state.key(table, &key))?;
         self.check_rows_are_here()?;
         Ok(row.map(|bytes| R::decode(&bytes)).transpose()?)
     }
 
-    pub(super) fn load_all<R: Row>(
+    pub(super) fn load_all<K: TableKey, R: Row>(
         &self,
-        table: u8,
-        keys: &[Vec<u8>],
+        table: Table<K, R>,
+        keys: impl IntoIterator<Item = K>,
     ) -> Result<Vec<Option<R>>, ClusterError> {
         self.decode_all(table, keys, R::decode)
     }
 
     /// The rows under these keys, in order; cheaper than single reads.
-    fn decode_all<T>(
+    fn decode_all<K: TableKey, R, T>(
         &self,
-        table: u8,
-        keys: &[Vec<u8>],
+        table: Table<K, R>,
+        keys: impl IntoIterator<Item = K>,
         decode: impl Fn(&[u8]) -> Result<T, StorageError>,
     ) -> Result<Vec<Option<T>>, ClusterError> {
-        let whole: Vec<Vec<u8>> = keys.iter().map(|key| self.state.key(table, key)).collect();
+        let whole: Vec<Vec<u8>> =
+            keys.into_iter().map(|key| self.state.key(table, &table.row_key(key).1)).collect();
         let rows = self.store.multi_get(&whole)?.into_iter();
         self.check_rows_are_here()?;
         rows.map(|bytes| Ok(bytes.map(|bytes| decode(&bytes)).transpose()?)).collect()
@@ -269,7 +272,7 @@ impl LocalReader {
     /// Rows of `table` under `prefix`, ordered by the rest of their keys, after `after`.
     pub(super) fn list<T>(
         &self,
-        table: u8,
+        table: impl Into<u8>,
         prefix: &[u8],
         after: Option<&[u8]>,
         limit: usize,

@@ -4,15 +4,11 @@
 use std::sync::Arc;
 
 use madang_model::id::{Emoji, RoomId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{
-    AnnotationsRow, EventRow, MentionRow, MyReactionsRow, PinsRow, ReactionRow, Row, SavedRow, VersionRow,
-    table,
+    AnnotationsRow, EventRow, MentionRow, PinsRow, ReactionRow, Row, SavedRow, VersionRow, table,
 };
 use madang_rules::event::RoomEvent;
-use madang_rules::rows::{
-    annotations_key, event_key, my_reactions_key, reactions_prefix, room_key, thread_key, thread_prefix,
-    user_key, user_prefix, versions_prefix,
-};
 use madang_storage::{Direction, KeyRange};
 
 use super::local::{LocalReader, odd_key, text_id};
@@ -28,8 +24,8 @@ impl LocalReader {
         let (Some(first), Some(last)) = (events.first(), events.last()) else { return Ok(()) };
         let (first, last) = (first.seq, last.seq);
         let range = KeyRange {
-            from: self.key(table::ANNOTATIONS, &annotations_key(room, first)),
-            to: self.key(table::ANNOTATIONS, &annotations_key(room, last.saturating_add(1))),
+            from: self.key(table::ANNOTATIONS, &(room, first).key_bytes()),
+            to: self.key(table::ANNOTATIONS, &(room, last.saturating_add(1)).key_bytes()),
         };
         let limit = events.len();
         let rows = self.walk(&range, Direction::Ascending, limit, |key, bytes| {
@@ -47,17 +43,13 @@ impl LocalReader {
 
     /// One event as it is in the log.
     pub(crate) fn event_row(&self, room: &RoomId, seq: u64) -> Result<Option<EventRow>, ClusterError> {
-        self.load(table::ROOM_LOG, &event_key(room, seq))
+        self.load(table::ROOM_LOG, (room, seq))
     }
 
     /// One event with its annotations.
     pub(crate) fn event(&self, room: &RoomId, seq: u64) -> Result<Option<Arc<RoomEvent>>, ClusterError> {
         let Some(row) = self.event_row(room, seq)? else { return Ok(None) };
-        let overlay = if row.body.is_message() {
-            self.load::<AnnotationsRow>(table::ANNOTATIONS, &annotations_key(room, seq))?
-        } else {
-            None
-        };
+        let overlay = if row.body.is_message() { self.load(table::ANNOTATIONS, (room, seq))? } else { None };
         let event = RoomEvent { overlay: overlay.map(Box::new), ..RoomEvent::new(*room, seq, row) };
         Ok(Some(Arc::new(event)))
     }
@@ -90,14 +82,14 @@ impl LocalReader {
         limit: usize,
         bytes_max: usize,
     ) -> Result<EventPage, ClusterError> {
-        let mut range = KeyRange::prefix(&self.key(table::THREAD, &thread_prefix(room, root)));
+        let mut range = KeyRange::prefix(&self.key(table::THREAD, &(room, root).key_prefix()));
         let direction = match page {
             LogPage::After(seq) => {
-                range.from = self.key(table::THREAD, &thread_key(room, root, seq.saturating_add(1)));
+                range.from = self.key(table::THREAD, &(room, root, seq.saturating_add(1)).key_bytes());
                 Direction::Ascending
             }
             LogPage::Before(seq) => {
-                range.to = self.key(table::THREAD, &thread_key(room, root, seq));
+                range.to = self.key(table::THREAD, &(room, root, seq).key_bytes());
                 Direction::Descending
             }
             LogPage::Newest | LogPage::Around(_) => Direction::Descending,
@@ -125,7 +117,7 @@ impl LocalReader {
         after: Option<&(Emoji, UserId)>,
         limit: usize,
     ) -> Result<Vec<ReactionAt>, ClusterError> {
-        let whole = self.key(table::REACTION, &reactions_prefix(room, seq));
+        let whole = self.key(table::REACTION, &(room, seq).key_prefix());
         let of_emoji = |emoji: &Emoji| [whole.as_slice(), emoji.as_str().as_bytes(), &[0]].concat();
         let mut range = KeyRange::prefix(&emoji.map_or_else(|| whole.clone(), of_emoji));
         if let Some((emoji, user)) = after {
@@ -150,8 +142,8 @@ impl LocalReader {
     ) -> Result<Vec<(u64, Vec<Emoji>)>, ClusterError> {
         let mut found = Vec::new();
         for seq in seqs {
-            let key = my_reactions_key(room, user, *seq);
-            if let Some(row) = self.load::<MyReactionsRow>(table::MY_REACTIONS, &key)? {
+            let key = (room, user, *seq);
+            if let Some(row) = self.load(table::MY_REACTIONS, key)? {
                 found.push((*seq, row.emojis));
             }
         }
@@ -160,17 +152,17 @@ impl LocalReader {
 
     /// The pinned messages of a room.
     pub(crate) fn pins(&self, room: &RoomId) -> Result<PinsRow, ClusterError> {
-        Ok(self.load(table::PINS, &room_key(room))?.unwrap_or_default())
+        Ok(self.load(table::PINS, room)?.unwrap_or_default())
     }
 
     /// A user's saved messages.
     pub(crate) fn saved(&self, user: &UserId) -> Result<SavedRow, ClusterError> {
-        Ok(self.load(table::SAVED, &user_key(user))?.unwrap_or_default())
+        Ok(self.load(table::SAVED, user)?.unwrap_or_default())
     }
 
     /// The older versions of a message, oldest first.
     pub(crate) fn versions(&self, room: &RoomId, seq: u64) -> Result<Vec<VersionRow>, ClusterError> {
-        let range = KeyRange::prefix(&self.key(table::VERSION, &versions_prefix(room, seq)));
+        let range = KeyRange::prefix(&self.key(table::VERSION, &(room, seq).key_prefix()));
         self.walk(&range, Direction::Ascending, usize::MAX, |_, bytes| VersionRow::decode(bytes))
     }
 
@@ -181,7 +173,7 @@ impl LocalReader {
         before: Option<u64>,
         limit: usize,
     ) -> Result<Vec<(u64, MentionRow)>, ClusterError> {
-        let prefix = self.key(table::MENTION, &user_prefix(user));
+        let prefix = self.key(table::MENTION, &user.key_prefix());
         let mut range = KeyRange::prefix(&prefix);
         if let Some(before) = before {
             range.to = [prefix.as_slice(), &before.to_be_bytes()].concat();
@@ -192,7 +184,7 @@ impl LocalReader {
         })
     }
 
-    fn key(&self, table: u8, key: &[u8]) -> Vec<u8> {
+    fn key(&self, table: impl Into<u8>, key: &[u8]) -> Vec<u8> {
         self.state().key(table, key)
     }
 }

@@ -2,11 +2,10 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    BlockRow, Blocked, InboxRow, NotificationSettingsRow, NotificationSubject, PushDueRow, QueuedPushRow,
-    Row, UserRoomRow, table,
+    Blocked, InboxRow, NotificationSettingsRow, NotificationSubject, PushDueRow, QueuedPushRow, Row,
+    UserRoomRow, table,
 };
 use madang_rules::notice::{NOTICED_KEY, NoticedRow};
-use madang_rules::rows::{other_key, push_due_key, user_key, user_room_key};
 use serde::{Deserialize, Serialize};
 
 use super::local::{LocalReader, odd_key};
@@ -40,7 +39,7 @@ reads! {
     pub fn inbox(user: &UserId) -> InboxRow,
         wire: "2" Inbox(user: UserId) => "2" Inbox,
         scope: of_user(user), many_rows: false,
-        read: |local| Ok(local.load(table::INBOX, &user_key(user))?.unwrap_or_default());
+        read: |local| Ok(local.load(table::INBOX, user)?.unwrap_or_default());
 
     /// The first notifications of the shard's queue, each with the time when it is due.
     pub fn push_queue(limit: usize) -> Vec<(u64, QueuedPushRow)>,
@@ -61,16 +60,16 @@ fn callee(
     room: Option<&RoomId>,
     by: &UserId,
 ) -> Result<CalleeSettings, ClusterError> {
-    let settings = local.load(table::NOTIFICATION_SETTINGS, &user_key(user))?.unwrap_or_default();
+    let settings = local.load(table::NOTIFICATION_SETTINGS, user)?.unwrap_or_default();
     let (room, push) = match room {
         Some(room) => {
-            let due = push_due_key(user, &NotificationSubject::Room(*room));
-            let row = local.load(table::USER_ROOM, &user_room_key(user, room))?;
-            (row, local.load(table::PUSH_DUE, &due)?.unwrap_or_default())
+            let due = (user, &NotificationSubject::Room(*room));
+            let row = local.load(table::USER_ROOM, (user, room))?;
+            (row, local.load(table::PUSH_DUE, due)?.unwrap_or_default())
         }
         None => (None, PushDueRow::default()),
     };
-    let block: Option<BlockRow> = local.load(table::BLOCK, &other_key(user, by))?;
+    let block = local.load(table::BLOCK, (user, by))?;
     let blocked = block.map_or(Blocked::No, |block| block.blocked);
     Ok(CalleeSettings { settings, room, blocked, push })
 }
@@ -83,12 +82,12 @@ fn push_queue(local: &LocalReader, limit: usize) -> Result<Vec<(u64, QueuedPushR
 }
 
 fn is_called(local: &LocalReader, user: &UserId, room: &RoomId) -> Result<bool, ClusterError> {
-    let inbox: Option<InboxRow> = local.load(table::INBOX, &user_key(user))?;
+    let inbox = local.load(table::INBOX, user)?;
     if inbox.is_some_and(|inbox| inbox.has_unread_of(room)) {
         return Ok(true);
     }
-    let due = push_due_key(user, &NotificationSubject::Room(*room));
-    Ok(local.load::<PushDueRow>(table::PUSH_DUE, &due)?.is_some_and(|push| push.due_ms != 0))
+    let due = (user, &NotificationSubject::Room(*room));
+    Ok(local.load(table::PUSH_DUE, due)?.is_some_and(|push| push.due_ms != 0))
 }
 
 impl ShardReader {

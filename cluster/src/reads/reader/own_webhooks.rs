@@ -2,8 +2,6 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, table};
-use madang_rules::own_webhooks::OWN_WEBHOOKS_KEY;
-use madang_rules::rows::{member_key, user_key};
 
 use super::read_table::reads;
 
@@ -14,19 +12,19 @@ reads! {
     pub fn own_webhooks() -> OwnWebhooksRow,
         wire: "1" List => "1" List,
         scope: of_staff(), many_rows: false,
-        read: |local| Ok(local.load(table::OWN_WEBHOOKS, OWN_WEBHOOKS_KEY)?.unwrap_or_default());
+        read: |local| Ok(local.load(table::OWN_WEBHOOKS, ())?.unwrap_or_default());
 
     /// The own webhook of a bot or of the product. In the staff shard.
     pub fn own_webhook(owner: &UserId) -> Option<OwnWebhookRow>,
         wire: "2" Of(owner: UserId) => "2" Of,
         scope: of_staff(), many_rows: false,
-        read: |local| local.load(table::OWN_WEBHOOK, &user_key(owner));
+        read: |local| local.load(table::OWN_WEBHOOK, owner);
 
     /// How far an owner's webhook is in a room.
     pub fn own_delivery(room: &RoomId, owner: &UserId) -> Option<OwnDeliveryRow>,
         wire: "3" Delivery(room: RoomId, owner: UserId) => "3" Delivery,
         scope: of_room(room), many_rows: false,
-        read: |local| local.load(table::OWN_DELIVERY, &member_key(room, owner));
+        read: |local| local.load(table::OWN_DELIVERY, (room, owner));
 }
 
 #[cfg(test)]

@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, UserId};
+use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
     BanRow, LinksRow, MemberRow, MemberState, RoomKind, RoomLife, RoomRow, Row, SentRow, SweepRow, table,
 };
-use madang_rules::rows::{directory_key, member_key, room_key, sent_key, sent_prefix};
 use madang_rules::time::Correction;
 use madang_storage::{Direction, KeyRange};
 use serde::{Deserialize, Serialize};
@@ -58,7 +58,7 @@ reads! {
     pub fn ban(room: &RoomId, user: &UserId) -> Option<BanRow>,
         wire: "3" Ban(room: RoomId, user: UserId) => "3" Ban,
         scope: of_room(room), many_rows: false,
-        read: |local| local.load(table::BAN, &member_key(room, user));
+        read: |local| local.load(table::BAN, (room, user));
 
     /// Bans by user id, after `after`.
     pub fn bans(room: &RoomId, after: Option<&UserId>, limit: usize) -> Vec<(UserId, BanRow)>,
@@ -70,13 +70,13 @@ reads! {
     pub fn links(room: &RoomId) -> LinksRow,
         wire: "5" Links(room: RoomId) => "5" Links,
         scope: of_room(room), many_rows: false,
-        read: |local| Ok(local.load(table::LINKS, &room_key(room))?.unwrap_or_default());
+        read: |local| Ok(local.load(table::LINKS, room)?.unwrap_or_default());
 
     /// The record of a user's send, if it happened.
     pub fn sent(room: &RoomId, user: &UserId, cid: &Cid) -> Option<SentRow>,
         wire: "6" Sent(room: RoomId, user: UserId, cid: Cid) => "6" Sent,
         scope: of_room(room), many_rows: false,
-        read: |local| local.load(table::SENT, &sent_key(room, user, cid));
+        read: |local| local.load(table::SENT, (room, user, cid));
 
     /// The existing ones of these rooms, in order, with the time of the newest event in milliseconds since
     /// the epoch. Takes one query for all rooms.
@@ -127,7 +127,7 @@ fn sends(
     limit: usize,
 ) -> Result<Vec<(Cid, u64)>, ClusterError> {
     let after = after.map(|cid| cid.as_str().as_bytes());
-    local.list(table::SENT, &sent_prefix(room, user), after, limit, |cid, row| {
+    local.list(table::SENT, &(room, user).key_prefix(), after, limit, |cid, row| {
         Ok((text_id(cid, Cid::parse)?, SentRow::decode(row)?.seq))
     })
 }
@@ -154,9 +154,9 @@ impl LocalReader {
     /// Those of these rooms that the user has left behind the seq beside it.
     fn rooms_left(&self, user: &UserId, rooms: &[(RoomId, u64)]) -> Result<Vec<RoomId>, ClusterError> {
         let is_in = |row: Option<MemberRow>| row.is_some_and(|row| row.state == MemberState::Joined);
-        let keys: Vec<Vec<u8>> = rooms.iter().map(|(room, _)| member_key(room, user)).collect();
+        let keys = rooms.iter().map(|(room, _)| (room, user));
         let mut left = Vec::new();
-        for ((room, entered_seq), row) in rooms.iter().zip(self.load_all(table::MEMBER, &keys)?) {
+        for ((room, entered_seq), row) in rooms.iter().zip(self.load_all(table::MEMBER, keys)?) {
             // This replica may not have the entering yet, or may apply it between two reads.
             if !is_in(row)
                 && self.room(room)?.is_some_and(|head| head.last_seq > *entered_seq)
@@ -184,7 +184,7 @@ impl LocalReader {
 
     fn rooms_before(&self, before: &RoomId, limit: usize) -> Result<Vec<(RoomId, RoomRow)>, ClusterError> {
         let from = self.state().key(table::ROOM, &[]);
-        let range = KeyRange { to: self.state().key(table::ROOM, &room_key(before)), from: from.clone() };
+        let range = KeyRange { to: self.state().key(table::ROOM, &before.key_bytes()), from: from.clone() };
         self.walk(&range, Direction::Descending, limit, |key, row| {
             let id = key.get(from.len()..).unwrap_or_default();
             Ok((id.try_into().map(RoomId).map_err(|_| odd_key(id))?, RoomRow::decode(row)?))
@@ -197,8 +197,8 @@ impl LocalReader {
         room: &RoomId,
         users: &[UserId],
     ) -> Result<Vec<(UserId, MemberRow)>, ClusterError> {
-        let keys: Vec<Vec<u8>> = users.iter().map(|user| member_key(room, user)).collect();
-        let rows = users.iter().zip(self.load_all(table::MEMBER, &keys)?);
+        let keys = users.iter().map(|user| (room, user));
+        let rows = users.iter().zip(self.load_all(table::MEMBER, keys)?);
         Ok(rows.filter_map(|(user, row)| Some((user.clone(), row?))).collect())
     }
 
@@ -246,7 +246,7 @@ pub(crate) fn activity(local: &LocalReader, rooms: &[RoomId]) -> Result<Vec<(Roo
 /// Rows of a room about users whose ids begin with `prefix`, in order, after `after`.
 fn people<R: Row>(
     local: &LocalReader,
-    table: u8,
+    table: Table<(&RoomId, &UserId), R>,
     (room, prefix): (&RoomId, &str),
     after: Option<&UserId>,
     limit: usize,
@@ -266,7 +266,7 @@ pub(crate) fn directory(
     after: Option<&DirectoryEntry>,
     limit: usize,
 ) -> Result<Vec<DirectoryEntry>, ClusterError> {
-    let after = after.map(|(title, room)| directory_key(title, room));
+    let after = after.map(|(title, room)| (title.as_str(), room).key_bytes());
     let after = after.as_deref().and_then(|after| after.strip_prefix(prefix.as_bytes()));
     local.list(table::DIRECTORY, prefix.as_bytes(), after, limit, |rest, _| {
         listed(&[prefix.as_bytes(), rest].concat())

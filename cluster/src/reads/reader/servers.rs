@@ -1,8 +1,8 @@
 //! Reads of what servers and bots have set up, and of messages that are being written. Only from format 11 on.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{BotCommand, BotCommandsRow, OpenLive, OpenLiveRow, Row, ServerRoomRow, table};
-use madang_rules::rows::{member_key, room_key, user_key};
+use madang_model::row::table::TableKey;
+use madang_model::row::{BotCommand, OpenLive, OpenLiveRow, Row, ServerRoomRow, table};
 
 use super::ShardReader;
 use super::local::{LocalReader, odd_key, text_id};
@@ -20,7 +20,7 @@ reads! {
     pub fn server_room(room: &RoomId) -> Option<ServerRoomRow>,
         wire: "1" Room(room: RoomId) => "1" Room,
         scope: of_room(room), many_rows: false,
-        read: |local| local.load(table::SERVER_ROOM, &room_key(room));
+        read: |local| local.load(table::SERVER_ROOM, room);
 
     /// The commands of these users of the shard, in order; those who have none are left out.
     pub fn commands_among(users: Vec<UserId>) -> Vec<(UserId, Vec<BotCommand>)>,
@@ -51,8 +51,7 @@ impl ShardReader {
 }
 
 fn commands(local: &LocalReader, users: &[UserId]) -> Result<Vec<(UserId, Vec<BotCommand>)>, ClusterError> {
-    let keys: Vec<Vec<u8>> = users.iter().map(user_key).collect();
-    let rows = users.iter().zip(local.load_all::<BotCommandsRow>(table::BOT_COMMANDS, &keys)?);
+    let rows = users.iter().zip(local.load_all(table::BOT_COMMANDS, users)?);
     Ok(rows.filter_map(|(bot, row)| Some((bot.clone(), row?.commands))).collect())
 }
 
@@ -61,7 +60,7 @@ fn open_live(
     after: Option<&(RoomId, UserId)>,
     limit: usize,
 ) -> Result<Vec<OpenLiveEntry>, ClusterError> {
-    let after = after.map(|(room, sender)| member_key(room, sender));
+    let after = after.map(|(room, sender)| (room, sender).key_bytes());
     local.list(table::OPEN_LIVE, &[], after.as_deref(), limit, |key, bytes| {
         let (room, sender) = key.split_first_chunk::<16>().ok_or_else(|| odd_key(key))?;
         Ok(((RoomId(*room), text_id(sender, UserId::stored)?), OpenLiveRow::decode(bytes)?.open))

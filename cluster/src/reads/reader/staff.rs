@@ -5,7 +5,6 @@ use madang_model::id::{ReportId, UserId};
 use madang_model::row::{
     AuditRow, DefaultRoomsRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, table,
 };
-use madang_rules::rows::{DEFAULT_ROOMS_KEY, SIGN_UP_LINKS_KEY, report_key, user_key};
 use madang_storage::{Direction, KeyRange, prefix_end};
 
 use super::LocalReader;
@@ -25,7 +24,7 @@ reads! {
     pub fn staff(user: &UserId) -> Option<StaffRow>,
         wire: "1" Staff(user: UserId) => "1" Staff,
         scope: of_staff(), many_rows: false,
-        read: |local| local.load(table::STAFF, &user_key(user));
+        read: |local| local.load(table::STAFF, user);
 
     /// All staff members. Only in the staff shard.
     pub fn all_staff() -> Vec<(UserId, StaffRow)>,
@@ -37,7 +36,7 @@ reads! {
     pub fn report(report: &ReportId) -> Option<ReportRow>,
         wire: "3" Report(report: ReportId) => "3" Report,
         scope: of_staff(), many_rows: false,
-        read: |local| local.load(table::REPORT, &report_key(report));
+        read: |local| local.load(table::REPORT, report);
 
     /// Reports in one state, oldest first, after `after`. Only in the staff shard.
     pub fn queue(state: ReportState, after: Option<ReportPosition>, limit: usize)
@@ -70,13 +69,13 @@ reads! {
     pub fn sign_up_links() -> LinksRow,
         wire: "91" Invitations => "91" Invitations,
         scope: of_staff(), many_rows: false,
-        read: |local| Ok(local.load(table::SIGN_UP_LINKS, SIGN_UP_LINKS_KEY)?.unwrap_or_default());
+        read: |local| Ok(local.load(table::SIGN_UP_LINKS, ())?.unwrap_or_default());
 
     /// The default rooms, deleted ones included. Only in the staff shard, and only from format 9 on.
     pub fn default_rooms() -> DefaultRoomsRow,
         wire: "112" DefaultRooms => "112" DefaultRooms,
         scope: of_staff(), many_rows: false,
-        read: |local| Ok(local.load(table::DEFAULT_ROOMS, DEFAULT_ROOMS_KEY)?.unwrap_or_default());
+        read: |local| Ok(local.load(table::DEFAULT_ROOMS, ())?.unwrap_or_default());
 }
 
 fn all_staff(local: &LocalReader) -> Result<Vec<(UserId, StaffRow)>, ClusterError> {
@@ -102,7 +101,7 @@ fn suspensions_of(
 ) -> Result<Vec<(UserId, SuspensionRow)>, ClusterError> {
     let mut rows = Vec::new();
     for user in users {
-        if let Some(row) = local.load(table::SUSPENSION, &user_key(user))? {
+        if let Some(row) = local.load(table::SUSPENSION, user)? {
             rows.push((user.clone(), row));
         }
     }
@@ -122,7 +121,7 @@ pub(crate) fn queue(
     let mut rows = Vec::with_capacity(places.len());
     for place in places {
         // A report whose state changed between the two reads is returned with its new state.
-        if let Some(row) = local.load::<ReportRow>(table::REPORT, &report_key(&place.1))? {
+        if let Some(row) = local.load(table::REPORT, &place.1)? {
             rows.push((place, row));
         }
     }

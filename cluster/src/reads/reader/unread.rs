@@ -1,8 +1,8 @@
 //! Reads of what may be unread for a member: messages without their words. Other nodes serve them only from format 9 on.
 
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{AnnotationsRow, EventBody, EventRow, Everybody, Row, table};
-use madang_rules::rows::{annotations_key, event_key, thread_key};
+use madang_model::row::table::TableKey;
+use madang_model::row::{EventBody, EventRow, Everybody, Row, table};
 use madang_storage::{Direction, KeyRange, RoomPageLimit};
 use serde::{Deserialize, Serialize};
 
@@ -134,7 +134,7 @@ impl LocalReader {
                 continue;
             }
             let behind =
-                |seq: u64| self.state().key(table::THREAD, &thread_key(room, *root, seq.saturating_add(1)));
+                |seq: u64| self.state().key(table::THREAD, &(room, *root, seq.saturating_add(1)).key_bytes());
             let range = KeyRange { from: behind(*after), to: behind(through) };
             let seqs = self.walk(&range, Direction::Ascending, replies_max, |key, _| {
                 key.last_chunk().map(|seq| u64::from_be_bytes(*seq)).ok_or_else(|| odd_key(key))
@@ -150,8 +150,8 @@ impl LocalReader {
         user: &UserId,
         seqs: &[u64],
     ) -> Result<Vec<CountableMessage>, ClusterError> {
-        let keys: Vec<Vec<u8>> = seqs.iter().map(|seq| event_key(room, *seq)).collect();
-        let rows = self.load_all::<EventRow>(table::ROOM_LOG, &keys)?;
+        let keys = seqs.iter().map(|seq| (room, *seq));
+        let rows = self.load_all(table::ROOM_LOG, keys)?;
         Ok(seqs.iter().zip(rows).filter_map(|(seq, row)| countable(*seq, row?, user)).collect())
     }
 
@@ -169,8 +169,8 @@ impl LocalReader {
     }
 
     fn newest_reply_seqs(&self, room: &RoomId, roots: &[u64]) -> Result<Vec<Option<u64>>, ClusterError> {
-        let keys: Vec<Vec<u8>> = roots.iter().map(|root| annotations_key(room, *root)).collect();
-        let rows = self.load_all::<AnnotationsRow>(table::ANNOTATIONS, &keys)?;
+        let keys = roots.iter().map(|root| (room, *root));
+        let rows = self.load_all(table::ANNOTATIONS, keys)?;
         Ok(rows.into_iter().map(|row| Some(row?.thread?.last_seq)).collect())
     }
 }

@@ -1,8 +1,8 @@
 //! Reads of the votes in polls. Only from format 9 on. Who may see them is the caller's business.
 
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{ChosenAnswers, Row, VoteRow, table};
-use madang_rules::rows::{room_key, vote_key, votes_prefix};
 use madang_storage::{Direction, KeyRange};
 
 use super::local::{LocalReader, odd_key, text_id};
@@ -38,8 +38,8 @@ fn own_votes(
     user: &UserId,
     seqs: &[u64],
 ) -> Result<Vec<(u64, ChosenAnswers)>, ClusterError> {
-    let keys: Vec<Vec<u8>> = seqs.iter().map(|seq| vote_key(room, *seq, user)).collect();
-    let rows = seqs.iter().zip(local.load_all::<VoteRow>(table::VOTE, &keys)?);
+    let keys = seqs.iter().map(|seq| (room, *seq, user));
+    let rows = seqs.iter().zip(local.load_all(table::VOTE, keys)?);
     Ok(rows.filter_map(|(seq, row)| Some((*seq, row?.answers))).collect())
 }
 
@@ -51,19 +51,19 @@ fn votes(
     limit: usize,
 ) -> Result<Vec<(UserId, ChosenAnswers)>, ClusterError> {
     let after = after.map(|user| user.as_str().as_bytes());
-    local.list(table::VOTE, &votes_prefix(room, seq), after, limit, |key, bytes| {
+    local.list(table::VOTE, &(room, seq).key_prefix(), after, limit, |key, bytes| {
         Ok((text_id(key, UserId::parse)?, VoteRow::decode(bytes)?.answers))
     })
 }
 
 /// Jumps from the first vote of each poll to the next poll.
 fn polls(local: &LocalReader, room: &RoomId, after: u64, limit: usize) -> Result<Vec<u64>, ClusterError> {
-    let of_room = local.state().key(table::VOTE, &room_key(room));
+    let of_room = local.state().key(table::VOTE, &room.key_bytes());
     let mut seqs: Vec<u64> = Vec::new();
     while seqs.len() < limit {
         let mut range = KeyRange::prefix(&of_room);
         let next = seqs.last().unwrap_or(&after).saturating_add(1);
-        range.from = local.state().key(table::VOTE, &votes_prefix(room, next));
+        range.from = local.state().key(table::VOTE, &(room, next).key_prefix());
         let first = local.walk(&range, Direction::Ascending, 1, |key, _| {
             let seq = key.get(of_room.len()..).and_then(<[u8]>::first_chunk);
             seq.map(|seq| u64::from_be_bytes(*seq)).ok_or_else(|| odd_key(key))

@@ -1,8 +1,8 @@
 //! Reads of webhooks and bots.
 
 use madang_model::id::{LinkId, RoomId, UserId};
+use madang_model::row::table::TableKey;
 use madang_model::row::{BotsRow, SuspendedRow, WebhookTargetRow, WebhooksRow, table};
-use madang_rules::rows::{room_key, user_key, webhook_key};
 
 use super::ShardReader;
 use super::local::{LocalReader, odd_key};
@@ -20,13 +20,13 @@ reads! {
     pub fn webhooks(room: &RoomId) -> WebhooksRow,
         wire: "1" OfRoom(room: RoomId) => "1" OfRoom,
         scope: of_room(room), many_rows: false,
-        read: |local| Ok(local.load(table::WEBHOOKS, &room_key(room))?.unwrap_or_default());
+        read: |local| Ok(local.load(table::WEBHOOKS, room)?.unwrap_or_default());
 
     /// Where a webhook posts events to, if it does.
     pub fn webhook_target(room: &RoomId, webhook: &LinkId) -> Option<WebhookTargetRow>,
         wire: "2" Target(room: RoomId, webhook: LinkId) => "2" Target,
         scope: of_room(room), many_rows: false,
-        read: |local| local.load(table::WEBHOOK_TARGET, &webhook_key(room, webhook));
+        read: |local| local.load(table::WEBHOOK_TARGET, (room, webhook));
 
     /// The webhooks of the shard that post events, in order, after `after`.
     pub fn webhook_targets(after: Option<WebhookPosition>, limit: usize) -> Vec<WebhookPosition>,
@@ -38,7 +38,7 @@ reads! {
     fn bots_row(user: &UserId) -> BotsRow,
         wire: "4" Bots(user: UserId) => "4" Bots,
         scope: of_user(user), many_rows: false,
-        read: |local| Ok(local.load(table::BOTS, &user_key(user))?.unwrap_or_default());
+        read: |local| Ok(local.load(table::BOTS, user)?.unwrap_or_default());
 
     /// The suspensions of a bot and of its owner, in force or over.
     pub fn bot_suspensions(bot: &UserId) -> Vec<SuspendedRow>,
@@ -59,7 +59,7 @@ fn targets(
     after: Option<WebhookPosition>,
     limit: usize,
 ) -> Result<Vec<WebhookPosition>, ClusterError> {
-    let after = after.map(|(room, webhook)| webhook_key(&room, &webhook));
+    let after = after.map(|(room, webhook)| (&room, &webhook).key_bytes());
     local.list(table::WEBHOOK_TARGET, &[], after.as_deref(), limit, |key, _| {
         let (room, webhook) = key.split_first_chunk::<16>().ok_or_else(|| odd_key(key))?;
         let webhook = webhook.try_into().map_err(|_| odd_key(key))?;
@@ -68,7 +68,7 @@ fn targets(
 }
 
 fn bot_suspensions(local: &LocalReader, bot: &UserId) -> Result<Vec<SuspendedRow>, ClusterError> {
-    let of = |table| local.load::<SuspendedRow>(table, &user_key(bot));
+    let of = |table| local.load(table, bot);
     let rows = [of(table::SUSPENDED)?, of(table::OWNER_SUSPENDED)?];
     Ok(rows.into_iter().flatten().collect())
 }

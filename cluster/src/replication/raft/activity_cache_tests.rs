@@ -5,7 +5,6 @@ use std::sync::Arc;
 use madang_model::GroupId;
 use madang_model::id::RoomId;
 use madang_model::row::{RoomActivity, RoomKind, RoomLife, RoomRow, Row, table};
-use madang_rules::rows::room_key;
 use madang_storage::{StateOptions, StateStore};
 use proptest::prelude::*;
 
@@ -63,7 +62,7 @@ fn a_reader_sees_rows_that_are_written_after_it_has_cached_them_and_fails_when_t
     let seqs = || reader.newest_seqs(&rooms).unwrap().into_iter().map(|(_, seq)| seq).collect::<Vec<_>>();
     let write = |number, last_seq| {
         let row = RoomRow { last_seq, ..RoomRow::new(RoomKind::Group, String::new(), String::new(), 0) };
-        let writes = [((table::ROOM, room_key(&room(number))), Some(row.encode().unwrap()))].into();
+        let writes = [(table::ROOM.row_key(&room(number)), Some(row.encode().unwrap()))].into();
         state.write(&writes, &Applied::new(None, Default::default()), &Default::default(), &[]).unwrap();
     };
     [(0, 5), (2, 6), (3, 7)].into_iter().for_each(|(number, seq)| write(number, seq));

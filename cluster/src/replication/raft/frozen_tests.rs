@@ -66,7 +66,7 @@ fn replayed(format: u32, group: GroupId, entries: &[GroupEntry]) -> Rows {
         let is_own = |slot| slots.of_slot(slot).0 + 1 == group.0;
         base.0.retain(|(table, key), _| slot_of_row(*table, key).is_none_or(is_own));
     }
-    base.0.insert((table::SHARD, COUNTERS_KEY.to_vec()), counters.encode().unwrap());
+    base.0.insert((table::id::SHARD, COUNTERS_KEY.to_vec()), counters.encode().unwrap());
     base.0
 }
 

@@ -117,13 +117,14 @@ impl GroupState {
     }
 
     /// The full key of a row of this group.
-    pub(crate) fn key(&self, table: u8, key: &[u8]) -> Vec<u8> {
+    pub(crate) fn key(&self, table: impl Into<u8>, key: &[u8]) -> Vec<u8> {
+        let table = table.into();
         self.layout().prefix_of(table).key(table, key)
     }
 
     /// A row of the group itself.
     pub(crate) fn load<R: Row>(&self, key: &[u8]) -> Result<Option<R>, StorageError> {
-        self.get(table::SHARD, key)?.map(|bytes| R::decode(&bytes)).transpose()
+        self.get(table::id::SHARD, key)?.map(|bytes| R::decode(&bytes)).transpose()
     }
 
     pub(crate) fn applied(&self) -> Result<Option<Applied>, StorageError> {
@@ -137,18 +138,18 @@ impl GroupState {
 
     /// The applied position that would survive a power cut; the log before it is not needed.
     pub(crate) fn durable_applied(&self) -> Result<Option<Applied>, StorageError> {
-        let bytes = self.store.get_durable(&self.key(table::SHARD, APPLIED_KEY))?;
+        let bytes = self.store.get_durable(&self.key(table::id::SHARD, APPLIED_KEY))?;
         bytes.map(|bytes| Applied::decode(&bytes)).transpose()
     }
 
     /// Whether an exported row is the applied position.
     pub(crate) fn is_applied_row(key: &[u8]) -> bool {
-        key.split_first() == Some((&table::SHARD, APPLIED_KEY))
+        key.split_first() == Some((&table::id::SHARD, APPLIED_KEY))
     }
 
     /// The applied position as an exported row.
     pub(crate) fn applied_row(applied: &Applied) -> Result<(Bytes, Bytes), StorageError> {
-        Ok(([&[table::SHARD], APPLIED_KEY].concat().into(), applied.encode()?.into()))
+        Ok(([&[table::id::SHARD], APPLIED_KEY].concat().into(), applied.encode()?.into()))
     }
 
     /// Writes a batch of rows together with the new applied position. May be repeated after an error that passes with
@@ -166,7 +167,7 @@ impl GroupState {
         }
         let (mut batch, mut layout) = (StateBatch::default(), self.layout());
         for (op, rows) in splits {
-            let prefix = layout.prefix_of(table::ROOM);
+            let prefix = layout.prefix_of(table::id::ROOM);
             let seed = ShardSeed {
                 shard: op.child,
                 shared: SharedRows { prefix, slots: op.given },
@@ -184,9 +185,9 @@ impl GroupState {
                 None => batch.delete(&key),
             }
         }
-        batch.put(&self.key(table::SHARD, COUNTERS_KEY), &counters.encode()?);
-        batch.put(&self.key(table::SHARD, APPLIED_KEY), &applied.encode()?);
-        let rooms = writes.keys().filter(|(table, _)| *table == table::ROOM);
+        batch.put(&self.key(table::id::SHARD, COUNTERS_KEY), &counters.encode()?);
+        batch.put(&self.key(table::id::SHARD, APPLIED_KEY), &applied.encode()?);
+        let rooms = writes.keys().filter(|(table, _)| *table == table::id::ROOM);
         self.activity
             .lock()
             .begin_write(rooms.filter_map(|(_, key)| key.as_slice().try_into().ok().map(RoomId)));
@@ -262,7 +263,7 @@ impl GroupState {
 
     /// A row of the group itself among them.
     pub(super) fn load_staged<R: Row>(&self, generation: u32, key: &[u8]) -> Result<Option<R>, StorageError> {
-        let bytes = self.store.get(&self.prefix_in(generation).key(table::SHARD, key))?;
+        let bytes = self.store.get(&self.prefix_in(generation).key(table::id::SHARD, key))?;
         bytes.map(|bytes| R::decode(&bytes)).transpose()
     }
 

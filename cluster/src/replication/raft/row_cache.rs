@@ -18,7 +18,7 @@ use parking_lot::Mutex;
 use super::group_state::{Applied, AppliedSplit, GroupState};
 
 /// The cached tables: every send reads and writes a row in each of them.
-const TABLES: [u8; 2] = [table::ROOM, table::MEMBER];
+const TABLES: [u8; 2] = [table::id::ROOM, table::id::MEMBER];
 /// The most bytes of cached rows for each group of the node.
 const KEPT_BYTES_MAX: usize = 256 * 1024;
 /// The approximate overhead of a cached row, in bytes.
@@ -133,7 +133,7 @@ mod tests {
     }
 
     fn writes() -> impl Strategy<Value = Vec<(u8, u16, Option<u16>)>> {
-        let table = prop::sample::select(vec![table::ROOM, table::MEMBER, table::SENT]);
+        let table = prop::sample::select(vec![table::id::ROOM, table::id::MEMBER, table::id::SENT]);
         prop::collection::vec((table, 0..300_u16, prop::option::weighted(0.8, 0..2_000_u16)), 1..40)
     }
 
@@ -167,7 +167,7 @@ mod tests {
     #[test]
     fn rows_of_rooms_and_members_are_at_hand_and_others_are_not() {
         let mut newest = Newest::default();
-        let tables = [table::ROOM, table::MEMBER, table::SENT];
+        let tables = [table::id::ROOM, table::id::MEMBER, table::id::SENT];
         newest.keep(tables.map(|table| (key(table, 1), Some(vec![table]))).into());
         let found = tables.map(|table| newest.get(table, &key(table, 1).1).is_some());
         assert_eq!(found, [true, true, false]);

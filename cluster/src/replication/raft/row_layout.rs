@@ -97,7 +97,7 @@ impl RowLayout {
     /// About how many bytes its rows take on the disk. What is under a shared prefix is divided by their slots among the
     /// replicas of this node, which are `all`.
     pub(crate) fn approximate_bytes(&self, store: &StateStore, all: &[Self]) -> u64 {
-        let bytes = store.approximate_bytes(&KeyRange::prefix(&self.prefix_of(table::ROOM).bytes()));
+        let bytes = store.approximate_bytes(&KeyRange::prefix(&self.prefix_of(table::id::ROOM).bytes()));
         let Some(own) = self.shared else { return bytes };
         let slots = |shared: SharedRows| u64::from(shared.slots.to - shared.slots.from);
         let sharing =
@@ -157,7 +157,7 @@ fn table_runs() -> impl Iterator<Item = RangeInclusive<u8>> {
 }
 
 fn pointer_key(shard: u16) -> Vec<u8> {
-    KeyPrefix { shard, generation: POINTER_GENERATION }.key(table::SHARD, b"generation")
+    KeyPrefix { shard, generation: POINTER_GENERATION }.key(table::id::SHARD, b"generation")
 }
 
 #[cfg(test)]
@@ -173,7 +173,7 @@ mod tests {
         let (prefix, mut batch) = (KeyPrefix { shard: 0, generation: 0 }, StateBatch::new());
         for number in 0..1_000_u128 {
             let noise: Vec<u8> = (0..1_000).map(|_| rand::random::<u8>()).collect();
-            batch.put(&prefix.key(table::ROOM_LOG, &number.to_be_bytes()), &noise);
+            batch.put(&prefix.key(table::id::ROOM_LOG, &number.to_be_bytes()), &noise);
         }
         store.write(batch).unwrap();
         store.flush().unwrap();

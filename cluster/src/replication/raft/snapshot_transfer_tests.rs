@@ -156,7 +156,10 @@ async fn a_large_copy_comes_in_several_parts() {
     let store = StateStore::open(dir.path(), &StateOptions::default()).unwrap();
     let state = Arc::new(GroupState::open(store, GroupId(1)).unwrap());
     let row = |n: u64| {
-        (Bytes::from([&[table::ROOM_LOG], n.to_be_bytes().as_slice()].concat()), Bytes::from(vec![7; 10_000]))
+        (
+            Bytes::from([&[table::id::ROOM_LOG], n.to_be_bytes().as_slice()].concat()),
+            Bytes::from(vec![7; 10_000]),
+        )
     };
     state.stage(state.layout().own.generation, (0..100).map(row).collect()).unwrap();
     let mut parts = read_parts(Arc::clone(&state));

@@ -171,7 +171,7 @@ impl StoppedReplica {
             match slot_of_row(table, rest) {
                 Some(slot) => !slots.has_grown() || range.contains(slot),
                 None if is_own => !GroupState::is_applied_row(key) && !is_counters_row(key),
-                None => (table, rest) == (table::SHARD, NOTICED_KEY),
+                None => (table, rest) == (table::id::SHARD, NOTICED_KEY),
             }
         };
         let (mut piece, mut bytes, mut taken) = (Vec::new(), 0, Ok(()));
@@ -202,7 +202,7 @@ impl StoppedReplica {
             counters.time.get_or_insert_default();
             counters.held = Some(HeldSlots { shards: slots.shards(), slots: slots.range(shard) });
         }
-        Ok(([&[table::SHARD], COUNTERS_KEY].concat().into(), counters.encode()?.into()))
+        Ok(([&[table::id::SHARD], COUNTERS_KEY].concat().into(), counters.encode()?.into()))
     }
 
     fn layout(&self) -> RowLayout {
@@ -234,7 +234,7 @@ impl StoppedReplica {
 }
 
 fn is_counters_row(key: &[u8]) -> bool {
-    key.split_first() == Some((&table::SHARD, COUNTERS_KEY))
+    key.split_first() == Some((&table::id::SHARD, COUNTERS_KEY))
 }
 
 fn newest_ms(counters: &ShardCounters) -> Option<u64> {

@@ -83,7 +83,7 @@ async fn check(log: &LogStore, state: &StateStore, shards: u16, named: &BTreeSet
         let (state, mut found) =
             (GroupState::open(state.clone(), MetaRow::shard_group(shard)).unwrap(), Vec::<u8>::new());
         let take = &mut |(key, _): (Vec<u8>, Vec<u8>)| {
-            found.extend((key[0] == table::IDENTITY).then(|| key[1]));
+            found.extend((key[0] == table::id::IDENTITY).then(|| key[1]));
             true
         };
         state.export(take).unwrap();

@@ -209,7 +209,7 @@ impl RunningBackup<'_> {
         let (mut found, mut first) = (Vec::new(), before.first().copied().unwrap_or(0));
         for part in parts {
             let last = part.last_key.first().copied().unwrap_or(u8::MAX);
-            if [table::FILE, table::PICTURE, table::ROOM_PICTURE]
+            if [table::id::FILE, table::id::PICTURE, table::id::ROOM_PICTURE]
                 .iter()
                 .any(|table| (first..=last).contains(table))
             {

@@ -8,7 +8,6 @@ use madang_model::row::{InboxEntry, InboxRow, NotificationSubject, QueuedPushRow
 use super::{load_inbox, queued, save_inbox, save_queued, tried, unqueue};
 use crate::command::{InboxCorrection, NotificationDelivery};
 use crate::command_scope::CommandScope;
-use crate::rows::user_key;
 
 /// How many delivered notifications of a user are remembered. Those that have ended are forgotten first.
 pub const DELIVERED_MAX: usize = 50;
@@ -104,7 +103,7 @@ pub(super) fn delivered(
             inbox.delivered.remove(ended.unwrap_or_default());
         }
         inbox.delivered.push(shown.clone());
-        turn.rows.save(table::INBOX, user_key(user), &inbox)?;
+        turn.rows.save(table::INBOX, user, &inbox)?;
     }
     if queued(turn, user, subject)?.is_some_and(|(_, row)| row.at_ms == *at_ms) {
         tried(turn, user, (subject, *seq), reached, *again_after_ms)?;

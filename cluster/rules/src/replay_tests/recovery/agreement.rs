@@ -1,18 +1,17 @@
 //! What holds between the shards of a cluster in which no effect waits.
 
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
-    AccountIdentityRow, BlockRow, Blocked, BotsRow, ContactRow, DirectBlocksRow, EventRow, FileTotalRow,
-    IdentityRow, InboxRow, MemberRow, MemberState, MentionRow, PushDueRow, Relation, ReportRow, ReportTarget,
-    Role, RoomKind, RoomLife, RoomRow, Row, SavedRow, SuspendedRow, SuspensionRow, UserRoomRow, UserRow,
-    table,
+    BlockRow, Blocked, MemberState, Relation, ReportTarget, Role, RoomKind, RoomLife, Row, SuspendedRow,
+    UserRow, table,
 };
 
 use super::{NOW_MS, SHARDS};
 use crate::command_scope::{COUNTERS_KEY, ShardCounters};
 use crate::direct_room::direct_room;
 use crate::replay_tests::invariants::{count, rows};
-use crate::rows::{MemoryBase, RowSet, member_key, other_key, user_key, user_room_key};
+use crate::rows::{MemoryBase, RowSet};
 use crate::slots::SlotMap;
 
 /// The rows of all shards together.
@@ -23,21 +22,21 @@ impl AllRows {
         Self(MemoryBase(shards.iter().flat_map(|shard| shard.0.clone()).collect()))
     }
 
-    fn get<R: Row>(&self, table: u8, key: &[u8]) -> Option<R> {
+    fn get<K: TableKey, R: Row>(&self, table: Table<K, R>, key: K) -> Option<R> {
         RowSet::new(&self.0).load(table, key).unwrap()
     }
 
     /// A name without an account could be taken by a stranger.
     fn account(&self, user: &UserId) -> UserRow {
-        self.get(table::USER, &user_key(user)).unwrap_or_else(|| panic!("the name {user} is free"))
+        self.get(table::USER, user).unwrap_or_else(|| panic!("the name {user} is free"))
     }
 
     fn has_event(&self, room: &RoomId, seq: u64) -> bool {
-        self.get::<RoomRow>(table::ROOM, &room.0).is_some_and(|head| seq <= head.last_seq)
+        self.get(table::ROOM, room).is_some_and(|head| seq <= head.last_seq)
     }
 
-    fn is_suspended(&self, table: u8, key: &[u8]) -> bool {
-        self.get::<SuspendedRow>(table, key).is_some_and(|row| row.until.holds(NOW_MS))
+    fn is_suspended(&self, table: Table<&UserId, SuspendedRow>, key: &[u8]) -> bool {
+        self.get(table.by_bytes(), key).is_some_and(|row| row.until.holds(NOW_MS))
     }
 }
 
@@ -56,12 +55,12 @@ fn room(key: &[u8]) -> RoomId {
 
 fn staff_version(shards: &[MemoryBase]) -> u64 {
     let staff = RowSet::new(&shards[usize::from(SlotMap::new(SHARDS).staff_shard().0)]);
-    staff.load::<ShardCounters>(table::SHARD, COUNTERS_KEY).unwrap().unwrap_or_default().audit
+    staff.load(table::shard_rows::<ShardCounters>(), COUNTERS_KEY).unwrap().unwrap_or_default().audit
 }
 
 pub(super) fn check(shards: &[MemoryBase]) {
     let all = AllRows::of(shards);
-    assert_eq!(count(&all.0, table::OUTBOX, &[]), 0);
+    assert_eq!(count(&all.0, table::id::OUTBOX, &[]), 0);
     check_rooms(&all);
     check_references(&all);
     check_contacts(&all);
@@ -69,33 +68,32 @@ pub(super) fn check(shards: &[MemoryBase]) {
 }
 
 fn check_rooms(all: &AllRows) {
-    for (key, member) in rows::<MemberRow>(&all.0, table::MEMBER) {
+    for (key, member) in rows(&all.0, table::MEMBER) {
         let (room, user) = (room(&key), name(&key[16..]));
-        let (head, account) = (all.get::<RoomRow>(table::ROOM, &room.0).unwrap(), all.account(&user));
-        let entry: Option<UserRoomRow> = all.get(table::USER_ROOM, &user_room_key(&user, &room));
+        let (head, account) = (all.get(table::ROOM, &room).unwrap(), all.account(&user));
+        let entry = all.get(table::USER_ROOM, (&user, &room));
         if head.life == RoomLife::Deleted || (account.is_deleted() && head.pair.is_some() && entry.is_none())
         {
             continue;
         }
         assert_eq!(entry.and_then(|entry| entry.state), Some(member.state), "{user} in {room}");
-        let is_leaving = all.0.0.contains_key(&(table::DELETED_ACCOUNT, user_key(&user)));
+        let is_leaving = all.0.0.contains_key(&table::DELETED_ACCOUNT.row_key(&user));
         assert_eq!(is_leaving, account.is_deleted(), "{user} in {room}");
     }
-    for (key, entry) in rows::<UserRoomRow>(&all.0, table::USER_ROOM) {
+    for (key, entry) in rows(&all.0, table::USER_ROOM) {
         let (user, rest) = user_first(&key);
         assert!(all.has_event(&room(rest), entry.room_seq), "{user}: {entry:?}");
-        let member: Option<MemberRow> = all.get(table::MEMBER, &member_key(&room(rest), &user));
+        let member = all.get(table::MEMBER, (&room(rest), &user));
         assert!(entry.state.is_none() || member.is_some(), "{user} gets pushes without being a member");
     }
-    let total = |table, key: &[u8]| all.get::<FileTotalRow>(table, key).unwrap_or_default();
-    for (key, row) in rows::<FileTotalRow>(&all.0, table::FILE_TOTAL) {
-        assert_eq!(total(table::USER_FILES, &user_room_key(&name(&key[16..]), &room(&key))), row);
+    for (key, row) in rows(&all.0, table::FILE_TOTAL) {
+        assert_eq!(all.get(table::USER_FILES, (&name(&key[16..]), &room(&key))).unwrap_or_default(), row);
     }
-    for (key, row) in rows::<FileTotalRow>(&all.0, table::USER_FILES) {
+    for (key, row) in rows(&all.0, table::USER_FILES) {
         let (user, rest) = user_first(&key);
-        assert_eq!(total(table::FILE_TOTAL, &member_key(&room(rest), &user)), row);
+        assert_eq!(all.get(table::FILE_TOTAL, (&room(rest), &user)).unwrap_or_default(), row);
     }
-    for event in rows::<EventRow>(&all.0, table::ROOM_LOG).into_values() {
+    for event in rows(&all.0, table::ROOM_LOG).into_values() {
         if !event.user.is_server() && !["webhook", "operator"].contains(&event.user.as_str()) {
             all.account(&event.user);
         }
@@ -104,19 +102,19 @@ fn check_rooms(all: &AllRows) {
 
 fn check_references(all: &AllRows) {
     let mut named = Vec::new();
-    for row in rows::<MentionRow>(&all.0, table::MENTION).into_values() {
+    for row in rows(&all.0, table::MENTION).into_values() {
         named.push((row.room, row.seq.max(row.room_seq)));
     }
-    for row in rows::<InboxRow>(&all.0, table::INBOX).into_values() {
+    for row in rows(&all.0, table::INBOX).into_values() {
         named.extend(row.entries.iter().filter_map(|entry| Some((*entry.subject.room()?, entry.seq))));
     }
-    for row in rows::<SavedRow>(&all.0, table::SAVED).into_values() {
+    for row in rows(&all.0, table::SAVED).into_values() {
         named.extend(row.entries.iter().map(|entry| (entry.room, entry.seq)));
     }
-    for (key, row) in rows::<PushDueRow>(&all.0, table::PUSH_DUE) {
+    for (key, row) in rows(&all.0, table::PUSH_DUE) {
         named.extend(user_first(&key).1.strip_prefix(&[1]).map(|rest| (room(rest), row.seq)));
     }
-    for row in rows::<ReportRow>(&all.0, table::REPORT).into_values() {
+    for row in rows(&all.0, table::REPORT).into_values() {
         if let ReportTarget::Message { room, seq, .. } = row.target {
             named.push((room, seq));
         }
@@ -126,25 +124,24 @@ fn check_references(all: &AllRows) {
 }
 
 fn check_contacts(all: &AllRows) {
-    let block = |user, other| all.get::<BlockRow>(table::BLOCK, &other_key(user, other)).unwrap_or_default();
-    let people: Vec<UserId> = rows::<UserRow>(&all.0, table::USER).keys().map(|key| name(key)).collect();
+    let block = |user, other| all.get(table::BLOCK, (user, other)).unwrap_or_default();
+    let people: Vec<UserId> = rows(&all.0, table::USER).keys().map(|key| name(key)).collect();
     let living: Vec<&UserId> = people.iter().filter(|user| !all.account(user).is_deleted()).collect();
     for (user, other) in living.iter().flat_map(|user| living.iter().map(move |other| (*user, *other))) {
-        let copy: DirectBlocksRow =
-            all.get(table::DIRECT_BLOCKS, &direct_room(user, other).0).unwrap_or_default();
+        let copy = all.get(table::DIRECT_BLOCKS, &direct_room(user, other)).unwrap_or_default();
         let BlockRow { blocked, version, .. } = block(user, other);
         assert_eq!(
             if user < other { copy.lesser } else { copy.greater },
             (blocked, version),
             "{user}, {other}"
         );
-        let contact: ContactRow = all.get(table::CONTACT, &other_key(user, other)).unwrap_or_default();
+        let contact = all.get(table::CONTACT, (user, other)).unwrap_or_default();
         assert!(blocked == Blocked::No || contact.relation() == Relation::None, "{user} blocks {other}");
     }
-    for (key, row) in rows::<ContactRow>(&all.0, table::CONTACT) {
+    for (key, row) in rows(&all.0, table::CONTACT) {
         let (user, other) = user_first(&key);
         let other = name(other);
-        match (all.get::<ContactRow>(table::CONTACT, &other_key(&other, &user)), all.account(&other)) {
+        match (all.get(table::CONTACT, (&other, &user)), all.account(&other)) {
             (Some(reverse), _) => assert_eq!((row.mine, row.theirs), (reverse.theirs, reverse.mine)),
             (None, account) => assert!(account.is_deleted() && row.relation() == Relation::None, "{row:?}"),
         }
@@ -152,29 +149,28 @@ fn check_contacts(all: &AllRows) {
 }
 
 fn check_accounts(all: &AllRows, staff_version: u64) {
-    for (key, account) in rows::<UserRow>(&all.0, table::USER) {
-        let decided =
-            all.get::<SuspensionRow>(table::SUSPENSION, &key).is_some_and(|row| row.until.holds(NOW_MS));
+    for (key, account) in rows(&all.0, table::USER) {
+        let decided = all.get(table::SUSPENSION.by_bytes(), &key).is_some_and(|row| row.until.holds(NOW_MS));
         assert_eq!(all.is_suspended(table::SUSPENDED, &key), decided, "{}", name(&key));
         for table in [table::SUSPENDED, table::OWNER_SUSPENDED] {
-            let copy: SuspendedRow = all.get(table, &key).unwrap_or_default();
+            let copy = all.get(table.by_bytes(), &key).unwrap_or_default();
             assert!(copy.version <= staff_version, "the staff's next decision would be dropped");
         }
         if let Some(owner) = account.bot_owner() {
             assert!(!all.account(owner).is_deleted());
-            assert!(all.get::<BotsRow>(table::BOTS, &user_key(owner)).unwrap().bots.contains(&name(&key)));
-            let of_owner = all.is_suspended(table::SUSPENDED, &user_key(owner));
+            assert!(all.get(table::BOTS, owner).unwrap().bots.contains(&name(&key)));
+            let of_owner = all.is_suspended(table::SUSPENDED, &owner.key_bytes());
             assert_eq!(all.is_suspended(table::OWNER_SUSPENDED, &key), of_owner);
         }
     }
-    for (owner, list) in rows::<BotsRow>(&all.0, table::BOTS) {
+    for (owner, list) in rows(&all.0, table::BOTS) {
         assert!(list.bots.iter().all(|bot| all.account(bot).bot_owner() == Some(&name(&owner))));
     }
-    for (_, user) in all.0.0.keys().filter(|(table, _)| *table == table::STAFF) {
+    for (_, user) in all.0.0.keys().filter(|(table, _)| *table == table::id::STAFF) {
         assert!(!all.account(&name(user)).is_deleted());
     }
-    for link in rows::<AccountIdentityRow>(&all.0, table::ACCOUNT_IDENTITY).into_values() {
-        let named: IdentityRow = all.get(table::IDENTITY, &link.identity.0).unwrap();
+    for link in rows(&all.0, table::ACCOUNT_IDENTITY).into_values() {
+        let named = all.get(table::IDENTITY, &link.identity).unwrap();
         all.account(&named.user);
     }
 }
@@ -182,28 +178,30 @@ fn check_accounts(all: &AllRows, staff_version: u64) {
 /// Nobody is in a room, or can log in, of whom one of the folders knew otherwise.
 pub(super) fn check_access(before: &[MemoryBase], after: &[MemoryBase]) {
     let (staff_version, before, after) = (staff_version(before), AllRows::of(before), AllRows::of(after));
-    for (key, member) in rows::<MemberRow>(&after.0, table::MEMBER) {
+    for (key, member) in rows(&after.0, table::MEMBER) {
         let (room, user) = (room(&key), name(&key[16..]));
-        let was: MemberRow = before.get(table::MEMBER, &key).expect("a new member");
+        let was = before.get(table::MEMBER.by_bytes(), &key).expect("a new member");
         let has_accepted = was.state == MemberState::Invited && user.as_str() == "robot";
         let is_bot = has_accepted
-            || before.get(table::USER, &key[16..]).is_some_and(|row: UserRow| row.bot_owner().is_some());
+            || before
+                .get(table::USER.by_bytes(), &key[16..])
+                .is_some_and(|row: UserRow| row.bot_owner().is_some());
         assert!(was.state == member.state || is_bot, "{user} has joined {room}");
-        let head: RoomRow = before.get(table::ROOM, &room.0).unwrap();
-        let entry: Option<UserRoomRow> = before.get(table::USER_ROOM, &user_room_key(&user, &room));
+        let head = before.get(table::ROOM, &room).unwrap();
+        let entry = before.get(table::USER_ROOM, (&user, &room));
         let has_left = entry.is_some_and(|entry| entry.state.is_none() && entry.room_seq > head.last_seq);
         let cannot_leave = member.role == Role::Owner || head.kind == RoomKind::Direct;
         assert!(!has_left || cannot_leave, "{user} is back in {room}");
     }
-    for (key, account) in rows::<UserRow>(&after.0, table::USER) {
-        let was: Option<UserRow> = before.get(table::USER, &key);
+    for (key, account) in rows(&after.0, table::USER) {
+        let was = before.get(table::USER.by_bytes(), &key);
         let is_same = |was: UserRow| was.state == account.state && was.password_hash == account.password_hash;
         assert!(account.is_deleted() || was.is_some_and(is_same), "{}", name(&key));
     }
-    for (key, copy) in rows::<SuspendedRow>(&before.0, table::SUSPENDED) {
+    for (key, copy) in rows(&before.0, table::SUSPENDED) {
         let is_newest = copy.version > staff_version;
-        let of_bots = rows::<SuspendedRow>(&before.0, table::OWNER_SUSPENDED);
-        let is_on_its_way = count(&before.0, table::OUTBOX, &[]) > 0;
+        let of_bots = rows(&before.0, table::OWNER_SUSPENDED);
+        let is_on_its_way = count(&before.0, table::id::OUTBOX, &[]) > 0;
         if is_newest && !is_on_its_way && of_bots.values().all(|row| row.version <= copy.version) {
             assert_eq!(after.is_suspended(table::SUSPENDED, &key), copy.until.holds(NOW_MS));
         }

@@ -111,7 +111,7 @@ impl World {
     }
 
     pub(super) fn meta(&self) -> MetaRow {
-        RowSet::new(&self.base).load(table::SHARD, META_KEY).unwrap().unwrap()
+        RowSet::new(&self.base).load(table::shard_rows(), META_KEY).unwrap().unwrap()
     }
 
     pub(super) fn ask(&mut self, op: MetaOp) -> Outcome {
