@@ -51,30 +51,30 @@ pub use server::SERVER_KEYS_MAX;
 
 /// Applies one command. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     op: &AccountOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    let known = turn.rows.load(table::USER, user)?;
+    let known = scope.rows.load(table::USER, user)?;
     if let AccountOp::Server(op) = op {
-        return server::decide(turn, (user, known), op).map(|()| None);
+        return server::decide(scope, (user, known), op).map(|()| None);
     }
     if user.is_server() && !matches!(op, AccountOp::SessionSeen(_)) {
         return Err(Refusal::NoUser.into());
     }
     if let Some(new) = new_account(op) {
-        return create(turn, (user, known), new, op).map(|()| None);
+        return create(scope, (user, known), new, op).map(|()| None);
     }
     if known.as_ref().is_some_and(UserRow::is_deleted) {
-        return after_deletion(turn, user, op).map(|()| None);
+        return after_deletion(scope, user, op).map(|()| None);
     }
     let row = known.filter(|row| row.bot_owner().is_none() || !needs_password(op)).ok_or(Refusal::NoUser)?;
-    change(turn, (user, row), op)
+    change(scope, (user, row), op)
 }
 
 /// Applies an operation to an existing account.
 fn change(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, mut row): (&UserId, UserRow),
     op: &AccountOp,
 ) -> Result<Option<Reply>, CommandStop> {
@@ -82,7 +82,7 @@ fn change(
         AccountOp::SignUp { .. } | AccountOp::SignUpInvited { .. } | AccountOp::SignUpIdentity { .. } => {}
         AccountOp::Readmit { .. } | AccountOp::Server(_) => return Ok(None),
         AccountOp::OpenSession { .. } | AccountOp::OpenIdentitySession { .. } => {
-            if log_in(turn, (user, &mut row), op)? == SessionOpening::Repeated {
+            if log_in(scope, (user, &mut row), op)? == SessionOpening::Repeated {
                 return Ok(None);
             }
         }
@@ -92,11 +92,11 @@ fn change(
             if row.sessions.len() == before {
                 return Ok(None);
             }
-            end(turn, user, &[*session], SessionEnd::Revoked)?;
+            end(scope, user, &[*session], SessionEnd::Revoked)?;
         }
-        AccountOp::EndSession { session, by } => by_staff::end_session(turn, (user, &mut row), session, by)?,
+        AccountOp::EndSession { session, by } => by_staff::end_session(scope, (user, &mut row), session, by)?,
         AccountOp::GivePassword { new_hash, by } => {
-            by_staff::give_password(turn, (user, &mut row), new_hash, by)?;
+            by_staff::give_password(scope, (user, &mut row), new_hash, by)?;
         }
         AccountOp::SetPassword { old_hash, new_hash, keep } => {
             if row.password_hash != *old_hash {
@@ -105,7 +105,7 @@ fn change(
             row.password_hash.clone_from(new_hash);
             let (kept, ended) = row.sessions.iter().partition(|session| *session == keep);
             row.sessions = kept;
-            end(turn, user, &ended, SessionEnd::Revoked)?;
+            end(scope, user, &ended, SessionEnd::Revoked)?;
         }
         AccountOp::RenewPassword { old_hash, new_hash } => {
             if row.password_hash != *old_hash && row.password_hash != *new_hash {
@@ -115,41 +115,45 @@ fn change(
         }
         AccountOp::SetProfile { display_name, names } => {
             row.display_name.clone_from(display_name);
-            search_names::rename(turn, user, names)?;
+            search_names::rename(scope, user, names)?;
         }
-        AccountOp::SetPicture(picture) => picture::set(turn, (user, &mut row), picture.as_ref())?,
+        AccountOp::SetPicture(picture) => picture::set(scope, (user, &mut row), picture.as_ref())?,
         AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms } => {
             let for_ms = *quiet_for_ms;
-            let quiet = for_ms.map_or(*quiet, |_| Some(end_of(turn.at_ms, Until::FOREVER, for_ms)));
-            return room_list::set(turn, user, room, (quiet, *pinned)).map(|()| None);
+            let quiet = for_ms.map_or(*quiet, |_| Some(end_of(scope.at_ms, Until::FOREVER, for_ms)));
+            return room_list::set(scope, user, room, (quiet, *pinned)).map(|()| None);
         }
         AccountOp::SetSaved { room, seq, to } => {
-            return saved::set(turn, user, (*room, *seq), *to).map(|()| None);
+            return saved::set(scope, user, (*room, *seq), *to).map(|()| None);
         }
-        AccountOp::Contact(op) => return contacts::decide(turn, user, op).map(|()| None),
-        AccountOp::SessionSeen(session) => return Ok(mark_seen(turn, user, session).map(|()| None)?),
-        AccountOp::Notification(op) => return notifications::decide(turn, (user, &row), op),
-        AccountOp::Bot(op) => return bots::decide(turn, (user, row), op).map(|()| None),
-        AccountOp::Presence(op) => return presence::decide(turn, user, op).map(|()| None),
+        AccountOp::Contact(op) => return contacts::decide(scope, user, op).map(|()| None),
+        AccountOp::SessionSeen(session) => return Ok(mark_seen(scope, user, session).map(|()| None)?),
+        AccountOp::Notification(op) => return notifications::decide(scope, (user, &row), op),
+        AccountOp::Bot(op) => return bots::decide(scope, (user, row), op).map(|()| None),
+        AccountOp::Presence(op) => return presence::decide(scope, user, op).map(|()| None),
         AccountOp::Delete { checked, by } => {
-            return deletion::delete(turn, (user, row), checked.as_deref(), by.as_ref()).map(|()| None);
+            return deletion::delete(scope, (user, row), checked.as_deref(), by.as_ref()).map(|()| None);
         }
     }
-    save(turn, user, &row)?;
+    save(scope, user, &row)?;
     Ok(None)
 }
 
 /// What may still happen to a deleted account: the same deletion again, the end of what waited for its devices, and a
 /// readmission.
-fn after_deletion(turn: &mut CommandScope<'_, '_>, user: &UserId, op: &AccountOp) -> Result<(), CommandStop> {
+fn after_deletion(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    op: &AccountOp,
+) -> Result<(), CommandStop> {
     match op {
         AccountOp::Delete { .. } => Ok(()),
-        AccountOp::Readmit { by } => identity::readmit(turn, user, by),
+        AccountOp::Readmit { by } => identity::readmit(scope, user, by),
         AccountOp::Notification(NotificationOp::Tried { subject, .. }) => {
-            Ok(notifications::forget(turn, user, subject)?)
+            Ok(notifications::forget(scope, user, subject)?)
         }
         AccountOp::Notification(NotificationOp::Delivered(delivery)) => {
-            Ok(notifications::forget(turn, user, &delivery.subject)?)
+            Ok(notifications::forget(scope, user, &delivery.subject)?)
         }
         _ => Err(Refusal::NoUser.into()),
     }
@@ -195,24 +199,24 @@ fn new_account(op: &AccountOp) -> Option<NewAccount<'_>> {
 
 /// Creates the account. If it is that of an identity, repeating this changes nothing.
 fn create(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, known): (&UserId, Option<UserRow>),
     new: NewAccount<'_>,
     op: &AccountOp,
 ) -> Result<(), CommandStop> {
     let AccountOp::SignUpIdentity { identity, .. } = op else {
-        return sign_up(turn, (user, known), new);
+        return sign_up(scope, (user, known), new);
     };
-    if identity::belongs(turn, user, identity)? {
+    if identity::belongs(scope, user, identity)? {
         return Ok(());
     }
-    sign_up(turn, (user, known), new)?;
-    Ok(identity::link(turn, user, identity)?)
+    sign_up(scope, (user, known), new)?;
+    Ok(identity::link(scope, user, identity)?)
 }
 
 /// Creates the account, unless somebody has or had the user name. Creating a bot again changes nothing.
 fn sign_up(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, known): (&UserId, Option<UserRow>),
     (display_name, password_hash, names, state): NewAccount<'_>,
 ) -> Result<(), CommandStop> {
@@ -221,10 +225,10 @@ fn sign_up(
         return if is_same_bot { Ok(()) } else { Err(Refusal::UserExists.into()) };
     }
     let (display_name, password_hash) = (display_name.to_owned(), password_hash.to_owned());
-    let (created_ms, sessions, picture) = (turn.at_ms, Vec::new(), None);
+    let (created_ms, sessions, picture) = (scope.at_ms, Vec::new(), None);
     let row = UserRow { display_name, password_hash, created_ms, sessions, state, picture, custom: None };
-    save(turn, user, &row)?;
-    Ok(search_names::rename(turn, user, names)?)
+    save(scope, user, &row)?;
+    Ok(search_names::rename(scope, user, names)?)
 }
 
 /// Whether a login opened a session.
@@ -237,7 +241,7 @@ enum SessionOpening {
 
 /// Logs a device in, if its user may. The caller saves the user's row.
 fn log_in(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &mut UserRow),
     op: &AccountOp,
 ) -> Result<SessionOpening, CommandStop> {
@@ -246,7 +250,7 @@ fn log_in(
             if checked.as_ref().is_some_and(|checked| *checked != row.password_hash) {
                 return Err(Refusal::PasswordChanged.into());
             }
-            (session, token_hash, device, sessions_max, (turn.at_ms, None))
+            (session, token_hash, device, sessions_max, (scope.at_ms, None))
         }
         AccountOp::OpenIdentitySession {
             identity,
@@ -257,39 +261,39 @@ fn log_in(
             issued_ms,
             keeps_time,
         } => {
-            identity::check(turn, user, (identity, session, *issued_ms))?;
+            identity::check(scope, user, (identity, session, *issued_ms))?;
             if row.sessions.contains(session) {
-                identity::take_token(turn, user, (session, *issued_ms))?;
+                identity::take_token(scope, user, (session, *issued_ms))?;
             }
-            let times = (turn.at_ms.min(*issued_ms), keeps_time.then_some(*issued_ms));
+            let times = (scope.at_ms.min(*issued_ms), keeps_time.then_some(*issued_ms));
             (session, token_hash, device, sessions_max, times)
         }
         _ => return Err(Refusal::WrongGroup.into()),
     };
     let is_open = row.sessions.contains(session);
     if !is_open {
-        suspension::check(turn, user)?;
+        suspension::check(scope, user)?;
     }
-    let late = kept_ms.map_or(Ok(None), |issued_ms| identity::keep_time(turn, user, issued_ms))?;
+    let late = kept_ms.map_or(Ok(None), |issued_ms| identity::keep_time(scope, user, issued_ms))?;
     if is_open {
         return Ok(SessionOpening::Repeated);
     }
     let (token_hash, device) = (*token_hash, device.clone());
-    let opened = SessionRow { token_hash, device, created_ms, seen_ms: turn.at_ms, scopes: None, late };
-    open(turn, (user, row), (session, &opened), *sessions_max)?;
+    let opened = SessionRow { token_hash, device, created_ms, seen_ms: scope.at_ms, scopes: None, late };
+    open(scope, (user, row), (session, &opened), *sessions_max)?;
     Ok(SessionOpening::Done)
 }
 
 /// Adds a session. If there are too many, the oldest ones end.
 fn open(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &mut UserRow),
     (session, opened): (&SessionId, &SessionRow),
     sessions_max: u16,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::SESSION, (user, session), opened)?;
+    scope.rows.save(table::SESSION, (user, session), opened)?;
     row.sessions.push(*session);
     let excess = row.sessions.len().saturating_sub(usize::from(sessions_max).max(1));
     let ended: Vec<SessionId> = row.sessions.drain(..excess).collect();
-    end(turn, user, &ended, SessionEnd::DeviceLimit)
+    end(scope, user, &ended, SessionEnd::DeviceLimit)
 }

@@ -27,23 +27,26 @@ pub fn direct_room(a: &UserId, b: &UserId) -> RoomId {
 
 /// Applies a change of the block between the two users. Updates with a version that is not newer are dropped.
 pub(super) fn apply_block(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     (by, other): (&UserId, &UserId),
     (blocked, version): (Blocked, u64),
 ) -> Result<(), StorageError> {
-    let mut row = turn.rows.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
+    let mut row = scope.rows.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
     let side = if by < other { &mut row.lesser } else { &mut row.greater };
     if side.1 >= version {
         return Ok(());
     }
     *side = (blocked, version);
-    turn.rows.save(table::DIRECT_BLOCKS, room, &row)
+    scope.rows.save(table::DIRECT_BLOCKS, room, &row)
 }
 
 /// Refuses if one of the two users blocks the other. The refusal does not tell which one.
-pub(super) fn check(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<Result<(), Refusal>, StorageError> {
-    let row = turn.rows.load(table::DIRECT_BLOCKS, room)?;
+pub(super) fn check(
+    scope: &CommandScope<'_, '_>,
+    room: &RoomId,
+) -> Result<Result<(), Refusal>, StorageError> {
+    let row = scope.rows.load(table::DIRECT_BLOCKS, room)?;
     let blocked = row.is_some_and(|row| [row.lesser.0, row.greater.0].contains(&Blocked::Yes));
     Ok(if blocked { Err(Refusal::Private) } else { Ok(()) })
 }

@@ -8,26 +8,26 @@ use super::command_scope::{CommandScope, CommandStop};
 use super::{direct_room, room};
 
 /// Applies one effect.
-pub(super) fn apply_effect(turn: &mut CommandScope<'_, '_>, effect: &Effect) -> Result<(), CommandStop> {
+pub(super) fn apply_effect(scope: &mut CommandScope<'_, '_>, effect: &Effect) -> Result<(), CommandStop> {
     match effect {
         Effect::UserRoom { user, room, state, room_seq, by, at_ms } => {
             let (room_seq, at_ms) = (*room_seq, *at_ms);
             let place = room_list::NewListEntry { room, state: *state, room_seq, by: by.as_ref(), at_ms };
-            Ok(room_list::apply_state(turn, user, &place)?)
+            Ok(room_list::apply_state(scope, user, &place)?)
         }
-        Effect::Contact { from, to, side } => Ok(contacts::apply_side(turn, from, to, *side)?),
+        Effect::Contact { from, to, side } => Ok(contacts::apply_side(scope, from, to, *side)?),
         Effect::PairBlock { room, by, other, blocked, version } => {
-            Ok(direct_room::apply_block(turn, room, (by, other), (*blocked, *version))?)
+            Ok(direct_room::apply_block(scope, room, (by, other), (*blocked, *version))?)
         }
         Effect::Mention { user, room, seq, state, room_seq } => {
-            mentions::apply_mention(turn, user, (room, *seq), *state, *room_seq)
+            mentions::apply_mention(scope, user, (room, *seq), *state, *room_seq)
         }
-        Effect::Files { user, room, total } => Ok(files::apply_total(turn, user, room, *total)?),
-        Effect::Suspended { user, now } => Ok(suspension::apply_suspension(turn, user, now)?),
-        Effect::BotDeleted { bot, owner } => Ok(bots::unlist(turn, owner, bot)?),
-        Effect::OwnerDeleted { bot, owner } => bots::owner_deleted(turn, bot, owner),
-        Effect::OwnerSuspended { bot, now } => Ok(bots::owner_suspended(turn, bot, now)?),
-        Effect::Accepted { room, bot, room_seq } => room::accepted(turn, room, bot, *room_seq),
-        Effect::Declined { room, user, room_seq } => room::declined(turn, room, user, *room_seq),
+        Effect::Files { user, room, total } => Ok(files::apply_total(scope, user, room, *total)?),
+        Effect::Suspended { user, now } => Ok(suspension::apply_suspension(scope, user, now)?),
+        Effect::BotDeleted { bot, owner } => Ok(bots::unlist(scope, owner, bot)?),
+        Effect::OwnerDeleted { bot, owner } => bots::owner_deleted(scope, bot, owner),
+        Effect::OwnerSuspended { bot, now } => Ok(bots::owner_suspended(scope, bot, now)?),
+        Effect::Accepted { room, bot, room_seq } => room::accepted(scope, room, bot, *room_seq),
+        Effect::Declined { room, user, room_seq } => room::declined(scope, room, user, *room_seq),
     }
 }

@@ -20,10 +20,10 @@ pub struct NoticedRow {
 impl Row for NoticedRow {}
 
 /// Stores the position; it never goes back.
-pub(super) fn save_position(turn: &mut CommandScope<'_, '_>, pos: u64) -> Result<(), StorageError> {
-    let known: NoticedRow = turn.rows.load(table::shard_rows(), NOTICED_KEY)?.unwrap_or_default();
+pub(super) fn save_position(scope: &mut CommandScope<'_, '_>, pos: u64) -> Result<(), StorageError> {
+    let known: NoticedRow = scope.rows.load(table::shard_rows(), NOTICED_KEY)?.unwrap_or_default();
     if known.pos >= pos {
         return Ok(());
     }
-    turn.rows.save(table::shard_rows(), NOTICED_KEY, &NoticedRow { pos })
+    scope.rows.save(table::shard_rows(), NOTICED_KEY, &NoticedRow { pos })
 }

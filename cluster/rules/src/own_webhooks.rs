@@ -18,7 +18,7 @@ pub const BOT_WEBHOOKS_MAX: u64 = 500;
 
 /// Applies one operation.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     op: &OwnWebhookOp,
 ) -> Result<(), CommandStop> {
@@ -29,38 +29,38 @@ pub(super) fn decide(
                 session: *session,
                 address: address.clone(),
                 secret: *secret,
-                created_ms: turn.at_ms,
+                created_ms: scope.at_ms,
                 state: ReceiverState::Working,
             };
-            set(turn, owner, new, key.as_deref())?;
+            set(scope, owner, new, key.as_deref())?;
         }
         OwnWebhookOp::Delete { key } => {
-            if load(turn, owner)?.is_some() {
-                save(turn, owner, None)?;
-                audit(turn, owner, key.as_deref(), ServerAct::WebhookRemoved)?;
+            if load(scope, owner)?.is_some() {
+                save(scope, owner, None)?;
+                audit(scope, owner, key.as_deref(), ServerAct::WebhookRemoved)?;
             }
         }
         OwnWebhookOp::End(version) => {
-            if load(turn, owner)?.is_some_and(|row| row.version == *version) {
-                save(turn, owner, None)?;
+            if load(scope, owner)?.is_some_and(|row| row.version == *version) {
+                save(scope, owner, None)?;
             }
         }
         OwnWebhookOp::Fail { version, why, off_after_ms } => {
-            report(turn, owner, *version, Some((why, *off_after_ms)))?;
+            report(scope, owner, *version, Some((why, *off_after_ms)))?;
         }
-        OwnWebhookOp::Recover(version) => report(turn, owner, *version, None)?,
-        OwnWebhookOp::Advance { room, from, to } => advance(turn, (room, owner), *from, to)?,
+        OwnWebhookOp::Recover(version) => report(scope, owner, *version, None)?,
+        OwnWebhookOp::Advance { room, from, to } => advance(scope, (room, owner), *from, to)?,
     }
     Ok(())
 }
 
 fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     mut new: OwnWebhookRow,
     key: Option<&str>,
 ) -> Result<(), CommandStop> {
-    match load(turn, owner)? {
+    match load(scope, owner)? {
         Some(known) if known.secret == new.secret => return Ok(()),
         Some(OwnWebhookRow { state: ReceiverState::Off { .. }, .. }) => {}
         Some(OwnWebhookRow { version, created_ms, .. }) => {
@@ -70,7 +70,7 @@ fn set(
         // Bots cannot take the product's place.
         None if owner.is_server() => {}
         None => {
-            let list = load_list(turn)?;
+            let list = load_list(scope)?;
             let of_bots = list.webhooks.iter().filter(|listed| !listed.owner.is_server());
             if of_bots.count() as u64 >= BOT_WEBHOOKS_MAX {
                 let what = "bots with a webhook of their own".to_owned();
@@ -78,76 +78,76 @@ fn set(
             }
         }
     }
-    save(turn, owner, Some(&new))?;
-    Ok(audit(turn, owner, key, ServerAct::WebhookSet)?)
+    save(scope, owner, Some(&new))?;
+    Ok(audit(scope, owner, key, ServerAct::WebhookSet)?)
 }
 
 /// Stores how a request went. After failures for a long time the webhook is off, and stays so.
 fn report(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     version: WebhookVersion,
     failure: Option<(&String, u64)>,
 ) -> Result<(), StorageError> {
-    let Some(row) = load(turn, owner)?.filter(|row| row.version == version) else { return Ok(()) };
+    let Some(row) = load(scope, owner)?.filter(|row| row.version == version) else { return Ok(()) };
     let since_ms = match row.state {
         // A time in the future was stored while the clock was ahead.
-        ReceiverState::Failing { since_ms, .. } => since_ms.min(turn.at_ms),
-        ReceiverState::Working => turn.at_ms,
+        ReceiverState::Failing { since_ms, .. } => since_ms.min(scope.at_ms),
+        ReceiverState::Working => scope.at_ms,
         ReceiverState::Off { .. } => return Ok(()),
     };
     let state = match failure {
         None => ReceiverState::Working,
-        Some((why, off_after_ms)) if turn.at_ms.saturating_sub(since_ms) >= off_after_ms => {
-            ReceiverState::Off { since_ms: turn.at_ms, why: why.clone() }
+        Some((why, off_after_ms)) if scope.at_ms.saturating_sub(since_ms) >= off_after_ms => {
+            ReceiverState::Off { since_ms: scope.at_ms, why: why.clone() }
         }
         Some((why, _)) => ReceiverState::Failing { since_ms, why: why.clone() },
     };
-    save(turn, owner, Some(&OwnWebhookRow { state, ..row }))
+    save(scope, owner, Some(&OwnWebhookRow { state, ..row }))
 }
 
 /// Stores how far a webhook is in a room, unless it is elsewhere by now.
 fn advance(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (room, owner): (&RoomId, &UserId),
     from: Option<OwnDeliveryRow>,
     to: &OwnDeliveryRow,
 ) -> Result<(), CommandStop> {
     // The rows of a deleted room may have been swept already.
-    let head = turn.rows.load(table::ROOM, room)?;
+    let head = scope.rows.load(table::ROOM, room)?;
     head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
     let key = (room, owner);
-    if turn.rows.load(table::OWN_DELIVERY, key)? == from {
-        turn.rows.save(table::OWN_DELIVERY, key, to)?;
+    if scope.rows.load(table::OWN_DELIVERY, key)? == from {
+        scope.rows.save(table::OWN_DELIVERY, key, to)?;
     }
     Ok(())
 }
 
 fn audit(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     key: Option<&str>,
     act: ServerAct,
 ) -> Result<(), StorageError> {
     let Some(key) = key.map(str::to_owned) else { return Ok(()) };
-    turn.audit(owner, AuditAction::Server { key, act, room: None, user: None, seq: None })
+    scope.audit(owner, AuditAction::Server { key, act, room: None, user: None, seq: None })
 }
 
-fn load(turn: &CommandScope<'_, '_>, owner: &UserId) -> Result<Option<OwnWebhookRow>, StorageError> {
-    turn.rows.load(table::OWN_WEBHOOK, owner)
+fn load(scope: &CommandScope<'_, '_>, owner: &UserId) -> Result<Option<OwnWebhookRow>, StorageError> {
+    scope.rows.load(table::OWN_WEBHOOK, owner)
 }
 
-fn load_list(turn: &CommandScope<'_, '_>) -> Result<OwnWebhooksRow, StorageError> {
-    Ok(turn.rows.load(table::OWN_WEBHOOKS, ())?.unwrap_or_default())
+fn load_list(scope: &CommandScope<'_, '_>) -> Result<OwnWebhooksRow, StorageError> {
+    Ok(scope.rows.load(table::OWN_WEBHOOKS, ())?.unwrap_or_default())
 }
 
 /// Writes or removes an owner's webhook, and its line in the list.
 fn save(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     row: Option<&OwnWebhookRow>,
 ) -> Result<(), StorageError> {
-    let mut list = load_list(turn)?;
+    let mut list = load_list(scope)?;
     list.webhooks.retain(|listed| listed.owner != *owner);
     match row {
         Some(row) => {
@@ -156,9 +156,9 @@ fn save(
             let at = list.webhooks.partition_point(|listed| listed.owner < *owner);
             let OwnWebhookRow { version, created_ms, .. } = *row;
             list.webhooks.insert(at, ListedWebhook { owner: owner.clone(), version, created_ms, posting });
-            turn.rows.save(table::OWN_WEBHOOK, owner, row)?;
+            scope.rows.save(table::OWN_WEBHOOK, owner, row)?;
         }
-        None => turn.rows.remove(table::OWN_WEBHOOK, owner),
+        None => scope.rows.remove(table::OWN_WEBHOOK, owner),
     }
-    turn.rows.save(table::OWN_WEBHOOKS, (), &list)
+    scope.rows.save(table::OWN_WEBHOOKS, (), &list)
 }

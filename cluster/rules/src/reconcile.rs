@@ -138,7 +138,7 @@ impl Reconciler<'_> {
         run: impl FnOnce(&mut CommandScope<'_, '_>) -> Result<(), CommandStop>,
     ) -> Result<(), StorageError> {
         let (mut counters, mut rows) = (self.counters(shard)?, RowSet::new(self.shard(shard)?));
-        let mut turn = CommandScope {
+        let mut scope = CommandScope {
             rows: &mut rows,
             at_ms: self.now_ms,
             by: StampedBy::Node,
@@ -146,7 +146,7 @@ impl Reconciler<'_> {
             events: &mut Vec::new(),
             outbox: Vec::new(),
         };
-        match run(&mut turn) {
+        match run(&mut scope) {
             Ok(()) => rows.save(table::shard_rows(), COUNTERS_KEY, &counters)?,
             Err(CommandStop::Refused(_)) => return Ok(()),
             Err(CommandStop::Failed(error)) => return Err(error),
@@ -161,7 +161,7 @@ impl Reconciler<'_> {
             EffectTarget::Room(room) => self.slots.of_room(room),
             EffectTarget::User(user) => self.slots.of_user(user),
         };
-        self.change(shard, |turn| crate::effect::apply_effect(turn, &effect))
+        self.change(shard, |scope| crate::effect::apply_effect(scope, &effect))
     }
 
     /// Delivers the waiting effects that are due, and those that they cause.

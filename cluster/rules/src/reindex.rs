@@ -9,39 +9,39 @@ use super::command_scope::{CommandScope, CommandStop};
 use crate::command::ReindexOp;
 
 /// Applies one step.
-pub(super) fn decide(turn: &mut CommandScope<'_, '_>, op: &ReindexOp) -> Result<(), CommandStop> {
+pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &ReindexOp) -> Result<(), CommandStop> {
     match op {
-        ReindexOp::User { user, display_name, names } => file_user(turn, user, display_name, names),
-        ReindexOp::Room { room, title, sort_title } => file_room(turn, room, title, sort_title),
+        ReindexOp::User { user, display_name, names } => file_user(scope, user, display_name, names),
+        ReindexOp::Room { room, title, sort_title } => file_room(scope, room, title, sort_title),
     }
 }
 
 fn file_user(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     display_name: &str,
     names: &[String],
 ) -> Result<(), CommandStop> {
-    let row = turn.rows.load(table::USER, user)?;
+    let row = scope.rows.load(table::USER, user)?;
     if row.is_some_and(|row| row.display_name == display_name) {
-        account::account_row::set_search_names(turn, user, names)?;
+        account::account_row::set_search_names(scope, user, names)?;
     }
     Ok(())
 }
 
 fn file_room(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     title: &str,
     sort_title: &str,
 ) -> Result<(), CommandStop> {
-    let Some(mut head) = turn.rows.load(table::ROOM, room)? else { return Ok(()) };
+    let Some(mut head) = scope.rows.load(table::ROOM, room)? else { return Ok(()) };
     // Only live rooms are in the directory.
     if head.kind != RoomKind::Open || head.life != RoomLife::Live || head.title != title {
         return Ok(());
     }
-    turn.rows.remove(table::DIRECTORY, (&head.sort_title, room));
-    turn.rows.mark(table::DIRECTORY, (sort_title, room));
+    scope.rows.remove(table::DIRECTORY, (&head.sort_title, room));
+    scope.rows.mark(table::DIRECTORY, (sort_title, room));
     sort_title.clone_into(&mut head.sort_title);
-    Ok(turn.rows.save(table::ROOM, room, &head)?)
+    Ok(scope.rows.save(table::ROOM, room, &head)?)
 }

@@ -94,43 +94,43 @@ pub use webhooks::WEBHOOKS_MAX;
 
 /// Applies one command. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     op: &RoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
     match op {
         RoomOp::Create { kind, title, topic, members, sort_title } => {
-            return settings::create(turn, room, user, *kind, (title, topic, sort_title), members)
+            return settings::create(scope, room, user, *kind, (title, topic, sort_title), members)
                 .map(|()| None);
         }
-        RoomOp::ByServer { key, op } => return server::decide(turn, (room, user), key, op).map(|()| None),
-        RoomOp::Live(op) => return live::decide(turn, room, user, op),
-        RoomOp::CreateSelfChat => return self_chat::create(turn, room, user).map(|()| None),
-        RoomOp::Webhook(op) => return webhooks::decide(turn, room, user, op),
-        RoomOp::Import(op) => return import::decide(turn, room, user, op),
+        RoomOp::ByServer { key, op } => return server::decide(scope, (room, user), key, op).map(|()| None),
+        RoomOp::Live(op) => return live::decide(scope, room, user, op),
+        RoomOp::CreateSelfChat => return self_chat::create(scope, room, user).map(|()| None),
+        RoomOp::Webhook(op) => return webhooks::decide(scope, room, user, op),
+        RoomOp::Import(op) => return import::decide(scope, room, user, op),
         _ => {}
     }
-    let place = MemberContext::load(turn, room, user)?;
+    let place = MemberContext::load(scope, room, user)?;
     match op {
-        RoomOp::ByStaff(op) => by_staff(turn, place, *op),
-        RoomOp::Newcomer(op) => newcomers::decide(turn, place, op).map(|()| None),
+        RoomOp::ByStaff(op) => by_staff(scope, place, *op),
+        RoomOp::Newcomer(op) => newcomers::decide(scope, place, op).map(|()| None),
         RoomOp::BotEnters { owner, entry } => {
-            restrictions::check_owner(turn, &place, owner, entry)?;
-            decide(turn, room, user, &entry.of_person())
+            restrictions::check_owner(scope, &place, owner, entry)?;
+            decide(scope, room, user, &entry.of_person())
         }
         RoomOp::Send { cid, text, after, extra, stands_in } if user.is_server() => {
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
-            send::send_as_system(turn, place, &send::SendCommand { cid, text, after, extra, stands_in })
+            send::send_as_system(scope, place, &send::SendCommand { cid, text, after, extra, stands_in })
                 .map(Some)
         }
-        _ => by_member(turn, place, op),
+        _ => by_member(scope, place, op),
     }
 }
 
 /// Applies an operation that needs a place in the room, or seeks one.
 fn by_member(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     op: &RoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
@@ -141,7 +141,7 @@ fn by_member(
         place.visible()?;
     }
     if op.is_blockable() && !is_remembered(op) {
-        place.not_blocked(turn)?;
+        place.not_blocked(scope)?;
     }
     match op {
         RoomOp::Create { .. }
@@ -156,33 +156,33 @@ fn by_member(
         RoomOp::Send { cid, text, after, extra, stands_in } => {
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
             let said = send::SendCommand { cid, text, after, extra, stands_in };
-            return send::send(turn, place, &said).map(Some);
+            return send::send(scope, place, &said).map(Some);
         }
-        RoomOp::Message(op) => return apply_message_op(turn, place, op).map(Some),
-        RoomOp::MarkRead(seq) => return receipts::read(turn, &place, *seq, ReadPrivacy::Shown).map(Some),
+        RoomOp::Message(op) => return apply_message_op(scope, place, op).map(Some),
+        RoomOp::MarkRead(seq) => return receipts::read(scope, &place, *seq, ReadPrivacy::Shown).map(Some),
         RoomOp::MarkReadPrivately(seq) => {
-            return receipts::read(turn, &place, *seq, ReadPrivacy::Private).map(Some);
+            return receipts::read(scope, &place, *seq, ReadPrivacy::Private).map(Some);
         }
-        RoomOp::Mark(moved, reading) => return markers::mark(turn, &place, *moved, *reading).map(Some),
-        RoomOp::MarkReceived(seq) => return receipts::receive(turn, &place, *seq).map(Some),
-        RoomOp::Join => membership::join(turn, &mut place),
-        RoomOp::Leave => membership::leave(turn, &mut place),
-        RoomOp::Decline => membership::decline(turn, &mut place),
+        RoomOp::Mark(moved, reading) => return markers::mark(scope, &place, *moved, *reading).map(Some),
+        RoomOp::MarkReceived(seq) => return receipts::receive(scope, &place, *seq).map(Some),
+        RoomOp::Join => membership::join(scope, &mut place),
+        RoomOp::Leave => membership::leave(scope, &mut place),
+        RoomOp::Decline => membership::decline(scope, &mut place),
         RoomOp::LeaveForGood { successor } => {
-            membership::leave_for_good(turn, &mut place, successor.as_ref())
+            membership::leave_for_good(scope, &mut place, successor.as_ref())
         }
-        RoomOp::DeleteSelfChat => self_chat::delete(turn, &mut place),
-        RoomOp::Invite(target) => membership::invite(turn, &mut place, target),
-        RoomOp::Kick(target) => moderation::kick(turn, &mut place, target),
-        RoomOp::SetRole(target, role) => roles::set_role(turn, &mut place, target, *role),
-        RoomOp::JoinByLink(secret) => links::join(turn, &mut place, secret),
-        RoomOp::Moderation(op) => moderate(turn, &mut place, op),
-        RoomOp::File(FileOp::Add { file, details }) => files::add(turn, &place, file, details),
+        RoomOp::DeleteSelfChat => self_chat::delete(scope, &mut place),
+        RoomOp::Invite(target) => membership::invite(scope, &mut place, target),
+        RoomOp::Kick(target) => moderation::kick(scope, &mut place, target),
+        RoomOp::SetRole(target, role) => roles::set_role(scope, &mut place, target, *role),
+        RoomOp::JoinByLink(secret) => links::join(scope, &mut place, secret),
+        RoomOp::Moderation(op) => moderate(scope, &mut place, op),
+        RoomOp::File(FileOp::Add { file, details }) => files::add(scope, &place, file, details),
         RoomOp::File(FileOp::Report { seq }) => {
-            files::report(turn, &place, *seq, FileState::Reported { seq: *seq })
+            files::report(scope, &place, *seq, FileState::Reported { seq: *seq })
         }
         RoomOp::File(FileOp::Hold { seq }) => {
-            files::report(turn, &place, *seq, FileState::Held { seq: *seq })
+            files::report(scope, &place, *seq, FileState::Held { seq: *seq })
         }
     }?;
     Ok(None)
@@ -196,75 +196,75 @@ fn is_remembered(op: &RoomOp) -> bool {
 
 /// Applies an operation of a moderator or admin.
 fn moderate(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     op: &ModerationOp,
 ) -> Result<(), CommandStop> {
     match op {
-        ModerationOp::Change { change, sort_title } => settings::change(turn, place, change, sort_title),
-        ModerationOp::SetPicture(row) => picture::set(turn, place, row),
+        ModerationOp::Change { change, sort_title } => settings::change(scope, place, change, sort_title),
+        ModerationOp::SetPicture(row) => picture::set(scope, place, row),
         ModerationOp::Ban { target, until, reason, for_ms } => {
-            moderation::ban(turn, place, target, (*until, *for_ms, reason))
+            moderation::ban(scope, place, target, (*until, *for_ms, reason))
         }
-        ModerationOp::Unban(target) => moderation::unban(turn, place, target),
+        ModerationOp::Unban(target) => moderation::unban(scope, place, target),
         ModerationOp::Mute { target, until, for_ms } => {
-            moderation::mute(turn, place, target, (*until, *for_ms))
+            moderation::mute(scope, place, target, (*until, *for_ms))
         }
         ModerationOp::MakeLink { secret, until, uses_max, for_ms } => {
-            links::make(turn, place, *secret, (*until, *for_ms, *uses_max))
+            links::make(scope, place, *secret, (*until, *for_ms, *uses_max))
         }
-        ModerationOp::RevokeLink(id) => links::revoke(turn, place, *id),
-        ModerationOp::Archive => archive::turn_to(turn, place, RoomLife::Archived),
-        ModerationOp::Unarchive => archive::turn_to(turn, place, RoomLife::Live),
-        ModerationOp::Delete => archive::turn_to(turn, place, RoomLife::Deleted),
+        ModerationOp::RevokeLink(id) => links::revoke(scope, place, *id),
+        ModerationOp::Archive => archive::turn_to(scope, place, RoomLife::Archived),
+        ModerationOp::Unarchive => archive::turn_to(scope, place, RoomLife::Live),
+        ModerationOp::Delete => archive::turn_to(scope, place, RoomLife::Deleted),
     }
 }
 
 /// Applies an operation of the staff. A direct room only loses messages.
 fn by_staff(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     op: StaffRoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
     let life = match op {
-        StaffRoomOp::DeleteMessage(seq) => return edits::delete_by_staff(turn, place, seq).map(Some),
+        StaffRoomOp::DeleteMessage(seq) => return edits::delete_by_staff(scope, place, seq).map(Some),
         StaffRoomOp::Archive => RoomLife::Archived,
         StaffRoomOp::Unarchive => RoomLife::Live,
         StaffRoomOp::Delete => RoomLife::Deleted,
     };
     place.not_direct()?;
-    archive::set_life(turn, &mut place, life)?;
+    archive::set_life(scope, &mut place, life)?;
     Ok(None)
 }
 
 /// Applies an operation on an existing message.
 fn apply_message_op(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: MemberContext<'_>,
     op: &MessageOp,
 ) -> Result<Reply, CommandStop> {
     match op {
-        MessageOp::Edit { target, cid, to } => edits::edit(turn, place, *target, cid.as_ref(), to),
-        MessageOp::Delete { target } => edits::delete(turn, place, *target),
-        MessageOp::React { target, emoji, to } => reactions::react(turn, place, *target, emoji, *to),
-        MessageOp::Pin { target, to } => pins::pin(turn, place, *target, *to),
-        MessageOp::Vote { target, answers } => polls::vote(turn, place, *target, answers),
-        MessageOp::EndPoll { target } => polls::end(turn, place, *target),
-        MessageOp::Press { target, cid, button } => buttons::press(turn, place, *target, cid, button),
+        MessageOp::Edit { target, cid, to } => edits::edit(scope, place, *target, cid.as_ref(), to),
+        MessageOp::Delete { target } => edits::delete(scope, place, *target),
+        MessageOp::React { target, emoji, to } => reactions::react(scope, place, *target, emoji, *to),
+        MessageOp::Pin { target, to } => pins::pin(scope, place, *target, *to),
+        MessageOp::Vote { target, answers } => polls::vote(scope, place, *target, answers),
+        MessageOp::EndPoll { target } => polls::end(scope, place, *target),
+        MessageOp::Press { target, cid, button } => buttons::press(scope, place, *target, cid, button),
     }
 }
 
 /// Accepts an invitation for a bot. Later invitations are not affected. If the room refuses, the invitation stays.
 pub(super) fn accepted(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     bot: &UserId,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    let Ok(mut place) = MemberContext::load(turn, room, bot) else { return Ok(()) };
+    let Ok(mut place) = MemberContext::load(scope, room, bot) else { return Ok(()) };
     match &place.me {
         Some(me) if me.state == MemberState::Invited && me.read_seq == room_seq => {
-            membership::join(turn, &mut place)
+            membership::join(scope, &mut place)
         }
         _ => Ok(()),
     }
@@ -273,15 +273,15 @@ pub(super) fn accepted(
 /// Removes an invitation because the user blocks its sender. Later invitations and accepted ones are not
 /// affected.
 pub(super) fn declined(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    let Ok(mut place) = MemberContext::load(turn, room, user) else { return Ok(()) };
+    let Ok(mut place) = MemberContext::load(scope, room, user) else { return Ok(()) };
     match &place.me {
         Some(me) if me.state == MemberState::Invited && me.read_seq == room_seq => {
-            membership::decline(turn, &mut place)
+            membership::decline(scope, &mut place)
         }
         _ => Ok(()),
     }

@@ -29,34 +29,34 @@ pub fn apply(
         // Wakes the leader's sweeper, which corrects the timestamps written while the clock was ahead.
         events.push(ShardEvent::Sweep);
     }
-    let mut turn = CommandScope { rows, at_ms, by, counters, events, outbox: Vec::new() };
+    let mut scope = CommandScope { rows, at_ms, by, counters, events, outbox: Vec::new() };
     let done = match &command.op {
-        Op::Room { room, user, op } => room::decide(&mut turn, room, user, op),
-        Op::User { user, op } => account::decide(&mut turn, user, op),
+        Op::Room { room, user, op } => room::decide(&mut scope, room, user, op),
+        Op::User { user, op } => account::decide(&mut scope, user, op),
         Op::NameIdentity { identity, user, instead_of, tokens_until_ms } => {
             let before = (instead_of.as_ref(), *tokens_until_ms);
-            Ok(account::identity::name(&mut turn, identity, user, before)?).map(|()| None)
+            Ok(account::identity::name(&mut scope, identity, user, before)?).map(|()| None)
         }
-        Op::Staff { by, standing, op } => staff::decide(&mut turn, by, *standing, op).map(|()| None),
-        Op::OwnWebhook { owner, op } => own_webhooks::decide(&mut turn, owner, op).map(|()| None),
-        Op::Effect(effect) => effect::apply_effect(&mut turn, effect).map(|()| None),
-        Op::Sweep(op) => sweep::decide(&mut turn, op).map(|()| None),
-        Op::Reindex(op) => reindex::decide(&mut turn, op).map(|()| None),
-        Op::Noticed(pos) => Ok(notice::save_position(&mut turn, *pos)?).map(|()| None),
+        Op::Staff { by, standing, op } => staff::decide(&mut scope, by, *standing, op).map(|()| None),
+        Op::OwnWebhook { owner, op } => own_webhooks::decide(&mut scope, owner, op).map(|()| None),
+        Op::Effect(effect) => effect::apply_effect(&mut scope, effect).map(|()| None),
+        Op::Sweep(op) => sweep::decide(&mut scope, op).map(|()| None),
+        Op::Reindex(op) => reindex::decide(&mut scope, op).map(|()| None),
+        Op::Noticed(pos) => Ok(notice::save_position(&mut scope, *pos)?).map(|()| None),
         Op::OutboxDone(ids) => {
             for id in ids {
-                turn.rows.remove(table::OUTBOX, *id);
+                scope.rows.remove(table::OUTBOX, *id);
             }
             Ok(None)
         }
         Op::Split(op) => {
-            split::decide(&mut turn, op);
+            split::decide(&mut scope, op);
             Ok(None)
         }
         Op::Meta(_) => Err(Refusal::WrongGroup.into()),
     };
     match done {
-        Ok(reply) => Ok(Ok(reply.unwrap_or(Reply::Done { outbox: turn.outbox }))),
+        Ok(reply) => Ok(Ok(reply.unwrap_or(Reply::Done { outbox: scope.outbox }))),
         Err(CommandStop::Refused(refusal)) => Ok(Err(refusal)),
         Err(CommandStop::Failed(error)) => Err(error),
     }

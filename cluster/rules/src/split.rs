@@ -60,10 +60,10 @@ impl SplitOp {
     }
 }
 
-pub(super) fn decide(turn: &mut CommandScope<'_, '_>, op: &SplitOp) {
-    if !op.is_applied(turn.counters) {
+pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &SplitOp) {
+    if !op.is_applied(scope.counters) {
         // The row is an array: a field can only be written behind all others.
-        turn.counters.time.get_or_insert_default();
-        turn.counters.held = Some(op.held(op.kept));
+        scope.counters.time.get_or_insert_default();
+        scope.counters.held = Some(op.held(op.kept));
     }
 }

@@ -11,47 +11,52 @@ use super::{room, time};
 use crate::command::{Refusal, SweepOp};
 
 /// Applies one step.
-pub(super) fn decide(turn: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<(), CommandStop> {
+pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<(), CommandStop> {
     match op {
-        SweepOp::Members { room, users } => room::sweep_members(turn, room, users),
-        SweepOp::Rows { under, table, keys } => rows(turn, under, *table, keys),
-        SweepOp::Done { under } => done(turn, under),
-        SweepOp::CorrectTimes { table, keys } => time::correct_rows(turn, *table, keys),
-        SweepOp::Account { user, step } => Ok(deletion::sweep(turn, user, step)?),
-        SweepOp::Files { room, files } => room::sweep_files(turn, room, files),
-        SweepOp::ReportedFile { room, file, needed } => room::review_reported(turn, room, file, *needed),
-        SweepOp::Expire { room, default } => room::expire(turn, room, *default),
+        SweepOp::Members { room, users } => room::sweep_members(scope, room, users),
+        SweepOp::Rows { under, table, keys } => rows(scope, under, *table, keys),
+        SweepOp::Done { under } => done(scope, under),
+        SweepOp::CorrectTimes { table, keys } => time::correct_rows(scope, *table, keys),
+        SweepOp::Account { user, step } => Ok(deletion::sweep(scope, user, step)?),
+        SweepOp::Files { room, files } => room::sweep_files(scope, room, files),
+        SweepOp::ReportedFile { room, file, needed } => room::review_reported(scope, room, file, *needed),
+        SweepOp::Expire { room, default } => room::expire(scope, room, *default),
         SweepOp::TimesCorrected => {
-            time::end_correction(turn);
+            time::end_correction(scope);
             Ok(())
         }
     }
 }
 
 /// Completes a sweep, unless a deleted room still has members.
-fn done(turn: &mut CommandScope<'_, '_>, under: &[u8]) -> Result<(), CommandStop> {
-    if turn.rows.load(table::SWEEP, under)?.is_none() {
+fn done(scope: &mut CommandScope<'_, '_>, under: &[u8]) -> Result<(), CommandStop> {
+    if scope.rows.load(table::SWEEP, under)?.is_none() {
         return Ok(());
     }
     if let Swept::Room(room) = Swept::under(under)
-        && !room::bury(turn, &room)?
+        && !room::bury(scope, &room)?
     {
         return Ok(());
     }
-    turn.rows.remove(table::SWEEP, under);
+    scope.rows.remove(table::SWEEP, under);
     Ok(())
 }
 
 /// Deletes rows only under a registered prefix, and only from the tables that belong to it.
-fn rows(turn: &mut CommandScope<'_, '_>, under: &[u8], table: u8, keys: &[Bytes]) -> Result<(), CommandStop> {
-    if turn.rows.load(table::SWEEP, under)?.is_none() {
+fn rows(
+    scope: &mut CommandScope<'_, '_>,
+    under: &[u8],
+    table: u8,
+    keys: &[Bytes],
+) -> Result<(), CommandStop> {
+    if scope.rows.load(table::SWEEP, under)?.is_none() {
         return Ok(());
     }
     if !Swept::under(under).tables().contains(&table) {
         return Err(Refusal::WrongGroup.into());
     }
     for key in keys {
-        turn.rows.write((table, [under, key].concat()), None);
+        scope.rows.write((table, [under, key].concat()), None);
     }
     Ok(())
 }

@@ -174,27 +174,27 @@ fn changed<R: Row + Clone + PartialEq>(
 
 /// Corrects these rows, if the clock was ahead and is trusted again.
 pub(super) fn correct_rows(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     table: u8,
     keys: &[Bytes],
 ) -> Result<(), CommandStop> {
-    let now_ms = turn.at_ms;
-    let Some(correction) = turn.shard_time().and_then(|time| time.correction(now_ms)) else { return Ok(()) };
+    let now_ms = scope.at_ms;
+    let Some(correction) = scope.shard_time().and_then(|time| time.correction(now_ms)) else { return Ok(()) };
     for key in keys {
-        if !turn.counters.has_given_away(|| slot_of_row(table, key))
-            && let Some(row) = turn.rows.bytes_of(table, key)?
+        if !scope.counters.has_given_away(|| slot_of_row(table, key))
+            && let Some(row) = scope.rows.bytes_of(table, key)?
             && let Some(row) = correction.of(table, &row)?
         {
-            turn.rows.write((table, key.to_vec()), Some(row));
+            scope.rows.write((table, key.to_vec()), Some(row));
         }
     }
     Ok(())
 }
 
 /// Ends the correction: no such rows are left.
-pub(super) fn end_correction(turn: &mut CommandScope<'_, '_>) {
-    let now_ms = turn.at_ms;
-    if let Some(time) = turn.shard_time().filter(|time| time.correction(now_ms).is_some()) {
+pub(super) fn end_correction(scope: &mut CommandScope<'_, '_>) {
+    let now_ms = scope.at_ms;
+    if let Some(time) = scope.shard_time().filter(|time| time.correction(now_ms).is_some()) {
         time.ahead = None;
     }
 }

@@ -10,44 +10,44 @@ use crate::event::{SessionEnd, ShardEvent};
 
 /// Replaces the names under which searches find the user.
 pub(crate) fn set_search_names(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     names: &[String],
 ) -> Result<(), StorageError> {
-    search_names::rename(turn, user, names)
+    search_names::rename(scope, user, names)
 }
 
 /// Deletes sessions and publishes their end, which closes their sockets. Their devices are called no more.
 pub(crate) fn end(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     sessions: &[SessionId],
     why: SessionEnd,
 ) -> Result<(), StorageError> {
-    identity::remember_ended(turn, user, sessions)?;
+    identity::remember_ended(scope, user, sessions)?;
     for session in sessions {
-        turn.rows.remove(table::SESSION, (user, session));
-        turn.tell(ShardEvent::SessionEnded { user: user.clone(), session: *session, why });
+        scope.rows.remove(table::SESSION, (user, session));
+        scope.tell(ShardEvent::SessionEnded { user: user.clone(), session: *session, why });
     }
-    notifications::remove_devices(turn, user, sessions)
+    notifications::remove_devices(scope, user, sessions)
 }
 
 /// Stores when a device was last seen; the time never goes back.
 pub(crate) fn mark_seen(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     session: &SessionId,
 ) -> Result<(), StorageError> {
     let key = (user, session);
-    let Some(mut row) = turn.rows.load(table::SESSION, key)? else { return Ok(()) };
-    row.seen_ms = turn.later(turn.at_ms, row.seen_ms);
-    turn.rows.save(table::SESSION, key, &row)
+    let Some(mut row) = scope.rows.load(table::SESSION, key)? else { return Ok(()) };
+    row.seen_ms = scope.later(scope.at_ms, row.seen_ms);
+    scope.rows.save(table::SESSION, key, &row)
 }
 
 pub(crate) fn save(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     row: &UserRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::USER, user, row)
+    scope.rows.save(table::USER, user, row)
 }

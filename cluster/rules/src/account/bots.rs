@@ -15,21 +15,21 @@ use crate::event::{SessionEnd, ShardEvent};
 
 /// Applies an operation to an existing account.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, mut row): (&UserId, UserRow),
     op: &BotOp,
 ) -> Result<(), CommandStop> {
     match op {
         // A bot has no bots.
         BotOp::List { .. } if row.bot_owner().is_some() => Err(Refusal::NoUser.into()),
-        BotOp::List { bot, bots_max } => list(turn, user, bot, *bots_max),
-        BotOp::Unlist(bot) => Ok(unlist(turn, user, bot)?),
+        BotOp::List { bot, bots_max } => list(scope, user, bot, *bots_max),
+        BotOp::Unlist(bot) => Ok(unlist(scope, user, bot)?),
         // Such an account is new: see `sign_up`.
         BotOp::Create { .. } => Ok(()),
         BotOp::AddToken { .. } | BotOp::SetCommands(_) if row.bot_owner().is_none() => {
             Err(Refusal::NoUser.into())
         }
-        BotOp::SetCommands(commands) => Ok(set_commands(turn, user, commands)?),
+        BotOp::SetCommands(commands) => Ok(set_commands(scope, user, commands)?),
         BotOp::AddToken { session, token_hash, name, scopes, tokens_max } => {
             if row.sessions.contains(session) {
                 return Ok(());
@@ -42,40 +42,40 @@ pub(super) fn decide(
             let added = SessionRow {
                 token_hash: *token_hash,
                 device,
-                created_ms: turn.at_ms,
+                created_ms: scope.at_ms,
                 seen_ms: 0,
                 scopes,
                 late: None,
             };
-            turn.rows.save(table::SESSION, (user, session), &added)?;
+            scope.rows.save(table::SESSION, (user, session), &added)?;
             row.sessions.push(*session);
-            Ok(save(turn, user, &row)?)
+            Ok(save(scope, user, &row)?)
         }
     }
 }
 
 /// Without commands there is no row. If there was none, nothing is written, as in the releases that know none.
 fn set_commands(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     bot: &UserId,
     commands: &[BotCommand],
 ) -> Result<(), StorageError> {
     if !commands.is_empty() {
-        return turn.rows.save(table::BOT_COMMANDS, bot, &BotCommandsRow { commands: commands.to_vec() });
+        return scope.rows.save(table::BOT_COMMANDS, bot, &BotCommandsRow { commands: commands.to_vec() });
     }
-    if turn.rows.has(table::BOT_COMMANDS, bot)? {
-        turn.rows.remove(table::BOT_COMMANDS, bot);
+    if scope.rows.has(table::BOT_COMMANDS, bot)? {
+        scope.rows.remove(table::BOT_COMMANDS, bot);
     }
     Ok(())
 }
 
 fn list(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     bot: &UserId,
     bots_max: u16,
 ) -> Result<(), CommandStop> {
-    let mut row = load(turn, user)?;
+    let mut row = load(scope, user)?;
     if row.bots.contains(bot) {
         return Ok(());
     }
@@ -83,90 +83,90 @@ fn list(
         return Err(Refusal::TooMany { what: "bots".to_owned(), max: u64::from(bots_max) }.into());
     }
     row.bots.push(bot.clone());
-    Ok(turn.rows.save(table::BOTS, user, &row)?)
+    Ok(scope.rows.save(table::BOTS, user, &row)?)
 }
 
 /// Takes a bot off its owner's list. Repeats change nothing.
 pub(crate) fn unlist(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     bot: &UserId,
 ) -> Result<(), StorageError> {
-    let mut row = load(turn, owner)?;
+    let mut row = load(scope, owner)?;
     let before = row.bots.len();
     row.bots.retain(|listed| listed != bot);
     match row.bots.len() {
         same if same == before => Ok(()),
         0 => {
-            turn.rows.remove(table::BOTS, owner);
+            scope.rows.remove(table::BOTS, owner);
             Ok(())
         }
-        _ => turn.rows.save(table::BOTS, owner, &row),
+        _ => scope.rows.save(table::BOTS, owner, &row),
     }
 }
 
 /// The account is deleted: its bots go with it, and a bot leaves its owner's list.
 pub(super) fn deleted(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     row: &UserRow,
 ) -> Result<(), StorageError> {
     if let Some(owner) = row.bot_owner() {
-        turn.effect(Effect::BotDeleted { bot: user.clone(), owner: owner.clone() })?;
-        turn.rows.remove(table::OWNER_SUSPENDED, user);
-        set_commands(turn, user, &[])?;
+        scope.effect(Effect::BotDeleted { bot: user.clone(), owner: owner.clone() })?;
+        scope.rows.remove(table::OWNER_SUSPENDED, user);
+        set_commands(scope, user, &[])?;
     }
-    for bot in load(turn, user)?.bots {
-        turn.effect(Effect::OwnerDeleted { bot, owner: user.clone() })?;
+    for bot in load(scope, user)?.bots {
+        scope.effect(Effect::OwnerDeleted { bot, owner: user.clone() })?;
     }
-    turn.rows.remove(table::BOTS, user);
+    scope.rows.remove(table::BOTS, user);
     Ok(())
 }
 
 /// The owner was deleted.
 pub(crate) fn owner_deleted(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     bot: &UserId,
     owner: &UserId,
 ) -> Result<(), CommandStop> {
-    match turn.rows.load(table::USER, bot)? {
-        Some(row) if row.bot_owner() == Some(owner) => deletion::delete(turn, (bot, row), None, None),
+    match scope.rows.load(table::USER, bot)? {
+        Some(row) if row.bot_owner() == Some(owner) => deletion::delete(scope, (bot, row), None, None),
         _ => Ok(()),
     }
 }
 
 /// The owner's suspension changed: the bots hear of it.
 pub(super) fn tell_suspension(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
     now: &SuspendedRow,
 ) -> Result<(), StorageError> {
-    for bot in load(turn, owner)?.bots {
-        turn.effect(Effect::OwnerSuspended { bot, now: now.clone() })?;
+    for bot in load(scope, owner)?.bots {
+        scope.effect(Effect::OwnerSuspended { bot, now: now.clone() })?;
     }
     Ok(())
 }
 
 /// Applies the suspension of the owner to a bot. Updates with a version that is not newer are dropped.
 pub(crate) fn owner_suspended(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     bot: &UserId,
     now: &SuspendedRow,
 ) -> Result<(), StorageError> {
-    let known = turn.rows.load(table::OWNER_SUSPENDED, bot)?.unwrap_or_default();
-    let row = turn.rows.load(table::USER, bot)?.filter(|row| row.bot_owner().is_some());
+    let known = scope.rows.load(table::OWNER_SUSPENDED, bot)?.unwrap_or_default();
+    let row = scope.rows.load(table::USER, bot)?.filter(|row| row.bot_owner().is_some());
     let Some(row) = row.filter(|_| known.version < now.version) else { return Ok(()) };
-    turn.rows.save(table::OWNER_SUSPENDED, bot, now)?;
-    if now.until.holds(turn.at_ms) {
-        pause(turn, bot, &row);
+    scope.rows.save(table::OWNER_SUSPENDED, bot, now)?;
+    if now.until.holds(scope.at_ms) {
+        pause(scope, bot, &row);
     }
     Ok(())
 }
 
 /// Closes the connections of a bot. Its tokens stay, and work again after the suspension.
-pub(super) fn pause(turn: &mut CommandScope<'_, '_>, bot: &UserId, row: &UserRow) {
+pub(super) fn pause(scope: &mut CommandScope<'_, '_>, bot: &UserId, row: &UserRow) {
     for session in &row.sessions {
-        turn.tell(ShardEvent::SessionEnded {
+        scope.tell(ShardEvent::SessionEnded {
             user: bot.clone(),
             session: *session,
             why: SessionEnd::Suspended,
@@ -176,7 +176,7 @@ pub(super) fn pause(turn: &mut CommandScope<'_, '_>, bot: &UserId, row: &UserRow
 
 /// A bot accepts all invitations: nobody looks at them.
 pub(crate) fn answer_invitation(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     room: &RoomId,
     (state, room_seq): (Option<MemberState>, u64),
@@ -184,13 +184,13 @@ pub(crate) fn answer_invitation(
     if state != Some(MemberState::Invited) {
         return Ok(());
     }
-    let row = turn.rows.load(table::USER, user)?;
+    let row = scope.rows.load(table::USER, user)?;
     if row.is_some_and(|row| row.bot_owner().is_some()) {
-        turn.effect(Effect::Accepted { room: *room, bot: user.clone(), room_seq })?;
+        scope.effect(Effect::Accepted { room: *room, bot: user.clone(), room_seq })?;
     }
     Ok(())
 }
 
-fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<BotsRow, StorageError> {
-    Ok(turn.rows.load(table::BOTS, user)?.unwrap_or_default())
+fn load(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<BotsRow, StorageError> {
+    Ok(scope.rows.load(table::BOTS, user)?.unwrap_or_default())
 }

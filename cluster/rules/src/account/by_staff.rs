@@ -11,7 +11,7 @@ use crate::event::SessionEnd;
 
 /// Ends a session, if it is open. The caller saves the user's row.
 pub(super) fn end_session(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &mut UserRow),
     session: &SessionId,
     by: &UserId,
@@ -20,13 +20,13 @@ pub(super) fn end_session(
         return Ok(());
     }
     row.sessions.retain(|open| open != session);
-    end(turn, user, &[*session], SessionEnd::Revoked)?;
-    turn.audit(by, AuditAction::SessionEnded { user: user.clone() })
+    end(scope, user, &[*session], SessionEnd::Revoked)?;
+    scope.audit(by, AuditAction::SessionEnded { user: user.clone() })
 }
 
 /// Replaces the password and ends all sessions. The caller saves the user's row.
 pub(super) fn give_password(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &mut UserRow),
     new_hash: &str,
     by: &UserId,
@@ -36,6 +36,6 @@ pub(super) fn give_password(
         return Ok(());
     }
     new_hash.clone_into(&mut row.password_hash);
-    end(turn, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
-    turn.audit(by, AuditAction::PasswordRenewed { user: user.clone() })
+    end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
+    scope.audit(by, AuditAction::PasswordRenewed { user: user.clone() })
 }

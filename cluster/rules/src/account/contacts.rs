@@ -25,183 +25,183 @@ pub const BLOCKS_MAX: u32 = 5_000;
 
 /// Applies one command.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     op: &ContactOp,
 ) -> Result<(), CommandStop> {
     match op {
-        ContactOp::Request(other) => request(turn, user, other),
-        ContactOp::Accept(other) => accept(turn, user, other),
-        ContactOp::Decline(other) => decline(turn, user, other),
-        ContactOp::Remove(other) => Ok(end(turn, user, other)?),
-        ContactOp::Block(other) => block(turn, user, other),
-        ContactOp::Unblock(other) => Ok(unblock(turn, user, other)?),
+        ContactOp::Request(other) => request(scope, user, other),
+        ContactOp::Accept(other) => accept(scope, user, other),
+        ContactOp::Decline(other) => decline(scope, user, other),
+        ContactOp::Remove(other) => Ok(end(scope, user, other)?),
+        ContactOp::Block(other) => block(scope, user, other),
+        ContactOp::Unblock(other) => Ok(unblock(scope, user, other)?),
         ContactOp::Show { reading, findable } => {
-            let mut people = load(turn, user)?;
+            let mut people = load(scope, user)?;
             people.reading = reading.unwrap_or(people.reading);
             let findable = findable.unwrap_or(people.findable);
-            search_names::show(turn, user, &mut people, findable);
-            Ok(save(turn, user, &people)?)
+            search_names::show(scope, user, &mut people, findable);
+            Ok(save(scope, user, &people)?)
         }
     }
 }
 
 /// Applies a change of another user's side.
 pub(crate) fn apply_side(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     from: &UserId,
     user: &UserId,
     side: ContactSide,
 ) -> Result<(), StorageError> {
-    let before = contact(turn, user, from)?;
+    let before = contact(scope, user, from)?;
     if side.version <= before.theirs.version {
         return Ok(());
     }
     let mut row = ContactRow { theirs: side, ..before };
     let is_new = before.relation() == Relation::None;
-    let is_full = is_new && load(turn, user)?.contacts >= CONTACTS_MAX;
+    let is_full = is_new && load(scope, user)?.contacts >= CONTACTS_MAX;
     // A request that cannot be stored is declined at once. The requester learns that, and may ask again
     // later.
     if row.relation() == Relation::RequestReceived
-        && (is_full || blocks(turn, user, from)? || deletion::is_deleted(turn, user)?)
+        && (is_full || blocks(scope, user, from)? || deletion::is_deleted(scope, user)?)
     {
         row.mine = declined(&row);
-        turn.effect(Effect::Contact { from: user.clone(), to: from.clone(), side: row.mine })?;
+        scope.effect(Effect::Contact { from: user.clone(), to: from.clone(), side: row.mine })?;
     }
-    set(turn, user, from, before, row)
+    set(scope, user, from, before, row)
 }
 
 /// Ends the relation to another user for good, because the account was deleted. Takes a block back too: nothing
 /// is left that it would keep away.
 pub(super) fn forget(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     other: &UserId,
 ) -> Result<(), StorageError> {
-    end(turn, user, other)?;
-    if blocks(turn, user, other)? {
-        let mut people = load(turn, user)?;
+    end(scope, user, other)?;
+    if blocks(scope, user, other)? {
+        let mut people = load(scope, user)?;
         people.blocks = people.blocks.saturating_sub(1);
-        save(turn, user, &people)?;
+        save(scope, user, &people)?;
     }
-    turn.rows.remove(table::CONTACT, (user, other));
-    turn.rows.remove(table::BLOCK, (user, other));
+    scope.rows.remove(table::CONTACT, (user, other));
+    scope.rows.remove(table::BLOCK, (user, other));
     Ok(())
 }
 
 /// Stores both sides as a recovery has found them. The relation ends if the user blocks the other one, or is deleted.
 pub(crate) fn replace(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     other: &UserId,
     before: ContactRow,
     row: ContactRow,
 ) -> Result<(), StorageError> {
-    set(turn, user, other, before, row)?;
-    if blocks(turn, user, other)? || deletion::is_deleted(turn, user)? {
-        end(turn, user, other)?;
+    set(scope, user, other, before, row)?;
+    if blocks(scope, user, other)? || deletion::is_deleted(scope, user)? {
+        end(scope, user, other)?;
     }
     Ok(())
 }
 
 /// Whether `user` blocks `other`.
 pub(crate) fn blocks(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     user: &UserId,
     other: &UserId,
 ) -> Result<bool, StorageError> {
-    let row = turn.rows.load(table::BLOCK, (user, other))?;
+    let row = scope.rows.load(table::BLOCK, (user, other))?;
     Ok(row.is_some_and(|row| row.blocked == Blocked::Yes))
 }
 
-fn request(turn: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
+fn request(scope: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
     if other == user {
         return Err(Refusal::Yourself.into());
     }
-    let row = contact(turn, user, other)?;
+    let row = contact(scope, user, other)?;
     match row.relation() {
         Relation::RequestSent | Relation::Contact => return Ok(()),
         Relation::RequestReceived => {}
         Relation::None => {
-            if blocks(turn, user, other)? {
+            if blocks(scope, user, other)? {
                 return Err(Refusal::BlockedByYou.into());
             }
-            if load(turn, user)?.contacts >= CONTACTS_MAX {
+            if load(scope, user)?.contacts >= CONTACTS_MAX {
                 return Err(Refusal::ListFull { max: u64::from(CONTACTS_MAX) }.into());
             }
         }
     }
-    Ok(say(turn, user, other, row, given(&row))?)
+    Ok(say(scope, user, other, row, given(&row))?)
 }
 
-fn accept(turn: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
-    let row = contact(turn, user, other)?;
+fn accept(scope: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
+    let row = contact(scope, user, other)?;
     match row.relation() {
         Relation::Contact => Ok(()),
-        Relation::RequestReceived => Ok(say(turn, user, other, row, given(&row))?),
+        Relation::RequestReceived => Ok(say(scope, user, other, row, given(&row))?),
         Relation::None | Relation::RequestSent => Err(Refusal::NotAsked.into()),
     }
 }
 
-fn decline(turn: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
-    let row = contact(turn, user, other)?;
+fn decline(scope: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
+    let row = contact(scope, user, other)?;
     match row.relation() {
         Relation::None => Ok(()),
-        Relation::RequestReceived => Ok(say(turn, user, other, row, declined(&row))?),
+        Relation::RequestReceived => Ok(say(scope, user, other, row, declined(&row))?),
         Relation::RequestSent | Relation::Contact => Err(Refusal::NotAsked.into()),
     }
 }
 
 /// Withdraws the user's side and cancels the other side.
-fn end(turn: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), StorageError> {
-    let row = contact(turn, user, other)?;
+fn end(scope: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), StorageError> {
+    let row = contact(scope, user, other)?;
     if row.relation() == Relation::None {
         return Ok(());
     }
-    say(turn, user, other, row, ContactSide { given: 0, ..declined(&row) })
+    say(scope, user, other, row, ContactSide { given: 0, ..declined(&row) })
 }
 
-fn block(turn: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
+fn block(scope: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), CommandStop> {
     if other == user {
         return Err(Refusal::Yourself.into());
     }
-    let mut people = load(turn, user)?;
-    if blocks(turn, user, other)? {
+    let mut people = load(scope, user)?;
+    if blocks(scope, user, other)? {
         return Ok(());
     }
     if people.blocks >= BLOCKS_MAX {
         return Err(Refusal::ListFull { max: u64::from(BLOCKS_MAX) }.into());
     }
     people.blocks += 1;
-    save(turn, user, &people)?;
-    set_block(turn, user, other, Blocked::Yes)?;
-    Ok(end(turn, user, other)?)
+    save(scope, user, &people)?;
+    set_block(scope, user, other, Blocked::Yes)?;
+    Ok(end(scope, user, other)?)
 }
 
-fn unblock(turn: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), StorageError> {
-    if !blocks(turn, user, other)? {
+fn unblock(scope: &mut CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<(), StorageError> {
+    if !blocks(scope, user, other)? {
         return Ok(());
     }
-    let mut people = load(turn, user)?;
+    let mut people = load(scope, user)?;
     people.blocks = people.blocks.saturating_sub(1);
-    save(turn, user, &people)?;
-    set_block(turn, user, other, Blocked::No)
+    save(scope, user, &people)?;
+    set_block(scope, user, other, Blocked::No)
 }
 
 /// Stores the block, and sends it to the shard of the direct room.
 fn set_block(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     other: &UserId,
     blocked: Blocked,
 ) -> Result<(), StorageError> {
     let key = (user, other);
-    let known = turn.rows.load(table::BLOCK, key)?.unwrap_or_default();
+    let known = scope.rows.load(table::BLOCK, key)?.unwrap_or_default();
     let version = known.version + 1;
-    turn.rows.save(table::BLOCK, key, &BlockRow { blocked, version, at_ms: turn.at_ms })?;
+    scope.rows.save(table::BLOCK, key, &BlockRow { blocked, version, at_ms: scope.at_ms })?;
     let (by, other) = (user.clone(), other.clone());
-    turn.tell(ShardEvent::Block { user: by.clone(), other: other.clone(), blocked });
-    turn.effect(Effect::PairBlock { room: direct_room(&by, &other), by, other, blocked, version })
+    scope.tell(ShardEvent::Block { user: by.clone(), other: other.clone(), blocked });
+    scope.effect(Effect::PairBlock { room: direct_room(&by, &other), by, other, blocked, version })
 }
 
 /// The user's side after requesting or accepting.
@@ -221,20 +221,20 @@ fn declined(row: &ContactRow) -> ContactSide {
 
 /// Stores the user's new side and sends it to the other user's shard.
 fn say(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     other: &UserId,
     before: ContactRow,
     mine: ContactSide,
 ) -> Result<(), StorageError> {
-    turn.effect(Effect::Contact { from: user.clone(), to: other.clone(), side: mine })?;
-    set(turn, user, other, before, ContactRow { mine, ..before })
+    scope.effect(Effect::Contact { from: user.clone(), to: other.clone(), side: mine })?;
+    set(scope, user, other, before, ContactRow { mine, ..before })
 }
 
 /// Stores a contact's row and updates the count. If the relation changed, publishes that for the user's
 /// devices.
 fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     other: &UserId,
     before: ContactRow,
@@ -242,31 +242,31 @@ fn set(
 ) -> Result<(), StorageError> {
     let (was, is) = (before.relation(), row.relation());
     if was != is {
-        row.at_ms = turn.at_ms;
-        let mut people = load(turn, user)?;
+        row.at_ms = scope.at_ms;
+        let mut people = load(scope, user)?;
         people.contacts = people.contacts.saturating_sub(u32::from(was != Relation::None));
         people.contacts += u32::from(is != Relation::None);
-        save(turn, user, &people)?;
+        save(scope, user, &people)?;
         let (user, other, at_ms) = (user.clone(), other.clone(), row.at_ms);
-        turn.tell(ShardEvent::Contact { user, other, relation: is, at_ms });
+        scope.tell(ShardEvent::Contact { user, other, relation: is, at_ms });
     }
-    turn.rows.save(table::CONTACT, (user, other), &row)
+    scope.rows.save(table::CONTACT, (user, other), &row)
 }
 
-fn contact(turn: &CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<ContactRow, StorageError> {
-    Ok(turn.rows.load(table::CONTACT, (user, other))?.unwrap_or_default())
+fn contact(scope: &CommandScope<'_, '_>, user: &UserId, other: &UserId) -> Result<ContactRow, StorageError> {
+    Ok(scope.rows.load(table::CONTACT, (user, other))?.unwrap_or_default())
 }
 
 /// Loads the user's contact counts and privacy settings.
-pub(super) fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<ContactSettingsRow, StorageError> {
-    Ok(turn.rows.load(table::CONTACT_SETTINGS, user)?.unwrap_or_default())
+pub(super) fn load(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<ContactSettingsRow, StorageError> {
+    Ok(scope.rows.load(table::CONTACT_SETTINGS, user)?.unwrap_or_default())
 }
 
 /// Saves them.
 pub(super) fn save(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     row: &ContactSettingsRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::CONTACT_SETTINGS, user, row)
+    scope.rows.save(table::CONTACT_SETTINGS, user, row)
 }

@@ -26,7 +26,7 @@ const ROWS: [u8; 4] =
 
 /// Deletes the account, if the password that was checked is still the one.
 pub(super) fn delete(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, mut row): (&UserId, UserRow),
     checked: Option<&str>,
     by: Option<&UserId>,
@@ -34,82 +34,82 @@ pub(super) fn delete(
     if checked.is_some_and(|checked| checked != row.password_hash) {
         return Err(Refusal::PasswordChanged.into());
     }
-    end(turn, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
-    search_names::forget(turn, user)?;
-    super::saved::forget(turn, user)?;
+    end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
+    search_names::forget(scope, user)?;
+    super::saved::forget(scope, user)?;
     for table in ROWS {
-        turn.rows.write((table, user.key_bytes()), None);
+        scope.rows.write((table, user.key_bytes()), None);
     }
-    turn.tell(ShardEvent::Presence { user: user.clone(), row: PresenceRow::default() });
-    bots::deleted(turn, user, &row)?;
-    let state = AccountState::Deleted { at_ms: turn.at_ms };
+    scope.tell(ShardEvent::Presence { user: user.clone(), row: PresenceRow::default() });
+    bots::deleted(scope, user, &row)?;
+    let state = AccountState::Deleted { at_ms: scope.at_ms };
     let (display_name, password_hash) = (String::new(), String::new());
     let gone = UserRow { display_name, password_hash, state, picture: None, custom: None, ..row };
-    save(turn, user, &gone)?;
+    save(scope, user, &gone)?;
     if let Some(by) = by {
-        turn.audit(by, AuditAction::AccountDeleted { user: user.clone() })?;
+        scope.audit(by, AuditAction::AccountDeleted { user: user.clone() })?;
     }
-    Ok(resume(turn, user)?)
+    Ok(resume(scope, user)?)
 }
 
 /// Whether the account was deleted.
-pub(super) fn is_deleted(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<bool, StorageError> {
-    let row = turn.rows.load(table::USER, user)?;
+pub(super) fn is_deleted(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<bool, StorageError> {
+    let row = scope.rows.load(table::USER, user)?;
     Ok(row.is_some_and(|row| row.is_deleted()))
 }
 
 /// Makes the leader look for what is left of a deleted account. Rooms and other users may have added something
 /// before they learned of the deletion.
-pub(super) fn resume(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
-    turn.rows.save(table::DELETED_ACCOUNT, user, &SweepRow { since_ms: turn.at_ms })
+pub(super) fn resume(scope: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    scope.rows.save(table::DELETED_ACCOUNT, user, &SweepRow { since_ms: scope.at_ms })
 }
 
 /// Applies one step.
 pub(crate) fn sweep(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     step: &AccountSweep,
 ) -> Result<(), StorageError> {
-    if !is_deleted(turn, user)? {
+    if !is_deleted(scope, user)? {
         return Ok(());
     }
     match step {
         AccountSweep::FormerRooms(rooms) => {
             for room in rooms {
                 let key = (user, room);
-                let row = turn.rows.load(table::USER_ROOM, key)?;
+                let row = scope.rows.load(table::USER_ROOM, key)?;
                 if row.is_some_and(|row| row.state.is_none()) {
-                    turn.rows.remove(table::USER_ROOM, key);
+                    scope.rows.remove(table::USER_ROOM, key);
                 }
             }
         }
         AccountSweep::DirectRoom(other) => {
             let room = direct_room(user, other);
-            turn.rows.remove(table::USER_ROOM, (user, &room));
-            notifications::forget(turn, user, &NotificationSubject::Room(room))?;
+            scope.rows.remove(table::USER_ROOM, (user, &room));
+            notifications::forget(scope, user, &NotificationSubject::Room(room))?;
             // No later change of the block can have a newer version.
             let (by, other, version) = (user.clone(), other.clone(), u64::MAX);
-            turn.effect(Effect::PairBlock { room, by, other, blocked: Blocked::Yes, version })?;
+            scope.effect(Effect::PairBlock { room, by, other, blocked: Blocked::Yes, version })?;
         }
         AccountSweep::Contacts(others) => {
             for other in others {
-                contacts::forget(turn, user, other)?;
+                contacts::forget(scope, user, other)?;
             }
         }
-        AccountSweep::Done => done(turn, user)?,
+        AccountSweep::Done => done(scope, user)?,
     }
     Ok(())
 }
 
 /// Ends the steps, unless a contact is left, and has the remaining rows swept.
-fn done(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
-    let people = contacts::load(turn, user)?;
+fn done(scope: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    let people = contacts::load(scope, user)?;
     if people.contacts > 0 || people.blocks > 0 {
         return Ok(());
     }
-    turn.rows.remove(table::CONTACT_SETTINGS, user);
-    turn.rows.remove(table::DELETED_ACCOUNT, user);
-    turn.rows.save(table::SWEEP, &user.key_prefix(), &SweepRow { since_ms: turn.at_ms })?;
-    turn.tell(ShardEvent::Sweep);
+    scope.rows.remove(table::CONTACT_SETTINGS, user);
+    scope.rows.remove(table::DELETED_ACCOUNT, user);
+    scope.rows.save(table::SWEEP, &user.key_prefix(), &SweepRow { since_ms: scope.at_ms })?;
+    scope.tell(ShardEvent::Sweep);
     Ok(())
 }

@@ -8,19 +8,19 @@ use crate::command_scope::CommandScope;
 
 /// Sets the size of the user's files in `room`. An older report is dropped.
 pub(crate) fn apply_total(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     room: &RoomId,
     total: FileTotalRow,
 ) -> Result<(), StorageError> {
     let key = (user, room);
-    let known = turn.rows.load(table::USER_FILES, key)?.unwrap_or_default();
+    let known = scope.rows.load(table::USER_FILES, key)?.unwrap_or_default();
     if known.version >= total.version {
         return Ok(());
     }
-    let sum = turn.rows.load(table::USER_FILES_SUM, user)?.unwrap_or_default();
+    let sum = scope.rows.load(table::USER_FILES_SUM, user)?.unwrap_or_default();
     let bytes = sum.bytes.saturating_sub(known.bytes).saturating_add(total.bytes);
     let sum = FileTotalRow { bytes, version: sum.version + 1 };
-    turn.rows.save(table::USER_FILES_SUM, user, &sum)?;
-    turn.rows.save(table::USER_FILES, key, &total)
+    scope.rows.save(table::USER_FILES_SUM, user, &sum)?;
+    scope.rows.save(table::USER_FILES, key, &total)
 }

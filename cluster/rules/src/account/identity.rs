@@ -26,12 +26,12 @@ const DATED_BACK_MAX_MS: u64 = 6 * 60_000;
 
 /// Gives an identity a name, if it still has the one that the sender saw.
 pub(crate) fn name(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     identity: &IdentityId,
     user: &UserId,
     (instead_of, tokens_until_ms): (Option<&UserId>, Option<u64>),
 ) -> Result<(), StorageError> {
-    let known = turn.rows.load(table::IDENTITY, identity)?;
+    let known = scope.rows.load(table::IDENTITY, identity)?;
     if known.as_ref().map(|row| &row.user) != instead_of {
         return Ok(());
     }
@@ -42,21 +42,21 @@ pub(crate) fn name(
         }
         None => known.former,
     });
-    turn.rows.save(table::IDENTITY, identity, &IdentityRow { user: user.clone(), former })
+    scope.rows.save(table::IDENTITY, identity, &IdentityRow { user: user.clone(), former })
 }
 
 /// Whether the account was created for this identity. It may be deleted by now.
 pub(super) fn belongs(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     user: &UserId,
     identity: &IdentityId,
 ) -> Result<bool, StorageError> {
-    Ok(load(turn, user)?.is_some_and(|row| row.identity == *identity))
+    Ok(load(scope, user)?.is_some_and(|row| row.identity == *identity))
 }
 
 /// Stores to whom a new account belongs.
 pub(super) fn link(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     identity: &IdentityId,
 ) -> Result<(), StorageError> {
@@ -66,23 +66,23 @@ pub(super) fn link(
         newest_issued_ms: None,
         is_readmitted: false,
     };
-    save(turn, user, &row)
+    save(scope, user, &row)
 }
 
 /// Refuses a login if the account is not that of the identity, or if the token was issued before its session ended. A
 /// newer token may have opened the session again since; that does not make the older one valid.
 pub(super) fn check(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     user: &UserId,
     (identity, session, issued_ms): (&IdentityId, &SessionId, u64),
 ) -> Result<(), CommandStop> {
-    let link = load(turn, user)?.filter(|link| link.identity == *identity).ok_or(Refusal::OtherIdentity)?;
+    let link = load(scope, user)?.filter(|link| link.identity == *identity).ok_or(Refusal::OtherIdentity)?;
     let known = link.ended.iter().find(|(ended, _)| ended == session);
     // With a full list this session may be among those that are forgotten. They ended before all others.
     let oldest = link.ended.first().filter(|_| link.ended.len() >= ENDED_MAX);
     // A time in the future is from a clock that was ahead.
     let is_outdated = |(_, ended_ms): &(SessionId, u64)| {
-        issued_ms.saturating_add(ISSUER_BEHIND_MS) < *ended_ms && *ended_ms <= turn.at_ms
+        issued_ms.saturating_add(ISSUER_BEHIND_MS) < *ended_ms && *ended_ms <= scope.at_ms
     };
     if known.or(oldest).is_some_and(is_outdated) {
         return Err(Refusal::TokenOutdated.into());
@@ -92,31 +92,31 @@ pub(super) fn check(
 
 /// Remembers that an open session takes a token of this time. Nodes then accept it without a command.
 pub(super) fn take_token(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     (session, issued_ms): (&SessionId, u64),
 ) -> Result<(), StorageError> {
     let key = (user, session);
-    let Some(row) = turn.rows.load(table::SESSION, key)? else { return Ok(()) };
+    let Some(row) = scope.rows.load(table::SESSION, key)? else { return Ok(()) };
     let created_ms = row.created_ms.min(issued_ms);
-    let late = row.late.and_then(|late| with_token(late, issued_ms, turn.at_ms));
+    let late = row.late.and_then(|late| with_token(late, issued_ms, scope.at_ms));
     if (created_ms, late) == (row.created_ms, row.late) {
         return Ok(());
     }
-    turn.rows.save(table::SESSION, key, &SessionRow { created_ms, late, ..row })
+    scope.rows.save(table::SESSION, key, &SessionRow { created_ms, late, ..row })
 }
 
 /// Remembers in the account that a token of this time has come. Answers what a new session keeps of it.
 pub(super) fn keep_time(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     issued_ms: u64,
 ) -> Result<Option<LateTokens>, StorageError> {
-    if let Some(row) = load(turn, user)?.filter(|row| row.newest_issued_ms < Some(issued_ms)) {
-        save(turn, user, &AccountIdentityRow { newest_issued_ms: Some(issued_ms), ..row })?;
+    if let Some(row) = load(scope, user)?.filter(|row| row.newest_issued_ms < Some(issued_ms)) {
+        save(scope, user, &AccountIdentityRow { newest_issued_ms: Some(issued_ms), ..row })?;
     }
     let before_any = LateTokens { newest_issued_ms: 0, behind_ms: DATED_BACK_MAX_MS };
-    Ok(with_token(before_any, issued_ms, turn.at_ms))
+    Ok(with_token(before_any, issued_ms, scope.at_ms))
 }
 
 /// What is known after one more token. `None`: it came at once, so its issuer does not date back.
@@ -128,29 +128,29 @@ fn with_token(known: LateTokens, issued_ms: u64, at_ms: u64) -> Option<LateToken
 
 /// Remembers that sessions end, if the account belongs to an identity. Their rows must still be there.
 pub(super) fn remember_ended(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     sessions: &[SessionId],
 ) -> Result<(), StorageError> {
     if sessions.is_empty() {
         return Ok(());
     }
-    let Some(mut row) = load(turn, user)? else { return Ok(()) };
+    let Some(mut row) = load(scope, user)? else { return Ok(()) };
     let stood_for_forgotten = row.ended.first().copied().filter(|_| row.ended.len() >= ENDED_MAX);
     row.ended.retain(|(ended, _)| !sessions.contains(ended));
     for session in sessions {
-        let open = turn.rows.load(table::SESSION, (user, session))?;
+        let open = scope.rows.load(table::SESSION, (user, session))?;
         let late = open.and_then(|open| open.late);
-        row.ended.push((*session, late.map_or(turn.at_ms, |late| end_for_issuer(late, turn.at_ms))));
+        row.ended.push((*session, late.map_or(scope.at_ms, |late| end_for_issuer(late, scope.at_ms))));
     }
     let excess = row.ended.len().saturating_sub(ENDED_MAX);
     let forgotten = row.ended.drain(..excess).chain(stood_for_forgotten).map(|(_, ended_ms)| ended_ms);
-    let forgotten_ms = forgotten.filter(|ended_ms| *ended_ms <= turn.at_ms).max().unwrap_or_default();
+    let forgotten_ms = forgotten.filter(|ended_ms| *ended_ms <= scope.at_ms).max().unwrap_or_default();
     // Ends that were moved back are out of order, and the first in the list stands for all that are forgotten.
     if let (Some(_), Some((_, first_ms))) = (row.newest_issued_ms, row.ended.first_mut()) {
         *first_ms = forgotten_ms.max(*first_ms);
     }
-    save(turn, user, &row)
+    save(scope, user, &row)
 }
 
 /// The end of a session in the time of its issuer, such that [`check`] refuses all tokens that it has taken.
@@ -161,26 +161,26 @@ fn end_for_issuer(late: LateTokens, at_ms: u64) -> u64 {
 
 /// Lets the identity of a deleted account have a new one. A repeat changes nothing.
 pub(super) fn readmit(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     by: &UserId,
 ) -> Result<(), CommandStop> {
-    let row = load(turn, user)?.ok_or(Refusal::NoUser)?;
+    let row = load(scope, user)?.ok_or(Refusal::NoUser)?;
     if row.is_readmitted {
         return Ok(());
     }
-    save(turn, user, &AccountIdentityRow { is_readmitted: true, ..row })?;
-    Ok(turn.audit(by, AuditAction::Readmitted { user: user.clone() })?)
+    save(scope, user, &AccountIdentityRow { is_readmitted: true, ..row })?;
+    Ok(scope.audit(by, AuditAction::Readmitted { user: user.clone() })?)
 }
 
 fn save(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     row: &AccountIdentityRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::ACCOUNT_IDENTITY, user, row)
+    scope.rows.save(table::ACCOUNT_IDENTITY, user, row)
 }
 
-fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<Option<AccountIdentityRow>, StorageError> {
-    turn.rows.load(table::ACCOUNT_IDENTITY, user)
+fn load(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<Option<AccountIdentityRow>, StorageError> {
+    scope.rows.load(table::ACCOUNT_IDENTITY, user)
 }

@@ -15,33 +15,33 @@ pub(super) const GONE_MAX: u64 = 500;
 
 /// Registers the tombstone of `room`, written at `pos` of the feed.
 pub(super) fn remember(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     room: &RoomId,
     pos: u64,
 ) -> Result<(), StorageError> {
-    let mut gones = turn.rows.load(table::LEFT_ROOMS, user)?.unwrap_or_default();
+    let mut gones = scope.rows.load(table::LEFT_ROOMS, user)?.unwrap_or_default();
     gones.number += 1;
-    turn.rows.save(table::LEFT_ROOM, (user, gones.number), &LeftRoomRow { room: *room, pos })?;
+    scope.rows.save(table::LEFT_ROOM, (user, gones.number), &LeftRoomRow { room: *room, pos })?;
     if let Some(oldest) = gones.number.checked_sub(GONE_MAX)
-        && let Some(pos) = forget(turn, user, oldest)?
+        && let Some(pos) = forget(scope, user, oldest)?
     {
         gones.forgotten_pos = pos;
     }
-    turn.rows.save(table::LEFT_ROOMS, user, &gones)
+    scope.rows.save(table::LEFT_ROOMS, user, &gones)
 }
 
 /// Deletes an old tombstone, unless the user has returned to the room. Answers its position in the feed.
-fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId, number: u64) -> Result<Option<u64>, StorageError> {
+fn forget(scope: &mut CommandScope<'_, '_>, user: &UserId, number: u64) -> Result<Option<u64>, StorageError> {
     let key = (user, number);
-    let Some(gone) = turn.rows.load(table::LEFT_ROOM, key)? else { return Ok(None) };
-    turn.rows.remove(table::LEFT_ROOM, key);
+    let Some(gone) = scope.rows.load(table::LEFT_ROOM, key)? else { return Ok(None) };
+    scope.rows.remove(table::LEFT_ROOM, key);
     let key = (user, &gone.room);
-    let known = turn.rows.load(table::USER_ROOM, key)?;
+    let known = scope.rows.load(table::USER_ROOM, key)?;
     if known.is_none_or(|known| known.pos != gone.pos) {
         return Ok(None);
     }
-    turn.rows.remove(table::USER_ROOM, key);
+    scope.rows.remove(table::USER_ROOM, key);
     Ok(Some(gone.pos))
 }
 

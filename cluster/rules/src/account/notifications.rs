@@ -21,61 +21,61 @@ pub const INBOX_MAX: usize = 100;
 
 /// Applies one command.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &UserRow),
     op: &NotificationOp,
 ) -> Result<Option<Reply>, CommandStop> {
     match op {
-        NotificationOp::AddDevice(device) => add_device(turn, (user, row), device)?,
-        NotificationOp::RemoveDevices(sessions) => remove_devices(turn, user, sessions)?,
+        NotificationOp::AddDevice(device) => add_device(scope, (user, row), device)?,
+        NotificationOp::RemoveDevices(sessions) => remove_devices(scope, user, sessions)?,
         NotificationOp::Set { show, quiet_hours } => {
-            let mut settings = load(turn, user)?;
+            let mut settings = load(scope, user)?;
             settings.show = show.unwrap_or(settings.show);
             match quiet_hours {
                 None => {}
                 Some(QuietHoursChange::Set(hours)) => settings.quiet_hours = Some(hours.clone()),
                 Some(QuietHoursChange::Clear) => settings.quiet_hours = None,
             }
-            turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
+            scope.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
         }
-        NotificationOp::SetRoom(room, notify) => set_room(turn, user, room, *notify)?,
-        NotificationOp::Call(call) => apply_call(turn, user, call)?,
-        NotificationOp::Read(read) => apply_read(turn, user, read)?,
+        NotificationOp::SetRoom(room, notify) => set_room(scope, user, room, *notify)?,
+        NotificationOp::Call(call) => apply_call(scope, user, call)?,
+        NotificationOp::Read(read) => apply_read(scope, user, read)?,
         NotificationOp::Tried { subject, seq, reached, again_after_ms } => {
-            tried(turn, user, (subject, *seq), reached, *again_after_ms)?;
+            tried(scope, user, (subject, *seq), reached, *again_after_ms)?;
         }
         NotificationOp::Pause(for_ms) => {
-            let paused = if *for_ms == 0 { Until::OVER } else { Until(turn.at_ms.saturating_add(*for_ms)) };
-            let settings = NotificationSettingsRow { paused, ..load(turn, user)? };
-            turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
+            let paused = if *for_ms == 0 { Until::OVER } else { Until(scope.at_ms.saturating_add(*for_ms)) };
+            let settings = NotificationSettingsRow { paused, ..load(scope, user)? };
+            scope.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?;
         }
-        NotificationOp::Correct(all) => corrections::correct(turn, user, all)?,
-        NotificationOp::Delivered(delivery) => corrections::delivered(turn, user, delivery)?,
+        NotificationOp::Correct(all) => corrections::correct(scope, user, all)?,
+        NotificationOp::Delivered(delivery) => corrections::delivered(scope, user, delivery)?,
     }
     Ok(None)
 }
 
 /// Removes devices whose sessions have ended, or that do not exist any more.
 pub(super) fn remove_devices(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     sessions: &[SessionId],
 ) -> Result<(), StorageError> {
-    let mut settings = load(turn, user)?;
+    let mut settings = load(scope, user)?;
     let before = settings.devices.len();
     settings.devices.retain(|device| !sessions.contains(&device.session));
     if settings.devices.len() == before {
         return Ok(());
     }
-    turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)
+    scope.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)
 }
 
-fn load(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<NotificationSettingsRow, StorageError> {
-    Ok(turn.rows.load(table::NOTIFICATION_SETTINGS, user)?.unwrap_or_default())
+fn load(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<NotificationSettingsRow, StorageError> {
+    Ok(scope.rows.load(table::NOTIFICATION_SETTINGS, user)?.unwrap_or_default())
 }
 
 fn add_device(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &UserRow),
     device: &PushDevice,
 ) -> Result<(), CommandStop> {
@@ -83,7 +83,7 @@ fn add_device(
     if !row.sessions.contains(&device.session) {
         return Ok(());
     }
-    let mut settings = load(turn, user)?;
+    let mut settings = load(scope, user)?;
     if settings.devices.contains(device) {
         return Ok(());
     }
@@ -94,47 +94,47 @@ fn add_device(
     };
     settings.devices.retain(|known| !is_same(known));
     settings.devices.push(device.clone());
-    Ok(turn.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?)
+    Ok(scope.rows.save(table::NOTIFICATION_SETTINGS, user, &settings)?)
 }
 
 fn set_room(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     room: &RoomId,
     notify: RoomNotifications,
 ) -> Result<(), CommandStop> {
     let key = (user, room);
-    let known = turn.rows.load(table::USER_ROOM, key)?;
+    let known = scope.rows.load(table::USER_ROOM, key)?;
     let mut row = known.filter(|row| row.state.is_some()).ok_or(Refusal::NoRoom)?;
     if row.notify == notify {
         return Ok(());
     }
     row.notify = notify;
-    turn.rows.save(table::USER_ROOM, key, &row)?;
+    scope.rows.save(table::USER_ROOM, key, &row)?;
     let (user, room, quiet, pinned_ms) = (user.clone(), *room, row.quiet, row.pinned_ms);
-    turn.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify });
+    scope.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify });
     Ok(())
 }
 
 fn apply_call(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     call: &NotificationCall,
 ) -> Result<(), StorageError> {
     // The leader of the room's shard repeats what it did last when it changes.
     if call.inbox == Switch::On {
-        let mut inbox = load_inbox(turn, user)?;
+        let mut inbox = load_inbox(scope, user)?;
         if !add_entry(&mut inbox, call) {
             return Ok(());
         }
-        save_inbox(turn, user, &inbox, Vec::new())?;
-    } else if push_due(turn, user, &call.subject)?.seq >= call.seq {
+        save_inbox(scope, user, &inbox, Vec::new())?;
+    } else if push_due(scope, user, &call.subject)?.seq >= call.seq {
         return Ok(());
     }
     match call.ring {
         Ring::No => Ok(()),
-        Ring::Now => queue(turn, user, call, turn.at_ms, Switch::Off),
-        Ring::Later(after_ms) => queue(turn, user, call, turn.at_ms.saturating_add(after_ms), Switch::On),
+        Ring::Now => queue(scope, user, call, scope.at_ms, Switch::Off),
+        Ring::Later(after_ms) => queue(scope, user, call, scope.at_ms.saturating_add(after_ms), Switch::On),
     }
 }
 
@@ -158,24 +158,24 @@ fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
     true
 }
 
-fn load_inbox(turn: &CommandScope<'_, '_>, user: &UserId) -> Result<InboxRow, StorageError> {
-    Ok(turn.rows.load(table::INBOX, user)?.unwrap_or_default())
+fn load_inbox(scope: &CommandScope<'_, '_>, user: &UserId) -> Result<InboxRow, StorageError> {
+    Ok(scope.rows.load(table::INBOX, user)?.unwrap_or_default())
 }
 
 fn save_inbox(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     inbox: &InboxRow,
     read: Vec<NotificationSubject>,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::INBOX, user, inbox)?;
-    turn.tell(ShardEvent::Inbox { user: user.clone(), unread: inbox.unread(), read });
+    scope.rows.save(table::INBOX, user, inbox)?;
+    scope.tell(ShardEvent::Inbox { user: user.clone(), unread: inbox.unread(), read });
     Ok(())
 }
 
 /// Puts a notification into the queue, in the place of an older one about the same subject.
 fn queue(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     call: &NotificationCall,
     due_ms: u64,
@@ -184,13 +184,13 @@ fn queue(
     let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
     let (user, reason, tries, reached, is_update) = (user.clone(), call.reason, 0, Vec::new(), false);
     let new = QueuedPushRow { user, subject, reason, by, seq, at_ms, unless_read, tries, reached, is_update };
-    let Some((known_ms, known)) = queued(turn, &new.user, &new.subject)? else {
-        return save_queued(turn, due_ms.max(1), &new);
+    let Some((known_ms, known)) = queued(scope, &new.user, &new.subject)? else {
+        return save_queued(scope, due_ms.max(1), &new);
     };
-    turn.rows.remove(table::PUSH_QUEUE, (known_ms, &new.user, &new.subject));
+    scope.rows.remove(table::PUSH_QUEUE, (known_ms, &new.user, &new.subject));
     // Its delivery replaces what is shown too.
     if known.is_update {
-        return save_queued(turn, due_ms.max(1), &new);
+        return save_queued(scope, due_ms.max(1), &new);
     }
     // What rings at once does not wait for what rings later. What has failed keeps its pause, and its tries.
     let due_ms = if known.tries > 0 { known_ms } else { due_ms.min(known_ms) };
@@ -199,59 +199,59 @@ fn queue(
     let tries = known.tries;
     let newer = if new.seq >= known.seq { new } else { known };
     save_queued(
-        turn,
+        scope,
         due_ms.max(1),
         &QueuedPushRow { reason, unless_read, tries, reached: Vec::new(), ..newer },
     )
 }
 
 fn push_due(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     user: &UserId,
     subject: &NotificationSubject,
 ) -> Result<PushDueRow, StorageError> {
-    Ok(turn.rows.load(table::PUSH_DUE, (user, subject))?.unwrap_or_default())
+    Ok(scope.rows.load(table::PUSH_DUE, (user, subject))?.unwrap_or_default())
 }
 
 fn queued(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     user: &UserId,
     subject: &NotificationSubject,
 ) -> Result<Option<(u64, QueuedPushRow)>, StorageError> {
-    let PushDueRow { due_ms, .. } = push_due(turn, user, subject)?;
+    let PushDueRow { due_ms, .. } = push_due(scope, user, subject)?;
     if due_ms == 0 {
         return Ok(None);
     }
-    let row = turn.rows.load(table::PUSH_QUEUE, (due_ms, user, subject))?;
+    let row = scope.rows.load(table::PUSH_QUEUE, (due_ms, user, subject))?;
     Ok(row.map(|row| (due_ms, row)))
 }
 
 fn save_queued(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     due_ms: u64,
     row: &QueuedPushRow,
 ) -> Result<(), StorageError> {
     let due = PushDueRow { due_ms, seq: row.seq };
-    turn.rows.save(table::PUSH_DUE, (&row.user, &row.subject), &due)?;
-    turn.rows.save(table::PUSH_QUEUE, (due_ms, &row.user, &row.subject), row)
+    scope.rows.save(table::PUSH_DUE, (&row.user, &row.subject), &due)?;
+    scope.rows.save(table::PUSH_QUEUE, (due_ms, &row.user, &row.subject), row)
 }
 
 fn unqueue(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (due_ms, row): (u64, &QueuedPushRow),
 ) -> Result<(), StorageError> {
-    turn.rows.remove(table::PUSH_QUEUE, (due_ms, &row.user, &row.subject));
+    scope.rows.remove(table::PUSH_QUEUE, (due_ms, &row.user, &row.subject));
     let key = (&row.user, &row.subject);
     if matches!(row.subject, NotificationSubject::Room(_)) {
-        return turn.rows.save(table::PUSH_DUE, key, &PushDueRow { due_ms: 0, seq: row.seq });
+        return scope.rows.save(table::PUSH_DUE, key, &PushDueRow { due_ms: 0, seq: row.seq });
     }
-    turn.rows.remove(table::PUSH_DUE, key);
+    scope.rows.remove(table::PUSH_DUE, key);
     Ok(())
 }
 
 /// Marks entries of the inbox as read, and takes what waits about them out of the queue.
 fn apply_read(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     read: &ReadNotifications,
 ) -> Result<(), StorageError> {
@@ -260,7 +260,7 @@ fn apply_read(
         ReadNotifications::Subjects(subjects) => subjects.contains(subject),
         ReadNotifications::Room(room, through) => subject.room() == Some(room) && seq <= *through,
     };
-    let mut inbox = load_inbox(turn, user)?;
+    let mut inbox = load_inbox(scope, user)?;
     let mut done = Vec::new();
     for entry in &mut inbox.entries {
         if entry.unread == Switch::On && covers(&entry.subject, entry.seq) {
@@ -274,48 +274,48 @@ fn apply_read(
         waiting.push(NotificationSubject::Room(*room));
     }
     for subject in &waiting {
-        if let Some((due_ms, row)) = queued(turn, user, subject)?
+        if let Some((due_ms, row)) = queued(scope, user, subject)?
             && covers(subject, row.seq)
         {
-            unqueue(turn, (due_ms, &row))?;
+            unqueue(scope, (due_ms, &row))?;
         }
     }
-    if done.is_empty() { Ok(()) } else { save_inbox(turn, user, &inbox, done) }
+    if done.is_empty() { Ok(()) } else { save_inbox(scope, user, &inbox, done) }
 }
 
 /// The user has left the room, or is gone: nothing about the subject waits, and it can begin anew.
 pub(super) fn forget(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     subject: &NotificationSubject,
 ) -> Result<(), StorageError> {
-    if let Some((due_ms, _)) = queued(turn, user, subject)? {
-        turn.rows.remove(table::PUSH_QUEUE, (due_ms, user, subject));
+    if let Some((due_ms, _)) = queued(scope, user, subject)? {
+        scope.rows.remove(table::PUSH_QUEUE, (due_ms, user, subject));
     }
     let key = (user, subject);
-    if turn.rows.has(table::PUSH_DUE, key)? {
-        turn.rows.remove(table::PUSH_DUE, key);
+    if scope.rows.has(table::PUSH_DUE, key)? {
+        scope.rows.remove(table::PUSH_DUE, key);
     }
     Ok(())
 }
 
 /// Takes a notification out of the queue, or keeps it for the devices that did not get it.
 fn tried(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     (subject, seq): (&NotificationSubject, u64),
     reached: &[SessionId],
     again_after_ms: Option<u64>,
 ) -> Result<(), StorageError> {
-    let Some((due_ms, mut row)) = queued(turn, user, subject)? else { return Ok(()) };
+    let Some((due_ms, mut row)) = queued(scope, user, subject)? else { return Ok(()) };
     if row.seq != seq {
         return Ok(());
     }
-    unqueue(turn, (due_ms, &row))?;
+    unqueue(scope, (due_ms, &row))?;
     let Some(after_ms) = again_after_ms else { return Ok(()) };
     row.tries += 1;
     row.unless_read = Switch::On;
     let new: Vec<_> = reached.iter().filter(|session| !row.reached.contains(session)).copied().collect();
     row.reached.extend(new);
-    save_queued(turn, turn.at_ms.saturating_add(after_ms), &row)
+    save_queued(scope, scope.at_ms.saturating_add(after_ms), &row)
 }

@@ -9,15 +9,15 @@ use crate::command_scope::CommandScope;
 
 /// Sets or removes the picture. The caller saves the user's row.
 pub(super) fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &mut UserRow),
     picture: Option<&PictureRow>,
 ) -> Result<(), StorageError> {
     row.picture = picture.map(|picture| picture.picture);
     match picture {
-        Some(picture) => turn.rows.save(table::PICTURE, user, picture),
+        Some(picture) => scope.rows.save(table::PICTURE, user, picture),
         None => {
-            turn.rows.remove(table::PICTURE, user);
+            scope.rows.remove(table::PICTURE, user);
             Ok(())
         }
     }

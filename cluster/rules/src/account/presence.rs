@@ -9,11 +9,11 @@ use crate::event::ShardEvent;
 
 /// Applies one command of a user who has an account. Publishes nothing if nothing changed.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     op: &PresenceOp,
 ) -> Result<(), CommandStop> {
-    let known = turn.rows.load(table::PRESENCE, user)?.unwrap_or_default();
+    let known = scope.rows.load(table::PRESENCE, user)?.unwrap_or_default();
     let mut row = known.clone();
     match op {
         PresenceOp::Show { visibility, status, status_for_ms } => {
@@ -22,11 +22,11 @@ pub(super) fn decide(
                 Some(StatusChange::Set(status)) => {
                     let mut status = status.clone();
                     let until = status.expires_ms.map_or(Until::FOREVER, Until);
-                    let until = end(turn.at_ms, until, *status_for_ms);
+                    let until = end(scope.at_ms, until, *status_for_ms);
                     if status_for_ms.is_some() {
                         status.expires_ms = until.end_ms();
                     }
-                    (row.status, row.said_ms) = (Some(status), turn.since(turn.at_ms, until));
+                    (row.status, row.said_ms) = (Some(status), scope.since(scope.at_ms, until));
                 }
                 Some(StatusChange::Clear) => (row.status, row.said_ms) = (None, 0),
                 None => {}
@@ -34,15 +34,15 @@ pub(super) fn decide(
         }
         // A report from a former presence home may arrive late.
         PresenceOp::WentOffline { last_active_ms } => {
-            row.last_active_ms = turn.later(*last_active_ms, known.last_active_ms);
+            row.last_active_ms = scope.later(*last_active_ms, known.last_active_ms);
         }
     }
     if row == known {
         return Ok(());
     }
-    turn.rows.save(table::PRESENCE, user, &row)?;
+    scope.rows.save(table::PRESENCE, user, &row)?;
     if matches!(op, PresenceOp::Show { .. }) {
-        turn.tell(ShardEvent::Presence { user: user.clone(), row });
+        scope.tell(ShardEvent::Presence { user: user.clone(), row });
     }
     Ok(())
 }

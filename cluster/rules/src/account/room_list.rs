@@ -26,60 +26,60 @@ pub(crate) struct NewListEntry<'a> {
 /// Applies the new state, unless the stored one is newer. An invitation from a user whom this user blocks is
 /// declined here, where the block is stored: it may have been sent before the block.
 pub(crate) fn apply_state(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     place: &NewListEntry<'_>,
 ) -> Result<(), StorageError> {
     let NewListEntry { room, room_seq, by, at_ms, .. } = *place;
     let key = (user, room);
-    let known = turn.rows.load(table::USER_ROOM, key)?;
+    let known = scope.rows.load(table::USER_ROOM, key)?;
     if known.as_ref().is_some_and(|known| known.room_seq >= room_seq) {
         return Ok(());
     }
     let mut state = place.state;
-    if deletion::is_deleted(turn, user)? {
+    if deletion::is_deleted(scope, user)? {
         match state {
-            Some(_) => deletion::resume(turn, user)?,
+            Some(_) => deletion::resume(scope, user)?,
             None => {
-                turn.rows.remove(table::USER_ROOM, key);
-                return notifications::forget(turn, user, &NotificationSubject::Room(*room));
+                scope.rows.remove(table::USER_ROOM, key);
+                return notifications::forget(scope, user, &NotificationSubject::Room(*room));
             }
         }
     }
     if let (Some(MemberState::Invited), Some(by)) = (state, by)
-        && contacts::blocks(turn, user, by)?
+        && contacts::blocks(scope, user, by)?
     {
         state = None;
-        turn.effect(Effect::Declined { room: *room, user: user.clone(), room_seq })?;
+        scope.effect(Effect::Declined { room: *room, user: user.clone(), room_seq })?;
     }
-    bots::answer_invitation(turn, user, room, (state, room_seq))?;
-    let pos = turn.next_pos();
+    bots::answer_invitation(scope, user, room, (state, room_seq))?;
+    let pos = scope.next_pos();
     let by = by.filter(|_| state == Some(MemberState::Invited)).cloned();
     // The user's settings are kept as long as the room is in the list.
     let set = known.filter(|_| state.is_some()).map(|known| (known.quiet, known.pinned_ms, known.notify));
     let (quiet, pinned_ms, notify) = set.unwrap_or_default();
-    turn.rows.save(
+    scope.rows.save(
         table::USER_ROOM,
         key,
         &UserRoomRow { state, room_seq, pos, by, at_ms, quiet, pinned_ms, notify },
     )?;
     if state.is_none() {
-        left_rooms::remember(turn, user, room, pos)?;
-        notifications::forget(turn, user, &NotificationSubject::Room(*room))?;
+        left_rooms::remember(scope, user, room, pos)?;
+        notifications::forget(scope, user, &NotificationSubject::Room(*room))?;
     }
-    turn.tell(ShardEvent::UserRoom { user: user.clone(), room: *room, state, pos });
+    scope.tell(ShardEvent::UserRoom { user: user.clone(), room: *room, state, pos });
     Ok(())
 }
 
 /// Changes the user's own settings for a room in the list. Repeats change nothing.
 pub(super) fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     room: &RoomId,
     (quiet, pinned): (Option<Until>, Option<Switch>),
 ) -> Result<(), CommandStop> {
     let key = (user, room);
-    let known = turn.rows.load(table::USER_ROOM, key)?;
+    let known = scope.rows.load(table::USER_ROOM, key)?;
     let mut row = known.filter(|row| row.state == Some(MemberState::Joined)).ok_or(Refusal::NoRoom)?;
     let before = (row.quiet, row.pinned_ms);
     row.quiet = quiet.unwrap_or(row.quiet);
@@ -88,13 +88,13 @@ pub(super) fn set(
         Some(Switch::Off) => 0,
         // A room that is already pinned keeps its position.
         Some(Switch::On) if row.pinned_ms > 0 => row.pinned_ms,
-        Some(Switch::On) => turn.at_ms.max(1),
+        Some(Switch::On) => scope.at_ms.max(1),
     };
     if before == (row.quiet, row.pinned_ms) {
         return Ok(());
     }
-    turn.rows.save(table::USER_ROOM, key, &row)?;
+    scope.rows.save(table::USER_ROOM, key, &row)?;
     let (user, room, quiet, pinned_ms) = (user.clone(), *room, row.quiet, row.pinned_ms);
-    turn.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify: row.notify });
+    scope.tell(ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify: row.notify });
     Ok(())
 }

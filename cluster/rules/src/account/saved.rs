@@ -13,12 +13,12 @@ pub const SAVED_MAX: usize = 500;
 
 /// Saves a message or takes it out. A repeat changes nothing.
 pub(super) fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     (room, seq): (RoomId, u64),
     to: Switch,
 ) -> Result<(), CommandStop> {
-    let mut row = turn.rows.load(table::SAVED, user)?.unwrap_or_default();
+    let mut row = scope.rows.load(table::SAVED, user)?.unwrap_or_default();
     match (row.entries.iter().position(|entry| (entry.room, entry.seq) == (room, seq)), to) {
         (Some(_), Switch::On) | (None, Switch::Off) => return Ok(()),
         (Some(index), Switch::Off) => _ = row.entries.remove(index),
@@ -27,18 +27,18 @@ pub(super) fn set(
         }
         (None, Switch::On) => {
             row.number += 1;
-            row.entries.push(SavedEntry { number: row.number, room, seq, at_ms: turn.at_ms });
+            row.entries.push(SavedEntry { number: row.number, room, seq, at_ms: scope.at_ms });
         }
     }
-    turn.rows.save(table::SAVED, user, &row)?;
-    turn.tell(ShardEvent::Saved { user: user.clone(), room, seq, to });
+    scope.rows.save(table::SAVED, user, &row)?;
+    scope.tell(ShardEvent::Saved { user: user.clone(), room, seq, to });
     Ok(())
 }
 
 /// Removes the list of a deleted account. Without one nothing is written, as in the releases that know none.
-pub(super) fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
-    if turn.rows.has(table::SAVED, user)? {
-        turn.rows.remove(table::SAVED, user);
+pub(super) fn forget(scope: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    if scope.rows.has(table::SAVED, user)? {
+        scope.rows.remove(table::SAVED, user);
     }
     Ok(())
 }

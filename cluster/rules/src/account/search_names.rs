@@ -11,46 +11,46 @@ use crate::command_scope::CommandScope;
 
 /// Replaces the user's names in the index.
 pub(super) fn rename(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     names: &[String],
 ) -> Result<(), StorageError> {
-    let mut row = contacts::load(turn, user)?;
-    take_out(turn, user, &row);
+    let mut row = contacts::load(scope, user)?;
+    take_out(scope, user, &row);
     row.names = names.to_vec();
-    put_in(turn, user, &row);
-    contacts::save(turn, user, &row)
+    put_in(scope, user, &row);
+    contacts::save(scope, user, &row)
 }
 
 /// Removes the user from the index, the user name included.
-pub(super) fn forget(turn: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
-    let mut row = contacts::load(turn, user)?;
-    take_out(turn, user, &row);
+pub(super) fn forget(scope: &mut CommandScope<'_, '_>, user: &UserId) -> Result<(), StorageError> {
+    let mut row = contacts::load(scope, user)?;
+    take_out(scope, user, &row);
     row.names = Vec::new();
-    contacts::save(turn, user, &row)
+    contacts::save(scope, user, &row)
 }
 
 /// Moves the user to the public index or to the one for searches within rooms.
 pub(super) fn show(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     row: &mut ContactSettingsRow,
     findable: Findable,
 ) {
-    take_out(turn, user, row);
+    take_out(scope, user, row);
     row.findable = findable;
-    put_in(turn, user, row);
+    put_in(scope, user, row);
 }
 
-fn take_out(turn: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsRow) {
+fn take_out(scope: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsRow) {
     for key in keys(user, row) {
-        turn.rows.remove(index(row.findable), key);
+        scope.rows.remove(index(row.findable), key);
     }
 }
 
-fn put_in(turn: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsRow) {
+fn put_in(scope: &mut CommandScope<'_, '_>, user: &UserId, row: &ContactSettingsRow) {
     for key in keys(user, row) {
-        turn.rows.mark(index(row.findable), key);
+        scope.rows.mark(index(row.findable), key);
     }
 }
 

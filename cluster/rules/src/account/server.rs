@@ -16,7 +16,7 @@ pub const SERVER_KEYS_MAX: u64 = 100;
 
 /// Applies one operation to an account, which need not exist.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, known): (&UserId, Option<UserRow>),
     op: &ServerAccountOp,
 ) -> Result<(), CommandStop> {
@@ -28,27 +28,27 @@ pub(super) fn decide(
         ServerAccountOp::AddKey { session, token_hash, name, scopes, by } => {
             let (token_hash, device, scopes) = (*token_hash, name.clone(), Some(*scopes));
             let key =
-                SessionRow { token_hash, device, created_ms: turn.at_ms, seen_ms: 0, scopes, late: None };
-            add_key(turn, (user, known), (session, &key), by)
+                SessionRow { token_hash, device, created_ms: scope.at_ms, seen_ms: 0, scopes, late: None };
+            add_key(scope, (user, known), (session, &key), by)
         }
-        ServerAccountOp::RevokeKey { session, by } => revoke_key(turn, (user, known), session, by),
+        ServerAccountOp::RevokeKey { session, by } => revoke_key(scope, (user, known), session, by),
         ServerAccountOp::CreateUser { key, display_name, names, identity } => {
-            if identity::belongs(turn, user, identity)? {
+            if identity::belongs(scope, user, identity)? {
                 return Ok(());
             }
-            sign_up(turn, (user, known), (display_name, NO_PASSWORD, names, AccountState::Open))?;
-            identity::link(turn, user, identity)?;
-            Ok(turn.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserCreated, Some(user)))?)
+            sign_up(scope, (user, known), (display_name, NO_PASSWORD, names, AccountState::Open))?;
+            identity::link(scope, user, identity)?;
+            Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserCreated, Some(user)))?)
         }
         ServerAccountOp::DescribeUser { key, name, custom } => {
             let row = known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
-            describe(turn, (user, row), key, (name.as_ref(), custom.as_ref()))
+            describe(scope, (user, row), key, (name.as_ref(), custom.as_ref()))
         }
     }
 }
 
 fn add_key(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (server, known): (&UserId, Option<UserRow>),
     (session, key): (&SessionId, &SessionRow),
     by: &UserId,
@@ -56,7 +56,7 @@ fn add_key(
     let mut row = known.unwrap_or_else(|| UserRow {
         display_name: "Server".to_owned(),
         password_hash: NO_PASSWORD.to_owned(),
-        created_ms: turn.at_ms,
+        created_ms: scope.at_ms,
         sessions: Vec::new(),
         state: AccountState::Open,
         picture: None,
@@ -68,28 +68,28 @@ fn add_key(
     if row.sessions.len() as u64 >= SERVER_KEYS_MAX {
         return Err(Refusal::TooMany { what: "server keys".to_owned(), max: SERVER_KEYS_MAX }.into());
     }
-    turn.rows.save(table::SESSION, (server, session), key)?;
+    scope.rows.save(table::SESSION, (server, session), key)?;
     row.sessions.push(*session);
-    save(turn, server, &row)?;
-    Ok(turn.audit(by, audit::of_key(&key.device, ServerAct::KeyMade, None))?)
+    save(scope, server, &row)?;
+    Ok(scope.audit(by, audit::of_key(&key.device, ServerAct::KeyMade, None))?)
 }
 
 fn revoke_key(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (server, known): (&UserId, Option<UserRow>),
     session: &SessionId,
     by: &UserId,
 ) -> Result<(), CommandStop> {
-    let key = turn.rows.load(table::SESSION, (server, session))?;
+    let key = scope.rows.load(table::SESSION, (server, session))?;
     let Some((mut row, key)) = known.zip(key) else { return Ok(()) };
     row.sessions.retain(|open| open != session);
-    end(turn, server, &[*session], SessionEnd::Revoked)?;
-    save(turn, server, &row)?;
-    Ok(turn.audit(by, audit::of_key(&key.device, ServerAct::KeyRevoked, None))?)
+    end(scope, server, &[*session], SessionEnd::Revoked)?;
+    save(scope, server, &row)?;
+    Ok(scope.audit(by, audit::of_key(&key.device, ServerAct::KeyRevoked, None))?)
 }
 
 fn describe(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (user, mut row): (&UserId, UserRow),
     key: &str,
     (name, custom): (Option<&(String, Vec<String>)>, Option<&CustomData>),
@@ -101,11 +101,11 @@ fn describe(
     }
     if let Some((display_name, names)) = name {
         row.display_name.clone_from(display_name);
-        search_names::rename(turn, user, names)?;
+        search_names::rename(scope, user, names)?;
     }
     if custom.is_some() {
         row.custom = custom.cloned();
     }
-    save(turn, user, &row)?;
-    Ok(turn.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserChanged, Some(user)))?)
+    save(scope, user, &row)?;
+    Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserChanged, Some(user)))?)
 }

@@ -114,8 +114,8 @@ fn link_identity(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(),
         }
     }
     all.count(Repair::Identity);
-    all.change(all.slots.of_identity(&id), |turn| {
-        Ok(identity::name(turn, &id, &user, (named.as_ref(), tokens_until_ms))?)
+    all.change(all.slots.of_identity(&id), |scope| {
+        Ok(identity::name(scope, &id, &user, (named.as_ref(), tokens_until_ms))?)
     })
 }
 
@@ -136,15 +136,15 @@ fn keep_later_suspensions(all: &mut Reconciler<'_>) -> Result<(), StorageError> 
             return Ok(());
         }
         all.count(Repair::Staff);
-        all.change(staff, |turn| {
-            turn.counters.audit = turn.counters.audit.max(version);
-            if until.holds(turn.at_ms) {
+        all.change(staff, |scope| {
+            scope.counters.audit = scope.counters.audit.max(version);
+            if until.holds(scope.at_ms) {
                 // Nobody is suspended while on the staff, so the dismissal is lost too.
-                turn.rows.remove(table::STAFF.by_bytes(), key);
-                let row = SuspensionRow { by: by.clone(), at_ms: turn.at_ms, until, reason };
-                turn.rows.save(table::SUSPENSION.by_bytes(), key, &row)?;
+                scope.rows.remove(table::STAFF.by_bytes(), key);
+                let row = SuspensionRow { by: by.clone(), at_ms: scope.at_ms, until, reason };
+                scope.rows.save(table::SUSPENSION.by_bytes(), key, &row)?;
             } else {
-                turn.rows.remove(table::SUSPENSION.by_bytes(), key);
+                scope.rows.remove(table::SUSPENSION.by_bytes(), key);
             }
             Ok(())
         })
@@ -161,8 +161,8 @@ fn copy_suspension(all: &mut Reconciler<'_>, key: &[u8], _: &[u8]) -> Result<(),
     }
     let (staff, user) = (all.slots.staff_shard(), split_user(key)?.0);
     all.count(Repair::Staff);
-    all.change(staff, |turn| {
-        turn.counters.audit += 1;
+    all.change(staff, |scope| {
+        scope.counters.audit += 1;
         Ok(())
     })?;
     let version = all.counters(staff)?.audit;

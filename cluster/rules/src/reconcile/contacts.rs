@@ -49,7 +49,7 @@ fn replace(
         return Ok(());
     }
     all.count(Repair::Contact);
-    all.change(all.slots.of_user(user), |turn| Ok(contacts::replace(turn, user, other, before, row)?))
+    all.change(all.slots.of_user(user), |scope| Ok(contacts::replace(scope, user, other, before, row)?))
 }
 
 /// The id of a direct room does not reveal its users, so its blocks cannot be looked up in their shards. They are collected

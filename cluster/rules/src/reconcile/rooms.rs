@@ -66,7 +66,7 @@ fn repeat_departure(all: &mut Reconciler<'_>, room: &RoomId, user: &UserId) -> R
         return Ok(());
     }
     all.remove(table::USER_ROOM, key)?;
-    all.change(all.slots.of_room(room), |turn| room::decide(turn, room, user, &RoomOp::Leave).map(drop))?;
+    all.change(all.slots.of_room(room), |scope| room::decide(scope, room, user, &RoomOp::Leave).map(drop))?;
     if all.load(table::MEMBER, (room, user))?.is_none() {
         all.count(Repair::Departure);
     }
@@ -97,8 +97,8 @@ fn list_room(
         Some(entry) if is_right(&entry) && !is_invited => return Ok(()),
         // The room may have lost a bot's answer.
         Some(entry) if is_right(&entry) => {
-            return all.change(all.slots.of_user(user), |turn| {
-                Ok(bots::answer_invitation(turn, user, room, (state, room_seq))?)
+            return all.change(all.slots.of_user(user), |scope| {
+                Ok(bots::answer_invitation(scope, user, room, (state, room_seq))?)
             });
         }
         // The user's shard has declined this invitation because of a block, and the room does not know it.

@@ -12,19 +12,19 @@ use crate::event::ShardEvent;
 
 /// Archives, restores or deletes the room, if the member may.
 pub(super) fn turn_to(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     life: RoomLife,
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
     place.may(if life == RoomLife::Deleted { RoomAction::Delete } else { RoomAction::Archive })?;
-    Ok(set_life(turn, place, life)?)
+    Ok(set_life(scope, place, life)?)
 }
 
 /// The same, whoever asks. A repeat changes nothing. From its deletion on the room does not exist for anybody. Its
 /// members and its log may be many, so the sweeper removes them in small steps.
 pub(super) fn set_life(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     life: RoomLife,
 ) -> Result<(), StorageError> {
@@ -33,34 +33,34 @@ pub(super) fn set_life(
     }
     place.room_row.life = life;
     match life {
-        RoomLife::Live => add_to_directory(turn, place),
-        RoomLife::Archived | RoomLife::Deleted => remove_from_directory(turn, place),
+        RoomLife::Live => add_to_directory(scope, place),
+        RoomLife::Archived | RoomLife::Deleted => remove_from_directory(scope, place),
     }
     let body = match life {
         RoomLife::Live => EventBody::Unarchived,
         RoomLife::Archived => EventBody::Archived,
         RoomLife::Deleted => EventBody::RoomDeleted,
     };
-    turn.log(place.room, &mut place.room_row, place.user, body)?;
+    scope.log(place.room, &mut place.room_row, place.user, body)?;
     if life == RoomLife::Deleted {
-        super::picture::forget(turn, place.room)?;
-        turn.rows.save(table::SWEEP, &place.room.key_prefix(), &SweepRow { since_ms: place.now_ms })?;
-        turn.tell(ShardEvent::Sweep);
+        super::picture::forget(scope, place.room)?;
+        scope.rows.save(table::SWEEP, &place.room.key_prefix(), &SweepRow { since_ms: place.now_ms })?;
+        scope.tell(ShardEvent::Sweep);
     }
     Ok(())
 }
 
 /// Adds an open room to the directory.
-pub(super) fn add_to_directory(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>) {
+pub(super) fn add_to_directory(scope: &mut CommandScope<'_, '_>, place: &MemberContext<'_>) {
     if let Some(key) = listed_at(place) {
-        turn.rows.mark(table::DIRECTORY, key);
+        scope.rows.mark(table::DIRECTORY, key);
     }
 }
 
 /// Removes it from the directory.
-pub(super) fn remove_from_directory(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>) {
+pub(super) fn remove_from_directory(scope: &mut CommandScope<'_, '_>, place: &MemberContext<'_>) {
     if let Some(key) = listed_at(place) {
-        turn.rows.remove(table::DIRECTORY, key);
+        scope.rows.remove(table::DIRECTORY, key);
     }
 }
 
@@ -70,8 +70,8 @@ fn listed_at<'a>(place: &'a MemberContext<'_>) -> Option<(&'a str, &'a RoomId)> 
 
 /// Reduces a deleted room's row to the fact that its id is taken. Answers false, and changes nothing, while
 /// the room still has members.
-pub(crate) fn bury(turn: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<bool, StorageError> {
-    let Some(head) = turn.rows.load(table::ROOM, room)? else { return Ok(true) };
+pub(crate) fn bury(scope: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<bool, StorageError> {
+    let Some(head) = scope.rows.load(table::ROOM, room)? else { return Ok(true) };
     if head.life != RoomLife::Deleted || head.joined + head.invited > 0 {
         return Ok(false);
     }
@@ -81,6 +81,6 @@ pub(crate) fn bury(turn: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<boo
         last_event_ms: head.last_event_ms,
         ..RoomRow::new(head.kind, String::new(), String::new(), head.created_ms)
     };
-    turn.rows.save(table::ROOM, room, &stone)?;
+    scope.rows.save(table::ROOM, room, &stone)?;
     Ok(true)
 }

@@ -24,7 +24,7 @@ pub const EDITS_MAX: u64 = 100;
 
 /// Edits a message. An edit that changes nothing succeeds.
 pub(super) fn edit(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
     cid: Option<&Cid>,
@@ -33,7 +33,7 @@ pub(super) fn edit(
     place.joined()?;
     let hash = edit_hash(target, to);
     if let Some(cid) = cid
-        && let Some(sent) = turn.rows.load(table::SENT, (place.room, place.user, cid))?
+        && let Some(sent) = scope.rows.load(table::SENT, (place.room, place.user, cid))?
     {
         return if sent.hash.is_none_or(|known| known == hash) {
             Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })
@@ -41,13 +41,13 @@ pub(super) fn edit(
             Err(Refusal::CidConflict.into())
         };
     }
-    place.not_blocked(turn)?;
-    let message = message::find_alive(turn, place.room, target)?;
+    place.not_blocked(scope)?;
+    let message = message::find_alive(scope, place.room, target)?;
     let extra = edited(&place, &message, to)?;
     if message.text == to.text && message.extra == extra {
         return Ok(message::unchanged(&place));
     }
-    let mut overlay = message::annotations(turn, place.room, target)?;
+    let mut overlay = message::annotations(scope, place.room, target)?;
     if overlay.edited.is_some_and(|edited| edited.count >= EDITS_MAX) {
         return Err(Refusal::TooMany { what: "edits of this message".to_owned(), max: EDITS_MAX }.into());
     }
@@ -56,29 +56,29 @@ pub(super) fn edit(
     let has_markers = !place.joined()?.markers.is_empty();
     let is_kept = |root: &u64| has_markers && *root > place.room_row.retention.expired.through;
     let thread = message.extra.thread.map(|thread| thread.root).filter(is_kept);
-    keep_version(turn, place.room, &message, overlay.edited, cid)?;
-    changes.extend(forget_edit(turn, place.room, overlay.edited, &message.extra)?);
-    mentions::change(turn, &mut place, target, (&message.extra.mentions, &to.mentions))?;
+    keep_version(scope, place.room, &message, overlay.edited, cid)?;
+    changes.extend(forget_edit(scope, place.room, overlay.edited, &message.extra)?);
+    mentions::change(scope, &mut place, target, (&message.extra.mentions, &to.mentions))?;
     let count = overlay.edited.map_or(1, |edited| edited.count + 1);
     overlay.edited =
-        Some(EditMark { seq: place.room_row.last_seq + 1, at_ms: turn.time(&place.room_row), count });
+        Some(EditMark { seq: place.room_row.last_seq + 1, at_ms: scope.time(&place.room_row), count });
     let body = EventBody::Message { cid: message.cid.clone(), text: to.text.clone(), extra: extra.boxed() };
     let before = message.extra.clone();
-    message.rewrite(turn, place.room, body.clone())?;
-    changes.push(message::save_annotations(turn, place.room, target, overlay, Some(body))?);
+    message.rewrite(scope, place.room, body.clone())?;
+    changes.push(message::save_annotations(scope, place.room, target, overlay, Some(body))?);
     let body = EventBody::Edited {
         target,
         cid: cid.cloned(),
         now: Some(Box::new(EditedTo { live: None, ..to.clone() })),
     };
-    let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
-    turn.note_named_before(before);
+    let seq = scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    scope.note_named_before(before);
     if let Some(root) = thread {
-        markers::add_followers(turn, &place, root, &to.mentions.users)?;
+        markers::add_followers(scope, &place, root, &to.mentions.users)?;
     }
     if let Some(cid) = cid {
         let sent = SentRow { seq, at_ms: place.room_row.last_event_ms, hash: Some(hash) };
-        turn.rows.save(table::SENT, (place.room, place.user, cid), &sent)?;
+        scope.rows.save(table::SENT, (place.room, place.user, cid), &sent)?;
     }
     Ok(message::logged(&place))
 }
@@ -116,7 +116,7 @@ fn edited(place: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -> 
 
 /// Stores the current version before an edit with the id `cid`.
 fn keep_version(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     message: &LoggedMessage,
     edited: Option<EditMark>,
@@ -125,12 +125,12 @@ fn keep_version(
     let (at_ms, number) = edited.map_or((message.at_ms, 1), |edited| (edited.at_ms, edited.count + 1));
     let (text, content) = (message.text.clone(), message.extra.content.clone());
     let version = VersionRow { at_ms, text, content, edited_by: cid.cloned() };
-    turn.rows.save(table::VERSION, (room, message.seq, number), &version)
+    scope.rows.save(table::VERSION, (room, message.seq, number), &version)
 }
 
 /// Removes the text from the newest edit event of a message. The end of one that was written live is such an event.
 pub(super) fn forget_edit(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     edited: Option<EditMark>,
     extra: &Extra,
@@ -140,106 +140,112 @@ pub(super) fn forget_edit(
         return Ok(None);
     }
     let key = (room, seq);
-    let Some(row) = turn.rows.load(table::ROOM_LOG, key)? else { return Ok(None) };
+    let Some(row) = scope.rows.load(table::ROOM_LOG, key)? else { return Ok(None) };
     let EventBody::Edited { target, cid, .. } = row.body else { return Ok(None) };
     let body = EventBody::Edited { target, cid, now: None };
-    turn.rows.save(table::ROOM_LOG, key, &EventRow { body: body.clone(), ..row })?;
+    scope.rows.save(table::ROOM_LOG, key, &EventRow { body: body.clone(), ..row })?;
     Ok(Some(LogChange { seq, body: Some(body), overlay: None }))
 }
 
 /// Deletes a message with all its versions. Deleting a deleted message succeeds.
 pub(super) fn delete(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: MemberContext<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
     place.joined()?;
-    let message = match message::find(turn, place.room, target)? {
+    let message = match message::find(scope, place.room, target)? {
         FoundMessage::Message(message) => message,
         FoundMessage::Tombstone { .. } => return Ok(message::unchanged(&place)),
     };
     if message.user != *place.user || message.is_of_webhook() {
         place.may(RoomAction::Use(Right::DeleteOthers))?;
-        audit_deletion(turn, &place, &message)?;
+        audit_deletion(scope, &place, &message)?;
     }
-    erase(turn, place, *message)
+    erase(scope, place, *message)
 }
 
 /// The same for the staff, who need no role in the room.
 pub(super) fn delete_by_staff(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: MemberContext<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
-    let FoundMessage::Message(message) = message::find(turn, place.room, target)? else {
+    let FoundMessage::Message(message) = message::find(scope, place.room, target)? else {
         return Ok(message::unchanged(&place));
     };
-    audit_deletion(turn, &place, &message)?;
-    erase(turn, place, *message)
+    audit_deletion(scope, &place, &message)?;
+    erase(scope, place, *message)
 }
 
 fn audit_deletion(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     message: &LoggedMessage,
 ) -> Result<(), StorageError> {
     let act = RoomAuditAction::MessageDeleted { seq: message.seq };
-    turn.audit(place.user, audit::in_room(place.room, Some(&message.user), act))
+    scope.audit(place.user, audit::in_room(place.room, Some(&message.user), act))
 }
 
 fn erase(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     message: LoggedMessage,
 ) -> Result<Reply, CommandStop> {
     let target = message.seq;
-    let overlay = message::annotations(turn, place.room, target)?;
+    let overlay = message::annotations(scope, place.room, target)?;
     let mut changes = Vec::new();
-    changes.extend(forget_edit(turn, place.room, overlay.edited, &message.extra)?);
-    forget_versions(turn, place.room, (target, &message.user, &message.cid), overlay.edited)?;
+    changes.extend(forget_edit(scope, place.room, overlay.edited, &message.extra)?);
+    forget_versions(scope, place.room, (target, &message.user, &message.cid), overlay.edited)?;
     if overlay.pinned_ms.is_some() {
-        pins::take_off(turn, place.room, target)?;
+        pins::take_off(scope, place.room, target)?;
     }
-    polls::forget(turn, place.room, target, &overlay)?;
-    files::release(turn, place.room, &message.extra.content)?;
+    polls::forget(scope, place.room, target, &overlay)?;
+    files::release(scope, place.room, &message.extra.content)?;
     // The mentions end with the message.
     let mut before = message.extra.clone();
     if before.is_being_written() {
         before.mentions = Mentions::default();
-        live::forget(turn, place.room, &message.user, target)?;
+        live::forget(scope, place.room, &message.user, target)?;
     }
-    mentions::change(turn, &mut place, target, (&before.mentions, &Mentions::default()))?;
+    mentions::change(scope, &mut place, target, (&before.mentions, &Mentions::default()))?;
     let body = EventBody::Tombstone {
         cid: message.cid.clone(),
         thread: message.extra.thread.map(|thread| thread.root),
         by: place.user.clone(),
-        deleted_ms: turn.time(&place.room_row),
+        deleted_ms: scope.time(&place.room_row),
     };
-    message.rewrite(turn, place.room, body.clone())?;
+    message.rewrite(scope, place.room, body.clone())?;
     let AnnotationsRow { thread, imported_reactors, .. } = overlay;
     let overlay = AnnotationsRow { thread, imported_reactors, ..AnnotationsRow::default() };
-    changes.push(message::save_annotations(turn, place.room, target, overlay, Some(body))?);
-    turn.log_changing(place.room, &mut place.room_row, place.user, EventBody::Deleted { target }, changes)?;
-    turn.note_named_before(before);
+    changes.push(message::save_annotations(scope, place.room, target, overlay, Some(body))?);
+    scope.log_changing(
+        place.room,
+        &mut place.room_row,
+        place.user,
+        EventBody::Deleted { target },
+        changes,
+    )?;
+    scope.note_named_before(before);
     Ok(message::logged(&place))
 }
 
 /// Deletes the older versions of the message at `seq`, and the hashes by which somebody could test a guess at a
 /// version's text.
 pub(super) fn forget_versions(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     (seq, user, cid): (u64, &UserId, &Cid),
     edited: Option<EditMark>,
 ) -> Result<(), StorageError> {
-    forget_hash(turn, room, user, cid)?;
+    forget_hash(scope, room, user, cid)?;
     for number in 1..=edited.map_or(0, |edited| edited.count) {
         let key = (room, seq, number);
-        if let Some(version) = turn.rows.load(table::VERSION, key)? {
+        if let Some(version) = scope.rows.load(table::VERSION, key)? {
             if let Some(cid) = &version.edited_by {
-                forget_hash(turn, room, user, cid)?;
+                forget_hash(scope, room, user, cid)?;
             }
-            turn.rows.remove(table::VERSION, key);
+            scope.rows.remove(table::VERSION, key);
         }
     }
     Ok(())
@@ -247,14 +253,14 @@ pub(super) fn forget_versions(
 
 /// Removes the hash from the record of a send. The record itself stays, to recognize retries.
 fn forget_hash(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     cid: &Cid,
 ) -> Result<(), StorageError> {
     let key = (room, user, cid);
-    match turn.rows.load(table::SENT, key)? {
-        Some(sent) => turn.rows.save(table::SENT, key, &SentRow { hash: None, ..sent }),
+    match scope.rows.load(table::SENT, key)? {
+        Some(sent) => scope.rows.save(table::SENT, key, &SentRow { hash: None, ..sent }),
         None => Ok(()),
     }
 }

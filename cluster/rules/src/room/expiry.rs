@@ -39,50 +39,50 @@ fn is_notice(event: &EventRow) -> bool {
 
 /// Removes the oldest events of a room that are due. The last step logs a notice.
 pub(crate) fn expire(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     default: DefaultRetention,
 ) -> Result<(), CommandStop> {
-    let head = turn.rows.load(table::ROOM, room)?;
+    let head = scope.rows.load(table::ROOM, room)?;
     let Some(mut head) = head.filter(|head| head.life != RoomLife::Deleted) else { return Ok(()) };
-    let Some(newest) = load(turn, room, head.last_seq)? else { return Ok(()) };
+    let Some(newest) = load(scope, room, head.last_seq)? else { return Ok(()) };
     let before = head.retention.expired;
     for _ in 0..EVENTS_PER_STEP {
-        let Some(event) = next(turn, room, &head, default)? else { break };
-        remove(turn, room, &mut head, &event)?;
+        let Some(event) = next(scope, room, &head, default)? else { break };
+        remove(scope, room, &mut head, &event)?;
     }
     let expired = head.retention.expired;
     head.calls.retain(|call| *call > expired.through);
-    if expired.told < expired.through && next(turn, room, &head, default)?.is_none() {
+    if expired.told < expired.through && next(scope, room, &head, default)?.is_none() {
         head.retention.expired.told = expired.through;
         let notice = EventBody::Expired { after: expired.told, before: expired.through + 1 };
         // With the time of the newest event, so that the room does not rise in lists.
         let by = (&newest.user, head.last_event_ms);
-        turn.log_imported(room, &mut head, by, notice, Vec::new())?;
+        scope.log_imported(room, &mut head, by, notice, Vec::new())?;
     } else if expired != before {
-        turn.rows.save(table::ROOM, room, &head)?;
+        scope.rows.save(table::ROOM, room, &head)?;
     }
     Ok(())
 }
 
 /// The oldest event, if it is due.
 fn next(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     room: &RoomId,
     head: &RoomRow,
     default: DefaultRetention,
 ) -> Result<Option<EventRow>, StorageError> {
-    let oldest = load(turn, room, head.retention.expired.through + 1)?;
-    Ok(oldest.filter(|oldest| is_due(head, oldest, default, turn.at_ms)))
+    let oldest = load(scope, room, head.retention.expired.through + 1)?;
+    Ok(oldest.filter(|oldest| is_due(head, oldest, default, scope.at_ms)))
 }
 
-fn load(turn: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<EventRow>, StorageError> {
-    turn.rows.load(table::ROOM_LOG, (room, seq))
+fn load(scope: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<EventRow>, StorageError> {
+    scope.rows.load(table::ROOM_LOG, (room, seq))
 }
 
 /// Removes the oldest event.
 fn remove(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     head: &mut RoomRow,
     event: &EventRow,
@@ -91,20 +91,20 @@ fn remove(
     let seq = before.through + 1;
     match &event.body {
         EventBody::Message { cid, extra, .. } => {
-            forget_content(turn, room, (seq, event, cid), extra.as_deref())?;
+            forget_content(scope, room, (seq, event, cid), extra.as_deref())?;
             let thread = extra.as_ref().and_then(|extra| extra.thread);
-            forget_marks(turn, room, seq, thread.map(|thread| thread.root))?;
+            forget_marks(scope, room, seq, thread.map(|thread| thread.root))?;
         }
-        EventBody::Tombstone { thread, .. } => forget_marks(turn, room, seq, *thread)?,
+        EventBody::Tombstone { thread, .. } => forget_marks(scope, room, seq, *thread)?,
         EventBody::Reacted { target, emoji, .. } => {
-            reactions::forget(turn, room, &event.user, *target, emoji)?;
+            reactions::forget(scope, room, &event.user, *target, emoji)?;
         }
         _ => {}
     }
     if let Some(cid) = sent_as(event, before) {
-        turn.rows.remove(table::SENT, (room, &event.user, cid));
+        scope.rows.remove(table::SENT, (room, &event.user, cid));
     }
-    turn.rows.remove(table::ROOM_LOG, (room, seq));
+    scope.rows.remove(table::ROOM_LOG, (room, seq));
     // Nobody needs to be told that a notice is gone.
     let told = if is_notice(event) && before.told == before.through { seq } else { before.told };
     let (messages, messages_in_threads) = (event.messages, event.messages_in_threads);
@@ -126,41 +126,41 @@ fn sent_as(event: &EventRow, before: ExpiredLog) -> Option<&Cid> {
 
 /// Removes what belongs to a message that nobody has deleted. Later events keep none of its text.
 fn forget_content(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     (seq, event, cid): (u64, &EventRow, &Cid),
     extra: Option<&Extra>,
 ) -> Result<(), CommandStop> {
-    let marks = message::annotations(turn, room, seq)?;
-    edits::forget_edit(turn, room, marks.edited, extra.unwrap_or(&Extra::default()))?;
+    let marks = message::annotations(scope, room, seq)?;
+    edits::forget_edit(scope, room, marks.edited, extra.unwrap_or(&Extra::default()))?;
     if extra.is_some_and(Extra::is_being_written) {
-        live::forget(turn, room, &event.user, seq)?;
+        live::forget(scope, room, &event.user, seq)?;
     }
     if marks.edited.is_some() {
-        edits::forget_versions(turn, room, (seq, &event.user, cid), marks.edited)?;
+        edits::forget_versions(scope, room, (seq, &event.user, cid), marks.edited)?;
     }
     if marks.pinned_ms.is_some() {
-        pins::take_off(turn, room, seq)?;
+        pins::take_off(scope, room, seq)?;
     }
-    polls::forget(turn, room, seq, &marks)?;
-    extra.map_or(Ok(()), |extra| files::release(turn, room, &extra.content))
+    polls::forget(scope, room, seq, &marks)?;
+    extra.map_or(Ok(()), |extra| files::release(scope, room, &extra.content))
 }
 
 /// Removes what deleted messages have, too.
 fn forget_marks(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     seq: u64,
     thread: Option<u64>,
 ) -> Result<(), StorageError> {
     let marks = (room, seq);
-    if turn.rows.has(table::ANNOTATIONS, marks)? {
-        let reactors = message::annotations(turn, room, seq)?.imported_reactors;
-        reactions::forget_all(turn, room, &reactors, seq)?;
-        turn.rows.remove(table::ANNOTATIONS, marks);
+    if scope.rows.has(table::ANNOTATIONS, marks)? {
+        let reactors = message::annotations(scope, room, seq)?.imported_reactors;
+        reactions::forget_all(scope, room, &reactors, seq)?;
+        scope.rows.remove(table::ANNOTATIONS, marks);
     }
     if let Some(root) = thread {
-        turn.rows.remove(table::THREAD, (room, root, seq));
+        scope.rows.remove(table::THREAD, (room, root, seq));
     }
     Ok(())
 }

@@ -25,31 +25,31 @@ pub(super) struct WaitingFile {
 
 /// Adds a file that was uploaded. A repeat changes nothing.
 pub(super) fn add(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     file: &FileId,
     details: &FileDetails,
 ) -> Result<(), CommandStop> {
     place.may_take_part()?;
     let key = (place.room, file);
-    if let Some(known) = turn.rows.load(table::FILE, key)? {
+    if let Some(known) = scope.rows.load(table::FILE, key)? {
         return if known.user == *place.user { Ok(()) } else { Err(Refusal::NoFile.into()) };
     }
-    let (user, at_ms, details) = (place.user.clone(), turn.at_ms, details.clone());
+    let (user, at_ms, details) = (place.user.clone(), scope.at_ms, details.clone());
     let bytes = details.bytes();
-    turn.rows.save(table::FILE, key, &FileRow { user, at_ms, state: FileState::Waiting, details })?;
-    turn.rows.mark(table::WAITING_FILE, (at_ms, place.room, file));
-    count(turn, place.room, place.user, i128::from(bytes))
+    scope.rows.save(table::FILE, key, &FileRow { user, at_ms, state: FileState::Waiting, details })?;
+    scope.rows.mark(table::WAITING_FILE, (at_ms, place.room, file));
+    count(scope, place.room, place.user, i128::from(bytes))
 }
 
 /// The file that a new message names. Refuses if it is not the sender's, or if another message names it.
 pub(super) fn named(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     content: &Content,
 ) -> Result<Option<WaitingFile>, CommandStop> {
     let Some(file) = file_of(content) else { return Ok(None) };
-    let row = turn.rows.load(table::FILE, (place.room, &file))?;
+    let row = scope.rows.load(table::FILE, (place.room, &file))?;
     let is_ready = |row: &FileRow| row.user == *place.user && row.state == FileState::Waiting;
     Ok(Some(WaitingFile { file, row: row.filter(is_ready).ok_or(Refusal::NoFile)? }))
 }
@@ -59,15 +59,15 @@ impl WaitingFile {
     /// about the file is replaced by what is known.
     pub(super) fn send(
         self,
-        turn: &mut CommandScope<'_, '_>,
+        scope: &mut CommandScope<'_, '_>,
         room: &RoomId,
         seq: u64,
         content: Content,
     ) -> Result<Content, CommandStop> {
         let Self { file, row } = self;
-        turn.rows.remove(table::WAITING_FILE, (row.at_ms, room, &file));
+        scope.rows.remove(table::WAITING_FILE, (row.at_ms, room, &file));
         let row = FileRow { state: FileState::Sent { seq }, ..row };
-        turn.rows.save(table::FILE, (room, &file), &row)?;
+        scope.rows.save(table::FILE, (room, &file), &row)?;
         let FileDetails { name, mime, kind, original, width, height, duration_ms, .. } = row.details;
         let known = |said: Media| Media {
             place: MediaPlace::File(file),
@@ -92,51 +92,51 @@ impl WaitingFile {
 
 /// Keeps the file of a message for the staff. A message without a file is no error.
 pub(super) fn report(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
     state: FileState,
 ) -> Result<(), CommandStop> {
     place.joined()?;
-    let message = message::find_alive(turn, place.room, seq)?;
+    let message = message::find_alive(scope, place.room, seq)?;
     let Some(file) = file_of(&message.extra.content) else { return Ok(()) };
     let key = (place.room, &file);
-    if let Some(row) = turn.rows.load(table::FILE, key)? {
-        turn.rows.save(table::FILE, key, &FileRow { state, ..row })?;
+    if let Some(row) = scope.rows.load(table::FILE, key)? {
+        scope.rows.save(table::FILE, key, &FileRow { state, ..row })?;
     }
     Ok(())
 }
 
 /// Removes the file of a deleted message, unless the staff needs it.
 pub(super) fn release(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     content: &Content,
 ) -> Result<(), CommandStop> {
     let Some(file) = file_of(content) else { return Ok(()) };
     let key = (room, &file);
-    match turn.rows.load(table::FILE, key)? {
+    match scope.rows.load(table::FILE, key)? {
         Some(row) if matches!(row.state, FileState::Reported { .. }) => {
-            Ok(turn.rows.save(table::FILE, key, &FileRow { state: FileState::Evidence, ..row })?)
+            Ok(scope.rows.save(table::FILE, key, &FileRow { state: FileState::Evidence, ..row })?)
         }
-        Some(row) => take_out(turn, room, &file, row),
+        Some(row) => take_out(scope, room, &file, row),
         None => Ok(()),
     }
 }
 
 /// Removes files that no message has named for a day, and any files of a deleted room. Others stay.
 pub(crate) fn sweep_files(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     files: &[FileId],
 ) -> Result<(), CommandStop> {
-    let head = turn.rows.load(table::ROOM, room)?;
+    let head = scope.rows.load(table::ROOM, room)?;
     let is_deleted = head.is_none_or(|head| head.life == RoomLife::Deleted);
     for file in files {
-        let Some(row) = turn.rows.load(table::FILE, (room, file))? else { continue };
-        let waited_ms = turn.at_ms.saturating_sub(row.at_ms);
+        let Some(row) = scope.rows.load(table::FILE, (room, file))? else { continue };
+        let waited_ms = scope.at_ms.saturating_sub(row.at_ms);
         if is_deleted || row.state == FileState::Waiting && waited_ms >= WAITING_FILE_MS {
-            take_out(turn, room, file, row)?;
+            take_out(scope, room, file, row)?;
         }
     }
     Ok(())
@@ -144,23 +144,23 @@ pub(crate) fn sweep_files(
 
 /// Holds a reported file, or lets it go: one without a message is removed.
 pub(crate) fn review_reported(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     file: &FileId,
     needed: Switch,
 ) -> Result<(), CommandStop> {
     let key = (room, file);
-    let Some(row) = turn.rows.load(table::FILE, key)? else { return Ok(()) };
+    let Some(row) = scope.rows.load(table::FILE, key)? else { return Ok(()) };
     let state = match (row.state, needed) {
         (FileState::Reported { seq }, Switch::On) => FileState::Held { seq },
         (FileState::Reported { seq } | FileState::Held { seq }, Switch::Off) => FileState::Sent { seq },
-        (FileState::Evidence, Switch::Off) => return remove(turn, room, file, &row),
+        (FileState::Evidence, Switch::Off) => return remove(scope, room, file, &row),
         (FileState::Evidence, Switch::On) if *room != evidence_room(room) => {
-            return keep_as_evidence(turn, room, file, row);
+            return keep_as_evidence(scope, room, file, row);
         }
         _ => return Ok(()),
     };
-    Ok(turn.rows.save(table::FILE, key, &FileRow { state, ..row })?)
+    Ok(scope.rows.save(table::FILE, key, &FileRow { state, ..row })?)
 }
 
 /// The id under which the reported files of a room are stored once their messages are gone. No room has it, so they
@@ -180,52 +180,52 @@ pub fn evidence_room(room: &RoomId) -> RoomId {
 
 /// Takes a file out of its room. It is gone, unless a report holds it.
 fn take_out(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     file: &FileId,
     row: FileRow,
 ) -> Result<(), CommandStop> {
     match row.state {
-        FileState::Held { .. } => keep_as_evidence(turn, room, file, row),
-        _ => remove(turn, room, file, &row),
+        FileState::Held { .. } => keep_as_evidence(scope, room, file, row),
+        _ => remove(scope, room, file, &row),
     }
 }
 
 /// It still counts for its sender, so that reports are no way around the limit of a user's files.
 fn keep_as_evidence(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     file: &FileId,
     row: FileRow,
 ) -> Result<(), CommandStop> {
-    remove(turn, room, file, &row)?;
+    remove(scope, room, file, &row)?;
     let (room, bytes) = (evidence_room(room), row.details.bytes());
     // The id of a forwarded file can be used again.
-    if turn.rows.has(table::FILE, (&room, file))? {
+    if scope.rows.has(table::FILE, (&room, file))? {
         return Ok(());
     }
-    count(turn, &room, &row.user, i128::from(bytes))?;
-    Ok(turn.rows.save(table::FILE, (&room, file), &FileRow { state: FileState::Evidence, ..row })?)
+    count(scope, &room, &row.user, i128::from(bytes))?;
+    Ok(scope.rows.save(table::FILE, (&room, file), &FileRow { state: FileState::Evidence, ..row })?)
 }
 
 fn remove(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     file: &FileId,
     row: &FileRow,
 ) -> Result<(), CommandStop> {
-    turn.rows.remove(table::FILE, (room, file));
+    scope.rows.remove(table::FILE, (room, file));
     if row.state == FileState::Waiting {
-        turn.rows.remove(table::WAITING_FILE, (row.at_ms, room, file));
+        scope.rows.remove(table::WAITING_FILE, (row.at_ms, room, file));
     }
     let bytes = row.details.bytes();
-    count(turn, room, &row.user, -i128::from(bytes))
+    count(scope, room, &row.user, -i128::from(bytes))
 }
 
 /// Changes how many bytes the shard stores for a user in a room, and for everybody. The user's shard hears of
 /// it, since it knows the sum over all rooms.
 fn count(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     change: i128,
@@ -233,16 +233,16 @@ fn count(
     let bounded = |bytes: i128| bytes.clamp(0, u64::MAX.into());
     // The files of a new shard stay in the total of the one that it was split from, so its own may go below zero.
     let wrapping = |bytes: i128| bytes.rem_euclid(1 << u64::BITS);
-    let of_shard: fn(i128) -> i128 = if turn.counters.held.is_some() { wrapping } else { bounded };
+    let of_shard: fn(i128) -> i128 = if scope.counters.held.is_some() { wrapping } else { bounded };
     let mut of = |table: Table<&[u8], FileTotalRow>, key: &[u8], fit: fn(i128) -> i128| {
-        let known = turn.rows.load(table, key)?.unwrap_or_default();
+        let known = scope.rows.load(table, key)?.unwrap_or_default();
         let bytes = u64::try_from(fit(i128::from(known.bytes) + change)).unwrap_or_default();
         let total = FileTotalRow { bytes, version: known.version + 1 };
-        turn.rows.save(table, key, &total).map(|()| total)
+        scope.rows.save(table, key, &total).map(|()| total)
     };
     of(table::shard_rows(), FILES_KEY, of_shard)?;
     let total = of(table::FILE_TOTAL.by_bytes(), &(room, user).key_bytes(), bounded)?;
-    Ok(turn.effect(Effect::Files { user: user.clone(), room: *room, total })?)
+    Ok(scope.effect(Effect::Files { user: user.clone(), room: *room, total })?)
 }
 
 /// The uploaded file that a message names.

@@ -18,109 +18,115 @@ use crate::room::restrictions::ban_of;
 
 /// Applies one operation. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     op: &ImportOp,
 ) -> Result<Option<Reply>, CommandStop> {
     match op {
         ImportOp::Begin { title, topic, created_ms } => {
-            begin(turn, room, user, (title, topic, *created_ms)).map(|()| None)
+            begin(scope, room, user, (title, topic, *created_ms)).map(|()| None)
         }
         ImportOp::Add(messages) => {
-            let mut place = MemberContext::load(turn, room, user)?;
+            let mut place = MemberContext::load(scope, room, user)?;
             let mut added = 0;
             for message in messages {
-                added += u64::from(add(turn, &mut place, message)?);
+                added += u64::from(add(scope, &mut place, message)?);
             }
             Ok(Some(Reply::Imported { added }))
         }
         ImportOp::Admit { members, kind, life, sort_title } => {
-            let mut place = MemberContext::load(turn, room, user)?;
+            let mut place = MemberContext::load(scope, room, user)?;
             if *kind == RoomKind::Direct || *life == RoomLife::Deleted {
                 return Err(Refusal::DirectRoom.into());
             }
             if place.room_row.joined + place.room_row.invited == 0 {
-                admit(turn, &mut place, members, (*kind, *life, sort_title))?;
+                admit(scope, &mut place, members, (*kind, *life, sort_title))?;
             }
             Ok(None)
         }
         ImportOp::BeginDirect { with, created_ms } => {
-            begin_direct(turn, room, (user, with), *created_ms).map(|()| None)
+            begin_direct(scope, room, (user, with), *created_ms).map(|()| None)
         }
         ImportOp::Enter(members) => {
-            let mut place = MemberContext::load(turn, room, user)?;
+            let mut place = MemberContext::load(scope, room, user)?;
             place.not_direct()?;
-            enter(turn, &mut place, members)?;
+            enter(scope, &mut place, members)?;
             let row = &mut place.room_row;
             row.places_max = row.places_max.max(row.joined + row.invited);
-            turn.rows.save(table::ROOM, room, row)?;
+            scope.rows.save(table::ROOM, room, row)?;
             Ok(None)
         }
     }
 }
 
 fn begin(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     (title, topic, created_ms): (&str, &str, u64),
 ) -> Result<(), CommandStop> {
-    if let Some(known) = turn.rows.load(table::ROOM, room)? {
+    if let Some(known) = scope.rows.load(table::ROOM, room)? {
         let is_deleted = known.life == RoomLife::Deleted;
         return if is_deleted { Err(Refusal::NoRoom.into()) } else { Ok(()) };
     }
     let (kind, title) = (RoomKind::Group, title.to_owned());
-    let mut head = RoomRow::new(kind, title.clone(), topic.to_owned(), created_ms.min(turn.at_ms));
+    let mut head = RoomRow::new(kind, title.clone(), topic.to_owned(), created_ms.min(scope.at_ms));
     let created_ms = head.created_ms;
-    turn.log_imported(room, &mut head, (user, created_ms), EventBody::Created { kind, title }, Vec::new())?;
+    scope.log_imported(
+        room,
+        &mut head,
+        (user, created_ms),
+        EventBody::Created { kind, title },
+        Vec::new(),
+    )?;
     Ok(())
 }
 
 /// A block between the two does not matter: it keeps them from writing, not from what they have written.
 fn begin_direct(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     (user, with): (&UserId, &UserId),
     created_ms: u64,
 ) -> Result<(), CommandStop> {
     let pair = settings::direct_pair(RoomKind::Direct, user, std::slice::from_ref(with))?;
-    if let Some(known) = turn.rows.load(table::ROOM, room)? {
+    if let Some(known) = scope.rows.load(table::ROOM, room)? {
         return if known.pair == pair { Ok(()) } else { Err(Refusal::RoomExists.into()) };
     }
-    let (kind, created_ms) = (RoomKind::Direct, created_ms.min(turn.at_ms));
+    let (kind, created_ms) = (RoomKind::Direct, created_ms.min(scope.at_ms));
     let mut head = RoomRow::new(kind, String::new(), String::new(), created_ms);
     (head.pair, head.joined) = (pair, 2);
     let created = EventBody::Created { kind, title: String::new() };
-    let seq = turn.log_imported(room, &mut head, (user, created_ms), created, Vec::new())?;
+    let seq = scope.log_imported(room, &mut head, (user, created_ms), created, Vec::new())?;
     for user in [user, with] {
-        save_member(turn, room, user, &MemberRow::new(MemberState::Joined, Role::Member, seq, 0))?;
-        notify_user_shard(turn, room, user, Some(MemberState::Joined), seq)?;
+        save_member(scope, room, user, &MemberRow::new(MemberState::Joined, Role::Member, seq, 0))?;
+        notify_user_shard(scope, room, user, Some(MemberState::Joined), seq)?;
     }
     Ok(())
 }
 
 /// Adds a message, unless it is there. Never refuses, since those before it are written.
 fn add(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     message: &ImportedMessage,
 ) -> Result<bool, StorageError> {
     let ImportedMessage { user, cid, text, root, stands_in, .. } = message;
-    let at_ms = message.at_ms.min(turn.at_ms);
+    let at_ms = message.at_ms.min(scope.at_ms);
     let key = (place.room, user, cid);
-    if turn.rows.load(table::SENT, key)?.is_some() {
+    if scope.rows.load(table::SENT, key)?.is_some() {
         return Ok(false);
     }
     let mut extra = Extra { automatic: Some(AutomaticAuthor::Import), ..Extra::default() };
     let mut changes: Vec<LogChange> = Vec::new();
     if let Some((author, root)) = root
-        && let Some(sent) = turn.rows.load(table::SENT, (place.room, author, root))?
+        && let Some(sent) = scope.rows.load(table::SENT, (place.room, author, root))?
     {
-        match threads::root(turn, place, sent.seq) {
+        match threads::root(scope, place, sent.seq) {
             Ok(root) => {
                 let seq = place.room_row.last_seq + 1;
-                let (in_thread, change) = root.grow(turn, place.room, seq)?;
+                let (in_thread, change) = root.grow(scope, place.room, seq)?;
                 extra.reply = (*stands_in == StandsIn::Room).then_some(in_thread.root);
                 extra.thread = Some(in_thread);
                 changes.push(change);
@@ -130,30 +136,30 @@ fn add(
         }
     }
     let body = EventBody::Message { cid: cid.clone(), text: text.clone(), extra: extra.boxed() };
-    let seq = turn.log_imported(place.room, &mut place.room_row, (user, at_ms), body, changes)?;
+    let seq = scope.log_imported(place.room, &mut place.room_row, (user, at_ms), body, changes)?;
     // Without a hash every repeat counts as the same message, also if it was edited elsewhere since.
-    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: None })?;
-    reactions::import(turn, place.room, (seq, at_ms), &message.reactions)?;
+    scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: None })?;
+    reactions::import(scope, place.room, (seq, at_ms), &message.reactions)?;
     Ok(true)
 }
 
 /// Members come without events: a line for each would hide the last messages. The caller saves the room's row.
 fn enter(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     members: &[UserId],
 ) -> Result<(), CommandStop> {
     let seq = place.room_row.last_seq;
     for user in members {
-        if place.other(turn, user)?.is_some() || ban_of(turn, place.room, user)?.is_some() {
+        if place.other(scope, user)?.is_some() || ban_of(scope, place.room, user)?.is_some() {
             continue;
         }
         let role = if place.room_row.joined == 0 { Role::Owner } else { Role::Member };
         let mut row = MemberRow::new(MemberState::Joined, role, seq, place.room_row.messages);
         row.read_messages_in_threads = place.room_row.messages_in_threads;
-        moderation::restore_former_member(turn, place.room, user, &mut row)?;
-        save_member(turn, place.room, user, &row)?;
-        notify_user_shard(turn, place.room, user, Some(MemberState::Joined), seq)?;
+        moderation::restore_former_member(scope, place.room, user, &mut row)?;
+        save_member(scope, place.room, user, &row)?;
+        notify_user_shard(scope, place.room, user, Some(MemberState::Joined), seq)?;
         place.room_row.joined += 1;
     }
     Ok(())
@@ -161,21 +167,21 @@ fn enter(
 
 /// Opens the room.
 fn admit(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     members: &[UserId],
     (kind, life, sort_title): (RoomKind, RoomLife, &str),
 ) -> Result<(), CommandStop> {
-    enter(turn, place, members)?;
+    enter(scope, place, members)?;
     if place.room_row.life == RoomLife::Live {
-        archive::remove_from_directory(turn, place);
+        archive::remove_from_directory(scope, place);
     }
     let row = &mut place.room_row;
     (row.kind, row.life, row.rights) = (kind, life, Rights::of(kind));
     row.places_max = row.places_max.max(kind.places()).max(row.joined);
     row.sort_title = if kind == RoomKind::Open { sort_title.to_owned() } else { String::new() };
     if life == RoomLife::Live {
-        archive::add_to_directory(turn, place);
+        archive::add_to_directory(scope, place);
     }
-    Ok(turn.rows.save(table::ROOM, place.room, &place.room_row)?)
+    Ok(scope.rows.save(table::ROOM, place.room, &place.room_row)?)
 }

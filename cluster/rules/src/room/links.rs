@@ -38,7 +38,7 @@ pub fn admits(head: &RoomRow, link: &RoomLink, maker: Option<&MemberRow>, now_ms
 /// Creates a link. A repeat with the same secret changes nothing. Expired and used-up links are deleted. If
 /// the room still has too many, links whose creators currently have no right to invite are deleted too.
 pub(super) fn make(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     secret: LinkSecret,
     (until, for_ms, uses_max): (Until, Option<u64>, Option<u32>),
@@ -47,37 +47,37 @@ pub(super) fn make(
     place.not_direct()?;
     place.may(RoomAction::Use(Right::Invite))?;
     let id = link_id(&secret);
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     if row.links.iter().any(|link| link.id == id) {
         return Ok(());
     }
     let (mut kept, mut gone): (Vec<RoomLink>, Vec<RoomLink>) =
         row.links.into_iter().partition(|link| link.is_open(place.now_ms));
     if kept.len() as u64 >= LINKS_MAX {
-        gone.extend(take_asleep(turn, place, &mut kept)?);
+        gone.extend(take_asleep(scope, place, &mut kept)?);
     }
     if kept.len() as u64 >= LINKS_MAX {
         return Err(Refusal::TooMany { what: "links".to_owned(), max: LINKS_MAX }.into());
     }
     for link in gone {
-        sweep_uses(turn, place, link.id)?;
+        sweep_uses(scope, place, link.id)?;
     }
     row.links = kept;
     let (by, made_ms) = (place.user.clone(), place.now_ms);
     row.links.push(RoomLink { id, secret, by, made_ms, until, uses_max, uses: 0, signs_up: false });
-    turn.rows.save(table::LINKS, place.room, &row)?;
+    scope.rows.save(table::LINKS, place.room, &row)?;
     Ok(())
 }
 
 /// Removes the links whose creators currently have no right to invite.
 fn take_asleep(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     links: &mut Vec<RoomLink>,
 ) -> Result<Vec<RoomLink>, StorageError> {
     let (mut awake, mut asleep) = (Vec::new(), Vec::new());
     for link in links.drain(..) {
-        let maker = place.other(turn, &link.by)?;
+        let maker = place.other(scope, &link.by)?;
         if admits(&place.room_row, &link, maker.as_ref(), place.now_ms) {
             awake.push(link);
         } else {
@@ -90,12 +90,12 @@ fn take_asleep(
 
 /// Revokes a link: the user's own, or any link if the user manages links. Revoking an unknown link succeeds.
 pub(super) fn revoke(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), CommandStop> {
     let me = place.joined()?;
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     let keeps = allows(&place.room_row, me, RoomAction::ManageLinks);
     let Some(at) = row.links.iter().position(|link| link.id == id && (keeps || link.by == *place.user))
     else {
@@ -103,16 +103,16 @@ pub(super) fn revoke(
     };
     let link = row.links.remove(at);
     if link.by != *place.user {
-        turn.audit(place.user, audit::in_room(place.room, Some(&link.by), RoomAuditAction::LinkRevoked))?;
+        scope.audit(place.user, audit::in_room(place.room, Some(&link.by), RoomAuditAction::LinkRevoked))?;
     }
-    turn.rows.save(table::LINKS, place.room, &row)?;
-    sweep_uses(turn, place, id)?;
+    scope.rows.save(table::LINKS, place.room, &row)?;
+    sweep_uses(scope, place, id)?;
     Ok(())
 }
 
 /// Joins through a link. Each user counts once, however often they leave, return or retry.
 pub(super) fn join(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     secret: &LinkSecret,
 ) -> Result<(), CommandStop> {
@@ -121,11 +121,11 @@ pub(super) fn join(
     }
     place.not_banned()?;
     let id = link_id(secret);
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     let link = row.links.iter_mut().find(|link| link.id == id).ok_or(Refusal::LinkExpired)?;
     let used_key = (place.room, &id, place.user);
-    let used = turn.rows.has(table::LINK_USE, used_key)?;
-    let maker = turn.rows.load(table::MEMBER, (place.room, &link.by))?;
+    let used = scope.rows.has(table::LINK_USE, used_key)?;
+    let maker = scope.rows.load(table::MEMBER, (place.room, &link.by))?;
     // A user who is already counted uses up no further place, so the limit of uses does not apply. Expiry and
     // the creator's rights still do.
     let asked = if used { RoomLink { uses_max: None, ..link.clone() } } else { link.clone() };
@@ -135,26 +135,26 @@ pub(super) fn join(
     if !used {
         link.uses += 1;
     }
-    membership::enter(turn, place)?;
+    membership::enter(scope, place)?;
     if !used {
-        turn.rows.mark(table::LINK_USE, used_key);
-        turn.rows.save(table::LINKS, place.room, &row)?;
+        scope.rows.mark(table::LINK_USE, used_key);
+        scope.rows.save(table::LINKS, place.room, &row)?;
     }
     Ok(())
 }
 
-pub(super) fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<LinksRow, StorageError> {
-    Ok(turn.rows.load(table::LINKS, room)?.unwrap_or_default())
+pub(super) fn load(scope: &CommandScope<'_, '_>, room: &RoomId) -> Result<LinksRow, StorageError> {
+    Ok(scope.rows.load(table::LINKS, room)?.unwrap_or_default())
 }
 
 /// Deletes the record of who joined through a deleted link.
 fn sweep_uses(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), StorageError> {
     let row = SweepRow { since_ms: place.now_ms };
-    turn.rows.save(table::SWEEP, &(place.room, &id).key_prefix(), &row)?;
-    turn.tell(ShardEvent::Sweep);
+    scope.rows.save(table::SWEEP, &(place.room, &id).key_prefix(), &row)?;
+    scope.tell(ShardEvent::Sweep);
     Ok(())
 }

@@ -20,20 +20,20 @@ pub const OPEN_LIVE_MAX: u64 = 20;
 
 /// Applies one operation.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     op: &LiveOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    let place = MemberContext::load(turn, room, user)?;
+    let place = MemberContext::load(scope, room, user)?;
     match op {
         LiveOp::Finish { target, text, mentions, end, key } => {
             let said = FinalText { text, mentions: mentions.clone(), end: LiveEnd::clone(end) };
-            finish(turn, place, *target, said, key.as_deref())
+            finish(scope, place, *target, said, key.as_deref())
         }
         LiveOp::Close { target, text, mentions, state } => {
             let end = LiveEnd { state: *state, buttons: Vec::new(), custom: None };
-            close(turn, place, *target, FinalText { text, mentions: mentions.clone(), end })
+            close(scope, place, *target, FinalText { text, mentions: mentions.clone(), end })
         }
     }
     .map(Some)
@@ -41,7 +41,7 @@ pub(super) fn decide(
 
 /// Refuses a send that cannot open a message.
 pub(super) fn check_opening(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(), CommandStop> {
@@ -49,7 +49,7 @@ pub(super) fn check_opening(
     if !is_plain || !extra.is_being_written() || extra.live_end_seq != 0 {
         return Err(Refusal::OtherContent.into());
     }
-    if load(turn, place.room, place.user)?.open.len() as u64 >= OPEN_LIVE_MAX {
+    if load(scope, place.room, place.user)?.open.len() as u64 >= OPEN_LIVE_MAX {
         let what = "unfinished live messages of one sender in a room".to_owned();
         return Err(Refusal::TooMany { what, max: OPEN_LIVE_MAX }.into());
     }
@@ -58,29 +58,29 @@ pub(super) fn check_opening(
 
 /// Notes that the message which is logged next, at `seq`, is being written.
 pub(super) fn open(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
 ) -> Result<(), StorageError> {
-    let mut row = load(turn, place.room, place.user)?;
+    let mut row = load(scope, place.room, place.user)?;
     row.open.push(OpenLive { seq, at_ms: place.now_ms });
-    turn.rows.save(table::OPEN_LIVE, (place.room, place.user), &row)
+    scope.rows.save(table::OPEN_LIVE, (place.room, place.user), &row)
 }
 
 /// Notes that the message at `seq` is no longer being written.
 pub(super) fn forget(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     sender: &UserId,
     seq: u64,
 ) -> Result<(), StorageError> {
-    let mut row = load(turn, room, sender)?;
+    let mut row = load(scope, room, sender)?;
     row.open.retain(|open| open.seq != seq);
     if row.open.is_empty() {
-        turn.rows.remove(table::OPEN_LIVE, (room, sender));
+        scope.rows.remove(table::OPEN_LIVE, (room, sender));
         return Ok(());
     }
-    turn.rows.save(table::OPEN_LIVE, (room, sender), &row)
+    scope.rows.save(table::OPEN_LIVE, (room, sender), &row)
 }
 
 /// What a message is at its end.
@@ -92,7 +92,7 @@ struct FinalText<'a> {
 
 /// Ends a message for its sender. A repeat gets the same answer, whatever has become of the right to send.
 fn finish(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
     said: FinalText<'_>,
@@ -103,7 +103,7 @@ fn finish(
         place.visible()?;
         place.joined()?;
     }
-    let message = message::find_alive(turn, place.room, target)?;
+    let message = message::find_alive(scope, place.room, target)?;
     if message.user != *place.user || message.extra.server.is_some() != key.is_some() {
         return Err(Refusal::Forbidden.into());
     }
@@ -112,35 +112,35 @@ fn finish(
         Some(LiveState::Writing) => {}
         Some(LiveState::Finished | LiveState::Stopped) if message.text == said.text => {
             let seq = message.extra.live_end_seq;
-            let end = turn.rows.load(table::ROOM_LOG, (place.room, seq))?;
+            let end = scope.rows.load(table::ROOM_LOG, (place.room, seq))?;
             return Ok(Reply::Sent { seq, at_ms: end.ok_or(Refusal::LiveEnded)?.at_ms, dup: Repeat::Again });
         }
         Some(_) => return Err(Refusal::LiveEnded.into()),
     }
     place.live()?;
     if !is_system {
-        place.not_blocked(turn)?;
+        place.not_blocked(scope)?;
         place.may_take_part()?;
         mentions::check(&place, &said.mentions)?;
     }
-    let reply = log_end(turn, &mut place, *message, said)?;
+    let reply = log_end(scope, &mut place, *message, said)?;
     if let Some(key) = key {
-        server::audit_message(turn, &place, (key, ServerAct::MessageFinished), target)?;
+        server::audit_message(scope, &place, (key, ServerAct::MessageFinished), target)?;
     }
     Ok(reply)
 }
 
 /// Ends a message for the shard's leader. It calls only whom its sender may still call.
 fn close(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
     mut said: FinalText<'_>,
 ) -> Result<Reply, CommandStop> {
-    if !load(turn, place.room, place.user)?.open.iter().any(|open| open.seq == target) {
+    if !load(scope, place.room, place.user)?.open.iter().any(|open| open.seq == target) {
         return Ok(message::unchanged(&place));
     }
-    let message = message::find_alive(turn, place.room, target)?;
+    let message = message::find_alive(scope, place.room, target)?;
     if !place.user.is_server() {
         if place.may_take_part().is_err() {
             said.mentions = Mentions::default();
@@ -148,12 +148,12 @@ fn close(
             said.mentions.everybody = Everybody::No;
         }
     }
-    log_end(turn, &mut place, *message, said)
+    log_end(scope, &mut place, *message, said)
 }
 
 /// Gives the message its whole text, lets its mentions count, and logs that.
 fn log_end(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     message: LoggedMessage,
     FinalText { text, mentions, end }: FinalText<'_>,
@@ -164,8 +164,8 @@ fn log_end(
     let (target, before) = (message.seq, Extra { mentions: Mentions::default(), ..message.extra.clone() });
     let buttons = if end.buttons.is_empty() { before.buttons.clone() } else { end.buttons };
     let end = LiveEnd { state: end.state, buttons, custom: end.custom.or_else(|| before.custom.clone()) };
-    forget(turn, place.room, place.user, target)?;
-    mentions::change(turn, place, target, (&before.mentions, &mentions))?;
+    forget(scope, place.room, place.user, target)?;
+    mentions::change(scope, place, target, (&before.mentions, &mentions))?;
     let extra = Extra {
         mentions: mentions.clone(),
         custom: end.custom.clone(),
@@ -175,21 +175,21 @@ fn log_end(
         ..before.clone()
     };
     let body = EventBody::Message { cid: message.cid.clone(), text: text.to_owned(), extra: extra.boxed() };
-    message.rewrite(turn, place.room, body.clone())?;
-    let overlay = message::annotations(turn, place.room, target)?;
-    let changes = vec![message::save_annotations(turn, place.room, target, overlay, Some(body))?];
+    message.rewrite(scope, place.room, body.clone())?;
+    let overlay = message::annotations(scope, place.room, target)?;
+    let changes = vec![message::save_annotations(scope, place.room, target, overlay, Some(body))?];
     let named = mentions.users.clone();
     let now = Some(Box::new(EditedTo { text: text.to_owned(), data: None, mentions, live: Some(end) }));
     let body = EventBody::Edited { target, cid: None, now };
-    turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
     let thread = before.thread.filter(|thread| thread.root > place.room_row.retention.expired.through);
-    turn.note_named_before(before);
+    scope.note_named_before(before);
     if let Some(thread) = thread {
-        markers::add_followers(turn, place, thread.root, &named)?;
+        markers::add_followers(scope, place, thread.root, &named)?;
     }
     Ok(message::logged(place))
 }
 
-fn load(turn: &CommandScope<'_, '_>, room: &RoomId, sender: &UserId) -> Result<OpenLiveRow, StorageError> {
-    Ok(turn.rows.load(table::OPEN_LIVE, (room, sender))?.unwrap_or_default())
+fn load(scope: &CommandScope<'_, '_>, room: &RoomId, sender: &UserId) -> Result<OpenLiveRow, StorageError> {
+    Ok(scope.rows.load(table::OPEN_LIVE, (room, sender))?.unwrap_or_default())
 }

@@ -24,7 +24,7 @@ pub const THREAD_MARKERS_MAX: usize = 50;
 
 /// Moves a marker of the sender.
 pub(super) fn mark(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     moved: MarkerMove,
     reading: ReadPrivacy,
@@ -39,46 +39,46 @@ pub(super) fn mark(
         MarkerMove::Unread(_) => moved,
     };
     match moved {
-        MarkerMove::All(seq) => read_all(turn, place, &mut me, seq)?,
-        MarkerMove::Room(seq) => read_room(turn, place, &mut me, seq)?,
-        MarkerMove::Thread { root, seq } => read_thread(turn, place, &mut me, root, seq)?,
-        MarkerMove::Unread(seq) => unread(turn, place, &mut me, seq)?,
+        MarkerMove::All(seq) => read_all(scope, place, &mut me, seq)?,
+        MarkerMove::Room(seq) => read_room(scope, place, &mut me, seq)?,
+        MarkerMove::Thread { root, seq } => read_thread(scope, place, &mut me, root, seq)?,
+        MarkerMove::Unread(seq) => unread(scope, place, &mut me, seq)?,
     }
     if me != *before {
-        announce(turn, place, (place.user, &mut me), Some(moved));
+        announce(scope, place, (place.user, &mut me), Some(moved));
     }
     if let (MarkerMove::All(seq) | MarkerMove::Room(seq), ReadPrivacy::Shown) = (moved, reading) {
         receipts::show(&mut me, seq);
     }
-    receipts::save(turn, place, before, &me)?;
+    receipts::save(scope, place, before, &me)?;
     Ok(Reply::Marked(counts(place, &me)))
 }
 
 /// Reads everything up to `seq`, which is in the log.
 pub(super) fn read_all(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
 ) -> Result<(), StorageError> {
     me.markers.threads.iter_mut().for_each(|thread| thread.read_seq = thread.read_seq.max(seq));
-    read_room(turn, place, me, seq)
+    read_room(scope, place, me, seq)
 }
 
 /// Moves the room's marker to the event that was logged last.
 pub(super) fn read_room_to_end(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
 ) -> Result<(), StorageError> {
     let head = &place.room_row;
-    advance(turn, place, me, head.last_seq, (head.messages, head.messages_in_threads))
+    advance(scope, place, me, head.last_seq, (head.messages, head.messages_in_threads))
 }
 
 /// Moves the sender's markers for the message that was logged last, which stands where its content says.
 /// `had_unread`: how many messages were behind the room's marker before it.
 pub(super) fn sent(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
     (extra, had_unread): (&Extra, u64),
@@ -89,35 +89,35 @@ pub(super) fn sent(
     }
     // With nothing to pass over, the marker moves in any case: so the counters stay exact.
     if extra.reads_room() || had_unread == 0 {
-        read_room_to_end(turn, place, me)?;
+        read_room_to_end(scope, place, me)?;
     } else {
         me.markers.inexact_through = seq;
     }
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
-    announce(turn, place, (place.user, me), Some(MarkerMove::Thread { root, seq }));
-    add_followers_of_reply(turn, place, extra)
+    announce(scope, place, (place.user, me), Some(MarkerMove::Thread { root, seq }));
+    add_followers_of_reply(scope, place, extra)
 }
 
 /// Has those follow a thread whom a reply in it concerns.
 pub(super) fn add_followers_of_reply(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(), CommandStop> {
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
-    add_followers(turn, place, root, &extra.mentions.users)?;
-    let author = match message::find(turn, place.room, root)? {
+    add_followers(scope, place, root, &extra.mentions.users)?;
+    let author = match message::find(scope, place.room, root)? {
         FoundMessage::Message(message) => Some(message.user),
         FoundMessage::Tombstone { .. } => None,
     };
     // Whatever is said in a room of two is said to the other one.
     let pair = place.room_row.pair.clone().into_iter().flat_map(<[UserId; 2]>::from);
-    Ok(add_followers(turn, place, root, &author.into_iter().chain(pair).collect::<Vec<_>>())?)
+    Ok(add_followers(scope, place, root, &author.into_iter().chain(pair).collect::<Vec<_>>())?)
 }
 
 /// Has those of these users follow a thread who are members, and do not yet. The sender is left out.
 pub(super) fn add_followers(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     root: u64,
     users: &[UserId],
@@ -127,17 +127,17 @@ pub(super) fn add_followers(
             let follows = row.markers.of_thread(root).is_some_and(|thread| thread.follows == Switch::On);
             row.state == MemberState::Joined && !follows
         };
-        let Some(mut row) = place.other(turn, user)?.filter(is_new) else { continue };
+        let Some(mut row) = place.other(scope, user)?.filter(is_new) else { continue };
         let read_seq = row.markers.of_thread(root).map_or(row.read_seq, |thread| thread.read_seq);
         follow(&mut row, root, read_seq);
-        announce(turn, place, (user, &mut row), None);
-        save_member(turn, place.room, user, &row)?;
+        announce(scope, place, (user, &mut row), None);
+        save_member(scope, place.room, user, &row)?;
     }
     Ok(())
 }
 
 fn read_room(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
@@ -145,13 +145,13 @@ fn read_room(
     if seq <= me.read_seq {
         return Ok(());
     }
-    let counters = counters_at(turn, place, seq)?.unwrap_or((me.read_messages, me.read_messages_in_threads));
-    advance(turn, place, me, seq, counters)
+    let counters = counters_at(scope, place, seq)?.unwrap_or((me.read_messages, me.read_messages_in_threads));
+    advance(scope, place, me, seq, counters)
 }
 
 /// Moves the room's marker forwards, and with it those of threads in which it passes no reply.
 fn advance(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
@@ -162,7 +162,7 @@ fn advance(
     let passes_replies = in_threads != me.read_messages_in_threads;
     for thread in me.markers.threads.iter_mut().filter(|thread| thread.read_seq < seq) {
         let is_read = if passes_replies {
-            newest_reply(turn, place, thread.root)?.is_none_or(|newest| newest <= thread.read_seq)
+            newest_reply(scope, place, thread.root)?.is_none_or(|newest| newest <= thread.read_seq)
         } else {
             thread.read_seq >= me.read_seq
         };
@@ -179,7 +179,7 @@ fn advance(
 }
 
 fn read_thread(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
     root: u64,
@@ -189,8 +189,8 @@ fn read_thread(
     if root <= place.room_row.retention.expired.through {
         return Ok(());
     }
-    let Some(newest) = newest_reply(turn, place, root)? else {
-        return match message::find(turn, place.room, root)? {
+    let Some(newest) = newest_reply(scope, place, root)? else {
+        return match message::find(scope, place.room, root)? {
             FoundMessage::Message(message) if message.extra.thread.is_none() => Ok(()),
             FoundMessage::Tombstone { thread: None } => Ok(()),
             FoundMessage::Message(_) | FoundMessage::Tombstone { .. } => Err(Refusal::NoThread.into()),
@@ -207,12 +207,12 @@ fn read_thread(
 
 /// Moves the marker that reads the message at `seq` back to before it.
 fn unread(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
 ) -> Result<(), CommandStop> {
-    let message = message::find_alive(turn, place.room, seq)?;
+    let message = message::find_alive(scope, place.room, seq)?;
     let (before, expired) = (seq.saturating_sub(1), place.room_row.retention.expired);
     if let Some(root) = message.extra.only_thread().filter(|root| *root > expired.through) {
         let read_seq = me.markers.of_thread(root).map_or(me.read_seq, |thread| thread.read_seq);
@@ -223,7 +223,7 @@ fn unread(
         me.markers.inexact_through = me.markers.inexact_through.max(me.read_seq);
         me.read_seq = before;
         (me.read_messages, me.read_messages_in_threads) =
-            counters_at(turn, place, before)?.unwrap_or((expired.messages, expired.messages_in_threads));
+            counters_at(scope, place, before)?.unwrap_or((expired.messages, expired.messages_in_threads));
     }
     for thread in me.markers.threads.iter_mut().filter(|thread| thread.follows == Switch::Off) {
         thread.read_seq = thread.read_seq.min(before);
@@ -249,13 +249,13 @@ fn keep(me: &mut MemberRow, marker: ThreadMarker) {
 
 /// Tells a member's devices of changed markers. The caller saves the row.
 fn announce(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     (user, row): (&UserId, &mut MemberRow),
     moved: Option<MarkerMove>,
 ) {
     row.markers.version += 1;
-    turn.tell(ShardEvent::Marked {
+    scope.tell(ShardEvent::Marked {
         user: user.clone(),
         room: *place.room,
         moved,
@@ -269,18 +269,18 @@ fn counts(place: &MemberContext<'_>, row: &MemberRow) -> Option<Box<UnreadCounts
 
 /// How many messages the room had at an event, and how many of them only in threads. `None`: the event is gone.
 fn counters_at(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Option<(u64, u64)>, StorageError> {
-    let event = turn.rows.load(table::ROOM_LOG, (place.room, seq))?;
+    let event = scope.rows.load(table::ROOM_LOG, (place.room, seq))?;
     Ok(event.map(|event| (event.messages, event.messages_in_threads)))
 }
 
 fn newest_reply(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     root: u64,
 ) -> Result<Option<u64>, StorageError> {
-    Ok(message::annotations(turn, place.room, root)?.thread.map(|thread| thread.last_seq))
+    Ok(message::annotations(scope, place.room, root)?.thread.map(|thread| thread.last_seq))
 }

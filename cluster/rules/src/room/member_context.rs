@@ -23,15 +23,15 @@ pub(crate) struct MemberContext<'a> {
 impl<'a> MemberContext<'a> {
     /// Loads the rows. Errors: `NoRoom`, also if the room was deleted.
     pub(super) fn load(
-        turn: &CommandScope<'_, '_>,
+        scope: &CommandScope<'_, '_>,
         room: &'a RoomId,
         user: &'a UserId,
     ) -> Result<Self, CommandStop> {
-        let head = turn.rows.load(table::ROOM, room)?;
+        let head = scope.rows.load(table::ROOM, room)?;
         let head = head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
-        let me = turn.rows.load(table::MEMBER, (room, user))?;
-        let ban = if me.is_none() { crate::room::restrictions::ban_of(turn, room, user)? } else { None };
-        let now_ms = turn.time(&head);
+        let me = scope.rows.load(table::MEMBER, (room, user))?;
+        let ban = if me.is_none() { crate::room::restrictions::ban_of(scope, room, user)? } else { None };
+        let now_ms = scope.time(&head);
         Ok(Self { room, user, room_row: head, me, ban, now_ms })
     }
 
@@ -42,9 +42,9 @@ impl<'a> MemberContext<'a> {
     }
 
     /// Refuses in a direct room if one of the users blocks the other.
-    pub(super) fn not_blocked(&self, turn: &CommandScope<'_, '_>) -> Result<(), CommandStop> {
+    pub(super) fn not_blocked(&self, scope: &CommandScope<'_, '_>) -> Result<(), CommandStop> {
         if self.room_row.kind == RoomKind::Direct {
-            direct_room::check(turn, self.room)??;
+            direct_room::check(scope, self.room)??;
         }
         Ok(())
     }
@@ -75,9 +75,9 @@ impl<'a> MemberContext<'a> {
     /// Another user's row.
     pub(super) fn other(
         &self,
-        turn: &CommandScope<'_, '_>,
+        scope: &CommandScope<'_, '_>,
         user: &UserId,
     ) -> Result<Option<MemberRow>, StorageError> {
-        turn.rows.load(table::MEMBER, (self.room, user))
+        scope.rows.load(table::MEMBER, (self.room, user))
     }
 }

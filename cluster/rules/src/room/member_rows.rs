@@ -12,36 +12,36 @@ pub const PLACES_CEILING: u64 = 10_000_000;
 
 /// Saves a member's row.
 pub(super) fn save_member(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     row: &MemberRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::MEMBER, (room, user), row)
+    scope.rows.save(table::MEMBER, (room, user), row)
 }
 
 /// Sends the new state to the user's own shard.
 pub(super) fn notify_user_shard(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     state: Option<MemberState>,
     room_seq: u64,
 ) -> Result<(), StorageError> {
-    let at_ms = turn.at_ms;
-    turn.effect(Effect::UserRoom { user: user.clone(), room: *room, state, room_seq, by: None, at_ms })
+    let at_ms = scope.at_ms;
+    scope.effect(Effect::UserRoom { user: user.clone(), room: *room, state, room_seq, by: None, at_ms })
 }
 
 /// Sends an invitation to the user's own shard.
 pub(super) fn notify_invited(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     by: &UserId,
     room_seq: u64,
 ) -> Result<(), StorageError> {
-    let (state, by, at_ms) = (Some(MemberState::Invited), Some(by.clone()), turn.at_ms);
-    turn.effect(Effect::UserRoom { user: user.clone(), room: *room, state, room_seq, by, at_ms })
+    let (state, by, at_ms) = (Some(MemberState::Invited), Some(by.clone()), scope.at_ms);
+    scope.effect(Effect::UserRoom { user: user.clone(), room: *room, state, room_seq, by, at_ms })
 }
 
 /// Refuses if `more` members exceed the room's limit.

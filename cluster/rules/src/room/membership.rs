@@ -11,7 +11,7 @@ use crate::command_scope::{CommandScope, CommandStop};
 
 /// Joins an open room, or accepts an invitation. Repeats change nothing.
 pub(super) fn join(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
     if place.is_inside() {
@@ -22,12 +22,12 @@ pub(super) fn join(
         return Err(Refusal::NoRoom.into());
     }
     place.not_banned()?;
-    enter(turn, place)
+    enter(scope, place)
 }
 
 /// Adds the user as a member, however they were admitted. Refuses if the room is archived or full.
 pub(super) fn enter(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
     place.live()?;
@@ -39,13 +39,13 @@ pub(super) fn enter(
     }
     if place.ban.is_some() {
         // The ban has expired; otherwise the command would have been refused.
-        crate::room::restrictions::forget_ban(turn, place, place.user);
+        crate::room::restrictions::forget_ban(scope, place, place.user);
     }
     // Whoever joins an empty room becomes its owner, so a room with members always has one, unless a server made it.
-    let is_first = place.room_row.joined == 0 && !server::row_of(turn, place)?.is_ownerless;
+    let is_first = place.room_row.joined == 0 && !server::row_of(scope, place)?.is_ownerless;
     let first = if is_first { Role::Owner } else { Role::Member };
     place.room_row.joined += 1;
-    let seq = turn.log(place.room, &mut place.room_row, place.user, EventBody::Joined)?;
+    let seq = scope.log(place.room, &mut place.room_row, place.user, EventBody::Joined)?;
     // Earlier messages do not count as unread for a new member.
     let mut row = MemberRow::new(MemberState::Joined, first, seq, place.room_row.messages);
     row.read_messages_in_threads = place.room_row.messages_in_threads;
@@ -53,20 +53,20 @@ pub(super) fn enter(
         Some(MemberRow { muted, muted_ms, last_send_ms, .. }) => {
             (row.muted, row.muted_ms, row.last_send_ms) = (muted, muted_ms, last_send_ms);
         }
-        None => moderation::restore_former_member(turn, place.room, place.user, &mut row)?,
+        None => moderation::restore_former_member(scope, place.room, place.user, &mut row)?,
     }
     if first == Role::Owner {
         // Nobody could unmute an owner.
         (row.muted, row.muted_ms) = (Until::OVER, 0);
     }
-    save_member(turn, place.room, place.user, &row)?;
-    notify_user_shard(turn, place.room, place.user, Some(MemberState::Joined), seq)?;
+    save_member(scope, place.room, place.user, &row)?;
+    notify_user_shard(scope, place.room, place.user, Some(MemberState::Joined), seq)?;
     Ok(())
 }
 
 /// Leaves the room, or declines an invitation.
 pub(super) fn leave(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
@@ -74,12 +74,12 @@ pub(super) fn leave(
     if me.role == Role::Owner && place.room_row.joined > 1 {
         return Err(Refusal::OwnerLeaves.into());
     }
-    remove(turn, place, &me, &place.user.clone(), EventBody::Left)
+    remove(scope, place, &me, &place.user.clone(), EventBody::Left)
 }
 
 /// Leaves the room because the account was deleted. An owner hands the room over to `successor`.
 pub(super) fn leave_for_good(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     successor: Option<&UserId>,
 ) -> Result<(), CommandStop> {
@@ -87,53 +87,53 @@ pub(super) fn leave_for_good(
     let me = place.me.clone().ok_or(Refusal::NotMember)?;
     if me.role == Role::Owner && place.room_row.joined > 1 {
         let successor = successor.filter(|user| *user != place.user).ok_or(Refusal::OwnerLeaves)?;
-        roles::hand_over(turn, place, successor)?;
+        roles::hand_over(scope, place, successor)?;
     }
-    remove(turn, place, &me, &place.user.clone(), EventBody::Left)
+    remove(scope, place, &me, &place.user.clone(), EventBody::Left)
 }
 
 /// Declines an invitation. It never removes a joined member.
 pub(super) fn decline(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
     let invited = place.me.clone().filter(|me| me.state == MemberState::Invited);
     let me = invited.ok_or(Refusal::NotMember)?;
-    remove(turn, place, &me, &place.user.clone(), EventBody::Left)
+    remove(scope, place, &me, &place.user.clone(), EventBody::Left)
 }
 
 /// Invites a user. Repeats change nothing.
 pub(super) fn invite(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
     place.may(RoomAction::Use(Right::Invite))?;
-    if place.other(turn, target)?.is_some() {
+    if place.other(scope, target)?.is_some() {
         return Ok(());
     }
-    let ban = crate::room::restrictions::ban_of(turn, place.room, target)?;
+    let ban = crate::room::restrictions::ban_of(scope, place.room, target)?;
     place.check_ban(ban.as_ref())?;
     check_places(&place.room_row, 1)?;
     if ban.is_some() {
-        crate::room::restrictions::forget_ban(turn, place, target);
+        crate::room::restrictions::forget_ban(scope, place, target);
     }
     place.room_row.invited += 1;
     let body = EventBody::Invited { target: target.clone() };
-    let seq = turn.log(place.room, &mut place.room_row, place.user, body)?;
+    let seq = scope.log(place.room, &mut place.room_row, place.user, body)?;
     let mut row = MemberRow::new(MemberState::Invited, Role::Member, seq, place.room_row.messages);
     row.read_messages_in_threads = place.room_row.messages_in_threads;
     // A mute from an earlier membership moves to the invitation, where moderators see it and can lift it.
-    moderation::restore_former_member(turn, place.room, target, &mut row)?;
-    save_member(turn, place.room, target, &row)?;
-    notify_invited(turn, place.room, target, place.user, seq)?;
+    moderation::restore_former_member(scope, place.room, target, &mut row)?;
+    save_member(scope, place.room, target, &row)?;
+    notify_invited(scope, place.room, target, place.user, seq)?;
     Ok(())
 }
 
 /// Removes a member's row and logs the reason.
 pub(super) fn remove(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     row: &MemberRow,
     target: &UserId,
@@ -144,9 +144,9 @@ pub(super) fn remove(
         MemberState::Invited => &mut place.room_row.invited,
     };
     *count = count.saturating_sub(1);
-    let seq = turn.log(place.room, &mut place.room_row, place.user, body)?;
-    turn.rows.remove(table::MEMBER, (place.room, target));
-    moderation::save_former_member(turn, place, target, row)?;
-    notify_user_shard(turn, place.room, target, None, seq)?;
+    let seq = scope.log(place.room, &mut place.room_row, place.user, body)?;
+    scope.rows.remove(table::MEMBER, (place.room, target));
+    moderation::save_former_member(scope, place, target, row)?;
+    notify_user_shard(scope, place.room, target, None, seq)?;
     Ok(())
 }

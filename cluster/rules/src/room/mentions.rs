@@ -26,17 +26,17 @@ pub(super) fn check(place: &MemberContext<'_>, mentions: &Mentions) -> Result<()
 /// Changes the mentions of the message at `seq` from `before` to `after`, as of the next event of the room.
 /// Senders cannot mention themselves, and only joined members are mentioned.
 pub(super) fn change(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     seq: u64,
     (before, after): (&Mentions, &Mentions),
 ) -> Result<(), CommandStop> {
     let room_seq = place.room_row.last_seq + 1;
     for user in after.users.iter().filter(|user| !before.users.contains(user)) {
-        begin(turn, place, seq, user, room_seq)?;
+        begin(scope, place, seq, user, room_seq)?;
     }
     for user in before.users.iter().filter(|user| !after.users.contains(user)) {
-        end(turn, place, seq, user, room_seq)?;
+        end(scope, place, seq, user, room_seq)?;
     }
     match (before.everybody, after.everybody) {
         (Everybody::No, Everybody::Yes) => {
@@ -49,7 +49,7 @@ pub(super) fn change(
 }
 
 fn begin(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
     user: &UserId,
@@ -58,17 +58,17 @@ fn begin(
     if user == place.user {
         return Ok(());
     }
-    let inside = place.other(turn, user)?.filter(|row| row.state == MemberState::Joined);
+    let inside = place.other(scope, user)?.filter(|row| row.state == MemberState::Joined);
     let Some(mut row) = inside else { return Ok(()) };
     if seq > row.read_seq {
         keep_newest(&mut row.mentions, seq, UNREAD_MENTIONS_MAX);
-        save_member(turn, place.room, user, &row)?;
+        save_member(scope, place.room, user, &row)?;
     }
-    tell(turn, place, seq, user, Switch::On, room_seq)
+    tell(scope, place, seq, user, Switch::On, room_seq)
 }
 
 fn end(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
     user: &UserId,
@@ -79,25 +79,25 @@ fn end(
     }
     // A user outside the room was either never informed, or finds on reading that the message does not
     // mention them. So nobody can fill the lists of strangers.
-    let inside = place.other(turn, user)?.filter(|row| row.state == MemberState::Joined);
+    let inside = place.other(scope, user)?.filter(|row| row.state == MemberState::Joined);
     let Some(mut row) = inside else { return Ok(()) };
     if row.mentions.contains(&seq) {
         row.mentions.retain(|call| *call != seq);
-        save_member(turn, place.room, user, &row)?;
+        save_member(scope, place.room, user, &row)?;
     }
-    tell(turn, place, seq, user, Switch::Off, room_seq)
+    tell(scope, place, seq, user, Switch::Off, room_seq)
 }
 
 /// Sends the change to the user's own shard.
 fn tell(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
     user: &UserId,
     state: Switch,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    Ok(turn.effect(Effect::Mention { user: user.clone(), room: *place.room, seq, state, room_seq })?)
+    Ok(scope.effect(Effect::Mention { user: user.clone(), room: *place.room, seq, state, room_seq })?)
 }
 
 /// Inserts `seq` in order and drops the oldest beyond `max`.

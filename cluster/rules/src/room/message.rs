@@ -32,11 +32,11 @@ pub(super) enum FoundMessage {
 
 /// The message at `seq`. Refuses if there is none.
 pub(super) fn find(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     room: &RoomId,
     seq: u64,
 ) -> Result<FoundMessage, CommandStop> {
-    let row = turn.rows.load(table::ROOM_LOG, (room, seq))?.ok_or(Refusal::NoMessage)?;
+    let row = scope.rows.load(table::ROOM_LOG, (room, seq))?.ok_or(Refusal::NoMessage)?;
     match row.body.clone() {
         EventBody::Message { cid, text, extra } => {
             let (at_ms, user, extra) =
@@ -50,11 +50,11 @@ pub(super) fn find(
 
 /// The message at `seq`. Refuses if there is none or it was deleted.
 pub(super) fn find_alive(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     room: &RoomId,
     seq: u64,
 ) -> Result<Box<LoggedMessage>, CommandStop> {
-    match find(turn, room, seq)? {
+    match find(scope, room, seq)? {
         FoundMessage::Message(message) => Ok(message),
         FoundMessage::Tombstone { .. } => Err(Refusal::MessageGone.into()),
     }
@@ -69,27 +69,27 @@ impl LoggedMessage {
     /// Replaces the body of the message's row. Position, time, sender and counts stay.
     pub(super) fn rewrite(
         self,
-        turn: &mut CommandScope<'_, '_>,
+        scope: &mut CommandScope<'_, '_>,
         room: &RoomId,
         body: EventBody,
     ) -> Result<(), StorageError> {
-        turn.rows.save(table::ROOM_LOG, (room, self.seq), &EventRow { body, ..self.row })
+        scope.rows.save(table::ROOM_LOG, (room, self.seq), &EventRow { body, ..self.row })
     }
 }
 
 /// The annotations of a message.
 pub(super) fn annotations(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     room: &RoomId,
     seq: u64,
 ) -> Result<AnnotationsRow, StorageError> {
-    Ok(turn.rows.load(table::ANNOTATIONS, (room, seq))?.unwrap_or_default())
+    Ok(scope.rows.load(table::ANNOTATIONS, (room, seq))?.unwrap_or_default())
 }
 
 /// Saves the annotations of a message. Answers the change for the feed; `body` is the message's new content,
 /// if it was rewritten.
 pub(super) fn save_annotations(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     seq: u64,
     overlay: AnnotationsRow,
@@ -97,10 +97,10 @@ pub(super) fn save_annotations(
 ) -> Result<LogChange, StorageError> {
     let key = (room, seq);
     if overlay.is_empty() {
-        turn.rows.remove(table::ANNOTATIONS, key);
+        scope.rows.remove(table::ANNOTATIONS, key);
         return Ok(LogChange { seq, body, overlay: None });
     }
-    turn.rows.save(table::ANNOTATIONS, key, &overlay)?;
+    scope.rows.save(table::ANNOTATIONS, key, &overlay)?;
     Ok(LogChange { seq, body, overlay: Some(Box::new(overlay)) })
 }
 

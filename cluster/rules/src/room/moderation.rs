@@ -16,21 +16,21 @@ pub const BANS_MAX: u64 = 10_000;
 
 /// Removes a member with a lower role.
 pub(super) fn kick(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
     place.may(RoomAction::Moderate)?;
-    let row = place.other(turn, target)?.ok_or(Refusal::NotMember)?;
+    let row = place.other(scope, target)?.ok_or(Refusal::NotMember)?;
     place.outranks(&row)?;
-    membership::remove(turn, place, &row, target, EventBody::Kicked { target: target.clone() })
+    membership::remove(scope, place, &row, target, EventBody::Kicked { target: target.clone() })
 }
 
 /// Bans a user, and removes them if they are a member. Repeating it with another end or reason replaces the
 /// ban.
 pub(super) fn ban(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
     (until, for_ms, reason): (Until, Option<u64>, &str),
@@ -38,14 +38,14 @@ pub(super) fn ban(
     let until = end(place.now_ms, until, for_ms);
     place.not_direct()?;
     place.may(RoomAction::Moderate)?;
-    let row = place.other(turn, target)?;
+    let row = place.other(scope, target)?;
     if let Some(row) = &row {
         place.outranks(row)?;
     }
     if target == place.user {
         return Err(Refusal::Forbidden.into());
     }
-    let known = ban_of(turn, place.room, target)?;
+    let known = ban_of(scope, place.room, target)?;
     match known {
         Some(known) if known.until == until && known.reason == reason => return Ok(()),
         Some(_) => {}
@@ -55,12 +55,12 @@ pub(super) fn ban(
         None => place.room_row.bans += 1,
     }
     let ban = BanRow { by: place.user.clone(), at_ms: place.now_ms, until, reason: reason.to_owned() };
-    turn.rows.save(table::BAN, (place.room, target), &ban)?;
+    scope.rows.save(table::BAN, (place.room, target), &ban)?;
     let body = EventBody::Banned { target: target.clone(), until, reason: reason.to_owned() };
     match row {
-        Some(row) => membership::remove(turn, place, &row, target, body),
+        Some(row) => membership::remove(scope, place, &row, target, body),
         None => {
-            turn.log(place.room, &mut place.room_row, place.user, body)?;
+            scope.log(place.room, &mut place.room_row, place.user, body)?;
             Ok(())
         }
     }
@@ -68,25 +68,25 @@ pub(super) fn ban(
 
 /// Lifts a ban. Succeeds if there is none.
 pub(super) fn unban(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
 ) -> Result<(), CommandStop> {
     place.may(RoomAction::Moderate)?;
-    let Some(known) = ban_of(turn, place.room, target)? else { return Ok(()) };
-    forget_ban(turn, place, target);
+    let Some(known) = ban_of(scope, place.room, target)? else { return Ok(()) };
+    forget_ban(scope, place, target);
     if known.until.holds(place.now_ms) {
         let body = EventBody::Unbanned { target: target.clone() };
-        turn.log(place.room, &mut place.room_row, place.user, body)?;
+        scope.log(place.room, &mut place.room_row, place.user, body)?;
     } else {
-        turn.rows.save(table::ROOM, place.room, &place.room_row)?;
+        scope.rows.save(table::ROOM, place.room, &place.room_row)?;
     }
     Ok(())
 }
 
 /// Mutes a member with a lower role; [`Until::OVER`] unmutes.
 pub(super) fn mute(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
     (until, for_ms): (Until, Option<u64>),
@@ -94,15 +94,15 @@ pub(super) fn mute(
     let until = end(place.now_ms, until, for_ms);
     place.not_direct()?;
     place.may(RoomAction::Moderate)?;
-    let mut row = place.other(turn, target)?.ok_or(Refusal::NotMember)?;
+    let mut row = place.other(scope, target)?.ok_or(Refusal::NotMember)?;
     place.outranks(&row)?;
     let was_muted = row.muted.holds(place.now_ms);
     if row.muted == until || !was_muted && !until.holds(place.now_ms) {
         return Ok(());
     }
-    (row.muted, row.muted_ms) = (until, turn.since(place.now_ms, until));
-    save_member(turn, place.room, target, &row)?;
-    turn.log(
+    (row.muted, row.muted_ms) = (until, scope.since(place.now_ms, until));
+    save_member(scope, place.room, target, &row)?;
+    scope.log(
         place.room,
         &mut place.room_row,
         place.user,
@@ -113,7 +113,7 @@ pub(super) fn mute(
 
 /// Stores what is restored when a departing member returns.
 pub(super) fn save_former_member(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     user: &UserId,
     row: &MemberRow,
@@ -121,22 +121,22 @@ pub(super) fn save_former_member(
     if row.muted.holds(place.now_ms) || waits(&place.room_row, row, place.now_ms) {
         let left =
             FormerMemberRow { muted: row.muted, last_send_ms: row.last_send_ms, muted_ms: row.muted_ms };
-        turn.rows.save(table::FORMER_MEMBER, (place.room, user), &left)?;
+        scope.rows.save(table::FORMER_MEMBER, (place.room, user), &left)?;
     }
     Ok(())
 }
 
 /// Restores what was stored when the user left.
 pub(super) fn restore_former_member(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     row: &mut MemberRow,
 ) -> Result<(), StorageError> {
     let key = (room, user);
-    if let Some(left) = turn.rows.load(table::FORMER_MEMBER, key)? {
+    if let Some(left) = scope.rows.load(table::FORMER_MEMBER, key)? {
         (row.muted, row.muted_ms, row.last_send_ms) = (left.muted, left.muted_ms, left.last_send_ms);
-        turn.rows.remove(table::FORMER_MEMBER, key);
+        scope.rows.remove(table::FORMER_MEMBER, key);
     }
     Ok(())
 }

@@ -29,49 +29,49 @@ pub fn may_bring_in(head: &RoomRow, member: Option<&MemberRow>) -> bool {
 
 /// Applies one command.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     op: &NewcomerOp,
 ) -> Result<(), CommandStop> {
     match op {
         NewcomerOp::MakeLink { secret, for_ms, uses_max } => {
-            make_link(turn, &place, *secret, (*for_ms, *uses_max))
+            make_link(scope, &place, *secret, (*for_ms, *uses_max))
         }
-        NewcomerOp::TakeUse(secret) => take_use(turn, &place, secret),
-        NewcomerOp::ReturnUse(link) => Ok(return_use(turn, &place, *link)?),
-        NewcomerOp::BringIn { by } => bring_in(turn, &mut place, by),
+        NewcomerOp::TakeUse(secret) => take_use(scope, &place, secret),
+        NewcomerOp::ReturnUse(link) => Ok(return_use(scope, &place, *link)?),
+        NewcomerOp::BringIn { by } => bring_in(scope, &mut place, by),
     }
 }
 
 fn make_link(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     secret: LinkSecret,
     (for_ms, uses_max): (Option<u64>, Option<u32>),
 ) -> Result<(), CommandStop> {
     place.visible()?;
     let id = link_id(&secret);
-    let is_repeat = links::load(turn, place.room)?.links.iter().any(|link| link.id == id);
-    links::make(turn, place, secret, (Until::FOREVER, for_ms, uses_max))?;
+    let is_repeat = links::load(scope, place.room)?.links.iter().any(|link| link.id == id);
+    links::make(scope, place, secret, (Until::FOREVER, for_ms, uses_max))?;
     if is_repeat {
         return Ok(());
     }
-    change_link(turn, place, id, |link| link.signs_up = true)?;
-    Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::SignUpLinkMade))?)
+    change_link(scope, place, id, |link| link.signs_up = true)?;
+    Ok(scope.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::SignUpLinkMade))?)
 }
 
 /// Takes a use for this user name, which counts once. Refuses whom the room would not let in afterwards.
 fn take_use(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     secret: &LinkSecret,
 ) -> Result<(), CommandStop> {
     let id = link_id(secret);
-    let link = links::load(turn, place.room)?.links.into_iter().find(|link| link.id == id && link.signs_up);
+    let link = links::load(scope, place.room)?.links.into_iter().find(|link| link.id == id && link.signs_up);
     let link = link.ok_or(Refusal::LinkExpired)?;
     let key = (place.room, &id, place.user);
-    let is_counted = turn.rows.has(table::LINK_USE, key)?;
-    let maker = place.other(turn, &link.by)?;
+    let is_counted = scope.rows.has(table::LINK_USE, key)?;
+    let maker = place.other(scope, &link.by)?;
     let asked = if is_counted { RoomLink { uses_max: None, ..link } } else { link };
     if !admits(&place.room_row, &asked, maker.as_ref(), place.now_ms) {
         return Err(Refusal::LinkExpired.into());
@@ -80,55 +80,55 @@ fn take_use(
     place.live()?;
     check_places(&place.room_row, 1)?;
     if !is_counted {
-        turn.rows.mark(table::LINK_USE, key);
-        change_link(turn, place, id, |link| link.uses += 1)?;
+        scope.rows.mark(table::LINK_USE, key);
+        change_link(scope, place, id, |link| link.uses += 1)?;
     }
     Ok(())
 }
 
 /// Gives the use of this user name back, unless whoever has the name has joined by it.
 fn return_use(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), StorageError> {
     let key = (place.room, &id, place.user);
-    let is_known = links::load(turn, place.room)?.links.iter().any(|link| link.id == id && link.signs_up);
-    if !is_known || place.is_inside() || !turn.rows.has(table::LINK_USE, key)? {
+    let is_known = links::load(scope, place.room)?.links.iter().any(|link| link.id == id && link.signs_up);
+    if !is_known || place.is_inside() || !scope.rows.has(table::LINK_USE, key)? {
         return Ok(());
     }
-    turn.rows.remove(table::LINK_USE, key);
-    change_link(turn, place, id, |link| link.uses = link.uses.saturating_sub(1))
+    scope.rows.remove(table::LINK_USE, key);
+    change_link(scope, place, id, |link| link.uses = link.uses.saturating_sub(1))
 }
 
 fn change_link(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     id: LinkId,
     change: impl FnMut(&mut RoomLink),
 ) -> Result<(), StorageError> {
-    let mut row = links::load(turn, place.room)?;
+    let mut row = links::load(scope, place.room)?;
     row.links.iter_mut().filter(|link| link.id == id).for_each(change);
-    turn.rows.save(table::LINKS, place.room, &row)
+    scope.rows.save(table::LINKS, place.room, &row)
 }
 
 /// Makes the user a member, once: a repeat that comes late brings nobody back who has left since.
 fn bring_in(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     by: &UserId,
 ) -> Result<(), CommandStop> {
-    if !may_bring_in(&place.room_row, place.other(turn, by)?.as_ref()) {
+    if !may_bring_in(&place.room_row, place.other(scope, by)?.as_ref()) {
         return Err(Refusal::Forbidden.into());
     }
     let key = (place.room, place.user);
-    if turn.rows.has(table::BROUGHT_IN, key)? {
+    if scope.rows.has(table::BROUGHT_IN, key)? {
         return Ok(());
     }
     if !place.is_inside() {
         place.not_banned()?;
-        membership::enter(turn, place)?;
+        membership::enter(scope, place)?;
     }
-    turn.rows.mark(table::BROUGHT_IN, key);
+    scope.rows.mark(table::BROUGHT_IN, key);
     Ok(())
 }

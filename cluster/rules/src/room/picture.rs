@@ -10,23 +10,23 @@ use crate::command_scope::{CommandScope, CommandStop};
 
 /// Sets the picture, instead of any other. A repeat logs nothing.
 pub(super) fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     picture: &PictureRow,
 ) -> Result<(), CommandStop> {
     settings::change(
-        turn,
+        scope,
         place,
         &RoomChange { picture: Some(picture.name()), ..RoomChange::default() },
         "",
     )?;
-    Ok(turn.rows.save(table::ROOM_PICTURE, place.room, picture)?)
+    Ok(scope.rows.save(table::ROOM_PICTURE, place.room, picture)?)
 }
 
 /// Removes the row. Without one nothing is written, as in the releases that know none.
-pub(super) fn forget(turn: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<(), StorageError> {
-    if turn.rows.has(table::ROOM_PICTURE, room)? {
-        turn.rows.remove(table::ROOM_PICTURE, room);
+pub(super) fn forget(scope: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<(), StorageError> {
+    if scope.rows.has(table::ROOM_PICTURE, room)? {
+        scope.rows.remove(table::ROOM_PICTURE, room);
     }
     Ok(())
 }

@@ -14,54 +14,58 @@ pub const PINS_MAX: usize = 50;
 
 /// Pins or unpins a message. Repeats change nothing.
 pub(super) fn pin(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
     to: Switch,
 ) -> Result<Reply, CommandStop> {
     place.may(RoomAction::Use(Right::Pin))?;
-    message::find_alive(turn, place.room, target)?;
-    let mut overlay = message::annotations(turn, place.room, target)?;
+    message::find_alive(scope, place.room, target)?;
+    let mut overlay = message::annotations(scope, place.room, target)?;
     match (to, overlay.pinned_ms) {
         (Switch::On, Some(_)) | (Switch::Off, None) => return Ok(message::unchanged(&place)),
         (Switch::On, None) => {
-            let at_ms = turn.time(&place.room_row);
-            put_on(turn, &place, target, at_ms)?;
+            let at_ms = scope.time(&place.room_row);
+            put_on(scope, &place, target, at_ms)?;
             overlay.pinned_ms = Some(at_ms);
         }
         (Switch::Off, Some(_)) => {
-            take_off(turn, place.room, target)?;
+            take_off(scope, place.room, target)?;
             overlay.pinned_ms = None;
         }
     }
-    let changes = vec![message::save_annotations(turn, place.room, target, overlay, None)?];
+    let changes = vec![message::save_annotations(scope, place.room, target, overlay, None)?];
     let body = EventBody::Pinned { target, to };
-    turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
     Ok(message::logged(&place))
 }
 
 fn put_on(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
     at_ms: u64,
 ) -> Result<(), CommandStop> {
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     if row.pins.len() >= PINS_MAX {
         let what = "pinned messages in this room".to_owned();
         return Err(Refusal::TooMany { what, max: PINS_MAX as u64 }.into());
     }
     row.pins.push(Pin { seq, user: place.user.clone(), at_ms });
-    Ok(turn.rows.save(table::PINS, place.room, &row)?)
+    Ok(scope.rows.save(table::PINS, place.room, &row)?)
 }
 
 /// Removes a message from the room's list of pins.
-pub(super) fn take_off(turn: &mut CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<(), StorageError> {
-    let mut row = load(turn, room)?;
+pub(super) fn take_off(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+) -> Result<(), StorageError> {
+    let mut row = load(scope, room)?;
     row.pins.retain(|pin| pin.seq != seq);
-    turn.rows.save(table::PINS, room, &row)
+    scope.rows.save(table::PINS, room, &row)
 }
 
-fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<PinsRow, StorageError> {
-    Ok(turn.rows.load(table::PINS, room)?.unwrap_or_default())
+fn load(scope: &CommandScope<'_, '_>, room: &RoomId) -> Result<PinsRow, StorageError> {
+    Ok(scope.rows.load(table::PINS, room)?.unwrap_or_default())
 }

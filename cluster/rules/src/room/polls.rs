@@ -22,17 +22,17 @@ use crate::event::ShardEvent;
 ///
 /// It needs no right to send, so that a room in which only moderators speak can be asked.
 pub(super) fn vote(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
     answers: &ChosenAnswers,
 ) -> Result<Reply, CommandStop> {
     place.joined()?;
-    let asked = message::find_alive(turn, place.room, target)?;
+    let asked = message::find_alive(scope, place.room, target)?;
     let poll = poll_of(&asked)?;
     check_choice(poll, answers)?;
     let key = (place.room, target, place.user);
-    let before = turn.rows.load(table::VOTE, key)?.map(|row| row.answers).unwrap_or_default();
+    let before = scope.rows.load(table::VOTE, key)?.map(|row| row.answers).unwrap_or_default();
     if before == *answers {
         return Ok(message::unchanged(&place));
     }
@@ -41,58 +41,64 @@ pub(super) fn vote(
     if !answers.is_empty() {
         place.not_muted()?;
     }
-    let mut overlay = message::annotations(turn, place.room, target)?;
+    let mut overlay = message::annotations(scope, place.room, target)?;
     let tally = running(&mut overlay, poll, asked.at_ms, place.now_ms).ok_or(Refusal::PollEnded)?;
     recount(tally, &before, answers);
     let (counts, voters) = (tally.counts.clone(), tally.voters);
     if answers.is_empty() {
-        turn.rows.remove(table::VOTE, key);
+        scope.rows.remove(table::VOTE, key);
     } else {
-        turn.rows.save(table::VOTE, key, &VoteRow { answers: answers.clone() })?;
+        scope.rows.save(table::VOTE, key, &VoteRow { answers: answers.clone() })?;
     }
     let (shown_as, answers) = match poll.ballot {
         Ballot::Open => (place.user, Some(answers.clone())),
         Ballot::Secret => (&asked.user, None),
     };
-    let changes = vec![message::save_annotations(turn, place.room, target, overlay, None)?];
+    let changes = vec![message::save_annotations(scope, place.room, target, overlay, None)?];
     let body = EventBody::Voted { target, answers, counts, voters };
-    turn.log_changing(place.room, &mut place.room_row, shown_as, body, changes)?;
+    scope.log_changing(place.room, &mut place.room_row, shown_as, body, changes)?;
     Ok(message::logged(&place))
 }
 
 /// Ends a poll for good. Who asked may, and moderators. Ending one that has ended succeeds.
 pub(super) fn end(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
     place.joined()?;
-    let asked = message::find_alive(turn, place.room, target)?;
+    let asked = message::find_alive(scope, place.room, target)?;
     let poll = poll_of(&asked)?;
     if asked.user != *place.user {
         place.may(RoomAction::Moderate)?;
     }
-    let mut overlay = message::annotations(turn, place.room, target)?;
+    let mut overlay = message::annotations(scope, place.room, target)?;
     let Some(tally) = running(&mut overlay, poll, asked.at_ms, place.now_ms) else {
         return Ok(message::unchanged(&place));
     };
     place.live()?;
     tally.ended_ms = Some(place.now_ms);
-    let changes = vec![message::save_annotations(turn, place.room, target, overlay, None)?];
-    turn.log_changing(place.room, &mut place.room_row, place.user, EventBody::PollEnded { target }, changes)?;
+    let changes = vec![message::save_annotations(scope, place.room, target, overlay, None)?];
+    scope.log_changing(
+        place.room,
+        &mut place.room_row,
+        place.user,
+        EventBody::PollEnded { target },
+        changes,
+    )?;
     Ok(message::logged(&place))
 }
 
 /// Has the votes of a message removed that is deleted or has expired. They may be many, so the sweeper does it.
 pub(super) fn forget(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     seq: u64,
     overlay: &AnnotationsRow,
 ) -> Result<(), StorageError> {
     if overlay.poll.as_ref().is_some_and(|tally| tally.voters > 0) {
-        turn.rows.save(table::SWEEP, &(room, seq).key_prefix(), &SweepRow { since_ms: turn.at_ms })?;
-        turn.tell(ShardEvent::Sweep);
+        scope.rows.save(table::SWEEP, &(room, seq).key_prefix(), &SweepRow { since_ms: scope.at_ms })?;
+        scope.tell(ShardEvent::Sweep);
     }
     Ok(())
 }

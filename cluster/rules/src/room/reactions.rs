@@ -13,7 +13,7 @@ pub const REACTION_KINDS_MAX: usize = 20;
 
 /// Adds or removes a reaction. Repeats change nothing.
 pub(super) fn react(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     target: u64,
     emoji: &Emoji,
@@ -25,10 +25,10 @@ pub(super) fn react(
         place.may_take_part()?;
         place.has(Feature::Reactions)?;
     }
-    message::find_alive(turn, place.room, target)?;
+    message::find_alive(scope, place.room, target)?;
     let my_key = (place.room, place.user, target);
-    let mut mine = turn.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
-    let mut overlay = message::annotations(turn, place.room, target)?;
+    let mut mine = scope.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
+    let mut overlay = message::annotations(scope, place.room, target)?;
     let count = match (to, mine.emojis.contains(emoji)) {
         (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(&place)),
         (Switch::On, false) => one_more(&mut overlay, emoji)?,
@@ -37,31 +37,31 @@ pub(super) fn react(
     let key = (place.room, target, emoji, place.user);
     match to {
         Switch::On => {
-            let at_ms = turn.time(&place.room_row);
-            turn.rows.save(table::REACTION, key, &ReactionRow { at_ms })?;
+            let at_ms = scope.time(&place.room_row);
+            scope.rows.save(table::REACTION, key, &ReactionRow { at_ms })?;
             mine.emojis.push(emoji.clone());
         }
         Switch::Off => {
-            turn.rows.remove(table::REACTION, key);
+            scope.rows.remove(table::REACTION, key);
             mine.emojis.retain(|known| known != emoji);
         }
     }
     if mine.emojis.is_empty() {
-        turn.rows.remove(table::MY_REACTIONS, my_key);
+        scope.rows.remove(table::MY_REACTIONS, my_key);
     } else {
-        turn.rows.save(table::MY_REACTIONS, my_key, &mine)?;
+        scope.rows.save(table::MY_REACTIONS, my_key, &mine)?;
     }
     let room: &RoomId = place.room;
-    let changes = vec![message::save_annotations(turn, room, target, overlay, None)?];
+    let changes = vec![message::save_annotations(scope, room, target, overlay, None)?];
     let body = EventBody::Reacted { target, emoji: emoji.clone(), to, count };
-    turn.log_changing(room, &mut place.room_row, place.user, body, changes)?;
+    scope.log_changing(room, &mut place.room_row, place.user, body, changes)?;
     Ok(message::logged(&place))
 }
 
 /// Gives the message that was logged last the reactions that it had in another program. They have no events, so they
 /// notify nobody. What does not fit is left out.
 pub(super) fn import(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     (target, at_ms): (u64, u64),
     reactions: &[(Emoji, UserId)],
@@ -69,7 +69,7 @@ pub(super) fn import(
     let mut overlay = AnnotationsRow::default();
     for (emoji, user) in reactions {
         let my_key = (room, user, target);
-        let mut mine = turn.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
+        let mut mine = scope.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
         if mine.emojis.contains(emoji) || one_more(&mut overlay, emoji).is_err() {
             continue;
         }
@@ -77,27 +77,27 @@ pub(super) fn import(
             overlay.imported_reactors.push(user.clone());
         }
         mine.emojis.push(emoji.clone());
-        turn.rows.save(table::MY_REACTIONS, my_key, &mine)?;
-        turn.rows.save(table::REACTION, (room, target, emoji, user), &ReactionRow { at_ms })?;
+        scope.rows.save(table::MY_REACTIONS, my_key, &mine)?;
+        scope.rows.save(table::REACTION, (room, target, emoji, user), &ReactionRow { at_ms })?;
     }
     if !overlay.is_empty() {
-        let saved = message::save_annotations(turn, room, target, overlay, None)?;
-        turn.annotate_last_event(saved.overlay);
+        let saved = message::save_annotations(scope, room, target, overlay, None)?;
+        scope.annotate_last_event(saved.overlay);
     }
     Ok(())
 }
 
 /// Removes all reactions of these users to a message that is gone.
 pub(super) fn forget_all(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     users: &[UserId],
     target: u64,
 ) -> Result<(), StorageError> {
     for user in users {
-        let mine = turn.rows.load(table::MY_REACTIONS, (room, user, target))?;
+        let mine = scope.rows.load(table::MY_REACTIONS, (room, user, target))?;
         for emoji in mine.unwrap_or_default().emojis {
-            forget(turn, room, user, target, &emoji)?;
+            forget(scope, room, user, target, &emoji)?;
         }
     }
     Ok(())
@@ -105,23 +105,23 @@ pub(super) fn forget_all(
 
 /// Removes a user's reaction to a message that is gone.
 pub(super) fn forget(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     target: u64,
     emoji: &Emoji,
 ) -> Result<(), StorageError> {
     let my_key = (room, user, target);
-    let Some(mut mine) = turn.rows.load(table::MY_REACTIONS, my_key)? else {
+    let Some(mut mine) = scope.rows.load(table::MY_REACTIONS, my_key)? else {
         return Ok(());
     };
-    turn.rows.remove(table::REACTION, (room, target, emoji, user));
+    scope.rows.remove(table::REACTION, (room, target, emoji, user));
     mine.emojis.retain(|known| known != emoji);
     if mine.emojis.is_empty() {
-        turn.rows.remove(table::MY_REACTIONS, my_key);
+        scope.rows.remove(table::MY_REACTIONS, my_key);
         return Ok(());
     }
-    turn.rows.save(table::MY_REACTIONS, my_key, &mine)
+    scope.rows.save(table::MY_REACTIONS, my_key, &mine)
 }
 
 fn one_more(overlay: &mut AnnotationsRow, emoji: &Emoji) -> Result<u64, Refusal> {

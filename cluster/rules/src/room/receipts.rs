@@ -19,7 +19,7 @@ pub fn shares_positions(head: &RoomRow) -> bool {
 
 /// Moves the read position, as formats before 9 ask for it.
 pub(super) fn read(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
     reading: ReadPrivacy,
@@ -27,17 +27,17 @@ pub(super) fn read(
     let mut me: MemberRow = place.joined()?.clone();
     let before = me.clone();
     let seq = seq.min(place.room_row.last_seq);
-    markers::read_all(turn, place, &mut me, seq)?;
+    markers::read_all(scope, place, &mut me, seq)?;
     if reading == ReadPrivacy::Shown {
         show(&mut me, seq);
     }
-    save(turn, place, &before, &me)?;
+    save(scope, place, &before, &me)?;
     let (unread, mentions) = (me.unread(&place.room_row), me.unread_mentions(&place.room_row));
     let unread_in_threads = me.unread_in_threads(&place.room_row);
     if me.read_seq > before.read_seq {
         let (user, room) = (place.user.clone(), *place.room);
         let read_seq = me.read_seq;
-        turn.tell(ShardEvent::Read { user, room, read_seq, unread, mentions, unread_in_threads });
+        scope.tell(ShardEvent::Read { user, room, read_seq, unread, mentions, unread_in_threads });
     }
     Ok(Reply::Read { read_seq: me.read_seq, unread, mentions, unread_in_threads })
 }
@@ -50,19 +50,19 @@ pub(super) fn show(me: &mut MemberRow, seq: u64) {
 
 /// Moves the received position.
 pub(super) fn receive(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Reply, CommandStop> {
     let before: MemberRow = place.joined()?.clone();
     let received_seq = before.received_seq.max(seq.min(place.room_row.last_seq));
-    save(turn, place, &before, &MemberRow { received_seq, ..before.clone() })?;
+    save(scope, place, &before, &MemberRow { received_seq, ..before.clone() })?;
     Ok(Reply::Received { received_seq })
 }
 
 /// Saves the positions if they moved, and publishes what the other members may see.
 pub(super) fn save(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     before: &MemberRow,
     me: &MemberRow,
@@ -70,12 +70,12 @@ pub(super) fn save(
     if me == before {
         return Ok(());
     }
-    save_member(turn, place.room, place.user, me)?;
+    save_member(scope, place.room, place.user, me)?;
     let (read_seq, received_seq) = (me.shown_seq, me.received_seq);
     let moved = (read_seq, received_seq) != (before.shown_seq, before.received_seq);
     if moved && shares_positions(&place.room_row) {
         let (user, room) = (place.user.clone(), *place.room);
-        turn.tell(ShardEvent::Receipt { user, room, read_seq, received_seq });
+        scope.tell(ShardEvent::Receipt { user, room, read_seq, received_seq });
     }
     Ok(())
 }

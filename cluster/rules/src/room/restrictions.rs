@@ -10,23 +10,23 @@ use crate::room::MemberContext;
 use crate::room::rights::MODERATING_ROLE;
 
 /// Deletes a ban without logging it. The caller saves the room's row.
-pub(crate) fn forget_ban(turn: &mut CommandScope<'_, '_>, place: &mut MemberContext<'_>, target: &UserId) {
-    turn.rows.remove(table::BAN, (place.room, target));
+pub(crate) fn forget_ban(scope: &mut CommandScope<'_, '_>, place: &mut MemberContext<'_>, target: &UserId) {
+    scope.rows.remove(table::BAN, (place.room, target));
     place.room_row.bans = place.room_row.bans.saturating_sub(1);
 }
 
 /// The stored ban of a user, in force or expired.
 pub(crate) fn ban_of(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
 ) -> Result<Option<BanRow>, StorageError> {
-    turn.rows.load(table::BAN, (room, user))
+    scope.rows.load(table::BAN, (room, user))
 }
 
 /// Refuses the entry of a bot whose owner is banned or muted, also if the owner has left since.
 pub(crate) fn check_owner(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     owner: &UserId,
     entry: &BotEntry,
@@ -35,23 +35,23 @@ pub(crate) fn check_owner(
         // An outsider learns nothing here about a hidden room: the entry itself is refused.
         BotEntry::Join => !place.is_inside() && (place.me.is_some() || place.room_row.kind == RoomKind::Open),
         BotEntry::Link(_) => !place.is_inside(),
-        BotEntry::Invite(bot) => place.is_inside() && place.other(turn, bot)?.is_none(),
+        BotEntry::Invite(bot) => place.is_inside() && place.other(scope, bot)?.is_none(),
     };
     if !is_new {
         return Ok(());
     }
-    check_owner_of_new_bot(turn, place, owner)
+    check_owner_of_new_bot(scope, place, owner)
 }
 
 /// The same for a bot that is not in the room yet, however it enters.
 pub(super) fn check_owner_of_new_bot(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     owner: &UserId,
 ) -> Result<(), CommandStop> {
-    place.check_ban(ban_of(turn, place.room, owner)?.as_ref())?;
-    let former = turn.rows.load(table::FORMER_MEMBER, (place.room, owner))?;
-    let muted = place.other(turn, owner)?.map(|row| row.muted).or(former.map(|row| row.muted));
+    place.check_ban(ban_of(scope, place.room, owner)?.as_ref())?;
+    let former = scope.rows.load(table::FORMER_MEMBER, (place.room, owner))?;
+    let muted = place.other(scope, owner)?.map(|row| row.muted).or(former.map(|row| row.muted));
     match muted.filter(|muted| muted.holds(place.now_ms)) {
         Some(muted) => Err(Refusal::Muted { retry_after_ms: muted.remaining_ms(place.now_ms) }.into()),
         None => Ok(()),

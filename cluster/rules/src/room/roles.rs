@@ -12,14 +12,14 @@ use crate::command_scope::{CommandScope, CommandStop};
 /// Assigns a role to a joined member. Both the new role and the member's current one must be below the
 /// sender's. The owner may also transfer the room, and becomes an admin.
 pub(super) fn set_role(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
     role: Role,
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
     place.may(RoomAction::AssignRole)?;
-    let row = place.other(turn, target)?.filter(|row| row.state == MemberState::Joined);
+    let row = place.other(scope, target)?.filter(|row| row.state == MemberState::Joined);
     let row = row.ok_or(Refusal::NotMember)?;
     if row.role == role {
         return Ok(());
@@ -32,26 +32,26 @@ pub(super) fn set_role(
     if me.role <= role && !hands_over {
         return Err(Refusal::Forbidden.into());
     }
-    give(turn, place, target, row, role)?;
+    give(scope, place, target, row, role)?;
     if hands_over {
-        give(turn, place, &place.user.clone(), me, Role::Admin)?;
+        give(scope, place, &place.user.clone(), me, Role::Admin)?;
     }
     Ok(())
 }
 
 /// Makes a joined member the owner, before the present one leaves.
 pub(super) fn hand_over(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     successor: &UserId,
 ) -> Result<(), CommandStop> {
-    let row = place.other(turn, successor)?.filter(|row| row.state == MemberState::Joined);
-    give(turn, place, successor, row.ok_or(Refusal::NotMember)?, Role::Owner)
+    let row = place.other(scope, successor)?.filter(|row| row.state == MemberState::Joined);
+    give(scope, place, successor, row.ok_or(Refusal::NotMember)?, Role::Owner)
 }
 
 /// Gives a member a role, whoever asks.
 pub(super) fn give(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     target: &UserId,
     mut row: MemberRow,
@@ -62,8 +62,8 @@ pub(super) fn give(
         // Nobody could unmute an owner.
         row.muted = Until::OVER;
     }
-    save_member(turn, place.room, target, &row)?;
+    save_member(scope, place.room, target, &row)?;
     let body = EventBody::Role { target: target.clone(), role };
-    turn.log(place.room, &mut place.room_row, place.user, body)?;
+    scope.log(place.room, &mut place.room_row, place.user, body)?;
     Ok(())
 }

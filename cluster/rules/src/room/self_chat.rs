@@ -11,30 +11,30 @@ use crate::command_scope::{CommandScope, CommandStop};
 
 /// Creates the room. A repeat changes nothing.
 pub(super) fn create(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
 ) -> Result<(), CommandStop> {
-    if let Some(known) = turn.rows.load(table::ROOM, room)? {
+    if let Some(known) = scope.rows.load(table::ROOM, room)? {
         return if known.is_self_chat_of(user) { Ok(()) } else { Err(Refusal::RoomExists.into()) };
     }
     let kind = RoomKind::Direct;
-    let mut head = RoomRow::new(kind, String::new(), String::new(), turn.at_ms);
+    let mut head = RoomRow::new(kind, String::new(), String::new(), scope.at_ms);
     (head.pair, head.joined, head.places_max) = (Some((user.clone(), user.clone())), 1, 1);
-    let seq = turn.log(room, &mut head, user, EventBody::Created { kind, title: String::new() })?;
-    save_member(turn, room, user, &MemberRow::new(MemberState::Joined, Role::Member, seq, 0))?;
-    Ok(notify_user_shard(turn, room, user, Some(MemberState::Joined), seq)?)
+    let seq = scope.log(room, &mut head, user, EventBody::Created { kind, title: String::new() })?;
+    save_member(scope, room, user, &MemberRow::new(MemberState::Joined, Role::Member, seq, 0))?;
+    Ok(notify_user_shard(scope, room, user, Some(MemberState::Joined), seq)?)
 }
 
 /// Deletes the room with its messages and files. Refuses for any other room.
 pub(super) fn delete(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
     if !place.room_row.is_self_chat_of(place.user) {
         return Err(Refusal::Forbidden.into());
     }
-    Ok(archive::set_life(turn, place, RoomLife::Deleted)?)
+    Ok(archive::set_life(scope, place, RoomLife::Deleted)?)
 }
 
 #[cfg(test)]

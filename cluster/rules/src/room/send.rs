@@ -29,17 +29,17 @@ pub(super) struct SendCommand<'a> {
 /// Sends a message at most once: the record of the send is written together with the message and lives as
 /// long.
 pub(super) fn send(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     said: &SendCommand<'_>,
 ) -> Result<Reply, CommandStop> {
     place.joined()?;
     let hash = said.hash()?;
-    if let Some(reply) = repeated(turn, &place, said.cid, hash)? {
+    if let Some(reply) = repeated(scope, &place, said.cid, hash)? {
         return Ok(reply);
     }
-    place.not_blocked(turn)?;
-    check_order(turn, &place, said)?;
+    place.not_blocked(scope)?;
+    check_order(scope, &place, said)?;
     place.may_speak()?;
     if let Some(extra) = said.extra {
         if extra.content == Content::System {
@@ -48,45 +48,45 @@ pub(super) fn send(
         mentions::check(&place, &extra.mentions)?;
     }
     let had_unread = place.joined()?.unread(&place.room_row);
-    let (seq, at_ms) = log_message(turn, &mut place, said, hash)?;
+    let (seq, at_ms) = log_message(scope, &mut place, said, hash)?;
     let mut me: MemberRow = place.joined()?.clone();
     me.last_send_ms = at_ms;
     match said.by_content() {
-        Some(extra) => markers::sent(turn, &place, &mut me, (extra, had_unread))?,
-        None => markers::read_room_to_end(turn, &place, &mut me)?,
+        Some(extra) => markers::sent(scope, &place, &mut me, (extra, had_unread))?,
+        None => markers::read_room_to_end(scope, &place, &mut me)?,
     }
-    save_member(turn, place.room, place.user, &me)?;
+    save_member(scope, place.room, place.user, &me)?;
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
 }
 
 /// The same for the system, which is in no room and has every right of a sender.
 pub(super) fn send_as_system(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     said: &SendCommand<'_>,
 ) -> Result<Reply, CommandStop> {
     let hash = said.hash()?;
-    if let Some(reply) = repeated(turn, &place, said.cid, hash)? {
+    if let Some(reply) = repeated(scope, &place, said.cid, hash)? {
         return Ok(reply);
     }
-    check_order(turn, &place, said)?;
+    check_order(scope, &place, said)?;
     place.live()?;
-    let (seq, at_ms) = log_message(turn, &mut place, said, hash)?;
+    let (seq, at_ms) = log_message(scope, &mut place, said, hash)?;
     if let Some(extra) = said.by_content() {
-        markers::add_followers_of_reply(turn, &place, extra)?;
+        markers::add_followers_of_reply(scope, &place, extra)?;
     }
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
 }
 
 /// The answer to the earlier command with this cid, if there was one. Refuses if that had another hash.
 pub(super) fn repeated(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     cid: &Cid,
     hash: u64,
 ) -> Result<Option<Reply>, CommandStop> {
-    let sent = turn.rows.load(table::SENT, (place.room, place.user, cid))?;
-    match sent.filter(|_| turn.rows.fault_switch() != FaultSwitch::WithoutDedup) {
+    let sent = scope.rows.load(table::SENT, (place.room, place.user, cid))?;
+    match sent.filter(|_| scope.rows.fault_switch() != FaultSwitch::WithoutDedup) {
         Some(sent) if sent.hash.is_some_and(|known| known != hash) => Err(Refusal::CidConflict.into()),
         Some(sent) => Ok(Some(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })),
         None => Ok(None),
@@ -95,12 +95,12 @@ pub(super) fn repeated(
 
 /// Refuses if the send that must come first is not in the log.
 fn check_order(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     said: &SendCommand<'_>,
 ) -> Result<(), CommandStop> {
     match said.after {
-        Some(after) if !turn.rows.has(table::SENT, (place.room, place.user, after))? => {
+        Some(after) if !scope.rows.has(table::SENT, (place.room, place.user, after))? => {
             Err(Refusal::OutOfOrder.into())
         }
         _ => Ok(()),
@@ -109,25 +109,25 @@ fn check_order(
 
 /// Logs the message of a sender who may send it, with the record of the send. Answers its seq and time.
 fn log_message(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     said: &SendCommand<'_>,
     hash: u64,
 ) -> Result<(u64, u64), CommandStop> {
     let (extra, changes) = match said.extra {
-        Some(extra) => apply_extra(turn, place, extra)?,
+        Some(extra) => apply_extra(scope, place, extra)?,
         None => (None, Vec::new()),
     };
     if said.stands_in == StandsIn::Thread || said.by_content().is_some_and(Extra::is_only_in_thread) {
         place.room_row.messages_in_threads += 1;
     }
     let body = EventBody::Message { cid: said.cid.clone(), text: said.text.to_owned(), extra };
-    let seq = turn.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    let seq = scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
     let at_ms = place.room_row.last_event_ms;
     let key = (place.room, place.user, said.cid);
-    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
+    scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
     if let Some(key) = said.extra.and_then(|extra| extra.server.as_ref()) {
-        server::audit_message(turn, place, (key, ServerAct::MessageSent), seq)?;
+        server::audit_message(scope, place, (key, ServerAct::MessageSent), seq)?;
     }
     Ok((seq, at_ms))
 }
@@ -135,35 +135,35 @@ fn log_message(
 /// Checks the content beside the text, and updates its thread and the mentioned members. Answers what is
 /// stored with the message.
 fn apply_extra(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(Option<Box<Extra>>, Vec<LogChange>), CommandStop> {
     if extra.live.is_some() {
-        live::check_opening(turn, place, extra)?;
+        live::check_opening(scope, place, extra)?;
     }
     if let Some(reply) = extra.reply {
-        message::find(turn, place.room, reply)?;
+        message::find(scope, place.room, reply)?;
     }
     let thread = match extra.thread {
-        Some(thread) => Some(threads::root(turn, place, thread.root)?),
+        Some(thread) => Some(threads::root(scope, place, thread.root)?),
         None => None,
     };
-    let file = files::named(turn, place, &extra.content)?;
+    let file = files::named(scope, place, &extra.content)?;
     // No refusal is possible after this line: it starts to write.
     let seq = place.room_row.last_seq + 1;
     if extra.is_being_written() {
-        live::open(turn, place, seq)?;
+        live::open(scope, place, seq)?;
     } else {
-        mentions::change(turn, place, seq, (&Mentions::default(), &extra.mentions))?;
+        mentions::change(scope, place, seq, (&Mentions::default(), &extra.mentions))?;
     }
     let mut stored = extra.clone();
     if let Some(file) = file {
-        stored.content = file.send(turn, place.room, seq, stored.content)?;
+        stored.content = file.send(scope, place.room, seq, stored.content)?;
     }
     let mut changes = Vec::new();
     if let Some(thread) = thread {
-        let (in_thread, change) = thread.grow(turn, place.room, seq)?;
+        let (in_thread, change) = thread.grow(scope, place.room, seq)?;
         stored.thread = Some(in_thread);
         changes.push(change);
     }

@@ -29,7 +29,7 @@ pub fn keyed_room(key: &str, generation: u32) -> RoomId {
 
 /// Applies one operation.
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (room, server): (&RoomId, &UserId),
     key: &str,
     op: &ServerRoomOp,
@@ -37,33 +37,33 @@ pub(super) fn decide(
     if !server.is_server() {
         return Err(Refusal::Forbidden.into());
     }
-    let load = |turn: &CommandScope<'_, '_>| -> Result<_, CommandStop> {
-        let place = MemberContext::load(turn, room, server)?;
+    let load = |scope: &CommandScope<'_, '_>| -> Result<_, CommandStop> {
+        let place = MemberContext::load(scope, room, server)?;
         place.not_direct()?;
         Ok(place)
     };
     let (act, user) = match op {
         ServerRoomOp::Create { room_key, title, topic, members, custom } => {
-            let head = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), turn.at_ms);
+            let head = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), scope.at_ms);
             let row = ServerRoomRow { key: room_key.clone(), custom: custom.clone(), is_ownerless: true };
-            (create(turn, (room, server), (head, &row), members)?, None)
+            (create(scope, (room, server), (head, &row), members)?, None)
         }
         ServerRoomOp::Change { title, topic, sort_title, custom } => {
             let asked = RoomChange { title: title.clone(), topic: topic.clone(), ..RoomChange::default() };
-            let place = load(turn)?;
-            (change(turn, place, (&asked, sort_title), custom.as_ref())?, None)
+            let place = load(scope)?;
+            (change(scope, place, (&asked, sort_title), custom.as_ref())?, None)
         }
         ServerRoomOp::AddMember { user, role, bot_owner } => {
-            let place = load(turn)?;
-            (add_member(turn, &place, (user, bot_owner.as_ref()), *role)?, Some(user.clone()))
+            let place = load(scope)?;
+            (add_member(scope, &place, (user, bot_owner.as_ref()), *role)?, Some(user.clone()))
         }
         ServerRoomOp::RemoveMember(user) => {
-            let place = load(turn)?;
-            (remove_member(turn, place, user)?, Some(user.clone()))
+            let place = load(scope)?;
+            (remove_member(scope, place, user)?, Some(user.clone()))
         }
     };
     let Some(act) = act else { return Ok(()) };
-    Ok(turn.audit(
+    Ok(scope.audit(
         server,
         AuditAction::Server { key: key.to_owned(), act, room: Some(*room), user, seq: None },
     )?)
@@ -71,13 +71,13 @@ pub(super) fn decide(
 
 /// Audits what a key did to the sender's message at `seq`.
 pub(super) fn audit_message(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     (key, act): (&str, ServerAct),
     seq: u64,
 ) -> Result<(), StorageError> {
     let (room, user) = (Some(*place.room), Some(place.user).filter(|user| !user.is_server()).cloned());
-    turn.audit(
+    scope.audit(
         &UserId::of_server(),
         AuditAction::Server { key: key.to_owned(), act, room, user, seq: Some(seq) },
     )
@@ -85,28 +85,28 @@ pub(super) fn audit_message(
 
 /// What a server has said about the room; the default if nothing.
 pub(super) fn row_of(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
 ) -> Result<ServerRoomRow, StorageError> {
     if !place.room_row.has_server_row {
         return Ok(ServerRoomRow::default());
     }
-    Ok(turn.rows.load(table::SERVER_ROOM, place.room)?.unwrap_or_default())
+    Ok(scope.rows.load(table::SERVER_ROOM, place.room)?.unwrap_or_default())
 }
 
 /// Creates the room with its members in one step, so that nobody finds half a room. Like the operations below, it answers
 /// what is to be audited; `None`: nothing changed.
 fn create(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     (room, server): (&RoomId, &UserId),
     (mut head, row): (RoomRow, &ServerRoomRow),
     members: &[UserId],
 ) -> Result<Option<ServerAct>, CommandStop> {
-    if let Some(known) = turn.rows.load(table::ROOM, room)? {
+    if let Some(known) = scope.rows.load(table::ROOM, room)? {
         if known.life == RoomLife::Deleted {
             return Err(Refusal::NoRoom.into());
         }
-        let known = turn.rows.load(table::SERVER_ROOM, room)?;
+        let known = scope.rows.load(table::SERVER_ROOM, room)?;
         let is_same = known.is_some_and(|known| known.is_ownerless && known.key == row.key);
         return if is_same { Ok(None) } else { Err(Refusal::RoomExists.into()) };
     }
@@ -115,43 +115,43 @@ fn create(
     // There is no owner, and no lower role can change this.
     head.rights.set(Right::Invite, Role::Owner);
     head.has_server_row = true;
-    turn.rows.save(table::SERVER_ROOM, room, row)?;
+    scope.rows.save(table::SERVER_ROOM, room, row)?;
     let created = EventBody::Created { kind: head.kind, title: head.title.clone() };
-    turn.log(room, &mut head, server, created)?;
+    scope.log(room, &mut head, server, created)?;
     for member in members {
-        let mut place = MemberContext::load(turn, room, member)?;
-        membership::enter(turn, &mut place)?;
+        let mut place = MemberContext::load(scope, room, member)?;
+        membership::enter(scope, &mut place)?;
     }
     Ok(Some(ServerAct::RoomCreated))
 }
 
 fn change(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     (asked, sort_title): (&RoomChange, &str),
     custom: Option<&CustomData>,
 ) -> Result<Option<ServerAct>, CommandStop> {
     place.live()?;
-    let (known, last_seq) = (row_of(turn, &place)?, place.room_row.last_seq);
+    let (known, last_seq) = (row_of(scope, &place)?, place.room_row.last_seq);
     let custom = custom.filter(|custom| known.custom.as_ref() != Some(*custom));
     if let Some(custom) = custom {
         let row = ServerRoomRow { custom: Some(custom.clone()), ..known };
-        turn.rows.save(table::SERVER_ROOM, place.room, &row)?;
+        scope.rows.save(table::SERVER_ROOM, place.room, &row)?;
         place.room_row.has_server_row = true;
-        turn.rows.save(table::ROOM, place.room, &place.room_row)?;
+        scope.rows.save(table::ROOM, place.room, &place.room_row)?;
     }
-    settings::apply_change(turn, &mut place, asked, sort_title)?;
+    settings::apply_change(scope, &mut place, asked, sort_title)?;
     Ok((custom.is_some() || place.room_row.last_seq > last_seq).then_some(ServerAct::RoomChanged))
 }
 
 /// The first member of a room that a person made owns it, as whoever joins it does.
 fn add_member(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     (user, bot_owner): (&UserId, Option<&UserId>),
     role: Option<Role>,
 ) -> Result<Option<ServerAct>, CommandStop> {
-    let mut member = MemberContext::load(turn, place.room, user)?;
+    let mut member = MemberContext::load(scope, place.room, user)?;
     let known = member.joined().ok().map(|row| row.role);
     if known.is_some() && role.is_none_or(|role| known == Some(role)) {
         return Ok(None);
@@ -165,29 +165,29 @@ fn add_member(
     if known.is_none() {
         member.not_banned()?;
         if let Some(owner) = bot_owner {
-            restrictions::check_owner_of_new_bot(turn, &member, owner)?;
+            restrictions::check_owner_of_new_bot(scope, &member, owner)?;
         }
-        membership::enter(turn, &mut member)?;
+        membership::enter(scope, &mut member)?;
     }
-    let row: Option<MemberRow> = place.other(turn, user)?;
+    let row: Option<MemberRow> = place.other(scope, user)?;
     if let Some((row, role)) =
         row.zip(role).filter(|(row, role)| row.role != *role && row.role != Role::Owner)
     {
-        let mut place = MemberContext::load(turn, place.room, place.user)?;
-        roles::give(turn, &mut place, user, row, role)?;
+        let mut place = MemberContext::load(scope, place.room, place.user)?;
+        roles::give(scope, &mut place, user, row, role)?;
     }
     Ok(Some(if known.is_none() { ServerAct::MemberAdded } else { ServerAct::RoleChanged }))
 }
 
 fn remove_member(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     mut place: MemberContext<'_>,
     user: &UserId,
 ) -> Result<Option<ServerAct>, CommandStop> {
-    let Some(row) = place.other(turn, user)? else { return Ok(None) };
+    let Some(row) = place.other(scope, user)? else { return Ok(None) };
     if row.role == Role::Owner && place.room_row.joined > 1 {
         return Err(Refusal::OwnerFixed.into());
     }
-    membership::remove(turn, &mut place, &row, user, EventBody::Kicked { target: user.clone() })?;
+    membership::remove(scope, &mut place, &row, user, EventBody::Kicked { target: user.clone() })?;
     Ok(Some(ServerAct::MemberRemoved))
 }

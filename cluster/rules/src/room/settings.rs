@@ -16,7 +16,7 @@ use crate::direct_room;
 
 /// Creates a room. If a direct room exists already, the command succeeds for its two users.
 pub(super) fn create(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     kind: RoomKind,
@@ -24,7 +24,7 @@ pub(super) fn create(
     members: &[UserId],
 ) -> Result<(), CommandStop> {
     let pair = direct_pair(kind, user, members)?;
-    if let Some(existing) = turn.rows.load(table::ROOM, room)? {
+    if let Some(existing) = scope.rows.load(table::ROOM, room)? {
         return if pair.is_some() && existing.pair == pair {
             Ok(())
         } else {
@@ -32,9 +32,9 @@ pub(super) fn create(
         };
     }
     if pair.is_some() {
-        direct_room::check(turn, room)??;
+        direct_room::check(scope, room)??;
     }
-    let mut head = RoomRow::new(kind, title.clone(), topic.clone(), turn.at_ms);
+    let mut head = RoomRow::new(kind, title.clone(), topic.clone(), scope.at_ms);
     head.pair = pair;
     if kind == RoomKind::Open {
         head.sort_title.clone_from(sort_title);
@@ -45,44 +45,44 @@ pub(super) fn create(
     if kind == RoomKind::Direct {
         head.joined = 2;
     }
-    let seq = turn.log(room, &mut head, user, EventBody::Created { kind, title: title.clone() })?;
+    let seq = scope.log(room, &mut head, user, EventBody::Created { kind, title: title.clone() })?;
     let role = if kind == RoomKind::Direct { Role::Member } else { Role::Owner };
     let inside = |role| MemberRow::new(MemberState::Joined, role, seq, 0);
-    save_member(turn, room, user, &inside(role))?;
-    notify_user_shard(turn, room, user, Some(MemberState::Joined), seq)?;
+    save_member(scope, room, user, &inside(role))?;
+    notify_user_shard(scope, room, user, Some(MemberState::Joined), seq)?;
     for guest in guests {
         if kind == RoomKind::Direct {
-            save_member(turn, room, guest, &inside(Role::Member))?;
-            notify_user_shard(turn, room, guest, Some(MemberState::Joined), seq)?;
+            save_member(scope, room, guest, &inside(Role::Member))?;
+            notify_user_shard(scope, room, guest, Some(MemberState::Joined), seq)?;
             continue;
         }
         head.invited += 1;
-        let seq = turn.log(room, &mut head, user, EventBody::Invited { target: guest.clone() })?;
+        let seq = scope.log(room, &mut head, user, EventBody::Invited { target: guest.clone() })?;
         let row = MemberRow::new(MemberState::Invited, Role::Member, seq, 0);
-        save_member(turn, room, guest, &row)?;
-        notify_invited(turn, room, guest, user, seq)?;
+        save_member(scope, room, guest, &row)?;
+        notify_invited(scope, room, guest, user, seq)?;
     }
     if kind == RoomKind::Open {
-        turn.rows.mark(table::DIRECTORY, (sort_title, room));
+        scope.rows.mark(table::DIRECTORY, (sort_title, room));
     }
     Ok(())
 }
 
 /// Changes the room's description or settings. Values that stay the same are dropped.
 pub(super) fn change(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     asked: &RoomChange,
     sort_title: &str,
 ) -> Result<(), CommandStop> {
     place.not_direct()?;
     may_change(place, asked)?;
-    apply_change(turn, place, asked, sort_title)
+    apply_change(scope, place, asked, sort_title)
 }
 
 /// The same, whoever asks.
 pub(super) fn apply_change(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     asked: &RoomChange,
     sort_title: &str,
@@ -92,18 +92,18 @@ pub(super) fn apply_change(
         return Ok(());
     }
     if let Some(title) = &change.title {
-        archive::remove_from_directory(turn, place);
+        archive::remove_from_directory(scope, place);
         place.room_row.title.clone_from(title);
         sort_title.clone_into(&mut place.room_row.sort_title);
         if place.room_row.life == RoomLife::Live {
-            archive::add_to_directory(turn, place);
+            archive::add_to_directory(scope, place);
         }
     }
     if change.picture.is_some() {
-        super::picture::forget(turn, place.room)?;
+        super::picture::forget(scope, place.room)?;
     }
     take_over(&mut place.room_row, &change);
-    turn.log(place.room, &mut place.room_row, place.user, EventBody::Changed(Box::new(change)))?;
+    scope.log(place.room, &mut place.room_row, place.user, EventBody::Changed(Box::new(change)))?;
     Ok(())
 }
 

@@ -8,24 +8,24 @@ use crate::command_scope::{CommandScope, CommandStop};
 
 /// Deletes the rows of these members and informs their shards. Does nothing if the room is not deleted.
 pub(crate) fn sweep_members(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     users: &[UserId],
 ) -> Result<(), CommandStop> {
-    let head = turn.rows.load(table::ROOM, room)?;
+    let head = scope.rows.load(table::ROOM, room)?;
     let Some(mut head) = head.filter(|head| head.life == RoomLife::Deleted) else { return Ok(()) };
     for user in users {
         let key = (room, user);
-        let Some(row) = turn.rows.load(table::MEMBER, key)? else { continue };
+        let Some(row) = scope.rows.load(table::MEMBER, key)? else { continue };
         let count = match row.state {
             MemberState::Joined => &mut head.joined,
             MemberState::Invited => &mut head.invited,
         };
         *count = count.saturating_sub(1);
-        turn.rows.remove(table::MEMBER, key);
+        scope.rows.remove(table::MEMBER, key);
         // The seq of the room's last event: their shards drop updates that are older.
-        notify_user_shard(turn, room, user, None, head.last_seq)?;
+        notify_user_shard(scope, room, user, None, head.last_seq)?;
     }
-    turn.rows.save(table::ROOM, room, &head)?;
+    scope.rows.save(table::ROOM, room, &head)?;
     Ok(())
 }

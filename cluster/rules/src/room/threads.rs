@@ -20,13 +20,13 @@ pub(super) struct Root {
 /// The root at `seq`. A message within a thread cannot be a root. A deleted message keeps an existing thread,
 /// but cannot start one.
 pub(super) fn root(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Root, CommandStop> {
     place.has(Feature::Threads)?;
-    let found = message::find(turn, place.room, seq)?;
-    let overlay = message::annotations(turn, place.room, seq)?;
+    let found = message::find(scope, place.room, seq)?;
+    let overlay = message::annotations(scope, place.room, seq)?;
     match found {
         FoundMessage::Message(message) if message.extra.thread.is_none() => {}
         FoundMessage::Tombstone { thread: None } if overlay.thread.is_some() => {}
@@ -40,14 +40,14 @@ impl Root {
     /// Adds the reply at `seq`.
     pub(super) fn grow(
         mut self,
-        turn: &mut CommandScope<'_, '_>,
+        scope: &mut CommandScope<'_, '_>,
         room: &RoomId,
         seq: u64,
     ) -> Result<(InThread, LogChange), StorageError> {
         let number = self.overlay.thread.map_or(1, |thread| thread.replies + 1);
         self.overlay.thread = Some(ThreadMark { replies: number, last_seq: seq });
-        turn.rows.mark(table::THREAD, (room, self.seq, seq));
-        let change = message::save_annotations(turn, room, self.seq, self.overlay, None)?;
+        scope.rows.mark(table::THREAD, (room, self.seq, seq));
+        let change = message::save_annotations(scope, room, self.seq, self.overlay, None)?;
         Ok((InThread { root: self.seq, number }, change))
     }
 }

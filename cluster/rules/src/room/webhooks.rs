@@ -22,133 +22,143 @@ pub const WEBHOOKS_MAX: u64 = 20;
 
 /// Applies one operation. `None` stands for [`Reply::Done`].
 pub(super) fn decide(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     op: &WebhookOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    let mut place = MemberContext::load(turn, room, user)?;
+    let mut place = MemberContext::load(scope, room, user)?;
     match op {
-        WebhookOp::Add { webhook, name, target } => add(turn, &place, *webhook, (name, target.as_ref())),
-        WebhookOp::Listen { webhook, name, target } => listen(turn, &mut place, *webhook, (name, target)),
-        WebhookOp::TakeOver(webhook) => take_over(turn, &mut place, *webhook),
-        WebhookOp::StopAllOf { user, why } => Ok(stop_all_of(turn, room, user, why)?),
-        WebhookOp::Advance { webhook, from, to } => Ok(advance(turn, room, *webhook, (*from, *to))?),
-        WebhookOp::Remove(webhook) => remove(turn, &place, *webhook),
-        WebhookOp::Resume(webhook) => resume(turn, &place, *webhook),
+        WebhookOp::Add { webhook, name, target } => add(scope, &place, *webhook, (name, target.as_ref())),
+        WebhookOp::Listen { webhook, name, target } => listen(scope, &mut place, *webhook, (name, target)),
+        WebhookOp::TakeOver(webhook) => take_over(scope, &mut place, *webhook),
+        WebhookOp::StopAllOf { user, why } => Ok(stop_all_of(scope, room, user, why)?),
+        WebhookOp::Advance { webhook, from, to } => Ok(advance(scope, room, *webhook, (*from, *to))?),
+        WebhookOp::Remove(webhook) => remove(scope, &place, *webhook),
+        WebhookOp::Resume(webhook) => resume(scope, &place, *webhook),
         WebhookOp::Post { webhook, cid, text, name, mentions } => {
             let said = PostedMessage { cid, text, name: name.as_deref(), mentions };
-            return post(turn, &mut place, *webhook, &said).map(Some);
+            return post(scope, &mut place, *webhook, &said).map(Some);
         }
-        WebhookOp::Deliver { webhook, from, to } => Ok(deliver(turn, room, *webhook, (*from, *to))?),
-        WebhookOp::Fail { webhook, why, off_after_ms } => Ok(fail(turn, room, *webhook, why, *off_after_ms)?),
+        WebhookOp::Deliver { webhook, from, to } => Ok(deliver(scope, room, *webhook, (*from, *to))?),
+        WebhookOp::Fail { webhook, why, off_after_ms } => {
+            Ok(fail(scope, room, *webhook, why, *off_after_ms)?)
+        }
     }?;
     Ok(None)
 }
 
 /// Creates a webhook. A repeat changes nothing.
 fn add(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &MemberContext<'_>,
     id: LinkId,
     (name, target): (&str, Option<&WebhookTarget>),
 ) -> Result<(), CommandStop> {
     keeps(place)?;
     place.live()?;
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     if row.webhooks.iter().any(|webhook| webhook.id == id) {
         return Ok(());
     }
     if row.webhooks.len() as u64 >= WEBHOOKS_MAX {
         return Err(Refusal::TooMany { what: "webhooks of this room".to_owned(), max: WEBHOOKS_MAX }.into());
     }
-    let (name, by, created_ms) = (name.to_owned(), place.user.clone(), turn.at_ms);
+    let (name, by, created_ms) = (name.to_owned(), place.user.clone(), scope.at_ms);
     row.webhooks.push(RoomWebhook { id, name, by, created_ms, stopped_ms: 0 });
-    turn.rows.save(table::WEBHOOKS, place.room, &row)?;
+    scope.rows.save(table::WEBHOOKS, place.room, &row)?;
     if let Some(WebhookTarget { address, secret, bot }) = target.cloned() {
         // Only what happens from now on is posted.
         let (done_seq, until_seq) = (place.room_row.last_seq, place.room_row.last_seq);
         let state = ReceiverState::Working;
         let target = WebhookTargetRow { address, secret, bot, done_seq, until_seq, state };
-        turn.rows.save(table::WEBHOOK_TARGET, (place.room, &id), &target)?;
+        scope.rows.save(table::WEBHOOK_TARGET, (place.room, &id), &target)?;
     }
-    Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookAdded))?)
+    Ok(scope.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookAdded))?)
 }
 
 /// Creates a webhook with a receiver, and tells the room. A repeat changes nothing.
 fn listen(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     id: LinkId,
     (name, target): (&str, &WebhookTarget),
 ) -> Result<(), CommandStop> {
-    let is_known = load(turn, place.room)?.webhooks.iter().any(|webhook| webhook.id == id);
-    add(turn, place, id, (name, Some(target)))?;
-    let Some(row) = load_target(turn, place.room, id)?.filter(|_| !is_known) else { return Ok(()) };
+    let is_known = load(scope, place.room)?.webhooks.iter().any(|webhook| webhook.id == id);
+    add(scope, place, id, (name, Some(target)))?;
+    let Some(row) = load_target(scope, place.room, id)?.filter(|_| !is_known) else { return Ok(()) };
     // The receiver begins behind the event about itself.
-    let seq = announce(turn, place, name)?;
-    Ok(save_target(turn, place.room, id, &WebhookTargetRow { done_seq: seq, until_seq: seq, ..row })?)
+    let seq = announce(scope, place, name)?;
+    Ok(save_target(scope, place.room, id, &WebhookTargetRow { done_seq: seq, until_seq: seq, ..row })?)
 }
 
 fn announce(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     name: &str,
 ) -> Result<u64, StorageError> {
-    turn.log(place.room, &mut place.room_row, place.user, EventBody::Listening { name: name.to_owned() })
+    scope.log(place.room, &mut place.room_row, place.user, EventBody::Listening { name: name.to_owned() })
 }
 
 /// Makes a webhook the user's, and has it go on where it stopped.
 fn take_over(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), CommandStop> {
     keeps(place)?;
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     let webhook = row.webhooks.iter_mut().find(|webhook| webhook.id == id).ok_or(Refusal::NoWebhook)?;
-    if let Some(target) = load_target(turn, place.room, id)? {
-        save_target(turn, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..target })?;
+    if let Some(target) = load_target(scope, place.room, id)? {
+        save_target(scope, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..target })?;
         if webhook.by != *place.user {
-            announce(turn, place, &webhook.name)?;
+            announce(scope, place, &webhook.name)?;
         }
     }
     (webhook.by, webhook.stopped_ms) = (place.user.clone(), 0);
-    Ok(turn.rows.save(table::WEBHOOKS, place.room, &row)?)
+    Ok(scope.rows.save(table::WEBHOOKS, place.room, &row)?)
 }
 
 /// Stops the webhooks of a user until somebody takes them over.
 fn stop_all_of(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     user: &UserId,
     why: &str,
 ) -> Result<(), StorageError> {
-    let mut row = load(turn, room)?;
+    let mut row = load(scope, room)?;
     let before = row.clone();
     for webhook in row.webhooks.iter_mut().filter(|webhook| webhook.by == *user && webhook.stopped_ms == 0) {
-        webhook.stopped_ms = turn.at_ms.max(1);
-        fail(turn, room, webhook.id, why, 0)?;
+        webhook.stopped_ms = scope.at_ms.max(1);
+        fail(scope, room, webhook.id, why, 0)?;
     }
-    if row == before { Ok(()) } else { turn.rows.save(table::WEBHOOKS, room, &row) }
+    if row == before { Ok(()) } else { scope.rows.save(table::WEBHOOKS, room, &row) }
 }
 
 /// Deletes a webhook. Deleting an unknown one succeeds.
-fn remove(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>, id: LinkId) -> Result<(), CommandStop> {
+fn remove(
+    scope: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    id: LinkId,
+) -> Result<(), CommandStop> {
     keeps(place)?;
-    let mut row = load(turn, place.room)?;
+    let mut row = load(scope, place.room)?;
     let Some(at) = row.webhooks.iter().position(|webhook| webhook.id == id) else { return Ok(()) };
     row.webhooks.remove(at);
-    turn.rows.save(table::WEBHOOKS, place.room, &row)?;
-    turn.rows.remove(table::WEBHOOK_TARGET, (place.room, &id));
-    Ok(turn.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookRemoved))?)
+    scope.rows.save(table::WEBHOOKS, place.room, &row)?;
+    scope.rows.remove(table::WEBHOOK_TARGET, (place.room, &id));
+    Ok(scope.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookRemoved))?)
 }
 
 /// Has events posted again, from where it stopped.
-fn resume(turn: &mut CommandScope<'_, '_>, place: &MemberContext<'_>, id: LinkId) -> Result<(), CommandStop> {
+fn resume(
+    scope: &mut CommandScope<'_, '_>,
+    place: &MemberContext<'_>,
+    id: LinkId,
+) -> Result<(), CommandStop> {
     keeps(place)?;
-    let row = load_target(turn, place.room, id)?.ok_or(Refusal::NoWebhook)?;
-    Ok(save_target(turn, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..row })?)
+    let row = load_target(scope, place.room, id)?.ok_or(Refusal::NoWebhook)?;
+    Ok(save_target(scope, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..row })?)
 }
 
 /// Refuses who does not keep the room. A direct room has no webhooks: nobody keeps it.
@@ -168,13 +178,13 @@ struct PostedMessage<'a> {
 
 /// Logs the message at most once, like a send. Whoever made the webhook could mention everybody, so it may too.
 fn post(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     place: &mut MemberContext<'_>,
     id: LinkId,
     said: &PostedMessage<'_>,
 ) -> Result<Reply, CommandStop> {
     let PostedMessage { cid, text, name, mentions } = *said;
-    let webhook = load(turn, place.room)?.webhooks.into_iter().find(|webhook| webhook.id == id);
+    let webhook = load(scope, place.room)?.webhooks.into_iter().find(|webhook| webhook.id == id);
     let webhook = webhook.filter(|webhook| webhook.stopped_ms == 0).ok_or(Refusal::NoWebhook)?;
     let name = name.map_or(webhook.name, str::to_owned);
     let automatic = Some(AutomaticAuthor::Webhook { id, name });
@@ -182,7 +192,7 @@ fn post(
     let (after, stands_in) = (None, StandsIn::Room);
     let hash = SendCommand { cid, text, extra: Some(&extra), after, stands_in }.hash()?;
     let key = (place.room, place.user, cid);
-    if let Some(sent) = turn.rows.load(table::SENT, key)? {
+    if let Some(sent) = scope.rows.load(table::SENT, key)? {
         if sent.hash.is_some_and(|known| known != hash) {
             return Err(Refusal::CidConflict.into());
         }
@@ -190,22 +200,22 @@ fn post(
     }
     place.live()?;
     let seq = place.room_row.last_seq + 1;
-    mentions::change(turn, place, seq, (&Mentions::default(), mentions))?;
+    mentions::change(scope, place, seq, (&Mentions::default(), mentions))?;
     let body = EventBody::Message { cid: cid.clone(), text: text.to_owned(), extra: extra.boxed() };
-    let seq = turn.log(place.room, &mut place.room_row, place.user, body)?;
+    let seq = scope.log(place.room, &mut place.room_row, place.user, body)?;
     let at_ms = place.room_row.last_event_ms;
-    turn.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
+    scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
 }
 
 /// Stores how far a receiver is, unless it is elsewhere by now.
 fn deliver(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     id: LinkId,
     (from, to): (DeliveredUpTo, DeliveredUpTo),
 ) -> Result<(), StorageError> {
-    let Some(row) = load_target(turn, room, id)? else { return Ok(()) };
+    let Some(row) = load_target(scope, room, id)? else { return Ok(()) };
     let known = DeliveredUpTo { done_seq: row.done_seq, until_seq: row.until_seq };
     if known != from || to.done_seq < from.done_seq || to.until_seq < to.done_seq {
         return Ok(());
@@ -213,62 +223,62 @@ fn deliver(
     // Only an answer ends a failure, not the next try.
     let state = if to.done_seq > from.done_seq { ReceiverState::Working } else { row.state };
     let DeliveredUpTo { done_seq, until_seq } = to;
-    save_target(turn, room, id, &WebhookTargetRow { done_seq, until_seq, state, ..row })
+    save_target(scope, room, id, &WebhookTargetRow { done_seq, until_seq, state, ..row })
 }
 
 /// The same, unless it is off: the answer to a request that was under way does not switch it on.
 fn advance(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     id: LinkId,
     step: (DeliveredUpTo, DeliveredUpTo),
 ) -> Result<(), StorageError> {
     let is_off =
-        load_target(turn, room, id)?.is_some_and(|row| matches!(row.state, ReceiverState::Off { .. }));
-    if is_off { Ok(()) } else { deliver(turn, room, id, step) }
+        load_target(scope, room, id)?.is_some_and(|row| matches!(row.state, ReceiverState::Off { .. }));
+    if is_off { Ok(()) } else { deliver(scope, room, id, step) }
 }
 
 /// Stores since when a receiver fails. After a long time it is switched off.
 fn fail(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     id: LinkId,
     why: &str,
     off_after_ms: u64,
 ) -> Result<(), StorageError> {
-    let Some(row) = load_target(turn, room, id)? else { return Ok(()) };
+    let Some(row) = load_target(scope, room, id)? else { return Ok(()) };
     let since_ms = match row.state {
         // A time in the future was stored while the clock was ahead.
-        ReceiverState::Failing { since_ms, .. } => since_ms.min(turn.at_ms),
-        ReceiverState::Working => turn.at_ms,
+        ReceiverState::Failing { since_ms, .. } => since_ms.min(scope.at_ms),
+        ReceiverState::Working => scope.at_ms,
         ReceiverState::Off { .. } => return Ok(()),
     };
     let why = why.to_owned();
-    let state = if turn.at_ms.saturating_sub(since_ms) >= off_after_ms {
-        ReceiverState::Off { since_ms: turn.at_ms, why }
+    let state = if scope.at_ms.saturating_sub(since_ms) >= off_after_ms {
+        ReceiverState::Off { since_ms: scope.at_ms, why }
     } else {
         ReceiverState::Failing { since_ms, why }
     };
-    save_target(turn, room, id, &WebhookTargetRow { state, ..row })
+    save_target(scope, room, id, &WebhookTargetRow { state, ..row })
 }
 
-fn load(turn: &CommandScope<'_, '_>, room: &RoomId) -> Result<WebhooksRow, StorageError> {
-    Ok(turn.rows.load(table::WEBHOOKS, room)?.unwrap_or_default())
+fn load(scope: &CommandScope<'_, '_>, room: &RoomId) -> Result<WebhooksRow, StorageError> {
+    Ok(scope.rows.load(table::WEBHOOKS, room)?.unwrap_or_default())
 }
 
 fn load_target(
-    turn: &CommandScope<'_, '_>,
+    scope: &CommandScope<'_, '_>,
     room: &RoomId,
     id: LinkId,
 ) -> Result<Option<WebhookTargetRow>, StorageError> {
-    turn.rows.load(table::WEBHOOK_TARGET, (room, &id))
+    scope.rows.load(table::WEBHOOK_TARGET, (room, &id))
 }
 
 fn save_target(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     id: LinkId,
     row: &WebhookTargetRow,
 ) -> Result<(), StorageError> {
-    turn.rows.save(table::WEBHOOK_TARGET, (room, &id), row)
+    scope.rows.save(table::WEBHOOK_TARGET, (room, &id), row)
 }

@@ -12,12 +12,12 @@ pub const DEFAULT_ROOMS_MAX: u64 = 20;
 
 /// Marks a room, or takes the mark away. Another admin takes a mark over; a repeat changes nothing.
 pub(super) fn set(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     by: &UserId,
     room: &RoomId,
     to: Switch,
 ) -> Result<(), CommandStop> {
-    let mut row = turn.rows.load(table::DEFAULT_ROOMS, ())?.unwrap_or_default();
+    let mut row = scope.rows.load(table::DEFAULT_ROOMS, ())?.unwrap_or_default();
     let marked_by = row.rooms.iter().find(|mark| mark.room == *room).map(|mark| &mark.by);
     if marked_by == (to == Switch::On).then_some(by) {
         return Ok(());
@@ -29,10 +29,10 @@ pub(super) fn set(
             return Err(Refusal::TooMany { what: "default rooms".to_owned(), max: DEFAULT_ROOMS_MAX }.into());
         }
         Switch::On => {
-            row.rooms.push(DefaultRoomMark { room: *room, by: by.clone(), at_ms: turn.at_ms });
+            row.rooms.push(DefaultRoomMark { room: *room, by: by.clone(), at_ms: scope.at_ms });
             RoomAuditAction::DefaultSet
         }
     };
-    turn.rows.save(table::DEFAULT_ROOMS, (), &row)?;
-    Ok(turn.audit(by, audit::in_room(room, None, act))?)
+    scope.rows.save(table::DEFAULT_ROOMS, (), &row)?;
+    Ok(scope.audit(by, audit::in_room(room, None, act))?)
 }

@@ -22,17 +22,17 @@ pub(super) struct ReportText<'a> {
 
 /// Adds a report to the queue. A repeat by the same reporter changes nothing.
 pub(super) fn take_in(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     report: ReportId,
     by: &UserId,
     words: &ReportText<'_>,
 ) -> Result<(), StorageError> {
-    if turn.rows.load(table::REPORT, &report)?.is_some() {
+    if scope.rows.load(table::REPORT, &report)?.is_some() {
         return Ok(());
     }
     let row = ReportRow {
         by: by.clone(),
-        at_ms: turn.at_ms,
+        at_ms: scope.at_ms,
         target: words.target.clone(),
         reason: words.reason,
         note: words.note.to_owned(),
@@ -40,33 +40,33 @@ pub(super) fn take_in(
         state: ReportState::Open,
         steps: Vec::new(),
     };
-    turn.rows.mark(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
-    turn.rows.save(table::REPORT, &report, &row)
+    scope.rows.mark(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
+    scope.rows.save(table::REPORT, &report, &row)
 }
 
 /// Changes the state of a report, if the staff member may do that.
 pub(super) fn advance(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     report: ReportId,
     (by, rank): (&UserId, StaffRole),
     to: ReportState,
     note: &str,
 ) -> Result<(), CommandStop> {
-    let row = turn.rows.load(table::REPORT, &report)?;
+    let row = scope.rows.load(table::REPORT, &report)?;
     let mut row = row.ok_or(Refusal::NoReport)?;
     let last = row.steps.last().map(|step| &step.by);
     if row.state == to && (to == ReportState::Open || last == Some(by)) {
         return Ok(());
     }
     check(&row, (by, rank), to)?;
-    turn.rows.remove(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
-    turn.rows.mark(table::REPORT_QUEUE, (to, row.at_ms, &report));
+    scope.rows.remove(table::REPORT_QUEUE, (row.state, row.at_ms, &report));
+    scope.rows.mark(table::REPORT_QUEUE, (to, row.at_ms, &report));
     row.state = to;
-    row.steps.push(ReportStep { at_ms: turn.at_ms, by: by.clone(), state: to, note: note.to_owned() });
+    row.steps.push(ReportStep { at_ms: scope.at_ms, by: by.clone(), state: to, note: note.to_owned() });
     let excess = row.steps.len().saturating_sub(STEPS_MAX);
     row.steps.drain(..excess);
-    turn.rows.save(table::REPORT, &report, &row)?;
-    turn.audit(by, AuditAction::Report { report, state: to, note: note.to_owned() })?;
+    scope.rows.save(table::REPORT, &report, &row)?;
+    scope.audit(by, AuditAction::Report { report, state: to, note: note.to_owned() })?;
     Ok(())
 }
 

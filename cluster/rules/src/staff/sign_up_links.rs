@@ -28,29 +28,29 @@ pub fn admitting<'a>(links: &'a LinksRow, secret: &LinkSecret, now_ms: u64) -> R
 
 /// Makes an invitation. If there are too many, those that admit nobody any more make room.
 pub(super) fn make(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     by: &UserId,
     secret: LinkSecret,
     (for_ms, uses_max): (Option<u64>, Option<u32>),
 ) -> Result<(), CommandStop> {
     let id = link_id(&secret);
-    let mut row = load(turn)?;
+    let mut row = load(scope)?;
     if row.links.iter().any(|link| link.id == id) {
         return Ok(());
     }
     if row.links.len() as u64 >= INVITATIONS_MAX {
-        let now_ms = turn.at_ms;
+        let now_ms = scope.at_ms;
         let (open, over): (Vec<_>, Vec<_>) = row.links.into_iter().partition(|link| link.is_open(now_ms));
         if over.is_empty() {
             return Err(Refusal::TooMany { what: "invitations".to_owned(), max: INVITATIONS_MAX }.into());
         }
         row.links = open;
         for link in over {
-            sweep_uses(turn, link.id)?;
+            sweep_uses(scope, link.id)?;
         }
     }
-    let until = end(turn.at_ms, Until::FOREVER, for_ms);
-    let made_ms = turn.at_ms;
+    let until = end(scope.at_ms, Until::FOREVER, for_ms);
+    let made_ms = scope.at_ms;
     row.links.push(RoomLink {
         id,
         secret,
@@ -61,72 +61,76 @@ pub(super) fn make(
         uses: 0,
         signs_up: false,
     });
-    save(turn, &row)?;
-    Ok(turn.audit(by, AuditAction::Invited { link: id })?)
+    save(scope, &row)?;
+    Ok(scope.audit(by, AuditAction::Invited { link: id })?)
 }
 
 /// Revokes an invitation. Revoking an unknown one succeeds.
-pub(super) fn revoke(turn: &mut CommandScope<'_, '_>, by: &UserId, link: LinkId) -> Result<(), StorageError> {
-    let mut row = load(turn)?;
+pub(super) fn revoke(
+    scope: &mut CommandScope<'_, '_>,
+    by: &UserId,
+    link: LinkId,
+) -> Result<(), StorageError> {
+    let mut row = load(scope)?;
     let before = row.links.len();
     row.links.retain(|known| known.id != link);
     if row.links.len() == before {
         return Ok(());
     }
-    save(turn, &row)?;
-    sweep_uses(turn, link)?;
-    turn.audit(by, AuditAction::InvitationRevoked { link })
+    save(scope, &row)?;
+    sweep_uses(scope, link)?;
+    scope.audit(by, AuditAction::InvitationRevoked { link })
 }
 
 /// Takes a use for this user name, which counts once.
 pub(super) fn take(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     secret: &LinkSecret,
 ) -> Result<(), CommandStop> {
     let id = link_id(secret);
-    let mut row = load(turn)?;
+    let mut row = load(scope)?;
     let key = (SignUpLink(id), user);
-    if turn.rows.has(table::SIGN_UP_USE, key)? && row.links.iter().any(|link| link.id == id) {
+    if scope.rows.has(table::SIGN_UP_USE, key)? && row.links.iter().any(|link| link.id == id) {
         return Ok(());
     }
-    admitting(&row, secret, turn.at_ms)?;
+    admitting(&row, secret, scope.at_ms)?;
     for link in row.links.iter_mut().filter(|link| link.id == id) {
         link.uses += 1;
     }
-    turn.rows.mark(table::SIGN_UP_USE, key);
-    Ok(save(turn, &row)?)
+    scope.rows.mark(table::SIGN_UP_USE, key);
+    Ok(save(scope, &row)?)
 }
 
 /// Gives the use of this user name back, if there is one.
 pub(super) fn give_back(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     link: LinkId,
 ) -> Result<(), StorageError> {
     let key = (SignUpLink(link), user);
-    if !turn.rows.has(table::SIGN_UP_USE, key)? {
+    if !scope.rows.has(table::SIGN_UP_USE, key)? {
         return Ok(());
     }
-    turn.rows.remove(table::SIGN_UP_USE, key);
-    let mut row = load(turn)?;
+    scope.rows.remove(table::SIGN_UP_USE, key);
+    let mut row = load(scope)?;
     for link in row.links.iter_mut().filter(|known| known.id == link) {
         link.uses = link.uses.saturating_sub(1);
     }
-    save(turn, &row)
+    save(scope, &row)
 }
 
-fn load(turn: &CommandScope<'_, '_>) -> Result<LinksRow, StorageError> {
-    Ok(turn.rows.load(table::SIGN_UP_LINKS, ())?.unwrap_or_default())
+fn load(scope: &CommandScope<'_, '_>) -> Result<LinksRow, StorageError> {
+    Ok(scope.rows.load(table::SIGN_UP_LINKS, ())?.unwrap_or_default())
 }
 
-fn save(turn: &mut CommandScope<'_, '_>, row: &LinksRow) -> Result<(), StorageError> {
-    turn.rows.save(table::SIGN_UP_LINKS, (), row)
+fn save(scope: &mut CommandScope<'_, '_>, row: &LinksRow) -> Result<(), StorageError> {
+    scope.rows.save(table::SIGN_UP_LINKS, (), row)
 }
 
 /// Deletes the record of who signed up with a deleted invitation.
-fn sweep_uses(turn: &mut CommandScope<'_, '_>, link: LinkId) -> Result<(), StorageError> {
-    turn.rows.save(table::SWEEP, &SignUpLink(link).key_prefix(), &SweepRow { since_ms: turn.at_ms })?;
-    turn.tell(ShardEvent::Sweep);
+fn sweep_uses(scope: &mut CommandScope<'_, '_>, link: LinkId) -> Result<(), StorageError> {
+    scope.rows.save(table::SWEEP, &SignUpLink(link).key_prefix(), &SweepRow { since_ms: scope.at_ms })?;
+    scope.tell(ShardEvent::Sweep);
     Ok(())
 }

@@ -13,54 +13,54 @@ const REPEATED_WITHIN_MS: u64 = 10_000;
 /// Suspends a user who is not a staff member. Repeating it with another end or reason replaces the
 /// suspension.
 pub(super) fn suspend(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     by: &UserId,
     user: &UserId,
     (until, for_ms, reason): (Until, Option<u64>, &str),
 ) -> Result<(), CommandStop> {
-    let until = end(turn.at_ms, until, for_ms);
+    let until = end(scope.at_ms, until, for_ms);
     if user == by {
         return Err(Refusal::Yourself.into());
     }
-    if turn.rows.load(table::STAFF, user)?.is_some() {
+    if scope.rows.load(table::STAFF, user)?.is_some() {
         return Err(Refusal::OfStaff.into());
     }
-    let known = turn.rows.load(table::SUSPENSION, user)?;
+    let known = scope.rows.load(table::SUSPENSION, user)?;
     // The end of a retry is slightly later, since it is counted from the command's time.
     let repeated_within_ms = for_ms.map_or(0, |_| REPEATED_WITHIN_MS);
     let is_same = |known: &SuspensionRow| known.until.0.abs_diff(until.0) <= repeated_within_ms;
     if known.is_some_and(|known| is_same(&known) && known.reason == reason) {
         return Ok(());
     }
-    let row = SuspensionRow { by: by.clone(), at_ms: turn.at_ms, until, reason: reason.to_owned() };
-    turn.rows.save(table::SUSPENSION, user, &row)?;
-    turn.audit(by, AuditAction::Suspended { user: user.clone(), until, reason: reason.to_owned() })?;
-    Ok(tell(turn, user, until, reason)?)
+    let row = SuspensionRow { by: by.clone(), at_ms: scope.at_ms, until, reason: reason.to_owned() };
+    scope.rows.save(table::SUSPENSION, user, &row)?;
+    scope.audit(by, AuditAction::Suspended { user: user.clone(), until, reason: reason.to_owned() })?;
+    Ok(tell(scope, user, until, reason)?)
 }
 
 /// Lifts a suspension. Succeeds if there is none.
 pub(super) fn restore(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     by: &UserId,
     user: &UserId,
 ) -> Result<(), StorageError> {
-    if !turn.rows.has(table::SUSPENSION, user)? {
+    if !scope.rows.has(table::SUSPENSION, user)? {
         return Ok(());
     }
-    turn.rows.remove(table::SUSPENSION, user);
-    turn.audit(by, AuditAction::Restored { user: user.clone() })?;
-    tell(turn, user, Until::OVER, "")
+    scope.rows.remove(table::SUSPENSION, user);
+    scope.audit(by, AuditAction::Restored { user: user.clone() })?;
+    tell(scope, user, Until::OVER, "")
 }
 
 /// Sends the suspension to the user's own shard. Every call follows an audited action, whose number serves as
 /// the version.
 fn tell(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     until: Until,
     reason: &str,
 ) -> Result<(), StorageError> {
-    let (reason, version, at_ms) = (reason.to_owned(), turn.acts(), turn.since(turn.at_ms, until));
+    let (reason, version, at_ms) = (reason.to_owned(), scope.acts(), scope.since(scope.at_ms, until));
     let now = SuspendedRow { until, reason, version, at_ms };
-    turn.effect(Effect::Suspended { user: user.clone(), now })
+    scope.effect(Effect::Suspended { user: user.clone(), now })
 }

@@ -14,32 +14,32 @@ pub const DELIVERED_MAX: usize = 50;
 
 /// Applies corrections in their order.
 pub(super) fn correct(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     corrections: &[InboxCorrection],
 ) -> Result<(), StorageError> {
-    let before = load_inbox(turn, user)?;
+    let before = load_inbox(scope, user)?;
     let (mut inbox, mut ended) = (before.clone(), Vec::new());
     for correction in corrections {
         match correction {
             InboxCorrection::Entry { was, now } => ended.extend(replace(&mut inbox, was, now.as_ref())),
             InboxCorrection::Read(subject, through) => {
-                if let Some((due_ms, row)) = queued(turn, user, subject)?
+                if let Some((due_ms, row)) = queued(scope, user, subject)?
                     && !row.is_update
                     && row.seq <= *through
                 {
-                    unqueue(turn, (due_ms, &row))?;
+                    unqueue(scope, (due_ms, &row))?;
                 }
             }
             InboxCorrection::Outdated(subject) => {
                 let shown = inbox.delivered.iter().find(|shown| shown.entry.subject == *subject);
                 if let Some(shown) = shown.filter(|shown| shown.entry.unread == Switch::On) {
-                    queue_update(turn, user, &shown.entry)?;
+                    queue_update(scope, user, &shown.entry)?;
                 }
             }
         }
     }
-    if inbox == before { Ok(()) } else { save_inbox(turn, user, &inbox, ended) }
+    if inbox == before { Ok(()) } else { save_inbox(scope, user, &inbox, ended) }
 }
 
 /// Returns the subject if the entry was unread and is so no more.
@@ -55,12 +55,12 @@ fn replace(inbox: &mut InboxRow, was: &InboxEntry, now: Option<&InboxEntry>) -> 
 
 /// What waits about the subject already takes the place of the update: its delivery looks at what is shown too.
 fn queue_update(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     shown: &InboxEntry,
 ) -> Result<(), StorageError> {
-    let now_ms = turn.at_ms.max(1);
-    match queued(turn, user, &shown.subject)? {
+    let now_ms = scope.at_ms.max(1);
+    match queued(scope, user, &shown.subject)? {
         None => {
             let InboxEntry { subject, reason, by, seq, at_ms, .. } = shown.clone();
             let (user, unless_read, tries, reached) = (user.clone(), Switch::On, 0, Vec::new());
@@ -77,12 +77,12 @@ fn queue_update(
                 reached,
                 is_update,
             };
-            save_queued(turn, now_ms, &row)
+            save_queued(scope, now_ms, &row)
         }
         // The pause for a device that fails must not leave the words on the others.
         Some((due_ms, row)) if !row.is_update && row.tries > 0 && due_ms > now_ms => {
-            unqueue(turn, (due_ms, &row))?;
-            save_queued(turn, now_ms, &row)
+            unqueue(scope, (due_ms, &row))?;
+            save_queued(scope, now_ms, &row)
         }
         Some(_) => Ok(()),
     }
@@ -90,23 +90,23 @@ fn queue_update(
 
 /// Stores what devices show, and takes the notification out of the queue or keeps it for those that did not get it.
 pub(super) fn delivered(
-    turn: &mut CommandScope<'_, '_>,
+    scope: &mut CommandScope<'_, '_>,
     user: &UserId,
     delivery: &NotificationDelivery,
 ) -> Result<(), StorageError> {
     let NotificationDelivery { subject, seq, at_ms, reached, again_after_ms, shown } = delivery;
     if let Some(shown) = shown {
-        let mut inbox = load_inbox(turn, user)?;
+        let mut inbox = load_inbox(scope, user)?;
         inbox.delivered.retain(|known| known.entry.subject != shown.entry.subject);
         if inbox.delivered.len() >= DELIVERED_MAX {
             let ended = inbox.delivered.iter().position(|known| known.entry.unread == Switch::Off);
             inbox.delivered.remove(ended.unwrap_or_default());
         }
         inbox.delivered.push(shown.clone());
-        turn.rows.save(table::INBOX, user, &inbox)?;
+        scope.rows.save(table::INBOX, user, &inbox)?;
     }
-    if queued(turn, user, subject)?.is_some_and(|(_, row)| row.at_ms == *at_ms) {
-        tried(turn, user, (subject, *seq), reached, *again_after_ms)?;
+    if queued(scope, user, subject)?.is_some_and(|(_, row)| row.at_ms == *at_ms) {
+        tried(scope, user, (subject, *seq), reached, *again_after_ms)?;
     }
     Ok(())
 }
