@@ -80,8 +80,8 @@ pub(crate) struct CommandScope<'t, 'b> {
 
 impl CommandScope<'_, '_> {
     /// The time of the next event in a room. It goes back only if the newest event's time is wrong.
-    pub(super) fn time(&self, head: &RoomRow) -> u64 {
-        self.later(self.at_ms, head.last_event_ms)
+    pub(super) fn time(&self, room_row: &RoomRow) -> u64 {
+        self.later(self.at_ms, room_row.last_event_ms)
     }
 
     /// The later of a new and a stored time. If the stored time is in the future, the clock was ahead when it
@@ -102,11 +102,11 @@ impl CommandScope<'_, '_> {
     pub(super) fn log(
         &mut self,
         room: &RoomId,
-        head: &mut RoomRow,
+        room_row: &mut RoomRow,
         user: &UserId,
         body: EventBody,
     ) -> Result<u64, StorageError> {
-        self.log_changing(room, head, user, body, Vec::new())
+        self.log_changing(room, room_row, user, body, Vec::new())
     }
 
     /// Like [`Self::log`], for an event that changed older events. Their rows are already written; `changes`
@@ -114,30 +114,30 @@ impl CommandScope<'_, '_> {
     pub(super) fn log_changing(
         &mut self,
         room: &RoomId,
-        head: &mut RoomRow,
+        room_row: &mut RoomRow,
         user: &UserId,
         body: EventBody,
         changes: Vec<LogChange>,
     ) -> Result<u64, StorageError> {
-        let at_ms = self.time(head);
-        head.last_event_ms = at_ms;
+        let at_ms = self.time(room_row);
+        room_row.last_event_ms = at_ms;
         if body.is_message() {
-            head.messages += 1;
+            room_row.messages += 1;
         }
-        self.append(room, head, (user, at_ms), body, changes)
+        self.append(room, room_row, (user, at_ms), body, changes)
     }
 
     /// Like [`Self::log_changing`], for what happened elsewhere before now. It never counts as unread.
     pub(super) fn log_imported(
         &mut self,
         room: &RoomId,
-        head: &mut RoomRow,
+        room_row: &mut RoomRow,
         (user, at_ms): (&UserId, u64),
         body: EventBody,
         changes: Vec<LogChange>,
     ) -> Result<u64, StorageError> {
-        head.last_event_ms = head.last_event_ms.max(at_ms);
-        self.append(room, head, (user, at_ms), body, changes)
+        room_row.last_event_ms = room_row.last_event_ms.max(at_ms);
+        self.append(room, room_row, (user, at_ms), body, changes)
     }
 
     /// Puts annotations on the feed's copy of the event that was logged last.
@@ -159,25 +159,25 @@ impl CommandScope<'_, '_> {
     fn append(
         &mut self,
         room: &RoomId,
-        head: &mut RoomRow,
+        room_row: &mut RoomRow,
         (user, at_ms): (&UserId, u64),
         body: EventBody,
         changes: Vec<LogChange>,
     ) -> Result<u64, StorageError> {
-        head.last_seq += 1;
+        room_row.last_seq += 1;
         if body.is_message() {
-            head.last_message_seq = head.last_seq;
+            room_row.last_message_seq = room_row.last_seq;
         }
-        if let Some(act) = audit::audited_action(room, head.last_seq, user, &body) {
+        if let Some(act) = audit::audited_action(room, room_row.last_seq, user, &body) {
             self.audit(user, act)?;
         }
         self.counters.pos += 1;
-        let (user, pos, messages) = (user.clone(), self.counters.pos, head.messages);
+        let (user, pos, messages) = (user.clone(), self.counters.pos, room_row.messages);
         let row =
-            EventRow { at_ms, user, pos, messages, body, messages_in_threads: head.messages_in_threads };
-        let seq = head.last_seq;
+            EventRow { at_ms, user, pos, messages, body, messages_in_threads: room_row.messages_in_threads };
+        let seq = room_row.last_seq;
         self.rows.save(table::ROOM_LOG, (room, seq), &row)?;
-        self.rows.save(table::ROOM, room, head)?;
+        self.rows.save(table::ROOM, room, room_row)?;
         let event = RoomEvent { changes, ..RoomEvent::new(*room, seq, row) };
         self.events.push(ShardEvent::Room(Arc::new(event)));
         Ok(seq)

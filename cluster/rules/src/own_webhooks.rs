@@ -114,8 +114,8 @@ fn advance(
     to: &OwnDeliveryRow,
 ) -> Result<(), CommandStop> {
     // The rows of a deleted room may have been swept already.
-    let head = scope.rows.load(table::ROOM, room)?;
-    head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
+    let room_row = scope.rows.load(table::ROOM, room)?;
+    room_row.filter(|room_row| room_row.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
     let key = (room, owner);
     if scope.rows.load(table::OWN_DELIVERY, key)? == from {
         scope.rows.save(table::OWN_DELIVERY, key, to)?;

@@ -106,8 +106,8 @@ fn a_former_leader_does_not_move_a_webhook_in_a_room() {
     let advance = |from, to| OwnWebhookOp::Advance { room, from, to };
     assert_eq!(run(&mut shard, &bot, advance(None, at(0, 3))), Err(Refusal::NoRoom));
 
-    let head = RoomRow::new(RoomKind::Group, "yard".into(), String::new(), 1);
-    shard.base.0.insert(table::ROOM.row_key(&room), head.encode().unwrap());
+    let room_row = RoomRow::new(RoomKind::Group, "yard".into(), String::new(), 1);
+    shard.base.0.insert(table::ROOM.row_key(&room), room_row.encode().unwrap());
     for (from, to, now) in [
         (None, at(0, 3), at(0, 3)),
         (None, at(0, 5), at(0, 3)),

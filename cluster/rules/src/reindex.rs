@@ -35,13 +35,13 @@ fn file_room(
     title: &str,
     sort_title: &str,
 ) -> Result<(), CommandStop> {
-    let Some(mut head) = scope.rows.load(table::ROOM, room)? else { return Ok(()) };
+    let Some(mut room_row) = scope.rows.load(table::ROOM, room)? else { return Ok(()) };
     // Only live rooms are in the directory.
-    if head.kind != RoomKind::Open || head.life != RoomLife::Live || head.title != title {
+    if room_row.kind != RoomKind::Open || room_row.life != RoomLife::Live || room_row.title != title {
         return Ok(());
     }
-    scope.rows.remove(table::DIRECTORY, (&head.sort_title, room));
+    scope.rows.remove(table::DIRECTORY, (&room_row.sort_title, room));
     scope.rows.mark(table::DIRECTORY, (sort_title, room));
-    sort_title.clone_into(&mut head.sort_title);
-    Ok(scope.rows.save(table::ROOM, room, &head)?)
+    sort_title.clone_into(&mut room_row.sort_title);
+    Ok(scope.rows.save(table::ROOM, room, &room_row)?)
 }

@@ -24,9 +24,11 @@ pub(super) fn reconcile(all: &mut Reconciler<'_>) -> Result<(), StorageError> {
         let user = split_user(user)?.0;
         repeat_departure(all, &room, &user)?;
         // The members of a deleted room are being removed, and their lists follow.
-        let head = all.room(&room)?.filter(|head| head.life != RoomLife::Deleted);
-        let Some((head, member)) = head.zip(all.load(table::MEMBER, (&room, &user))?) else { return Ok(()) };
-        list_room(all, (&room, &head), (&user, &member))?;
+        let room_row = all.room(&room)?.filter(|room_row| room_row.life != RoomLife::Deleted);
+        let Some((room_row, member)) = room_row.zip(all.load(table::MEMBER, (&room, &user))?) else {
+            return Ok(());
+        };
+        list_room(all, (&room, &room_row), (&user, &member))?;
         list_mentions(all, &room, (&user, &member))
     })?;
     all.each(table::id::USER_FILES, |all, key, _| {
@@ -44,7 +46,7 @@ fn check_entry(all: &mut Reconciler<'_>, key: &[u8], row: &[u8]) -> Result<(), S
     let (user, room) = split_user(key)?;
     let (room, entry) = (split_room(room)?.0, UserRoomRow::decode(row)?);
     let key = (&user, &room);
-    let is_lost = all.room(&room)?.is_none_or(|head| head.last_seq < entry.room_seq);
+    let is_lost = all.room(&room)?.is_none_or(|room_row| room_row.last_seq < entry.room_seq);
     let is_member = all.load(table::MEMBER, (&room, &user))?.is_some();
     match (is_member, is_lost, entry.state) {
         (true, true, _) => all.save(table::USER_ROOM, key, &UserRoomRow { room_seq: LOST_SEQ, ..entry }),
@@ -76,13 +78,13 @@ fn repeat_departure(all: &mut Reconciler<'_>, room: &RoomId, user: &UserId) -> R
 /// Puts the room into its member's list, where the user's settings for it are kept.
 fn list_room(
     all: &mut Reconciler<'_>,
-    (room, head): (&RoomId, &RoomRow),
+    (room, room_row): (&RoomId, &RoomRow),
     (user, member): (&UserId, &MemberRow),
 ) -> Result<(), StorageError> {
     let key = (user, room);
     let entry = all.load(table::USER_ROOM, key)?;
     if all.is_deleted(user)? {
-        if entry.is_none() && has_closed(all, (room, head), user)? {
+        if entry.is_none() && has_closed(all, (room, room_row), user)? {
             return Ok(());
         }
         all.save(table::DELETED_ACCOUNT, user, &SweepRow { since_ms: all.now_ms })?;
@@ -109,7 +111,7 @@ fn list_room(
         None => {}
     }
     let event = all.load(table::ROOM_LOG, (room, room_seq))?;
-    let at_ms = event.as_ref().map_or(head.last_event_ms, |event| event.at_ms);
+    let at_ms = event.as_ref().map_or(room_row.last_event_ms, |event| event.at_ms);
     let by = event.filter(|_| is_invited).map(|event| event.user);
     all.count(Repair::RoomList);
     all.apply(Effect::UserRoom { user: user.clone(), room: *room, state, room_seq, by, at_ms })
@@ -118,10 +120,10 @@ fn list_room(
 /// Whether the deletion of the user's account is done with this direct room, of which the user stays a member.
 fn has_closed(
     all: &Reconciler<'_>,
-    (room, head): (&RoomId, &RoomRow),
+    (room, room_row): (&RoomId, &RoomRow),
     user: &UserId,
 ) -> Result<bool, StorageError> {
-    let Some((lesser, _)) = &head.pair else { return Ok(false) };
+    let Some((lesser, _)) = &room_row.pair else { return Ok(false) };
     let row = all.load(table::DIRECT_BLOCKS, room)?.unwrap_or_default();
     let (_, version) = if user == lesser { row.lesser } else { row.greater };
     Ok(version == u64::MAX)

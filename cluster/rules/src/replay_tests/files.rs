@@ -12,10 +12,10 @@ use crate::rows::{FILES_KEY, MemoryBase};
 /// sizes add up.
 pub(super) fn check(base: &MemoryBase) {
     let (files, log) = (rows(base, table::FILE), rows(base, table::ROOM_LOG));
-    let heads = rows(base, table::ROOM);
+    let room_rows = rows(base, table::ROOM);
     for (room, picture) in rows(base, table::ROOM_PICTURE) {
         assert!(
-            heads[&room].life != RoomLife::Deleted && heads[&room].picture == picture.name(),
+            room_rows[&room].life != RoomLife::Deleted && room_rows[&room].picture == picture.name(),
             "{picture:?}"
         );
     }
@@ -26,7 +26,7 @@ pub(super) fn check(base: &MemoryBase) {
     for (key, row) in &files {
         let (room, file) = (RoomId(key[..16].try_into().unwrap()), FileId(key[16..].try_into().unwrap()));
         all += row.details.bytes();
-        if heads.get(room.0.as_slice()).is_none_or(|head| head.life == RoomLife::Deleted) {
+        if room_rows.get(room.0.as_slice()).is_none_or(|room_row| room_row.life == RoomLife::Deleted) {
             continue;
         }
         *of_users.entry([&room.0, row.user.as_str().as_bytes()].concat()).or_default() += row.details.bytes();
@@ -51,7 +51,7 @@ pub(super) fn check(base: &MemoryBase) {
     let total = total.map(|bytes| FileTotalRow::decode(bytes).unwrap()).unwrap_or_default();
     assert_eq!(total.bytes, all);
     for (key, row) in rows(base, table::FILE_TOTAL) {
-        let lives = heads.get(&key[..16]).is_some_and(|head| head.life != RoomLife::Deleted);
+        let lives = room_rows.get(&key[..16]).is_some_and(|room_row| room_row.life != RoomLife::Deleted);
         assert!(!lives || of_users.get(&key).copied().unwrap_or_default() == row.bytes, "{row:?}");
     }
     let sums = rows(base, table::USER_FILES_SUM);

@@ -27,18 +27,21 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
     let base = &living(base);
     let log = rows(base, table::ROOM_LOG);
     let members = rows(base, table::MEMBER);
-    for (room, head) in rows(base, table::ROOM) {
+    for (room, room_row) in rows(base, table::ROOM) {
         let of_room: Vec<&MemberRow> =
             members.iter().filter(|(key, _)| key.starts_with(&room)).map(|(_, row)| row).collect();
         let of_server = rows(base, table::SERVER_ROOM).remove(&room);
-        assert_eq!(head.has_server_row, of_server.is_some(), "{head:?}");
-        check_people(&head, &of_server.unwrap_or_default(), &of_room);
+        assert_eq!(room_row.has_server_row, of_server.is_some(), "{room_row:?}");
+        check_people(&room_row, &of_server.unwrap_or_default(), &of_room);
         let seqs: Vec<u64> =
             log.keys().filter_map(|key| key.strip_prefix(room.as_slice())).map(number).collect();
-        let expired = head.retention.expired;
-        assert_eq!(seqs, (expired.through + 1..=head.last_seq).collect::<Vec<_>>(), "{head:?}");
+        let expired = room_row.retention.expired;
+        assert_eq!(seqs, (expired.through + 1..=room_row.last_seq).collect::<Vec<_>>(), "{room_row:?}");
         assert_eq!(expired.told, expired.through, "one step was enough");
-        assert!(!seqs.is_empty() && head.calls.iter().all(|call| *call > expired.through), "{head:?}");
+        assert!(
+            !seqs.is_empty() && room_row.calls.iter().all(|call| *call > expired.through),
+            "{room_row:?}"
+        );
     }
     check_memory_of_sends(base, &log);
     check_what_hangs_on_messages(base, &log);
@@ -49,11 +52,11 @@ pub(super) fn check(base: &MemoryBase, events: &[ShardEvent]) {
 
 /// The rows without those of deleted rooms, except the room rows themselves.
 fn living(base: &MemoryBase) -> MemoryBase {
-    let heads = rows(base, table::ROOM);
-    let is_dead = |room: &[u8]| heads.get(room).is_none_or(|head| head.life == RoomLife::Deleted);
+    let room_rows = rows(base, table::ROOM);
+    let is_dead = |room: &[u8]| room_rows.get(room).is_none_or(|room_row| room_row.life == RoomLife::Deleted);
     let of_rooms = table::deleted_with(DeletedWith::Room);
     let stays = |table: u8, key: &[u8]| match table {
-        table::id::MEMBER => !heads.contains_key(&key[..16]) || !is_dead(&key[..16]),
+        table::id::MEMBER => !room_rows.contains_key(&key[..16]) || !is_dead(&key[..16]),
         table::id::ROOM => !is_dead(key),
         table => !of_rooms.contains(&table) || !is_dead(&key[..16]),
     };
@@ -65,13 +68,13 @@ fn living(base: &MemoryBase) -> MemoryBase {
 /// Bans and directory entries match their counts. Each link has at least as many rows of uses as it counts.
 /// No member has a row of a former membership.
 fn check_doors(base: &MemoryBase) {
-    let heads = rows(base, table::ROOM);
-    for (room, head) in &heads {
-        assert_eq!(head.bans, count(base, table::id::BAN, room), "{head:?}");
-        let listed = head.kind == RoomKind::Open && head.life == RoomLife::Live;
+    let room_rows = rows(base, table::ROOM);
+    for (room, room_row) in &room_rows {
+        assert_eq!(room_row.bans, count(base, table::id::BAN, room), "{room_row:?}");
+        let listed = room_row.kind == RoomKind::Open && room_row.life == RoomLife::Live;
         let in_directory =
             base.0.keys().filter(|(table, key)| *table == table::id::DIRECTORY && key.ends_with(room));
-        assert_eq!(in_directory.count(), usize::from(listed), "{head:?}");
+        assert_eq!(in_directory.count(), usize::from(listed), "{room_row:?}");
     }
     for (room, links) in rows(base, table::LINKS) {
         for link in links.links {
@@ -88,30 +91,34 @@ fn check_doors(base: &MemoryBase) {
     }
 }
 
-fn check_people(head: &RoomRow, of_server: &ServerRoomRow, people: &[&MemberRow]) {
+fn check_people(room_row: &RoomRow, of_server: &ServerRoomRow, people: &[&MemberRow]) {
     let count = |state| people.iter().filter(|row| row.state == state).count() as u64;
-    assert_eq!((head.joined, head.invited), (count(MemberState::Joined), count(MemberState::Invited)));
+    assert_eq!(
+        (room_row.joined, room_row.invited),
+        (count(MemberState::Joined), count(MemberState::Invited))
+    );
     let owners = people.iter().filter(|row| row.role == Role::Owner).count();
-    let expected = usize::from(head.kind != RoomKind::Direct && head.joined > 0 && !of_server.is_ownerless);
-    assert_eq!(owners, expected, "{head:?} {people:?}");
+    let expected =
+        usize::from(room_row.kind != RoomKind::Direct && room_row.joined > 0 && !of_server.is_ownerless);
+    assert_eq!(owners, expected, "{room_row:?} {people:?}");
     for row in people {
-        assert!(row.read_seq <= head.last_seq && row.read_messages <= head.messages, "{row:?}");
-        assert!(row.read_messages_in_threads <= head.messages_in_threads, "{row:?} {head:?}");
-        assert!(row.unread_in_threads(head) <= row.unread(head), "{row:?} {head:?}");
+        assert!(row.read_seq <= room_row.last_seq && row.read_messages <= room_row.messages, "{row:?}");
+        assert!(row.read_messages_in_threads <= room_row.messages_in_threads, "{row:?} {room_row:?}");
+        assert!(row.unread_in_threads(room_row) <= row.unread(room_row), "{row:?} {room_row:?}");
         assert!(row.mentions.is_sorted() && row.mentions.iter().all(|seq| *seq > row.read_seq), "{row:?}");
         let roots: BTreeSet<u64> = row.markers.threads.iter().map(|thread| thread.root).collect();
         assert_eq!(roots.len(), row.markers.threads.len(), "{row:?}");
         for thread in &row.markers.threads {
             let is_needed = thread.follows == Switch::On || thread.read_seq > row.read_seq;
-            assert!(is_needed && thread.read_seq <= head.last_seq, "{row:?}");
+            assert!(is_needed && thread.read_seq <= room_row.last_seq, "{row:?}");
         }
     }
 }
 
 /// One row for each message, each press and each edit with a cid. Those of imported messages stay for good.
 fn check_memory_of_sends(base: &MemoryBase, log: &BTreeMap<Vec<u8>, EventRow>) {
-    let heads = rows(base, table::ROOM);
-    let is_left = |(key, row): &(Vec<u8>, SentRow)| row.seq > heads[&key[..16]].retention.expired.through;
+    let room_rows = rows(base, table::ROOM);
+    let is_left = |(key, row): &(Vec<u8>, SentRow)| row.seq > room_rows[&key[..16]].retention.expired.through;
     let (left, expired): (Vec<_>, Vec<_>) = rows(base, table::SENT).into_iter().partition(is_left);
     assert!(expired.iter().all(|(_, row)| row.hash.is_none()), "{expired:?}");
     let named = log.values().filter(|row| match &row.body {

@@ -18,12 +18,12 @@ pub(super) fn check(base: &MemoryBase) {
         let place = (report.state, report.at_ms, &id).key_bytes();
         assert!(base.0.contains_key(&(table::id::REPORT_QUEUE, place)), "{report:?}");
     }
-    let heads = rows(base, table::ROOM);
+    let room_rows = rows(base, table::ROOM);
     for (key, row) in rows(base, table::MEMBER) {
-        let head = &heads[&key[..16]];
+        let room_row = &room_rows[&key[..16]];
         // Marking as unread takes no receipt back.
         let read_seq = row.read_seq.max(row.markers.inexact_through);
-        assert!(row.shown_seq <= read_seq && row.received_seq <= head.last_seq, "{row:?}");
+        assert!(row.shown_seq <= read_seq && row.received_seq <= room_row.last_seq, "{row:?}");
     }
     // All rows can be decoded.
     let _ = rows(base, table::AUDIT);

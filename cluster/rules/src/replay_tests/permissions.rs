@@ -23,13 +23,13 @@ use crate::time::BACK_MAX_MS;
 pub(super) struct Before<'a> {
     base: &'a MemoryBase,
     room: RoomId,
-    head: Option<RoomRow>,
+    room_row: Option<RoomRow>,
 }
 
 impl<'a> Before<'a> {
     pub(super) fn new(base: &'a MemoryBase, room: RoomId) -> Self {
-        let head = RowSet::new(base).load(table::ROOM, &room).unwrap();
-        Self { base, room, head }
+        let room_row = RowSet::new(base).load(table::ROOM, &room).unwrap();
+        Self { base, room, room_row }
     }
 
     fn member(&self, user: &UserId) -> Option<MemberRow> {
@@ -49,7 +49,7 @@ impl<'a> Before<'a> {
     /// Panics if the user was not allowed to cause the event. `op` is the operation behind it.
     pub(super) fn check(&self, event: &RoomEvent, op: &Op) {
         let user = &event.row.user;
-        let Some(head) = &self.head else {
+        let Some(room_row) = &self.room_row else {
             return; // The room is being created.
         };
         if matches!(op, Op::Room { op: RoomOp::Import(_), .. }) {
@@ -59,12 +59,12 @@ impl<'a> Before<'a> {
             // The node checks who is of the staff. A direct room only loses messages.
             let is_deletion = matches!(event.row.body, EventBody::Deleted { .. });
             assert!(
-                head.life != RoomLife::Deleted && (is_deletion || head.kind != RoomKind::Direct),
+                room_row.life != RoomLife::Deleted && (is_deletion || room_row.kind != RoomKind::Direct),
                 "{event:?}"
             );
             return;
         }
-        if self.needs_no_role(head, event, op) {
+        if self.needs_no_role(room_row, event, op) {
             return;
         }
         if let Op::Room { room, user, op: RoomOp::BotEnters { owner, entry } } = op {
@@ -76,13 +76,13 @@ impl<'a> Before<'a> {
             // Whoever knows the URL of a webhook may post.
             let row = RowSet::new(self.base).load(table::WEBHOOKS, &self.room).unwrap();
             let is_known = row.unwrap_or_default().webhooks.iter().any(|known| known.id == *webhook);
-            assert!(is_known && head.life == RoomLife::Live, "{event:?} in {head:?}");
+            assert!(is_known && room_row.life == RoomLife::Live, "{event:?} in {room_row:?}");
             return;
         }
         let me = self.member(user);
         let inside = me.as_ref().filter(|row| row.state == MemberState::Joined);
         let role = inside.map(|row| row.role);
-        let has = |right: Right| role.is_some_and(|role| role >= head.rights.least(right));
+        let has = |right: Right| role.is_some_and(|role| role >= room_row.rights.least(right));
         let keeps_order = role.is_some_and(|role| role >= Role::Moderator);
         let speaks = has(Right::Send) && inside.is_some_and(|row| !row.muted.holds(event.row.at_ms));
         let allowed = match &event.row.body {
@@ -94,7 +94,7 @@ impl<'a> Before<'a> {
                 let extra = extra.clone().unwrap_or_default();
                 // A last message in the future has a wrong timestamp.
                 let last = inside.map(|row| row.last_send_ms).filter(|last_ms| *last_ms <= event.row.at_ms);
-                let next_ms = last.map_or(0, |last_ms| last_ms + u64::from(head.slow_mode_s) * 1000);
+                let next_ms = last.map_or(0, |last_ms| last_ms + u64::from(room_row.slow_mode_s) * 1000);
                 speaks
                     && (keeps_order || next_ms <= event.row.at_ms)
                     && (extra.content != Content::System || keeps_order)
@@ -138,7 +138,7 @@ impl<'a> Before<'a> {
                         ..RoomChange::default()
                     };
                 let within =
-                    |(right, least): &(Right, Role)| role >= Some(head.rights.least(*right).max(*least));
+                    |(right, least): &(Right, Role)| role >= Some(room_row.rights.least(*right).max(*least));
                 (!described || has(Right::Describe))
                     && (!configured || role >= Some(Role::Admin))
                     && change.rights.iter().all(within)
@@ -146,20 +146,20 @@ impl<'a> Before<'a> {
             EventBody::Archived | EventBody::Unarchived | EventBody::Listening { .. } => {
                 role >= Some(Role::Admin)
             }
-            EventBody::RoomDeleted => role == Some(Role::Owner) || head.is_self_chat_of(user),
+            EventBody::RoomDeleted => role == Some(Role::Owner) || room_row.is_self_chat_of(user),
             EventBody::Expired { .. } => matches!(op, Op::Sweep(SweepOp::Expire { .. })),
         };
-        assert!(allowed, "{user} with {role:?} did {event:?} in {head:?}");
+        assert!(allowed, "{user} with {role:?} did {event:?} in {room_row:?}");
         assert!(
-            head.life == RoomLife::Live || self.goes_on_in(head.life, &event.row.body),
-            "{event:?} in {head:?}"
+            room_row.life == RoomLife::Live || self.goes_on_in(room_row.life, &event.row.body),
+            "{event:?} in {room_row:?}"
         );
     }
 
     /// Whether a server or the shard's leader caused the event. Panics if it is more than they may do.
-    fn needs_no_role(&self, head: &RoomRow, event: &RoomEvent, op: &Op) -> bool {
+    fn needs_no_role(&self, room_row: &RoomRow, event: &RoomEvent, op: &Op) -> bool {
         let Op::Room { user, op, .. } = op else { return false };
-        let is_live = head.life == RoomLife::Live;
+        let is_live = room_row.life == RoomLife::Live;
         let allowed = match (op, &event.row.body) {
             (RoomOp::ByServer { .. }, body) => {
                 let is_own = match body {
@@ -168,7 +168,7 @@ impl<'a> Before<'a> {
                     EventBody::Changed(_) => is_live,
                     body => matches!(body, EventBody::Kicked { .. }),
                 };
-                is_own && user.is_server() && head.kind != RoomKind::Direct
+                is_own && user.is_server() && room_row.kind != RoomKind::Direct
             }
             (RoomOp::Live(LiveOp::Close { .. }), EventBody::Edited { target, .. }) => {
                 self.sender(*target) == *user
@@ -179,7 +179,7 @@ impl<'a> Before<'a> {
             (RoomOp::Send { .. }, _) if user.is_server() => is_live,
             _ => return false,
         };
-        assert!(allowed && head.life != RoomLife::Deleted, "{op:?} caused {event:?} in {head:?}");
+        assert!(allowed && room_row.life != RoomLife::Deleted, "{op:?} caused {event:?} in {room_row:?}");
         true
     }
 
@@ -221,14 +221,14 @@ impl<'a> Before<'a> {
 
     fn may_enter(&self, user: &UserId, op: &Op, now_ms: u64) -> bool {
         let is_invited = self.member(user).is_some();
-        let is_open = self.head.as_ref().is_some_and(|head| head.kind == RoomKind::Open);
+        let is_open = self.room_row.as_ref().is_some_and(|room_row| room_row.kind == RoomKind::Open);
         let by_link = |secret: &LinkSecret| {
             let link = self.links(self.base).into_iter().find(|link| link.id == link_id(secret));
             link.is_some_and(|link| {
                 let used = (&self.room, &link.id, user).key_bytes();
                 let counted = self.base.0.contains_key(&(table::id::LINK_USE, used));
                 let maker = self.member(&link.by).filter(|maker| maker.state == MemberState::Joined);
-                let invites = self.head.as_ref().map(|head| head.rights.least(Right::Invite));
+                let invites = self.room_row.as_ref().map(|room_row| room_row.rights.least(Right::Invite));
                 link.until.holds(now_ms)
                     && (counted || link.uses_max.is_none_or(|max| link.uses < max))
                     && maker.map(|maker| maker.role) >= invites
@@ -238,7 +238,7 @@ impl<'a> Before<'a> {
             Op::Room { op: RoomOp::JoinByLink(secret), .. } => by_link(secret),
             Op::Room { op: RoomOp::Newcomer(NewcomerOp::BringIn { by }), .. } => {
                 let marker = self.member(by).filter(|marker| marker.state == MemberState::Joined);
-                let invites = self.head.as_ref().map(|head| head.rights.least(Right::Invite));
+                let invites = self.room_row.as_ref().map(|room_row| room_row.rights.least(Right::Invite));
                 let is_first = !self.base.0.contains_key(&table::BROUGHT_IN.row_key((&self.room, user)));
                 is_first && marker.is_some_and(|marker| is_open || Some(marker.role) >= invites)
             }
@@ -251,21 +251,21 @@ impl<'a> Before<'a> {
     pub(super) fn check_links(&self, after: &MemoryBase, command: &Command) {
         let (before, after) = (self.links(self.base), self.links(after));
         let Op::Room { user, op, .. } = &command.op else { return };
-        let Some(head) = &self.head else { return };
+        let Some(room_row) = &self.room_row else { return };
         let inside = self.member(user).filter(|row| row.state == MemberState::Joined);
         let role = inside.map(|row| row.role);
         let has = |link: &RoomLink, links: &[RoomLink]| links.iter().any(|other| other.id == link.id);
         for link in after.iter().filter(|link| !has(link, &before)) {
             assert!(
-                role >= Some(head.rights.least(Right::Invite)) && link.by == *user,
+                role >= Some(room_row.rights.least(Right::Invite)) && link.by == *user,
                 "{user} made {link:?}"
             );
-            assert_eq!(head.life, RoomLife::Live);
+            assert_eq!(room_row.life, RoomLife::Live);
         }
         for link in before.iter().filter(|link| !has(link, &after)) {
             let takes = matches!(op, RoomOp::Moderation(ModerationOp::RevokeLink(_)))
                 && (role >= Some(Role::Admin) || role.is_some() && link.by == *user);
-            let (at_ms, last_ms) = (command.at_ms, head.last_event_ms);
+            let (at_ms, last_ms) = (command.at_ms, room_row.last_event_ms);
             let was_ahead = command.by == StampedBy::Cluster && last_ms > at_ms + BACK_MAX_MS;
             let spent = !link.is_open(if was_ahead { at_ms } else { at_ms.max(last_ms) });
             assert!(takes || spent, "{user} with {role:?} took {link:?} away");

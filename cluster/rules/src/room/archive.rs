@@ -71,15 +71,15 @@ fn listed_at<'a>(place: &'a MemberContext<'_>) -> Option<(&'a str, &'a RoomId)> 
 /// Reduces a deleted room's row to the fact that its id is taken. Answers false, and changes nothing, while
 /// the room still has members.
 pub(crate) fn bury(scope: &mut CommandScope<'_, '_>, room: &RoomId) -> Result<bool, StorageError> {
-    let Some(head) = scope.rows.load(table::ROOM, room)? else { return Ok(true) };
-    if head.life != RoomLife::Deleted || head.joined + head.invited > 0 {
+    let Some(room_row) = scope.rows.load(table::ROOM, room)? else { return Ok(true) };
+    if room_row.life != RoomLife::Deleted || room_row.joined + room_row.invited > 0 {
         return Ok(false);
     }
     let stone = RoomRow {
         life: RoomLife::Deleted,
-        last_seq: head.last_seq,
-        last_event_ms: head.last_event_ms,
-        ..RoomRow::new(head.kind, String::new(), String::new(), head.created_ms)
+        last_seq: room_row.last_seq,
+        last_event_ms: room_row.last_event_ms,
+        ..RoomRow::new(room_row.kind, String::new(), String::new(), room_row.created_ms)
     };
     scope.rows.save(table::ROOM, room, &stone)?;
     Ok(true)

@@ -16,20 +16,20 @@ const DAY_MS: u64 = 24 * 3_600_000;
 const ALWAYS_KEPT_MS: u64 = 3_600_000;
 
 /// Whether there is something to do for [`expire`] in a room with this oldest event.
-pub fn has_expired(head: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
-    let ExpiredLog { told, through, .. } = head.retention.expired;
-    head.life != RoomLife::Deleted && (told < through || is_due(head, oldest, default, now_ms))
+pub fn has_expired(room_row: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+    let ExpiredLog { told, through, .. } = room_row.retention.expired;
+    room_row.life != RoomLife::Deleted && (told < through || is_due(room_row, oldest, default, now_ms))
 }
 
 /// Whether an event is to be removed once it is the oldest of its room.
-pub fn is_due(head: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
-    let keep = default.in_room(head.retention.own);
+pub fn is_due(room_row: &RoomRow, oldest: &EventRow, default: DefaultRetention, now_ms: u64) -> bool {
+    let keep = default.in_room(room_row.retention.own);
     let age_ms = now_ms.saturating_sub(oldest.at_ms);
-    let newer = head.messages.saturating_sub(oldest.messages);
+    let newer = room_row.messages.saturating_sub(oldest.messages);
     let is_old = keep.days > 0 && age_ms >= keep.days.saturating_mul(DAY_MS);
     let is_beyond = keep.messages > 0 && newer >= keep.messages;
     // A notice that is all there is would be replaced by another one.
-    let is_alone = head.retention.expired.through + 1 == head.last_seq && is_notice(oldest);
+    let is_alone = room_row.retention.expired.through + 1 == room_row.last_seq && is_notice(oldest);
     age_ms >= ALWAYS_KEPT_MS && (is_old || is_beyond) && !is_alone
 }
 
@@ -43,24 +43,26 @@ pub(crate) fn expire(
     room: &RoomId,
     default: DefaultRetention,
 ) -> Result<(), CommandStop> {
-    let head = scope.rows.load(table::ROOM, room)?;
-    let Some(mut head) = head.filter(|head| head.life != RoomLife::Deleted) else { return Ok(()) };
-    let Some(newest) = load(scope, room, head.last_seq)? else { return Ok(()) };
-    let before = head.retention.expired;
+    let room_row = scope.rows.load(table::ROOM, room)?;
+    let Some(mut room_row) = room_row.filter(|room_row| room_row.life != RoomLife::Deleted) else {
+        return Ok(());
+    };
+    let Some(newest) = load(scope, room, room_row.last_seq)? else { return Ok(()) };
+    let before = room_row.retention.expired;
     for _ in 0..EVENTS_PER_STEP {
-        let Some(event) = next(scope, room, &head, default)? else { break };
-        remove(scope, room, &mut head, &event)?;
+        let Some(event) = next(scope, room, &room_row, default)? else { break };
+        remove(scope, room, &mut room_row, &event)?;
     }
-    let expired = head.retention.expired;
-    head.calls.retain(|call| *call > expired.through);
-    if expired.told < expired.through && next(scope, room, &head, default)?.is_none() {
-        head.retention.expired.told = expired.through;
+    let expired = room_row.retention.expired;
+    room_row.calls.retain(|call| *call > expired.through);
+    if expired.told < expired.through && next(scope, room, &room_row, default)?.is_none() {
+        room_row.retention.expired.told = expired.through;
         let notice = EventBody::Expired { after: expired.told, before: expired.through + 1 };
         // With the time of the newest event, so that the room does not rise in lists.
-        let by = (&newest.user, head.last_event_ms);
-        scope.log_imported(room, &mut head, by, notice, Vec::new())?;
+        let by = (&newest.user, room_row.last_event_ms);
+        scope.log_imported(room, &mut room_row, by, notice, Vec::new())?;
     } else if expired != before {
-        scope.rows.save(table::ROOM, room, &head)?;
+        scope.rows.save(table::ROOM, room, &room_row)?;
     }
     Ok(())
 }
@@ -69,11 +71,11 @@ pub(crate) fn expire(
 fn next(
     scope: &CommandScope<'_, '_>,
     room: &RoomId,
-    head: &RoomRow,
+    room_row: &RoomRow,
     default: DefaultRetention,
 ) -> Result<Option<EventRow>, StorageError> {
-    let oldest = load(scope, room, head.retention.expired.through + 1)?;
-    Ok(oldest.filter(|oldest| is_due(head, oldest, default, scope.at_ms)))
+    let oldest = load(scope, room, room_row.retention.expired.through + 1)?;
+    Ok(oldest.filter(|oldest| is_due(room_row, oldest, default, scope.at_ms)))
 }
 
 fn load(scope: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<EventRow>, StorageError> {
@@ -84,10 +86,10 @@ fn load(scope: &CommandScope<'_, '_>, room: &RoomId, seq: u64) -> Result<Option<
 fn remove(
     scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
-    head: &mut RoomRow,
+    room_row: &mut RoomRow,
     event: &EventRow,
 ) -> Result<(), CommandStop> {
-    let before = head.retention.expired;
+    let before = room_row.retention.expired;
     let seq = before.through + 1;
     match &event.body {
         EventBody::Message { cid, extra, .. } => {
@@ -108,7 +110,7 @@ fn remove(
     // Nobody needs to be told that a notice is gone.
     let told = if is_notice(event) && before.told == before.through { seq } else { before.told };
     let (messages, messages_in_threads) = (event.messages, event.messages_in_threads);
-    head.retention.expired = ExpiredLog { through: seq, told, messages, messages_in_threads };
+    room_row.retention.expired = ExpiredLog { through: seq, told, messages, messages_in_threads };
     Ok(())
 }
 

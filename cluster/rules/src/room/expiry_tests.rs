@@ -84,7 +84,7 @@ fn old_messages_go_by_age_and_those_beyond_the_newest_by_number() {
     assert_eq!(counted.texts(), ["day 6", "day 7", "day 8", "day 9"]);
     let first = counted.seqs()[0];
     assert_eq!(counted.notices(), [EventBody::Expired { after: 0, before: first }]);
-    assert_eq!(counted.head().retention.expired.through, first - 1);
+    assert_eq!(counted.room_row().retention.expired.through, first - 1);
     counted.now += DAY;
     counted.ok("jun", send("next", "next"));
     counted.now += 2 * HOUR;
@@ -109,14 +109,14 @@ fn what_was_said_in_the_last_hour_stays() {
 #[test]
 fn many_messages_go_in_steps_and_members_are_told_once() {
     let mut room = room(1_000);
-    let rises = room.head().last_event_ms;
+    let rises = room.room_row().last_event_ms;
     room.now += 10 * DAY;
     room.apply(Op::Sweep(SweepOp::Expire { room: ROOM, default: keep(1, 0) })).unwrap();
     assert!((700..800).contains(&room.texts().len()), "one step is bounded: {}", room.texts().len());
     assert_eq!(room.notices(), []);
     room.expire(keep(1, 0));
     assert_eq!((room.texts().len(), room.notices().len(), room.seqs().len()), (0, 1, 1));
-    assert_eq!(room.head().last_event_ms, rises, "the room does not rise in lists");
+    assert_eq!(room.room_row().last_event_ms, rises, "the room does not rise in lists");
     room.now += 1_000 * DAY;
     room.expire(keep(1, 0));
     assert_eq!(room.notices().len(), 1, "a notice is not replaced by the next");
@@ -221,7 +221,7 @@ proptest! {
         let left: Vec<String> = (gone..sent.len()).map(|number| number.to_string()).collect();
         prop_assert_eq!(room.texts(), left);
         let seqs = room.seqs();
-        prop_assert_eq!(seqs.len() as u64, room.head().last_seq + 1 - seqs[0], "without gaps");
+        prop_assert_eq!(seqs.len() as u64, room.room_row().last_seq + 1 - seqs[0], "without gaps");
     }
 }
 
@@ -238,7 +238,7 @@ fn imported_reactions_go_with_their_message_also_if_it_was_deleted() {
         reactions: ["👍", "🎉"].map(|emoji| (Emoji::parse(emoji).unwrap(), user("haru"))).into(),
     };
     room.ok("operator", RoomOp::Import(ImportOp::Add(vec![said("a"), said("b")])));
-    let target = room.head().last_seq;
+    let target = room.room_row().last_seq;
     room.ok("jun", RoomOp::Message(MessageOp::Delete { target }));
     let rows = |room: &TestRoom| {
         [table::id::REACTION, table::id::MY_REACTIONS]

@@ -130,8 +130,8 @@ pub(crate) fn sweep_files(
     room: &RoomId,
     files: &[FileId],
 ) -> Result<(), CommandStop> {
-    let head = scope.rows.load(table::ROOM, room)?;
-    let is_deleted = head.is_none_or(|head| head.life == RoomLife::Deleted);
+    let room_row = scope.rows.load(table::ROOM, room)?;
+    let is_deleted = room_row.is_none_or(|room_row| room_row.life == RoomLife::Deleted);
     for file in files {
         let Some(row) = scope.rows.load(table::FILE, (room, file))? else { continue };
         let waited_ms = scope.at_ms.saturating_sub(row.at_ms);

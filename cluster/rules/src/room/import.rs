@@ -71,11 +71,11 @@ fn begin(
         return if is_deleted { Err(Refusal::NoRoom.into()) } else { Ok(()) };
     }
     let (kind, title) = (RoomKind::Group, title.to_owned());
-    let mut head = RoomRow::new(kind, title.clone(), topic.to_owned(), created_ms.min(scope.at_ms));
-    let created_ms = head.created_ms;
+    let mut room_row = RoomRow::new(kind, title.clone(), topic.to_owned(), created_ms.min(scope.at_ms));
+    let created_ms = room_row.created_ms;
     scope.log_imported(
         room,
-        &mut head,
+        &mut room_row,
         (user, created_ms),
         EventBody::Created { kind, title },
         Vec::new(),
@@ -95,10 +95,10 @@ fn begin_direct(
         return if known.pair == pair { Ok(()) } else { Err(Refusal::RoomExists.into()) };
     }
     let (kind, created_ms) = (RoomKind::Direct, created_ms.min(scope.at_ms));
-    let mut head = RoomRow::new(kind, String::new(), String::new(), created_ms);
-    (head.pair, head.joined) = (pair, 2);
+    let mut room_row = RoomRow::new(kind, String::new(), String::new(), created_ms);
+    (room_row.pair, room_row.joined) = (pair, 2);
     let created = EventBody::Created { kind, title: String::new() };
-    let seq = scope.log_imported(room, &mut head, (user, created_ms), created, Vec::new())?;
+    let seq = scope.log_imported(room, &mut room_row, (user, created_ms), created, Vec::new())?;
     for user in [user, with] {
         save_member(scope, room, user, &MemberRow::new(MemberState::Joined, Role::Member, seq, 0))?;
         notify_user_shard(scope, room, user, Some(MemberState::Joined), seq)?;

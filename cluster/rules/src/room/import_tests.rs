@@ -105,7 +105,7 @@ fn the_same_import_changes_nothing_and_a_later_one_adds_what_is_new() {
     room.ok("jun", send("x", "after the move"));
     assert_eq!(room.add(&[said("minji", "c", 30)]), 1);
     assert_eq!(room.unread("jun"), 0, "imported messages are read");
-    assert!(room.head().last_event_ms >= now, "an old message does not take the room down in lists");
+    assert!(room.room_row().last_event_ms >= now, "an old message does not take the room down in lists");
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn nobody_finds_a_room_before_its_people_come_in() {
     room.import(admit(&["minji", "jun"], RoomKind::Open, RoomLife::Live)).unwrap();
     assert!(room.is_listed());
     assert_eq!((room.role("minji"), room.role("jun")), (Some(Role::Owner), Some(Role::Member)));
-    assert_eq!((room.unread("jun"), room.head().joined, room.head().last_seq), (0, 2, 2));
+    assert_eq!((room.unread("jun"), room.room_row().joined, room.room_row().last_seq), (0, 2, 2));
     room.ok("haru", RoomOp::Join);
 }
 
@@ -148,7 +148,7 @@ fn reactions_come_with_their_message_and_can_be_taken_back() {
         let reactions = room.overlay(2).reactions;
         (reactions[0].count, reactions.len())
     };
-    assert_eq!((counts(&room), room.head().last_seq), ((2, super::REACTION_KINDS_MAX), 2));
+    assert_eq!((counts(&room), room.room_row().last_seq), ((2, super::REACTION_KINDS_MAX), 2));
     room.import(admit(&["jun"], RoomKind::Group, RoomLife::Live)).unwrap();
     room.ok("jun", RoomOp::Message(MessageOp::React { target: 2, emoji: emoji("👍"), to: Switch::Off }));
     room.add(&message);
@@ -162,7 +162,7 @@ fn later_members_enter_and_change_nobody_who_is_there() {
     room.ok("jun", send("here", "x"));
     room.import(ImportOp::Enter(vec![user("minji"), user("jun"), user("minji")])).unwrap();
     assert_eq!((room.role("jun"), room.role("minji")), (Some(Role::Owner), Some(Role::Member)));
-    assert_eq!((room.head().joined, room.unread("minji")), (2, 0));
+    assert_eq!((room.room_row().joined, room.unread("minji")), (2, 0));
 }
 
 #[test]
@@ -173,7 +173,7 @@ fn a_direct_room_is_as_old_as_it_was_and_takes_no_third() {
     room.ok("minji", begin("jun"));
     room.ok("jun", begin("minji"));
     room.add(&[said("jun", "a", 10)]);
-    assert_eq!((room.head().created_ms, room.head().last_seq, room.unread("minji")), (5, 2, 0));
+    assert_eq!((room.room_row().created_ms, room.room_row().last_seq, room.unread("minji")), (5, 2, 0));
     assert_eq!(room.run("minji", begin("haru")), Err(Refusal::RoomExists));
     assert_eq!(room.run("minji", RoomOp::Invite(user("haru"))), Err(Refusal::DirectRoom));
     assert_eq!(room.import(ImportOp::Enter(vec![user("haru")])), Err(Refusal::DirectRoom));

@@ -56,9 +56,9 @@ fn room_of(others: u64) -> TestRoom {
     });
     let members: BTreeMap<_, _> = members.collect();
     yard.base.write(members);
-    let head = RoomRow { joined: 3 + others, places_max: 3 * MANY, ..yard.head() };
+    let room_row = RoomRow { joined: 3 + others, places_max: 3 * MANY, ..yard.room_row() };
     let key = table::ROOM.row_key(&ROOM);
-    yard.base.write(BTreeMap::from([(key, Some(head.encode().unwrap()))]));
+    yard.base.write(BTreeMap::from([(key, Some(room_row.encode().unwrap()))]));
     yard
 }
 

@@ -92,7 +92,7 @@ fn expire(room: &mut TestRoom) {
     room.now += 23 * 3_600_000;
     let default = DefaultRetention { limits: Retention { days: 1, messages: 0 }, longer: Switch::Off };
     room.apply(Op::Sweep(SweepOp::Expire { room: ROOM, default })).unwrap();
-    assert_eq!(room.head().retention.expired.through, LIVE);
+    assert_eq!(room.room_row().retention.expired.through, LIVE);
 }
 
 #[test]

@@ -71,8 +71,8 @@ pub(super) fn read_room_to_end(
     place: &MemberContext<'_>,
     me: &mut MemberRow,
 ) -> Result<(), StorageError> {
-    let head = &place.room_row;
-    advance(scope, place, me, head.last_seq, (head.messages, head.messages_in_threads))
+    let room_row = &place.room_row;
+    advance(scope, place, me, room_row.last_seq, (room_row.messages, room_row.messages_in_threads))
 }
 
 /// Moves the sender's markers for the message that was logged last, which stands where its content says.

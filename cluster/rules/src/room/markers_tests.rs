@@ -34,7 +34,7 @@ fn message(id: u64, extra: Extra) -> RoomOp {
 }
 
 fn say(room: &mut TestRoom, who: &str, extra: Extra) -> u64 {
-    let seq = room.head().last_seq + 1;
+    let seq = room.room_row().last_seq + 1;
     room.ok(who, message(seq, extra));
     seq
 }
@@ -48,7 +48,7 @@ fn row(room: &TestRoom, who: &str) -> MemberRow {
 }
 
 fn followed(room: &TestRoom, who: &str) -> Vec<u64> {
-    row(room, who).counters(&room.head()).threads.iter().map(|thread| thread.root).collect()
+    row(room, who).counters(&room.room_row()).threads.iter().map(|thread| thread.root).collect()
 }
 
 #[test]
@@ -78,9 +78,9 @@ fn a_followed_thread_is_read_by_its_own_marker_and_any_other_with_the_room() {
     for all in [RoomOp::MarkRead(99), RoomOp::Mark(MarkerMove::All(99), ReadPrivacy::Private)] {
         let reply = say(&mut room, "sora", in_thread(root, &[]));
         mark(&mut room, "owner", MarkerMove::Room(reply));
-        assert!(!row(&room, "owner").has_read_all(&room.head()));
+        assert!(!row(&room, "owner").has_read_all(&room.room_row()));
         room.ok("owner", all);
-        assert!(row(&room, "owner").has_read_all(&room.head()));
+        assert!(row(&room, "owner").has_read_all(&room.room_row()));
     }
     let nested = RoomOp::Mark(MarkerMove::Thread { root: reply, seq: 99 }, ReadPrivacy::Shown);
     assert_eq!(room.run("owner", nested), Err(Refusal::NoThread));
@@ -113,7 +113,7 @@ fn a_forward_and_a_reply_only_in_a_thread_read_nothing_of_the_room() {
     say(&mut room, "jun", Extra { reply: Some(root), ..in_thread(root, &[]) });
     let jun = row(&room, "jun");
     assert!(
-        jun.has_read_all(&room.head()) && jun.markers.inexact_through == 0,
+        jun.has_read_all(&room.room_row()) && jun.markers.inexact_through == 0,
         "this one stands in the room"
     );
 }
@@ -197,7 +197,7 @@ fn marking_as_unread_moves_one_marker_back_and_no_receipt() {
     assert!(!jun.has_read(reply, Some(first)) && jun.has_read(second, None));
     mark(&mut room, "jun", MarkerMove::Unread(second));
     let jun = row(&room, "jun");
-    assert_eq!((jun.unread(&room.head()), jun.read_seq, jun.shown_seq), (1, reply, second));
+    assert_eq!((jun.unread(&room.room_row()), jun.read_seq, jun.shown_seq), (1, reply, second));
     assert!(matches!(room.events.as_slice(), [ShardEvent::Marked { .. }, ShardEvent::Marked { .. }]));
     let unread = |seq| RoomOp::Mark(MarkerMove::Unread(seq), ReadPrivacy::Shown);
     assert_eq!(room.run("jun", unread(1)), Err(Refusal::NoMessage));

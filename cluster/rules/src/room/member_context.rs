@@ -27,12 +27,13 @@ impl<'a> MemberContext<'a> {
         room: &'a RoomId,
         user: &'a UserId,
     ) -> Result<Self, CommandStop> {
-        let head = scope.rows.load(table::ROOM, room)?;
-        let head = head.filter(|head| head.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
+        let room_row = scope.rows.load(table::ROOM, room)?;
+        let room_row =
+            room_row.filter(|room_row| room_row.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
         let me = scope.rows.load(table::MEMBER, (room, user))?;
         let ban = if me.is_none() { crate::room::restrictions::ban_of(scope, room, user)? } else { None };
-        let now_ms = scope.time(&head);
-        Ok(Self { room, user, room_row: head, me, ban, now_ms })
+        let now_ms = scope.time(&room_row);
+        Ok(Self { room, user, room_row, me, ban, now_ms })
     }
 
     /// Refuses users who may not see the room, as if it did not exist.

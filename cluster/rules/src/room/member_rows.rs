@@ -45,7 +45,7 @@ pub(super) fn notify_invited(
 }
 
 /// Refuses if `more` members exceed the room's limit.
-pub(super) fn check_places(head: &RoomRow, more: u64) -> Result<(), Refusal> {
-    let max = head.places_max;
-    if head.joined + head.invited + more > max { Err(Refusal::RoomFull { max }) } else { Ok(()) }
+pub(super) fn check_places(room_row: &RoomRow, more: u64) -> Result<(), Refusal> {
+    let max = room_row.places_max;
+    if room_row.joined + room_row.invited + more > max { Err(Refusal::RoomFull { max }) } else { Ok(()) }
 }

@@ -96,7 +96,7 @@ fn an_edit_shows_at_the_messages_place_and_keeps_what_it_was() {
     assert!(matches!(yard.entry(5).body, EventBody::Edited { now: None, .. }));
     assert!(matches!(yard.entry(6).body, EventBody::Edited { now: Some(_), .. }));
     assert!(is_kept(&yard, "two"));
-    assert_eq!(yard.head().messages, 1);
+    assert_eq!(yard.room_row().messages, 1);
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn what_was_deleted_is_nowhere_any_more() {
     assert_eq!((overlay.edited, overlay.reactions.len()), (None, 0));
     assert_eq!(overlay.thread, Some(ThreadMark { replies: 1, last_seq: 9 }));
     // It still counts as a message, and a retry of the send or of an edit does not restore it.
-    assert_eq!(yard.head().messages, 3);
+    assert_eq!(yard.room_row().messages, 3);
     assert!(is_repeat(&yard.run("jun", send("b", "first words"))));
     assert!(is_repeat(&yard.run("jun", edit_as("e1", 5, "second words"))));
     assert!(is_repeat(&yard.run("jun", delete(5))));

@@ -76,7 +76,7 @@ fn a_banned_one_is_out_and_finds_no_way_back_until_it_is_over() {
     assert_eq!(yard.run("jun", send("a", "x")), Err(Refusal::NoRoom), "the room is not to be seen");
     yard.now = until.0;
     yard.ok("jun", RoomOp::Join);
-    assert_eq!(yard.head().bans, 0, "a ban that is over is forgotten");
+    assert_eq!(yard.room_row().bans, 0, "a ban that is over is forgotten");
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn who_never_was_inside_can_be_banned_too() {
     let mut yard = TestRoom::of(RoomKind::Group, &["jun"]);
     yard.ok("owner", ban("sora", Until::FOREVER));
     yard.ok("owner", ban("jun", Until::FOREVER));
-    assert_eq!((yard.head().bans, yard.head().invited), (2, 0));
+    assert_eq!((yard.room_row().bans, yard.room_row().invited), (2, 0));
     assert_eq!(yard.run("jun", RoomOp::Join), Err(Refusal::NoRoom), "a group cannot be told from nothing");
 }
 
@@ -250,7 +250,7 @@ fn what_is_configured_and_whose_link_is_taken_away_is_in_the_audit_log() {
     assert_eq!(audit(&yard), [], "one's own, and a title, are no power over others");
     yard.ok("owner", revoke(2));
     yard.ok("owner", change(RoomChange { slow_mode_s: Some(5), ..RoomChange::default() }));
-    let seq = yard.head().last_seq;
+    let seq = yard.room_row().last_seq;
     let act =
         |user, act| AuditRow { by: self::user("owner"), act: AuditAction::Room { room: ROOM, user, act } };
     let expected = [
@@ -333,9 +333,9 @@ fn what_is_changed_is_said_once_and_only_as_far_as_it_is_new() {
         ..RoomChange::default()
     };
     assert_eq!(yard.log().last(), Some(&(2, EventBody::Changed(Box::new(new)))));
-    let head = yard.head();
-    assert!(!head.features.has(Feature::Typing) && head.features.has(Feature::Threads));
-    assert_eq!((head.rights.least(Right::Pin), head.places_max), (Role::Admin, 500));
+    let room_row = yard.room_row();
+    assert!(!room_row.features.has(Feature::Typing) && room_row.features.has(Feature::Threads));
+    assert_eq!((room_row.rights.least(Right::Pin), room_row.places_max), (Role::Admin, 500));
 }
 
 #[test]
@@ -355,7 +355,7 @@ fn fewer_places_than_people_keep_others_out_and_nobody_in() {
     let mut yard = open_room(&["jun", "sora"]);
     yard.ok("owner", change(RoomChange { places_max: Some(2), ..RoomChange::default() }));
     assert_eq!(yard.run("mina", RoomOp::Join), Err(Refusal::RoomFull { max: 2 }));
-    assert_eq!(yard.head().joined, 3);
+    assert_eq!(yard.room_row().joined, 3);
 }
 
 #[test]
@@ -409,8 +409,8 @@ fn sweep_twice(yard: &mut TestRoom, people: &[&str]) {
     let left: Vec<u8> =
         yard.base.0.keys().map(|(table, _)| *table).filter(|table| *table != table::id::AUDIT).collect();
     assert!(left.iter().all(|at| [table::id::ROOM, table::id::OUTBOX].contains(at)), "{left:?}");
-    let head = yard.head();
-    assert_eq!((head.life, head.joined, head.title.as_str()), (RoomLife::Deleted, 0, ""));
+    let room_row = yard.room_row();
+    assert_eq!((room_row.life, room_row.joined, room_row.title.as_str()), (RoomLife::Deleted, 0, ""));
 }
 
 #[test]

@@ -107,7 +107,7 @@ proptest! {
             let op = op(number, PEOPLE[target], yard.now);
             // A mute that ends during a step has ended before the step's command.
             yard.now += 10;
-            let (before, joined) = (PEOPLE.map(|name| muted(&yard, name)), yard.head().joined);
+            let (before, joined) = (PEOPLE.map(|name| muted(&yard, name)), yard.room_row().joined);
             yard.now -= 10;
             let _ = yard.run(PEOPLE[who], op.clone());
             for (at, name) in PEOPLE.iter().enumerate() {

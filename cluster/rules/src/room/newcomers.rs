@@ -19,10 +19,10 @@ use crate::command_scope::{CommandScope, CommandStop};
 
 /// Whether this member may have everybody brought in: anybody in an open room, and in a group who could invite them all.
 /// So the staff gets into no group by marking it, and nobody becomes the owner of an empty room by being brought in.
-pub fn may_bring_in(head: &RoomRow, member: Option<&MemberRow>) -> bool {
-    member.is_some_and(|member| match head.kind {
+pub fn may_bring_in(room_row: &RoomRow, member: Option<&MemberRow>) -> bool {
+    member.is_some_and(|member| match room_row.kind {
         RoomKind::Direct => false,
-        RoomKind::Group => allows(head, member, RoomAction::Use(Right::Invite)),
+        RoomKind::Group => allows(room_row, member, RoomAction::Use(Right::Invite)),
         RoomKind::Open => member.state == MemberState::Joined,
     })
 }

@@ -74,7 +74,7 @@ fn everybody_is_brought_in_once() {
     let mut yard = TestRoom::of(RoomKind::Group, &["invited"]);
     for who in ["new", "invited"] {
         yard.ok(who, bring_in("owner"));
-        assert_eq!(yard.head().joined, 2);
+        assert_eq!(yard.room_row().joined, 2);
         yard.ok(who, RoomOp::Leave);
         yard.ok(who, bring_in("owner"));
         assert_eq!(yard.role(who), None);

@@ -67,7 +67,7 @@ mod tests {
         ] {
             let mut room = TestRoom::of(RoomKind::Group, &[]);
             room.ok("owner", upload(1));
-            assert_eq!(PictureRow::id_in(&room.head().picture), Some(FileId([1; 16])));
+            assert_eq!(PictureRow::id_in(&room.room_row().picture), Some(FileId([1; 16])));
             room.ok("owner", op.clone());
             assert_eq!(room.load(table::ROOM_PICTURE, &ROOM), left.map(picture), "{op:?}");
         }

@@ -65,7 +65,7 @@ fn a_vote_sets_the_whole_choice_and_counts_once() {
         assert_eq!(repeat(yard.run(who, vote(answers))), Ok(dup), "{who} {answers:?}");
         assert_eq!(result(&yard), (counts.to_vec(), voters), "{who} {answers:?}");
     }
-    assert_eq!((yard.head().last_seq, yard.head().last_message_seq), (POLL + 4, POLL));
+    assert_eq!((yard.room_row().last_seq, yard.room_row().last_message_seq), (POLL + 4, POLL));
     assert_eq!(yard.unread("owner"), 1, "only the poll itself");
     // Who leaves stays counted, and has no second vote after coming back.
     yard.ok("jun", RoomOp::Leave);

@@ -13,8 +13,8 @@ use crate::event::ShardEvent;
 pub const RECEIPTS_MEMBERS_MAX: u64 = 200;
 
 /// Whether the members of a room receive each other's positions.
-pub fn shares_positions(head: &RoomRow) -> bool {
-    head.joined <= RECEIPTS_MEMBERS_MAX && head.features.has(Feature::Receipts)
+pub fn shares_positions(room_row: &RoomRow) -> bool {
+    room_row.joined <= RECEIPTS_MEMBERS_MAX && room_row.features.has(Feature::Receipts)
 }
 
 /// Moves the read position, as formats before 9 ask for it.

@@ -71,7 +71,7 @@ fn declining_answers_an_invitation_and_takes_nobody_out() {
     yard.ok("jun", RoomOp::Decline);
     assert_eq!(yard.run("jun", RoomOp::Decline), Err(Refusal::NoRoom));
     assert_eq!(yard.run("owner", RoomOp::Decline), Err(Refusal::NotMember));
-    assert_eq!((yard.head().joined, yard.head().invited), (1, 0));
+    assert_eq!((yard.room_row().joined, yard.room_row().invited), (1, 0));
 }
 
 #[test]
@@ -80,10 +80,10 @@ fn an_invitation_that_is_declined_back_is_gone_but_a_later_or_accepted_one_is_no
     let first = row(&yard, "jun").read_seq;
     let declined = |room_seq| Op::Effect(Effect::Declined { room: ROOM, user: user("jun"), room_seq });
     yard.apply(declined(first)).unwrap();
-    assert_eq!(yard.head().invited, 0);
+    assert_eq!(yard.room_row().invited, 0);
     yard.ok("owner", RoomOp::Invite(user("jun")));
     yard.apply(declined(first)).unwrap();
-    assert_eq!(yard.head().invited, 1, "the straggler is about another invitation");
+    assert_eq!(yard.room_row().invited, 1, "the straggler is about another invitation");
     yard.ok("jun", RoomOp::Join);
     let read_seq = row(&yard, "jun").read_seq;
     yard.apply(declined(read_seq)).unwrap();

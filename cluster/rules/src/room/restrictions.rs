@@ -59,13 +59,13 @@ pub(super) fn check_owner_of_new_bot(
 }
 
 /// Whether slow mode still makes the member wait.
-pub(crate) fn waits(head: &RoomRow, row: &MemberRow, now_ms: u64) -> bool {
-    row.role < MODERATING_ROLE && slow_mode_left_ms(head, row, now_ms) > 0
+pub(crate) fn waits(room_row: &RoomRow, row: &MemberRow, now_ms: u64) -> bool {
+    row.role < MODERATING_ROLE && slow_mode_left_ms(room_row, row, now_ms) > 0
 }
 
 /// How long slow mode still makes the member wait, in milliseconds. A last message in the future has a wrong
 /// timestamp and causes no wait.
-pub(crate) fn slow_mode_left_ms(head: &RoomRow, row: &MemberRow, now_ms: u64) -> u64 {
+pub(crate) fn slow_mode_left_ms(room_row: &RoomRow, row: &MemberRow, now_ms: u64) -> u64 {
     let passed_ms = now_ms.checked_sub(row.last_send_ms);
-    passed_ms.map_or(0, |passed_ms| (u64::from(head.slow_mode_s) * 1000).saturating_sub(passed_ms))
+    passed_ms.map_or(0, |passed_ms| (u64::from(room_row.slow_mode_s) * 1000).saturating_sub(passed_ms))
 }

@@ -32,9 +32,9 @@ pub enum RoomAction {
 
 impl RoomAction {
     /// The lowest role that may do it.
-    pub fn least(self, head: &RoomRow) -> Role {
+    pub fn least(self, room_row: &RoomRow) -> Role {
         match self {
-            Self::Use(right) => head.rights.least(right),
+            Self::Use(right) => room_row.rights.least(right),
             Self::Moderate | Self::SeeBans => Role::Moderator,
             Self::ManageLinks | Self::ManageWebhooks | Self::AssignRole | Self::Configure | Self::Archive => {
                 Role::Admin
@@ -60,8 +60,8 @@ impl RoomAction {
 }
 
 /// Whether `member` may do it, regardless of an archived room.
-pub fn allows(head: &RoomRow, member: &MemberRow, deed: RoomAction) -> bool {
-    member.state == MemberState::Joined && member.role >= deed.least(head)
+pub fn allows(room_row: &RoomRow, member: &MemberRow, deed: RoomAction) -> bool {
+    member.state == MemberState::Joined && member.role >= deed.least(room_row)
 }
 
 /// The lowest role that moderates; from it on slow mode does not apply.

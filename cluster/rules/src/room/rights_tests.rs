@@ -19,7 +19,7 @@ const PEOPLE: [&str; 5] = ["owner", "aa", "bb", "cc", "dd"];
 /// The part of a room's state that permissions depend on.
 #[derive(Debug, Clone, PartialEq)]
 struct Picture {
-    head: RoomRow,
+    room_row: RoomRow,
     members: BTreeMap<UserId, MemberRow>,
     bans: BTreeMap<UserId, BanRow>,
     links: LinksRow,
@@ -31,7 +31,7 @@ fn look(yard: &TestRoom) -> Picture {
     let members = of(table::id::MEMBER).map(|((_, key), row)| (name(key), MemberRow::decode(row).unwrap()));
     let bans = of(table::id::BAN).map(|((_, key), row)| (name(key), BanRow::decode(row).unwrap()));
     let links = RowSet::new(&yard.base).load(table::LINKS, &ROOM).unwrap().unwrap_or_default();
-    Picture { head: yard.head(), members: members.collect(), bans: bans.collect(), links }
+    Picture { room_row: yard.room_row(), members: members.collect(), bans: bans.collect(), links }
 }
 
 impl Picture {
@@ -100,23 +100,23 @@ fn check(who: &UserId, before: &Picture, after: &Picture, log: &[EventBody], now
     let mine = before.role(who);
     let at_least = |role| assert!(mine >= Some(role), "{who} is {mine:?} and did {log:?}");
     check_people(who, before, after);
-    if before.head.title != after.head.title {
-        at_least(before.head.rights.least(Right::Describe));
+    if before.room_row.title != after.room_row.title {
+        at_least(before.room_row.rights.least(Right::Describe));
     }
-    let configured = (before.head.slow_mode_s, before.head.places_max, before.head.features)
-        != (after.head.slow_mode_s, after.head.places_max, after.head.features);
-    if configured || before.head.life != after.head.life {
+    let configured = (before.room_row.slow_mode_s, before.room_row.places_max, before.room_row.features)
+        != (after.room_row.slow_mode_s, after.room_row.places_max, after.room_row.features);
+    if configured || before.room_row.life != after.room_row.life {
         at_least(Role::Admin);
     }
     for right in Right::ALL {
-        let (was, is) = (before.head.rights.least(right), after.head.rights.least(right));
+        let (was, is) = (before.room_row.rights.least(right), after.room_row.rights.least(right));
         if was != is {
             at_least(Role::Admin.max(was).max(is));
         }
     }
     for link in &after.links.links {
         if !before.links.links.iter().any(|known| known.id == link.id) {
-            at_least(before.head.rights.least(Right::Invite));
+            at_least(before.room_row.rights.least(Right::Invite));
         }
     }
     // An invitation may delete an expired ban.
@@ -125,10 +125,10 @@ fn check(who: &UserId, before: &Picture, after: &Picture, log: &[EventBody], now
         at_least(Role::Moderator);
     }
     if log.iter().any(EventBody::is_message) {
-        at_least(before.head.rights.least(Right::Send));
+        at_least(before.room_row.rights.least(Right::Send));
         assert!(!before.members[who].muted.holds(now_ms), "{who} is muted and spoke");
     }
-    if before.head.life == RoomLife::Archived && after.head.life == RoomLife::Archived {
+    if before.room_row.life == RoomLife::Archived && after.room_row.life == RoomLife::Archived {
         let quiet = |body: &EventBody| {
             !body.is_message()
                 && !matches!(body, EventBody::Joined | EventBody::Invited { .. } | EventBody::Changed(_))
@@ -151,7 +151,7 @@ fn check_people(who: &UserId, before: &Picture, after: &Picture) {
             assert!(mine > was.map(|row| row.role), "{who} {mine:?} against {name} {was:?}");
         }
         if was.is_none() && is.is_some() {
-            assert!(mine >= Some(before.head.rights.least(Right::Invite)), "{who} invited {name}");
+            assert!(mine >= Some(before.room_row.rights.least(Right::Invite)), "{who} invited {name}");
         }
         if let (Some(was), Some(is)) = (was, is)
             && was.role != is.role
@@ -162,7 +162,7 @@ fn check_people(who: &UserId, before: &Picture, after: &Picture) {
     }
     // Users can join as a member, or as the owner of an empty room, but never raise their own role.
     if let Some(is) = after.role(who) {
-        let first = before.head.joined == 0;
+        let first = before.room_row.joined == 0;
         assert!(mine.map_or(is == Role::Member || first, |mine| is <= mine), "{who} {mine:?} {is:?}");
     }
 }
@@ -172,7 +172,7 @@ fn check_state(picture: &Picture, now_ms: u64) {
     let inside = picture.members.values().filter(|row| row.state == MemberState::Joined);
     let owners = inside.clone().filter(|row| row.role == Role::Owner).count();
     assert_eq!(owners, usize::from(inside.count() > 0), "{picture:?}");
-    assert_eq!(picture.head.bans, picture.bans.len() as u64);
+    assert_eq!(picture.room_row.bans, picture.bans.len() as u64);
     assert!(picture.bans.keys().all(|user| !picture.members.contains_key(user)), "at {now_ms}: {picture:?}");
 }
 

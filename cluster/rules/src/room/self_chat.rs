@@ -19,9 +19,9 @@ pub(super) fn create(
         return if known.is_self_chat_of(user) { Ok(()) } else { Err(Refusal::RoomExists.into()) };
     }
     let kind = RoomKind::Direct;
-    let mut head = RoomRow::new(kind, String::new(), String::new(), scope.at_ms);
-    (head.pair, head.joined, head.places_max) = (Some((user.clone(), user.clone())), 1, 1);
-    let seq = scope.log(room, &mut head, user, EventBody::Created { kind, title: String::new() })?;
+    let mut room_row = RoomRow::new(kind, String::new(), String::new(), scope.at_ms);
+    (room_row.pair, room_row.joined, room_row.places_max) = (Some((user.clone(), user.clone())), 1, 1);
+    let seq = scope.log(room, &mut room_row, user, EventBody::Created { kind, title: String::new() })?;
     save_member(scope, room, user, &MemberRow::new(MemberState::Joined, Role::Member, seq, 0))?;
     Ok(notify_user_shard(scope, room, user, Some(MemberState::Joined), seq)?)
 }
@@ -49,7 +49,7 @@ mod tests {
         let mut room = TestRoom::default();
         room.ok("minji", RoomOp::CreateSelfChat);
         room.ok("minji", RoomOp::CreateSelfChat);
-        assert_eq!((room.head().last_seq, room.head().joined, room.effects().len()), (1, 1, 1));
+        assert_eq!((room.room_row().last_seq, room.room_row().joined, room.effects().len()), (1, 1, 1));
         room.ok("minji", send("a", "milk"));
         assert_eq!(room.unread("minji"), 0);
         for (who, op, refusal) in [
@@ -62,7 +62,7 @@ mod tests {
             assert_eq!(room.run(who, op), Err(refusal));
         }
         room.ok("minji", RoomOp::DeleteSelfChat);
-        assert_eq!(room.head().life, RoomLife::Deleted);
+        assert_eq!(room.room_row().life, RoomLife::Deleted);
     }
 
     #[test]

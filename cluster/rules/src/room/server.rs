@@ -44,9 +44,9 @@ pub(super) fn decide(
     };
     let (act, user) = match op {
         ServerRoomOp::Create { room_key, title, topic, members, custom } => {
-            let head = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), scope.at_ms);
+            let room_row = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), scope.at_ms);
             let row = ServerRoomRow { key: room_key.clone(), custom: custom.clone(), is_ownerless: true };
-            (create(scope, (room, server), (head, &row), members)?, None)
+            (create(scope, (room, server), (room_row, &row), members)?, None)
         }
         ServerRoomOp::Change { title, topic, sort_title, custom } => {
             let asked = RoomChange { title: title.clone(), topic: topic.clone(), ..RoomChange::default() };
@@ -99,7 +99,7 @@ pub(super) fn row_of(
 fn create(
     scope: &mut CommandScope<'_, '_>,
     (room, server): (&RoomId, &UserId),
-    (mut head, row): (RoomRow, &ServerRoomRow),
+    (mut room_row, row): (RoomRow, &ServerRoomRow),
     members: &[UserId],
 ) -> Result<Option<ServerAct>, CommandStop> {
     if let Some(known) = scope.rows.load(table::ROOM, room)? {
@@ -111,13 +111,13 @@ fn create(
         return if is_same { Ok(None) } else { Err(Refusal::RoomExists.into()) };
     }
     let members: BTreeSet<&UserId> = members.iter().filter(|member| !member.is_server()).collect();
-    check_places(&head, members.len() as u64)?;
+    check_places(&room_row, members.len() as u64)?;
     // There is no owner, and no lower role can change this.
-    head.rights.set(Right::Invite, Role::Owner);
-    head.has_server_row = true;
+    room_row.rights.set(Right::Invite, Role::Owner);
+    room_row.has_server_row = true;
     scope.rows.save(table::SERVER_ROOM, room, row)?;
-    let created = EventBody::Created { kind: head.kind, title: head.title.clone() };
-    scope.log(room, &mut head, server, created)?;
+    let created = EventBody::Created { kind: room_row.kind, title: room_row.title.clone() };
+    scope.log(room, &mut room_row, server, created)?;
     for member in members {
         let mut place = MemberContext::load(scope, room, member)?;
         membership::enter(scope, &mut place)?;

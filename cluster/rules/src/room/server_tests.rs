@@ -45,7 +45,7 @@ fn the_id_of_a_keyed_room_never_changes() {
 fn a_room_is_made_once_and_nobody_owns_it() {
     let mut room = order();
     assert_eq!((room.role("jun"), room.role("minji")), (Some(Role::Member), Some(Role::Member)));
-    assert_eq!((room.head().joined, room.effects().len()), (2, 2));
+    assert_eq!((room.room_row().joined, room.effects().len()), (2, 2));
     let before = room.base.clone();
     serve(&mut room, create(&["sora"])).unwrap();
     assert_eq!(room.base, before);
@@ -96,7 +96,7 @@ fn each_change_is_audited_once_and_a_repeat_is_not() {
 fn bans_owners_and_direct_rooms_hold_against_a_server() {
     let mut room = TestRoom::of(RoomKind::Group, &["jun"]);
     serve(&mut room, add("jun", None)).unwrap();
-    assert_eq!((room.head().joined, room.head().invited), (2, 0));
+    assert_eq!((room.room_row().joined, room.room_row().invited), (2, 0));
     let (target, reason) = (user("sora"), String::new());
     room.ok(
         "owner",

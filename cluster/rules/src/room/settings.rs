@@ -34,18 +34,18 @@ pub(super) fn create(
     if pair.is_some() {
         direct_room::check(scope, room)??;
     }
-    let mut head = RoomRow::new(kind, title.clone(), topic.clone(), scope.at_ms);
-    head.pair = pair;
+    let mut room_row = RoomRow::new(kind, title.clone(), topic.clone(), scope.at_ms);
+    room_row.pair = pair;
     if kind == RoomKind::Open {
-        head.sort_title.clone_from(sort_title);
+        room_row.sort_title.clone_from(sort_title);
     }
-    head.joined = 1;
+    room_row.joined = 1;
     let guests: BTreeSet<&UserId> = members.iter().filter(|member| *member != user).collect();
-    check_places(&head, u64::try_from(guests.len()).unwrap_or(u64::MAX))?;
+    check_places(&room_row, u64::try_from(guests.len()).unwrap_or(u64::MAX))?;
     if kind == RoomKind::Direct {
-        head.joined = 2;
+        room_row.joined = 2;
     }
-    let seq = scope.log(room, &mut head, user, EventBody::Created { kind, title: title.clone() })?;
+    let seq = scope.log(room, &mut room_row, user, EventBody::Created { kind, title: title.clone() })?;
     let role = if kind == RoomKind::Direct { Role::Member } else { Role::Owner };
     let inside = |role| MemberRow::new(MemberState::Joined, role, seq, 0);
     save_member(scope, room, user, &inside(role))?;
@@ -56,8 +56,8 @@ pub(super) fn create(
             notify_user_shard(scope, room, guest, Some(MemberState::Joined), seq)?;
             continue;
         }
-        head.invited += 1;
-        let seq = scope.log(room, &mut head, user, EventBody::Invited { target: guest.clone() })?;
+        room_row.invited += 1;
+        let seq = scope.log(room, &mut room_row, user, EventBody::Invited { target: guest.clone() })?;
         let row = MemberRow::new(MemberState::Invited, Role::Member, seq, 0);
         save_member(scope, room, guest, &row)?;
         notify_invited(scope, room, guest, user, seq)?;
@@ -122,14 +122,14 @@ fn may_change(place: &MemberContext<'_>, asked: &RoomChange) -> Result<(), Refus
     if rights.iter().any(above) { Err(Refusal::Forbidden) } else { Ok(()) }
 }
 
-fn what_is_new(head: &RoomRow, asked: &RoomChange) -> RoomChange {
+fn what_is_new(room_row: &RoomRow, asked: &RoomChange) -> RoomChange {
     let text = |new: &Option<String>, old: &String| new.clone().filter(|new| new != old);
     let places_max = asked.places_max.map(|places| places.clamp(1, PLACES_CEILING));
-    let (mut features, mut rights) = (head.features, head.rights);
+    let (mut features, mut rights) = (room_row.features, room_row.rights);
     RoomChange {
-        title: text(&asked.title, &head.title),
-        topic: text(&asked.topic, &head.topic),
-        picture: text(&asked.picture, &head.picture),
+        title: text(&asked.title, &room_row.title),
+        topic: text(&asked.topic, &room_row.topic),
+        picture: text(&asked.picture, &room_row.picture),
         // Applied one after the other, so that the last of repeated items wins.
         features: asked
             .features
@@ -151,26 +151,26 @@ fn what_is_new(head: &RoomRow, asked: &RoomChange) -> RoomChange {
                 rights != before
             })
             .collect(),
-        slow_mode_s: asked.slow_mode_s.filter(|seconds| *seconds != head.slow_mode_s),
-        places_max: places_max.filter(|places| *places != head.places_max),
-        retention: asked.retention.filter(|retention| *retention != head.retention.own),
+        slow_mode_s: asked.slow_mode_s.filter(|seconds| *seconds != room_row.slow_mode_s),
+        places_max: places_max.filter(|places| *places != room_row.places_max),
+        retention: asked.retention.filter(|retention| *retention != room_row.retention.own),
     }
 }
 
-fn take_over(head: &mut RoomRow, change: &RoomChange) {
+fn take_over(room_row: &mut RoomRow, change: &RoomChange) {
     let RoomChange { title: _, topic, picture, features, rights, slow_mode_s, places_max, retention } =
         change;
     if let Some(topic) = topic {
-        head.topic.clone_from(topic);
+        room_row.topic.clone_from(topic);
     }
     if let Some(picture) = picture {
-        head.picture.clone_from(picture);
+        room_row.picture.clone_from(picture);
     }
-    features.iter().for_each(|(feature, to)| head.features.set(*feature, *to));
-    rights.iter().for_each(|(right, least)| head.rights.set(*right, *least));
-    head.slow_mode_s = slow_mode_s.unwrap_or(head.slow_mode_s);
-    head.places_max = places_max.unwrap_or(head.places_max);
-    head.retention.own = retention.unwrap_or(head.retention.own);
+    features.iter().for_each(|(feature, to)| room_row.features.set(*feature, *to));
+    rights.iter().for_each(|(right, least)| room_row.rights.set(*right, *least));
+    room_row.slow_mode_s = slow_mode_s.unwrap_or(room_row.slow_mode_s);
+    room_row.places_max = places_max.unwrap_or(room_row.places_max);
+    room_row.retention.own = retention.unwrap_or(room_row.retention.own);
 }
 
 /// The two users of a direct room, in order; `None` for other kinds.

@@ -12,20 +12,22 @@ pub(crate) fn sweep_members(
     room: &RoomId,
     users: &[UserId],
 ) -> Result<(), CommandStop> {
-    let head = scope.rows.load(table::ROOM, room)?;
-    let Some(mut head) = head.filter(|head| head.life == RoomLife::Deleted) else { return Ok(()) };
+    let room_row = scope.rows.load(table::ROOM, room)?;
+    let Some(mut room_row) = room_row.filter(|room_row| room_row.life == RoomLife::Deleted) else {
+        return Ok(());
+    };
     for user in users {
         let key = (room, user);
         let Some(row) = scope.rows.load(table::MEMBER, key)? else { continue };
         let count = match row.state {
-            MemberState::Joined => &mut head.joined,
-            MemberState::Invited => &mut head.invited,
+            MemberState::Joined => &mut room_row.joined,
+            MemberState::Invited => &mut room_row.invited,
         };
         *count = count.saturating_sub(1);
         scope.rows.remove(table::MEMBER, key);
         // The seq of the room's last event: their shards drop updates that are older.
-        notify_user_shard(scope, room, user, None, head.last_seq)?;
+        notify_user_shard(scope, room, user, None, room_row.last_seq)?;
     }
-    scope.rows.save(table::ROOM, room, &head)?;
+    scope.rows.save(table::ROOM, room, &room_row)?;
     Ok(())
 }

@@ -47,7 +47,7 @@ impl TestRoom {
         self.run(who, op).unwrap()
     }
 
-    pub(super) fn head(&self) -> RoomRow {
+    pub(super) fn room_row(&self) -> RoomRow {
         RowSet::new(&self.base).load(table::ROOM, &ROOM).unwrap().unwrap()
     }
 

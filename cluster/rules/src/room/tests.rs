@@ -46,8 +46,11 @@ fn seqs_have_no_holes_and_time_never_goes_back() {
     yard.ok("owner", RoomOp::Kick(user("jun")));
     let seqs: Vec<u64> = yard.log().iter().map(|(seq, _)| *seq).collect();
     assert_eq!(seqs, [1, 2, 3, 4]);
-    assert_eq!(yard.head().last_event_ms, 20);
-    assert_eq!((yard.head().last_seq, yard.head().last_message_seq, yard.head().messages), (4, 3, 1));
+    assert_eq!(yard.room_row().last_event_ms, 20);
+    assert_eq!(
+        (yard.room_row().last_seq, yard.room_row().last_message_seq, yard.room_row().messages),
+        (4, 3, 1)
+    );
 }
 
 #[test]
@@ -64,12 +67,12 @@ fn only_members_talk_and_closed_rooms_do_not_show_themselves() {
 #[test]
 fn an_invitation_is_accepted_or_declined_once() {
     let mut yard = TestRoom::of(RoomKind::Group, &["jun", "sora", "owner"]);
-    assert_eq!((yard.head().joined, yard.head().invited), (1, 2));
+    assert_eq!((yard.room_row().joined, yard.room_row().invited), (1, 2));
     yard.ok("jun", RoomOp::Join);
     yard.ok("jun", RoomOp::Join);
     yard.ok("sora", RoomOp::Leave);
     assert_eq!(yard.run("sora", RoomOp::Join), Err(Refusal::NoRoom));
-    assert_eq!((yard.head().joined, yard.head().invited), (2, 0));
+    assert_eq!((yard.room_row().joined, yard.room_row().invited), (2, 0));
     let members = [user("jun"), user("sora")].map(|target| EventBody::Invited { target });
     let bodies: Vec<EventBody> = yard.log().into_iter().map(|(_, body)| body).skip(1).collect();
     assert_eq!(bodies, [&members[..], &[EventBody::Joined, EventBody::Left]].concat());
@@ -81,7 +84,7 @@ fn any_member_invites_to_a_group_but_only_admins_to_an_open_room() {
     group.ok("jun", RoomOp::Join);
     group.ok("jun", RoomOp::Invite(user("sora")));
     group.ok("jun", RoomOp::Invite(user("sora")));
-    assert_eq!(group.head().invited, 1);
+    assert_eq!(group.room_row().invited, 1);
     let mut open = TestRoom::of(RoomKind::Open, &[]);
     open.ok("jun", RoomOp::Join);
     assert_eq!(open.run("jun", RoomOp::Invite(user("sora"))), Err(Refusal::Forbidden));
@@ -104,7 +107,7 @@ fn roles_bound_what_one_may_do() {
     assert_eq!(yard.run("adm", RoomOp::SetRole(user("jun"), Role::Admin)), Err(Refusal::Forbidden));
     yard.ok("adm", change);
     yard.ok("adm", RoomOp::Kick(user("sora")));
-    assert_eq!((yard.head().title.as_str(), yard.role("sora")), ("new", None));
+    assert_eq!((yard.room_row().title.as_str(), yard.role("sora")), ("new", None));
     assert_eq!(yard.run("adm", RoomOp::Kick(user("sora"))), Err(Refusal::NotMember));
 }
 
@@ -126,8 +129,8 @@ fn a_room_with_people_has_exactly_one_owner() {
 fn a_direct_room_is_the_same_whoever_starts_and_never_changes() {
     let mut yard = TestRoom::of(RoomKind::Direct, &["jun"]);
     yard.ok("jun", create(RoomKind::Direct, &["owner"]));
-    assert_eq!(yard.head().last_seq, 1);
-    assert_eq!(yard.head().joined, 2);
+    assert_eq!(yard.room_row().last_seq, 1);
+    assert_eq!(yard.room_row().joined, 2);
     assert_eq!(yard.run("jun", RoomOp::Leave), Err(Refusal::DirectRoom));
     assert_eq!(yard.run("jun", RoomOp::Invite(user("sora"))), Err(Refusal::DirectRoom));
     assert_eq!(yard.run("sora", create(RoomKind::Direct, &["jun"])), Err(Refusal::RoomExists));

@@ -78,7 +78,7 @@ fn a_rooms_time_is_right_again_with_the_clock_and_stands_still_for_a_moment_only
     yard.ok("jun", send("a", "x"));
     yard.now = RIGHT;
     assert_eq!(sent_at(yard.ok("jun", send("b", "x"))), RIGHT + 10);
-    assert_eq!(yard.head().last_event_ms, RIGHT + 10);
+    assert_eq!(yard.room_row().last_event_ms, RIGHT + 10);
     yard.now = RIGHT - 500;
     assert_eq!(sent_at(yard.ok("jun", send("c", "x"))), RIGHT + 10, "clocks of leaders are not that exact");
 }
@@ -128,16 +128,16 @@ fn what_was_written_while_the_clock_was_ahead_is_set_right_when_it_has_been_righ
     yard.ok("owner", mute(10 * MINUTE));
     let (secret, until, for_ms) = (LinkSecret([1; 16]), Until::FOREVER, Some(HOUR));
     yard.ok("owner", RoomOp::Moderation(ModerationOp::MakeLink { secret, until, uses_max: None, for_ms }));
-    let ahead = yard.head();
+    let ahead = yard.room_row();
     yard.now = RIGHT + MINUTE;
     yard.apply(Op::OutboxDone(Vec::new())).unwrap();
     set_right(&mut yard);
-    assert_eq!(yard.head(), ahead, "it may have been a mistake to set the clock back");
+    assert_eq!(yard.room_row(), ahead, "it may have been a mistake to set the clock back");
 
     yard.now += SETTLED_AFTER_MS;
     set_right(&mut yard);
     let back_ms = 2 * HOUR + 30 - MINUTE;
-    assert_eq!(yard.head().last_event_ms, ahead.last_event_ms - back_ms);
+    assert_eq!(yard.room_row().last_event_ms, ahead.last_event_ms - back_ms);
     let (rows, key) = (RowSet::new(&yard.base), (&ROOM, &user("jun")));
     let member = rows.load(table::MEMBER, key).unwrap().unwrap();
     assert_eq!(member.muted, Until(member.muted_ms + 10 * MINUTE));

@@ -32,7 +32,7 @@ impl AllRows {
     }
 
     fn has_event(&self, room: &RoomId, seq: u64) -> bool {
-        self.get(table::ROOM, room).is_some_and(|head| seq <= head.last_seq)
+        self.get(table::ROOM, room).is_some_and(|room_row| seq <= room_row.last_seq)
     }
 
     fn is_suspended(&self, table: Table<&UserId, SuspendedRow>, key: &[u8]) -> bool {
@@ -70,9 +70,10 @@ pub(super) fn check(shards: &[MemoryBase]) {
 fn check_rooms(all: &AllRows) {
     for (key, member) in rows(&all.0, table::MEMBER) {
         let (room, user) = (room(&key), name(&key[16..]));
-        let (head, account) = (all.get(table::ROOM, &room).unwrap(), all.account(&user));
+        let (room_row, account) = (all.get(table::ROOM, &room).unwrap(), all.account(&user));
         let entry = all.get(table::USER_ROOM, (&user, &room));
-        if head.life == RoomLife::Deleted || (account.is_deleted() && head.pair.is_some() && entry.is_none())
+        if room_row.life == RoomLife::Deleted
+            || (account.is_deleted() && room_row.pair.is_some() && entry.is_none())
         {
             continue;
         }
@@ -187,10 +188,10 @@ pub(super) fn check_access(before: &[MemoryBase], after: &[MemoryBase]) {
                 .get(table::USER.by_bytes(), &key[16..])
                 .is_some_and(|row: UserRow| row.bot_owner().is_some());
         assert!(was.state == member.state || is_bot, "{user} has joined {room}");
-        let head = before.get(table::ROOM, &room).unwrap();
+        let room_row = before.get(table::ROOM, &room).unwrap();
         let entry = before.get(table::USER_ROOM, (&user, &room));
-        let has_left = entry.is_some_and(|entry| entry.state.is_none() && entry.room_seq > head.last_seq);
-        let cannot_leave = member.role == Role::Owner || head.kind == RoomKind::Direct;
+        let has_left = entry.is_some_and(|entry| entry.state.is_none() && entry.room_seq > room_row.last_seq);
+        let cannot_leave = member.role == Role::Owner || room_row.kind == RoomKind::Direct;
         assert!(!has_left || cannot_leave, "{user} is back in {room}");
     }
     for (key, account) in rows(&after.0, table::USER) {
