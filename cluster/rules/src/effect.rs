@@ -12,8 +12,8 @@ pub(super) fn apply_effect(scope: &mut CommandScope<'_, '_>, effect: &Effect) ->
     match effect {
         Effect::UserRoom { user, room, state, room_seq, by, at_ms } => {
             let (room_seq, at_ms) = (*room_seq, *at_ms);
-            let place = room_list::NewListEntry { room, state: *state, room_seq, by: by.as_ref(), at_ms };
-            Ok(room_list::apply_state(scope, user, &place)?)
+            let new_entry = room_list::NewListEntry { room, state: *state, room_seq, by: by.as_ref(), at_ms };
+            Ok(room_list::apply_state(scope, user, &new_entry)?)
         }
         Effect::Contact { from, to, side } => Ok(contacts::apply_side(scope, from, to, *side)?),
         Effect::PairBlock { room, by, other, blocked, version } => {

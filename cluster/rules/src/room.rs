@@ -111,37 +111,37 @@ pub(super) fn decide(
         RoomOp::Import(op) => return import::decide(scope, room, user, op),
         _ => {}
     }
-    let place = MemberContext::load(scope, room, user)?;
+    let context = MemberContext::load(scope, room, user)?;
     match op {
-        RoomOp::ByStaff(op) => by_staff(scope, place, *op),
-        RoomOp::Newcomer(op) => newcomers::decide(scope, place, op).map(|()| None),
+        RoomOp::ByStaff(op) => by_staff(scope, context, *op),
+        RoomOp::Newcomer(op) => newcomers::decide(scope, context, op).map(|()| None),
         RoomOp::BotEnters { owner, entry } => {
-            restrictions::check_owner(scope, &place, owner, entry)?;
+            restrictions::check_owner(scope, &context, owner, entry)?;
             decide(scope, room, user, &entry.of_person())
         }
         RoomOp::Send { cid, text, after, extra, stands_in } if user.is_server() => {
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
-            send::send_as_system(scope, place, &send::SendCommand { cid, text, after, extra, stands_in })
+            send::send_as_system(scope, context, &send::SendCommand { cid, text, after, extra, stands_in })
                 .map(Some)
         }
-        _ => by_member(scope, place, op),
+        _ => by_member(scope, context, op),
     }
 }
 
 /// Applies an operation that needs a place in the room, or seeks one.
 fn by_member(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     op: &RoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
     let comes_in = matches!(op, RoomOp::Join | RoomOp::JoinByLink(_));
     // A direct room cannot be joined. Its id follows from its two users, so others must not learn whether it
     // exists.
-    if !comes_in || place.room_row.kind == RoomKind::Direct {
-        place.visible()?;
+    if !comes_in || context.room_row.kind == RoomKind::Direct {
+        context.visible()?;
     }
     if op.is_blockable() && !is_remembered(op) {
-        place.not_blocked(scope)?;
+        context.not_blocked(scope)?;
     }
     match op {
         RoomOp::Create { .. }
@@ -156,33 +156,33 @@ fn by_member(
         RoomOp::Send { cid, text, after, extra, stands_in } => {
             let (after, extra, stands_in) = (after.as_ref(), extra.as_deref(), *stands_in);
             let said = send::SendCommand { cid, text, after, extra, stands_in };
-            return send::send(scope, place, &said).map(Some);
+            return send::send(scope, context, &said).map(Some);
         }
-        RoomOp::Message(op) => return apply_message_op(scope, place, op).map(Some),
-        RoomOp::MarkRead(seq) => return receipts::read(scope, &place, *seq, ReadPrivacy::Shown).map(Some),
+        RoomOp::Message(op) => return apply_message_op(scope, context, op).map(Some),
+        RoomOp::MarkRead(seq) => return receipts::read(scope, &context, *seq, ReadPrivacy::Shown).map(Some),
         RoomOp::MarkReadPrivately(seq) => {
-            return receipts::read(scope, &place, *seq, ReadPrivacy::Private).map(Some);
+            return receipts::read(scope, &context, *seq, ReadPrivacy::Private).map(Some);
         }
-        RoomOp::Mark(moved, reading) => return markers::mark(scope, &place, *moved, *reading).map(Some),
-        RoomOp::MarkReceived(seq) => return receipts::receive(scope, &place, *seq).map(Some),
-        RoomOp::Join => membership::join(scope, &mut place),
-        RoomOp::Leave => membership::leave(scope, &mut place),
-        RoomOp::Decline => membership::decline(scope, &mut place),
+        RoomOp::Mark(moved, reading) => return markers::mark(scope, &context, *moved, *reading).map(Some),
+        RoomOp::MarkReceived(seq) => return receipts::receive(scope, &context, *seq).map(Some),
+        RoomOp::Join => membership::join(scope, &mut context),
+        RoomOp::Leave => membership::leave(scope, &mut context),
+        RoomOp::Decline => membership::decline(scope, &mut context),
         RoomOp::LeaveForGood { successor } => {
-            membership::leave_for_good(scope, &mut place, successor.as_ref())
+            membership::leave_for_good(scope, &mut context, successor.as_ref())
         }
-        RoomOp::DeleteSelfChat => self_chat::delete(scope, &mut place),
-        RoomOp::Invite(target) => membership::invite(scope, &mut place, target),
-        RoomOp::Kick(target) => moderation::kick(scope, &mut place, target),
-        RoomOp::SetRole(target, role) => roles::set_role(scope, &mut place, target, *role),
-        RoomOp::JoinByLink(secret) => links::join(scope, &mut place, secret),
-        RoomOp::Moderation(op) => moderate(scope, &mut place, op),
-        RoomOp::File(FileOp::Add { file, details }) => files::add(scope, &place, file, details),
+        RoomOp::DeleteSelfChat => self_chat::delete(scope, &mut context),
+        RoomOp::Invite(target) => membership::invite(scope, &mut context, target),
+        RoomOp::Kick(target) => moderation::kick(scope, &mut context, target),
+        RoomOp::SetRole(target, role) => roles::set_role(scope, &mut context, target, *role),
+        RoomOp::JoinByLink(secret) => links::join(scope, &mut context, secret),
+        RoomOp::Moderation(op) => moderate(scope, &mut context, op),
+        RoomOp::File(FileOp::Add { file, details }) => files::add(scope, &context, file, details),
         RoomOp::File(FileOp::Report { seq }) => {
-            files::report(scope, &place, *seq, FileState::Reported { seq: *seq })
+            files::report(scope, &context, *seq, FileState::Reported { seq: *seq })
         }
         RoomOp::File(FileOp::Hold { seq }) => {
-            files::report(scope, &place, *seq, FileState::Held { seq: *seq })
+            files::report(scope, &context, *seq, FileState::Held { seq: *seq })
         }
     }?;
     Ok(None)
@@ -197,60 +197,60 @@ fn is_remembered(op: &RoomOp) -> bool {
 /// Applies an operation of a moderator or admin.
 fn moderate(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     op: &ModerationOp,
 ) -> Result<(), CommandStop> {
     match op {
-        ModerationOp::Change { change, sort_title } => settings::change(scope, place, change, sort_title),
-        ModerationOp::SetPicture(row) => picture::set(scope, place, row),
+        ModerationOp::Change { change, sort_title } => settings::change(scope, context, change, sort_title),
+        ModerationOp::SetPicture(row) => picture::set(scope, context, row),
         ModerationOp::Ban { target, until, reason, for_ms } => {
-            moderation::ban(scope, place, target, (*until, *for_ms, reason))
+            moderation::ban(scope, context, target, (*until, *for_ms, reason))
         }
-        ModerationOp::Unban(target) => moderation::unban(scope, place, target),
+        ModerationOp::Unban(target) => moderation::unban(scope, context, target),
         ModerationOp::Mute { target, until, for_ms } => {
-            moderation::mute(scope, place, target, (*until, *for_ms))
+            moderation::mute(scope, context, target, (*until, *for_ms))
         }
         ModerationOp::MakeLink { secret, until, uses_max, for_ms } => {
-            links::make(scope, place, *secret, (*until, *for_ms, *uses_max))
+            links::make(scope, context, *secret, (*until, *for_ms, *uses_max))
         }
-        ModerationOp::RevokeLink(id) => links::revoke(scope, place, *id),
-        ModerationOp::Archive => archive::turn_to(scope, place, RoomLife::Archived),
-        ModerationOp::Unarchive => archive::turn_to(scope, place, RoomLife::Live),
-        ModerationOp::Delete => archive::turn_to(scope, place, RoomLife::Deleted),
+        ModerationOp::RevokeLink(id) => links::revoke(scope, context, *id),
+        ModerationOp::Archive => archive::turn_to(scope, context, RoomLife::Archived),
+        ModerationOp::Unarchive => archive::turn_to(scope, context, RoomLife::Live),
+        ModerationOp::Delete => archive::turn_to(scope, context, RoomLife::Deleted),
     }
 }
 
 /// Applies an operation of the staff. A direct room only loses messages.
 fn by_staff(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     op: StaffRoomOp,
 ) -> Result<Option<Reply>, CommandStop> {
     let life = match op {
-        StaffRoomOp::DeleteMessage(seq) => return edits::delete_by_staff(scope, place, seq).map(Some),
+        StaffRoomOp::DeleteMessage(seq) => return edits::delete_by_staff(scope, context, seq).map(Some),
         StaffRoomOp::Archive => RoomLife::Archived,
         StaffRoomOp::Unarchive => RoomLife::Live,
         StaffRoomOp::Delete => RoomLife::Deleted,
     };
-    place.not_direct()?;
-    archive::set_life(scope, &mut place, life)?;
+    context.not_direct()?;
+    archive::set_life(scope, &mut context, life)?;
     Ok(None)
 }
 
 /// Applies an operation on an existing message.
 fn apply_message_op(
     scope: &mut CommandScope<'_, '_>,
-    place: MemberContext<'_>,
+    context: MemberContext<'_>,
     op: &MessageOp,
 ) -> Result<Reply, CommandStop> {
     match op {
-        MessageOp::Edit { target, cid, to } => edits::edit(scope, place, *target, cid.as_ref(), to),
-        MessageOp::Delete { target } => edits::delete(scope, place, *target),
-        MessageOp::React { target, emoji, to } => reactions::react(scope, place, *target, emoji, *to),
-        MessageOp::Pin { target, to } => pins::pin(scope, place, *target, *to),
-        MessageOp::Vote { target, answers } => polls::vote(scope, place, *target, answers),
-        MessageOp::EndPoll { target } => polls::end(scope, place, *target),
-        MessageOp::Press { target, cid, button } => buttons::press(scope, place, *target, cid, button),
+        MessageOp::Edit { target, cid, to } => edits::edit(scope, context, *target, cid.as_ref(), to),
+        MessageOp::Delete { target } => edits::delete(scope, context, *target),
+        MessageOp::React { target, emoji, to } => reactions::react(scope, context, *target, emoji, *to),
+        MessageOp::Pin { target, to } => pins::pin(scope, context, *target, *to),
+        MessageOp::Vote { target, answers } => polls::vote(scope, context, *target, answers),
+        MessageOp::EndPoll { target } => polls::end(scope, context, *target),
+        MessageOp::Press { target, cid, button } => buttons::press(scope, context, *target, cid, button),
     }
 }
 
@@ -261,10 +261,10 @@ pub(super) fn accepted(
     bot: &UserId,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    let Ok(mut place) = MemberContext::load(scope, room, bot) else { return Ok(()) };
-    match &place.me {
+    let Ok(mut context) = MemberContext::load(scope, room, bot) else { return Ok(()) };
+    match &context.me {
         Some(me) if me.state == MemberState::Invited && me.read_seq == room_seq => {
-            membership::join(scope, &mut place)
+            membership::join(scope, &mut context)
         }
         _ => Ok(()),
     }
@@ -278,10 +278,10 @@ pub(super) fn declined(
     user: &UserId,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    let Ok(mut place) = MemberContext::load(scope, room, user) else { return Ok(()) };
-    match &place.me {
+    let Ok(mut context) = MemberContext::load(scope, room, user) else { return Ok(()) };
+    match &context.me {
         Some(me) if me.state == MemberState::Invited && me.read_seq == room_seq => {
-            membership::decline(scope, &mut place)
+            membership::decline(scope, &mut context)
         }
         _ => Ok(()),
     }

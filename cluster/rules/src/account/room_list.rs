@@ -28,15 +28,15 @@ pub(crate) struct NewListEntry<'a> {
 pub(crate) fn apply_state(
     scope: &mut CommandScope<'_, '_>,
     user: &UserId,
-    place: &NewListEntry<'_>,
+    new_entry: &NewListEntry<'_>,
 ) -> Result<(), StorageError> {
-    let NewListEntry { room, room_seq, by, at_ms, .. } = *place;
+    let NewListEntry { room, room_seq, by, at_ms, .. } = *new_entry;
     let key = (user, room);
     let known = scope.rows.load(table::USER_ROOM, key)?;
     if known.as_ref().is_some_and(|known| known.room_seq >= room_seq) {
         return Ok(());
     }
-    let mut state = place.state;
+    let mut state = new_entry.state;
     if deletion::is_deleted(scope, user)? {
         match state {
             Some(_) => deletion::resume(scope, user)?,

@@ -13,59 +13,59 @@ use crate::event::ShardEvent;
 /// Archives, restores or deletes the room, if the member may.
 pub(super) fn turn_to(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     life: RoomLife,
 ) -> Result<(), CommandStop> {
-    place.not_direct()?;
-    place.may(if life == RoomLife::Deleted { RoomAction::Delete } else { RoomAction::Archive })?;
-    Ok(set_life(scope, place, life)?)
+    context.not_direct()?;
+    context.may(if life == RoomLife::Deleted { RoomAction::Delete } else { RoomAction::Archive })?;
+    Ok(set_life(scope, context, life)?)
 }
 
 /// The same, whoever asks. A repeat changes nothing. From its deletion on the room does not exist for anybody. Its
 /// members and its log may be many, so the sweeper removes them in small steps.
 pub(super) fn set_life(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     life: RoomLife,
 ) -> Result<(), StorageError> {
-    if place.room_row.life == life {
+    if context.room_row.life == life {
         return Ok(());
     }
-    place.room_row.life = life;
+    context.room_row.life = life;
     match life {
-        RoomLife::Live => add_to_directory(scope, place),
-        RoomLife::Archived | RoomLife::Deleted => remove_from_directory(scope, place),
+        RoomLife::Live => add_to_directory(scope, context),
+        RoomLife::Archived | RoomLife::Deleted => remove_from_directory(scope, context),
     }
     let body = match life {
         RoomLife::Live => EventBody::Unarchived,
         RoomLife::Archived => EventBody::Archived,
         RoomLife::Deleted => EventBody::RoomDeleted,
     };
-    scope.log(place.room, &mut place.room_row, place.user, body)?;
+    scope.log(context.room, &mut context.room_row, context.user, body)?;
     if life == RoomLife::Deleted {
-        super::picture::forget(scope, place.room)?;
-        scope.rows.save(table::SWEEP, &place.room.key_prefix(), &SweepRow { since_ms: place.now_ms })?;
+        super::picture::forget(scope, context.room)?;
+        scope.rows.save(table::SWEEP, &context.room.key_prefix(), &SweepRow { since_ms: context.now_ms })?;
         scope.tell(ShardEvent::Sweep);
     }
     Ok(())
 }
 
 /// Adds an open room to the directory.
-pub(super) fn add_to_directory(scope: &mut CommandScope<'_, '_>, place: &MemberContext<'_>) {
-    if let Some(key) = listed_at(place) {
+pub(super) fn add_to_directory(scope: &mut CommandScope<'_, '_>, context: &MemberContext<'_>) {
+    if let Some(key) = listed_at(context) {
         scope.rows.mark(table::DIRECTORY, key);
     }
 }
 
 /// Removes it from the directory.
-pub(super) fn remove_from_directory(scope: &mut CommandScope<'_, '_>, place: &MemberContext<'_>) {
-    if let Some(key) = listed_at(place) {
+pub(super) fn remove_from_directory(scope: &mut CommandScope<'_, '_>, context: &MemberContext<'_>) {
+    if let Some(key) = listed_at(context) {
         scope.rows.remove(table::DIRECTORY, key);
     }
 }
 
-fn listed_at<'a>(place: &'a MemberContext<'_>) -> Option<(&'a str, &'a RoomId)> {
-    (place.room_row.kind == RoomKind::Open).then_some((place.room_row.sort_title.as_str(), place.room))
+fn listed_at<'a>(context: &'a MemberContext<'_>) -> Option<(&'a str, &'a RoomId)> {
+    (context.room_row.kind == RoomKind::Open).then_some((context.room_row.sort_title.as_str(), context.room))
 }
 
 /// Reduces a deleted room's row to the fact that its id is taken. Answers false, and changes nothing, while

@@ -25,15 +25,15 @@ pub const EDITS_MAX: u64 = 100;
 /// Edits a message. An edit that changes nothing succeeds.
 pub(super) fn edit(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     cid: Option<&Cid>,
     to: &EditedTo,
 ) -> Result<Reply, CommandStop> {
-    place.joined()?;
+    context.joined()?;
     let hash = edit_hash(target, to);
     if let Some(cid) = cid
-        && let Some(sent) = scope.rows.load(table::SENT, (place.room, place.user, cid))?
+        && let Some(sent) = scope.rows.load(table::SENT, (context.room, context.user, cid))?
     {
         return if sent.hash.is_none_or(|known| known == hash) {
             Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })
@@ -41,65 +41,65 @@ pub(super) fn edit(
             Err(Refusal::CidConflict.into())
         };
     }
-    place.not_blocked(scope)?;
-    let message = message::find_alive(scope, place.room, target)?;
-    let extra = edited(&place, &message, to)?;
+    context.not_blocked(scope)?;
+    let message = message::find_alive(scope, context.room, target)?;
+    let extra = edited(&context, &message, to)?;
     if message.text == to.text && message.extra == extra {
-        return Ok(message::unchanged(&place));
+        return Ok(message::unchanged(&context));
     }
-    let mut overlay = message::annotations(scope, place.room, target)?;
+    let mut overlay = message::annotations(scope, context.room, target)?;
     if overlay.edited.is_some_and(|edited| edited.count >= EDITS_MAX) {
         return Err(Refusal::TooMany { what: "edits of this message".to_owned(), max: EDITS_MAX }.into());
     }
     let mut changes = Vec::new();
     // Only a member who has markers makes followers by an edit: before format 9 nobody has any.
-    let has_markers = !place.joined()?.markers.is_empty();
-    let is_kept = |root: &u64| has_markers && *root > place.room_row.retention.expired.through;
+    let has_markers = !context.joined()?.markers.is_empty();
+    let is_kept = |root: &u64| has_markers && *root > context.room_row.retention.expired.through;
     let thread = message.extra.thread.map(|thread| thread.root).filter(is_kept);
-    keep_version(scope, place.room, &message, overlay.edited, cid)?;
-    changes.extend(forget_edit(scope, place.room, overlay.edited, &message.extra)?);
-    mentions::change(scope, &mut place, target, (&message.extra.mentions, &to.mentions))?;
+    keep_version(scope, context.room, &message, overlay.edited, cid)?;
+    changes.extend(forget_edit(scope, context.room, overlay.edited, &message.extra)?);
+    mentions::change(scope, &mut context, target, (&message.extra.mentions, &to.mentions))?;
     let count = overlay.edited.map_or(1, |edited| edited.count + 1);
     overlay.edited =
-        Some(EditMark { seq: place.room_row.last_seq + 1, at_ms: scope.time(&place.room_row), count });
+        Some(EditMark { seq: context.room_row.last_seq + 1, at_ms: scope.time(&context.room_row), count });
     let body = EventBody::Message { cid: message.cid.clone(), text: to.text.clone(), extra: extra.boxed() };
     let before = message.extra.clone();
-    message.rewrite(scope, place.room, body.clone())?;
-    changes.push(message::save_annotations(scope, place.room, target, overlay, Some(body))?);
+    message.rewrite(scope, context.room, body.clone())?;
+    changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
     let body = EventBody::Edited {
         target,
         cid: cid.cloned(),
         now: Some(Box::new(EditedTo { live: None, ..to.clone() })),
     };
-    let seq = scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
+    let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
     scope.note_named_before(before);
     if let Some(root) = thread {
-        markers::add_followers(scope, &place, root, &to.mentions.users)?;
+        markers::add_followers(scope, &context, root, &to.mentions.users)?;
     }
     if let Some(cid) = cid {
-        let sent = SentRow { seq, at_ms: place.room_row.last_event_ms, hash: Some(hash) };
-        scope.rows.save(table::SENT, (place.room, place.user, cid), &sent)?;
+        let sent = SentRow { seq, at_ms: context.room_row.last_event_ms, hash: Some(hash) };
+        scope.rows.save(table::SENT, (context.room, context.user, cid), &sent)?;
     }
-    Ok(message::logged(&place))
+    Ok(message::logged(&context))
 }
 
 /// The content after the edit. Refuses if the sender may not edit it that way.
-fn edited(place: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -> Result<Extra, CommandStop> {
-    place.may_take_part()?;
+fn edited(context: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -> Result<Extra, CommandStop> {
+    context.may_take_part()?;
     // A forwarded message holds another user's words, that of a webhook was written by nobody here, and a server
     // vouches for its own.
     let is_foreign =
         message.extra.forward.is_some() || message.is_of_webhook() || message.extra.server.is_some();
-    if message.user != *place.user || is_foreign {
+    if message.user != *context.user || is_foreign {
         return Err(Refusal::Forbidden.into());
     }
     if message.extra.is_being_written() {
         return Err(Refusal::StillWriting.into());
     }
     if message.extra.content == Content::System {
-        place.may(RoomAction::Moderate)?;
+        context.may(RoomAction::Moderate)?;
     }
-    mentions::check(place, &to.mentions)?;
+    mentions::check(context, &to.mentions)?;
     let content = match (&message.extra.content, &to.data) {
         (Content::Poll(_), _) => return Err(Refusal::PollFixed.into()),
         (Content::Opaque { scheme, .. }, Some(data)) => {
@@ -150,84 +150,84 @@ pub(super) fn forget_edit(
 /// Deletes a message with all its versions. Deleting a deleted message succeeds.
 pub(super) fn delete(
     scope: &mut CommandScope<'_, '_>,
-    place: MemberContext<'_>,
+    context: MemberContext<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
-    place.joined()?;
-    let message = match message::find(scope, place.room, target)? {
+    context.joined()?;
+    let message = match message::find(scope, context.room, target)? {
         FoundMessage::Message(message) => message,
-        FoundMessage::Tombstone { .. } => return Ok(message::unchanged(&place)),
+        FoundMessage::Tombstone { .. } => return Ok(message::unchanged(&context)),
     };
-    if message.user != *place.user || message.is_of_webhook() {
-        place.may(RoomAction::Use(Right::DeleteOthers))?;
-        audit_deletion(scope, &place, &message)?;
+    if message.user != *context.user || message.is_of_webhook() {
+        context.may(RoomAction::Use(Right::DeleteOthers))?;
+        audit_deletion(scope, &context, &message)?;
     }
-    erase(scope, place, *message)
+    erase(scope, context, *message)
 }
 
 /// The same for the staff, who need no role in the room.
 pub(super) fn delete_by_staff(
     scope: &mut CommandScope<'_, '_>,
-    place: MemberContext<'_>,
+    context: MemberContext<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
-    let FoundMessage::Message(message) = message::find(scope, place.room, target)? else {
-        return Ok(message::unchanged(&place));
+    let FoundMessage::Message(message) = message::find(scope, context.room, target)? else {
+        return Ok(message::unchanged(&context));
     };
-    audit_deletion(scope, &place, &message)?;
-    erase(scope, place, *message)
+    audit_deletion(scope, &context, &message)?;
+    erase(scope, context, *message)
 }
 
 fn audit_deletion(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     message: &LoggedMessage,
 ) -> Result<(), StorageError> {
     let act = RoomAuditAction::MessageDeleted { seq: message.seq };
-    scope.audit(place.user, audit::in_room(place.room, Some(&message.user), act))
+    scope.audit(context.user, audit::in_room(context.room, Some(&message.user), act))
 }
 
 fn erase(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     message: LoggedMessage,
 ) -> Result<Reply, CommandStop> {
     let target = message.seq;
-    let overlay = message::annotations(scope, place.room, target)?;
+    let overlay = message::annotations(scope, context.room, target)?;
     let mut changes = Vec::new();
-    changes.extend(forget_edit(scope, place.room, overlay.edited, &message.extra)?);
-    forget_versions(scope, place.room, (target, &message.user, &message.cid), overlay.edited)?;
+    changes.extend(forget_edit(scope, context.room, overlay.edited, &message.extra)?);
+    forget_versions(scope, context.room, (target, &message.user, &message.cid), overlay.edited)?;
     if overlay.pinned_ms.is_some() {
-        pins::take_off(scope, place.room, target)?;
+        pins::take_off(scope, context.room, target)?;
     }
-    polls::forget(scope, place.room, target, &overlay)?;
-    files::release(scope, place.room, &message.extra.content)?;
+    polls::forget(scope, context.room, target, &overlay)?;
+    files::release(scope, context.room, &message.extra.content)?;
     // The mentions end with the message.
     let mut before = message.extra.clone();
     if before.is_being_written() {
         before.mentions = Mentions::default();
-        live::forget(scope, place.room, &message.user, target)?;
+        live::forget(scope, context.room, &message.user, target)?;
     }
-    mentions::change(scope, &mut place, target, (&before.mentions, &Mentions::default()))?;
+    mentions::change(scope, &mut context, target, (&before.mentions, &Mentions::default()))?;
     let body = EventBody::Tombstone {
         cid: message.cid.clone(),
         thread: message.extra.thread.map(|thread| thread.root),
-        by: place.user.clone(),
-        deleted_ms: scope.time(&place.room_row),
+        by: context.user.clone(),
+        deleted_ms: scope.time(&context.room_row),
     };
-    message.rewrite(scope, place.room, body.clone())?;
+    message.rewrite(scope, context.room, body.clone())?;
     let AnnotationsRow { thread, imported_reactors, .. } = overlay;
     let overlay = AnnotationsRow { thread, imported_reactors, ..AnnotationsRow::default() };
-    changes.push(message::save_annotations(scope, place.room, target, overlay, Some(body))?);
+    changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
     scope.log_changing(
-        place.room,
-        &mut place.room_row,
-        place.user,
+        context.room,
+        &mut context.room_row,
+        context.user,
         EventBody::Deleted { target },
         changes,
     )?;
     scope.note_named_before(before);
-    Ok(message::logged(&place))
+    Ok(message::logged(&context))
 }
 
 /// Deletes the older versions of the message at `seq`, and the hashes by which somebody could test a guess at a

@@ -26,31 +26,31 @@ pub(super) struct WaitingFile {
 /// Adds a file that was uploaded. A repeat changes nothing.
 pub(super) fn add(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     file: &FileId,
     details: &FileDetails,
 ) -> Result<(), CommandStop> {
-    place.may_take_part()?;
-    let key = (place.room, file);
+    context.may_take_part()?;
+    let key = (context.room, file);
     if let Some(known) = scope.rows.load(table::FILE, key)? {
-        return if known.user == *place.user { Ok(()) } else { Err(Refusal::NoFile.into()) };
+        return if known.user == *context.user { Ok(()) } else { Err(Refusal::NoFile.into()) };
     }
-    let (user, at_ms, details) = (place.user.clone(), scope.at_ms, details.clone());
+    let (user, at_ms, details) = (context.user.clone(), scope.at_ms, details.clone());
     let bytes = details.bytes();
     scope.rows.save(table::FILE, key, &FileRow { user, at_ms, state: FileState::Waiting, details })?;
-    scope.rows.mark(table::WAITING_FILE, (at_ms, place.room, file));
-    count(scope, place.room, place.user, i128::from(bytes))
+    scope.rows.mark(table::WAITING_FILE, (at_ms, context.room, file));
+    count(scope, context.room, context.user, i128::from(bytes))
 }
 
 /// The file that a new message names. Refuses if it is not the sender's, or if another message names it.
 pub(super) fn named(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     content: &Content,
 ) -> Result<Option<WaitingFile>, CommandStop> {
     let Some(file) = file_of(content) else { return Ok(None) };
-    let row = scope.rows.load(table::FILE, (place.room, &file))?;
-    let is_ready = |row: &FileRow| row.user == *place.user && row.state == FileState::Waiting;
+    let row = scope.rows.load(table::FILE, (context.room, &file))?;
+    let is_ready = |row: &FileRow| row.user == *context.user && row.state == FileState::Waiting;
     Ok(Some(WaitingFile { file, row: row.filter(is_ready).ok_or(Refusal::NoFile)? }))
 }
 
@@ -93,14 +93,14 @@ impl WaitingFile {
 /// Keeps the file of a message for the staff. A message without a file is no error.
 pub(super) fn report(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
     state: FileState,
 ) -> Result<(), CommandStop> {
-    place.joined()?;
-    let message = message::find_alive(scope, place.room, seq)?;
+    context.joined()?;
+    let message = message::find_alive(scope, context.room, seq)?;
     let Some(file) = file_of(&message.extra.content) else { return Ok(()) };
-    let key = (place.room, &file);
+    let key = (context.room, &file);
     if let Some(row) = scope.rows.load(table::FILE, key)? {
         scope.rows.save(table::FILE, key, &FileRow { state, ..row })?;
     }

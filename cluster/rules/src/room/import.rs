@@ -28,20 +28,20 @@ pub(super) fn decide(
             begin(scope, room, user, (title, topic, *created_ms)).map(|()| None)
         }
         ImportOp::Add(messages) => {
-            let mut place = MemberContext::load(scope, room, user)?;
+            let mut context = MemberContext::load(scope, room, user)?;
             let mut added = 0;
             for message in messages {
-                added += u64::from(add(scope, &mut place, message)?);
+                added += u64::from(add(scope, &mut context, message)?);
             }
             Ok(Some(Reply::Imported { added }))
         }
         ImportOp::Admit { members, kind, life, sort_title } => {
-            let mut place = MemberContext::load(scope, room, user)?;
+            let mut context = MemberContext::load(scope, room, user)?;
             if *kind == RoomKind::Direct || *life == RoomLife::Deleted {
                 return Err(Refusal::DirectRoom.into());
             }
-            if place.room_row.joined + place.room_row.invited == 0 {
-                admit(scope, &mut place, members, (*kind, *life, sort_title))?;
+            if context.room_row.joined + context.room_row.invited == 0 {
+                admit(scope, &mut context, members, (*kind, *life, sort_title))?;
             }
             Ok(None)
         }
@@ -49,10 +49,10 @@ pub(super) fn decide(
             begin_direct(scope, room, (user, with), *created_ms).map(|()| None)
         }
         ImportOp::Enter(members) => {
-            let mut place = MemberContext::load(scope, room, user)?;
-            place.not_direct()?;
-            enter(scope, &mut place, members)?;
-            let row = &mut place.room_row;
+            let mut context = MemberContext::load(scope, room, user)?;
+            context.not_direct()?;
+            enter(scope, &mut context, members)?;
+            let row = &mut context.room_row;
             row.places_max = row.places_max.max(row.joined + row.invited);
             scope.rows.save(table::ROOM, room, row)?;
             Ok(None)
@@ -109,24 +109,24 @@ fn begin_direct(
 /// Adds a message, unless it is there. Never refuses, since those before it are written.
 fn add(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     message: &ImportedMessage,
 ) -> Result<bool, StorageError> {
     let ImportedMessage { user, cid, text, root, stands_in, .. } = message;
     let at_ms = message.at_ms.min(scope.at_ms);
-    let key = (place.room, user, cid);
+    let key = (context.room, user, cid);
     if scope.rows.load(table::SENT, key)?.is_some() {
         return Ok(false);
     }
     let mut extra = Extra { automatic: Some(AutomaticAuthor::Import), ..Extra::default() };
     let mut changes: Vec<LogChange> = Vec::new();
     if let Some((author, root)) = root
-        && let Some(sent) = scope.rows.load(table::SENT, (place.room, author, root))?
+        && let Some(sent) = scope.rows.load(table::SENT, (context.room, author, root))?
     {
-        match threads::root(scope, place, sent.seq) {
+        match threads::root(scope, context, sent.seq) {
             Ok(root) => {
-                let seq = place.room_row.last_seq + 1;
-                let (in_thread, change) = root.grow(scope, place.room, seq)?;
+                let seq = context.room_row.last_seq + 1;
+                let (in_thread, change) = root.grow(scope, context.room, seq)?;
                 extra.reply = (*stands_in == StandsIn::Room).then_some(in_thread.root);
                 extra.thread = Some(in_thread);
                 changes.push(change);
@@ -136,31 +136,31 @@ fn add(
         }
     }
     let body = EventBody::Message { cid: cid.clone(), text: text.clone(), extra: extra.boxed() };
-    let seq = scope.log_imported(place.room, &mut place.room_row, (user, at_ms), body, changes)?;
+    let seq = scope.log_imported(context.room, &mut context.room_row, (user, at_ms), body, changes)?;
     // Without a hash every repeat counts as the same message, also if it was edited elsewhere since.
     scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: None })?;
-    reactions::import(scope, place.room, (seq, at_ms), &message.reactions)?;
+    reactions::import(scope, context.room, (seq, at_ms), &message.reactions)?;
     Ok(true)
 }
 
 /// Members come without events: a line for each would hide the last messages. The caller saves the room's row.
 fn enter(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     members: &[UserId],
 ) -> Result<(), CommandStop> {
-    let seq = place.room_row.last_seq;
+    let seq = context.room_row.last_seq;
     for user in members {
-        if place.other(scope, user)?.is_some() || ban_of(scope, place.room, user)?.is_some() {
+        if context.other(scope, user)?.is_some() || ban_of(scope, context.room, user)?.is_some() {
             continue;
         }
-        let role = if place.room_row.joined == 0 { Role::Owner } else { Role::Member };
-        let mut row = MemberRow::new(MemberState::Joined, role, seq, place.room_row.messages);
-        row.read_messages_in_threads = place.room_row.messages_in_threads;
-        moderation::restore_former_member(scope, place.room, user, &mut row)?;
-        save_member(scope, place.room, user, &row)?;
-        notify_user_shard(scope, place.room, user, Some(MemberState::Joined), seq)?;
-        place.room_row.joined += 1;
+        let role = if context.room_row.joined == 0 { Role::Owner } else { Role::Member };
+        let mut row = MemberRow::new(MemberState::Joined, role, seq, context.room_row.messages);
+        row.read_messages_in_threads = context.room_row.messages_in_threads;
+        moderation::restore_former_member(scope, context.room, user, &mut row)?;
+        save_member(scope, context.room, user, &row)?;
+        notify_user_shard(scope, context.room, user, Some(MemberState::Joined), seq)?;
+        context.room_row.joined += 1;
     }
     Ok(())
 }
@@ -168,20 +168,20 @@ fn enter(
 /// Opens the room.
 fn admit(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     members: &[UserId],
     (kind, life, sort_title): (RoomKind, RoomLife, &str),
 ) -> Result<(), CommandStop> {
-    enter(scope, place, members)?;
-    if place.room_row.life == RoomLife::Live {
-        archive::remove_from_directory(scope, place);
+    enter(scope, context, members)?;
+    if context.room_row.life == RoomLife::Live {
+        archive::remove_from_directory(scope, context);
     }
-    let row = &mut place.room_row;
+    let row = &mut context.room_row;
     (row.kind, row.life, row.rights) = (kind, life, Rights::of(kind));
     row.places_max = row.places_max.max(kind.places()).max(row.joined);
     row.sort_title = if kind == RoomKind::Open { sort_title.to_owned() } else { String::new() };
     if life == RoomLife::Live {
-        archive::add_to_directory(scope, place);
+        archive::add_to_directory(scope, context);
     }
-    Ok(scope.rows.save(table::ROOM, place.room, &place.room_row)?)
+    Ok(scope.rows.save(table::ROOM, context.room, &context.room_row)?)
 }

@@ -25,15 +25,15 @@ pub(super) fn decide(
     user: &UserId,
     op: &LiveOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    let place = MemberContext::load(scope, room, user)?;
+    let context = MemberContext::load(scope, room, user)?;
     match op {
         LiveOp::Finish { target, text, mentions, end, key } => {
             let said = FinalText { text, mentions: mentions.clone(), end: LiveEnd::clone(end) };
-            finish(scope, place, *target, said, key.as_deref())
+            finish(scope, context, *target, said, key.as_deref())
         }
         LiveOp::Close { target, text, mentions, state } => {
             let end = LiveEnd { state: *state, buttons: Vec::new(), custom: None };
-            close(scope, place, *target, FinalText { text, mentions: mentions.clone(), end })
+            close(scope, context, *target, FinalText { text, mentions: mentions.clone(), end })
         }
     }
     .map(Some)
@@ -42,14 +42,14 @@ pub(super) fn decide(
 /// Refuses a send that cannot open a message.
 pub(super) fn check_opening(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(), CommandStop> {
     let is_plain = extra.content == Content::Text && extra.forward.is_none();
     if !is_plain || !extra.is_being_written() || extra.live_end_seq != 0 {
         return Err(Refusal::OtherContent.into());
     }
-    if load(scope, place.room, place.user)?.open.len() as u64 >= OPEN_LIVE_MAX {
+    if load(scope, context.room, context.user)?.open.len() as u64 >= OPEN_LIVE_MAX {
         let what = "unfinished live messages of one sender in a room".to_owned();
         return Err(Refusal::TooMany { what, max: OPEN_LIVE_MAX }.into());
     }
@@ -59,12 +59,12 @@ pub(super) fn check_opening(
 /// Notes that the message which is logged next, at `seq`, is being written.
 pub(super) fn open(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
 ) -> Result<(), StorageError> {
-    let mut row = load(scope, place.room, place.user)?;
-    row.open.push(OpenLive { seq, at_ms: place.now_ms });
-    scope.rows.save(table::OPEN_LIVE, (place.room, place.user), &row)
+    let mut row = load(scope, context.room, context.user)?;
+    row.open.push(OpenLive { seq, at_ms: context.now_ms });
+    scope.rows.save(table::OPEN_LIVE, (context.room, context.user), &row)
 }
 
 /// Notes that the message at `seq` is no longer being written.
@@ -93,18 +93,18 @@ struct FinalText<'a> {
 /// Ends a message for its sender. A repeat gets the same answer, whatever has become of the right to send.
 fn finish(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     said: FinalText<'_>,
     key: Option<&str>,
 ) -> Result<Reply, CommandStop> {
-    let is_system = place.user.is_server();
+    let is_system = context.user.is_server();
     if !is_system {
-        place.visible()?;
-        place.joined()?;
+        context.visible()?;
+        context.joined()?;
     }
-    let message = message::find_alive(scope, place.room, target)?;
-    if message.user != *place.user || message.extra.server.is_some() != key.is_some() {
+    let message = message::find_alive(scope, context.room, target)?;
+    if message.user != *context.user || message.extra.server.is_some() != key.is_some() {
         return Err(Refusal::Forbidden.into());
     }
     match message.extra.live {
@@ -112,20 +112,20 @@ fn finish(
         Some(LiveState::Writing) => {}
         Some(LiveState::Finished | LiveState::Stopped) if message.text == said.text => {
             let seq = message.extra.live_end_seq;
-            let end = scope.rows.load(table::ROOM_LOG, (place.room, seq))?;
+            let end = scope.rows.load(table::ROOM_LOG, (context.room, seq))?;
             return Ok(Reply::Sent { seq, at_ms: end.ok_or(Refusal::LiveEnded)?.at_ms, dup: Repeat::Again });
         }
         Some(_) => return Err(Refusal::LiveEnded.into()),
     }
-    place.live()?;
+    context.live()?;
     if !is_system {
-        place.not_blocked(scope)?;
-        place.may_take_part()?;
-        mentions::check(&place, &said.mentions)?;
+        context.not_blocked(scope)?;
+        context.may_take_part()?;
+        mentions::check(&context, &said.mentions)?;
     }
-    let reply = log_end(scope, &mut place, *message, said)?;
+    let reply = log_end(scope, &mut context, *message, said)?;
     if let Some(key) = key {
-        server::audit_message(scope, &place, (key, ServerAct::MessageFinished), target)?;
+        server::audit_message(scope, &context, (key, ServerAct::MessageFinished), target)?;
     }
     Ok(reply)
 }
@@ -133,28 +133,28 @@ fn finish(
 /// Ends a message for the shard's leader. It calls only whom its sender may still call.
 fn close(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     mut said: FinalText<'_>,
 ) -> Result<Reply, CommandStop> {
-    if !load(scope, place.room, place.user)?.open.iter().any(|open| open.seq == target) {
-        return Ok(message::unchanged(&place));
+    if !load(scope, context.room, context.user)?.open.iter().any(|open| open.seq == target) {
+        return Ok(message::unchanged(&context));
     }
-    let message = message::find_alive(scope, place.room, target)?;
-    if !place.user.is_server() {
-        if place.may_take_part().is_err() {
+    let message = message::find_alive(scope, context.room, target)?;
+    if !context.user.is_server() {
+        if context.may_take_part().is_err() {
             said.mentions = Mentions::default();
-        } else if mentions::check(&place, &said.mentions).is_err() {
+        } else if mentions::check(&context, &said.mentions).is_err() {
             said.mentions.everybody = Everybody::No;
         }
     }
-    log_end(scope, &mut place, *message, said)
+    log_end(scope, &mut context, *message, said)
 }
 
 /// Gives the message its whole text, lets its mentions count, and logs that.
 fn log_end(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     message: LoggedMessage,
     FinalText { text, mentions, end }: FinalText<'_>,
 ) -> Result<Reply, CommandStop> {
@@ -164,30 +164,30 @@ fn log_end(
     let (target, before) = (message.seq, Extra { mentions: Mentions::default(), ..message.extra.clone() });
     let buttons = if end.buttons.is_empty() { before.buttons.clone() } else { end.buttons };
     let end = LiveEnd { state: end.state, buttons, custom: end.custom.or_else(|| before.custom.clone()) };
-    forget(scope, place.room, place.user, target)?;
-    mentions::change(scope, place, target, (&before.mentions, &mentions))?;
+    forget(scope, context.room, context.user, target)?;
+    mentions::change(scope, context, target, (&before.mentions, &mentions))?;
     let extra = Extra {
         mentions: mentions.clone(),
         custom: end.custom.clone(),
         buttons: end.buttons.clone(),
         live: Some(end.state),
-        live_end_seq: place.room_row.last_seq + 1,
+        live_end_seq: context.room_row.last_seq + 1,
         ..before.clone()
     };
     let body = EventBody::Message { cid: message.cid.clone(), text: text.to_owned(), extra: extra.boxed() };
-    message.rewrite(scope, place.room, body.clone())?;
-    let overlay = message::annotations(scope, place.room, target)?;
-    let changes = vec![message::save_annotations(scope, place.room, target, overlay, Some(body))?];
+    message.rewrite(scope, context.room, body.clone())?;
+    let overlay = message::annotations(scope, context.room, target)?;
+    let changes = vec![message::save_annotations(scope, context.room, target, overlay, Some(body))?];
     let named = mentions.users.clone();
     let now = Some(Box::new(EditedTo { text: text.to_owned(), data: None, mentions, live: Some(end) }));
     let body = EventBody::Edited { target, cid: None, now };
-    scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
-    let thread = before.thread.filter(|thread| thread.root > place.room_row.retention.expired.through);
+    scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
+    let thread = before.thread.filter(|thread| thread.root > context.room_row.retention.expired.through);
     scope.note_named_before(before);
     if let Some(thread) = thread {
-        markers::add_followers(scope, place, thread.root, &named)?;
+        markers::add_followers(scope, context, thread.root, &named)?;
     }
-    Ok(message::logged(place))
+    Ok(message::logged(context))
 }
 
 fn load(scope: &CommandScope<'_, '_>, room: &RoomId, sender: &UserId) -> Result<OpenLiveRow, StorageError> {

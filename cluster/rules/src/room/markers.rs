@@ -25,13 +25,13 @@ pub const THREAD_MARKERS_MAX: usize = 50;
 /// Moves a marker of the sender.
 pub(super) fn mark(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     moved: MarkerMove,
     reading: ReadPrivacy,
 ) -> Result<Reply, CommandStop> {
-    let before = place.joined()?;
+    let before = context.joined()?;
     let mut me = before.clone();
-    let last_seq = place.room_row.last_seq;
+    let last_seq = context.room_row.last_seq;
     let moved = match moved {
         MarkerMove::All(seq) => MarkerMove::All(seq.min(last_seq)),
         MarkerMove::Room(seq) => MarkerMove::Room(seq.min(last_seq)),
@@ -39,130 +39,131 @@ pub(super) fn mark(
         MarkerMove::Unread(_) => moved,
     };
     match moved {
-        MarkerMove::All(seq) => read_all(scope, place, &mut me, seq)?,
-        MarkerMove::Room(seq) => read_room(scope, place, &mut me, seq)?,
-        MarkerMove::Thread { root, seq } => read_thread(scope, place, &mut me, root, seq)?,
-        MarkerMove::Unread(seq) => unread(scope, place, &mut me, seq)?,
+        MarkerMove::All(seq) => read_all(scope, context, &mut me, seq)?,
+        MarkerMove::Room(seq) => read_room(scope, context, &mut me, seq)?,
+        MarkerMove::Thread { root, seq } => read_thread(scope, context, &mut me, root, seq)?,
+        MarkerMove::Unread(seq) => unread(scope, context, &mut me, seq)?,
     }
     if me != *before {
-        announce(scope, place, (place.user, &mut me), Some(moved));
+        announce(scope, context, (context.user, &mut me), Some(moved));
     }
     if let (MarkerMove::All(seq) | MarkerMove::Room(seq), ReadPrivacy::Shown) = (moved, reading) {
         receipts::show(&mut me, seq);
     }
-    receipts::save(scope, place, before, &me)?;
-    Ok(Reply::Marked(counts(place, &me)))
+    receipts::save(scope, context, before, &me)?;
+    Ok(Reply::Marked(counts(context, &me)))
 }
 
 /// Reads everything up to `seq`, which is in the log.
 pub(super) fn read_all(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
 ) -> Result<(), StorageError> {
     me.markers.threads.iter_mut().for_each(|thread| thread.read_seq = thread.read_seq.max(seq));
-    read_room(scope, place, me, seq)
+    read_room(scope, context, me, seq)
 }
 
 /// Moves the room's marker to the event that was logged last.
 pub(super) fn read_room_to_end(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
 ) -> Result<(), StorageError> {
-    let room_row = &place.room_row;
-    advance(scope, place, me, room_row.last_seq, (room_row.messages, room_row.messages_in_threads))
+    let room_row = &context.room_row;
+    advance(scope, context, me, room_row.last_seq, (room_row.messages, room_row.messages_in_threads))
 }
 
 /// Moves the sender's markers for the message that was logged last, which stands where its content says.
 /// `had_unread`: how many messages were behind the room's marker before it.
 pub(super) fn sent(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
     (extra, had_unread): (&Extra, u64),
 ) -> Result<(), CommandStop> {
-    let seq = place.room_row.last_seq;
+    let seq = context.room_row.last_seq;
     if let Some(thread) = extra.thread {
         follow(me, thread.root, seq);
     }
     // With nothing to pass over, the marker moves in any case: so the counters stay exact.
     if extra.reads_room() || had_unread == 0 {
-        read_room_to_end(scope, place, me)?;
+        read_room_to_end(scope, context, me)?;
     } else {
         me.markers.inexact_through = seq;
     }
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
-    announce(scope, place, (place.user, me), Some(MarkerMove::Thread { root, seq }));
-    add_followers_of_reply(scope, place, extra)
+    announce(scope, context, (context.user, me), Some(MarkerMove::Thread { root, seq }));
+    add_followers_of_reply(scope, context, extra)
 }
 
 /// Has those follow a thread whom a reply in it concerns.
 pub(super) fn add_followers_of_reply(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(), CommandStop> {
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
-    add_followers(scope, place, root, &extra.mentions.users)?;
-    let author = match message::find(scope, place.room, root)? {
+    add_followers(scope, context, root, &extra.mentions.users)?;
+    let author = match message::find(scope, context.room, root)? {
         FoundMessage::Message(message) => Some(message.user),
         FoundMessage::Tombstone { .. } => None,
     };
     // Whatever is said in a room of two is said to the other one.
-    let pair = place.room_row.pair.clone().into_iter().flat_map(<[UserId; 2]>::from);
-    Ok(add_followers(scope, place, root, &author.into_iter().chain(pair).collect::<Vec<_>>())?)
+    let pair = context.room_row.pair.clone().into_iter().flat_map(<[UserId; 2]>::from);
+    Ok(add_followers(scope, context, root, &author.into_iter().chain(pair).collect::<Vec<_>>())?)
 }
 
 /// Has those of these users follow a thread who are members, and do not yet. The sender is left out.
 pub(super) fn add_followers(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     root: u64,
     users: &[UserId],
 ) -> Result<(), StorageError> {
-    for user in users.iter().filter(|user| *user != place.user) {
+    for user in users.iter().filter(|user| *user != context.user) {
         let is_new = |row: &MemberRow| {
             let follows = row.markers.of_thread(root).is_some_and(|thread| thread.follows == Switch::On);
             row.state == MemberState::Joined && !follows
         };
-        let Some(mut row) = place.other(scope, user)?.filter(is_new) else { continue };
+        let Some(mut row) = context.other(scope, user)?.filter(is_new) else { continue };
         let read_seq = row.markers.of_thread(root).map_or(row.read_seq, |thread| thread.read_seq);
         follow(&mut row, root, read_seq);
-        announce(scope, place, (user, &mut row), None);
-        save_member(scope, place.room, user, &row)?;
+        announce(scope, context, (user, &mut row), None);
+        save_member(scope, context.room, user, &row)?;
     }
     Ok(())
 }
 
 fn read_room(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
 ) -> Result<(), StorageError> {
     if seq <= me.read_seq {
         return Ok(());
     }
-    let counters = counters_at(scope, place, seq)?.unwrap_or((me.read_messages, me.read_messages_in_threads));
-    advance(scope, place, me, seq, counters)
+    let counters =
+        counters_at(scope, context, seq)?.unwrap_or((me.read_messages, me.read_messages_in_threads));
+    advance(scope, context, me, seq, counters)
 }
 
 /// Moves the room's marker forwards, and with it those of threads in which it passes no reply.
 fn advance(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
     (messages, in_threads): (u64, u64),
 ) -> Result<(), StorageError> {
-    me.markers.drop_expired(&place.room_row);
+    me.markers.drop_expired(&context.room_row);
     me.markers.threads.retain(|thread| thread.follows == Switch::On || thread.read_seq > seq);
     let passes_replies = in_threads != me.read_messages_in_threads;
     for thread in me.markers.threads.iter_mut().filter(|thread| thread.read_seq < seq) {
         let is_read = if passes_replies {
-            newest_reply(scope, place, thread.root)?.is_none_or(|newest| newest <= thread.read_seq)
+            newest_reply(scope, context, thread.root)?.is_none_or(|newest| newest <= thread.read_seq)
         } else {
             thread.read_seq >= me.read_seq
         };
@@ -180,17 +181,17 @@ fn advance(
 
 fn read_thread(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
     root: u64,
     seq: u64,
 ) -> Result<(), CommandStop> {
     // What is left of such a thread is read with the room.
-    if root <= place.room_row.retention.expired.through {
+    if root <= context.room_row.retention.expired.through {
         return Ok(());
     }
-    let Some(newest) = newest_reply(scope, place, root)? else {
-        return match message::find(scope, place.room, root)? {
+    let Some(newest) = newest_reply(scope, context, root)? else {
+        return match message::find(scope, context.room, root)? {
             FoundMessage::Message(message) if message.extra.thread.is_none() => Ok(()),
             FoundMessage::Tombstone { thread: None } => Ok(()),
             FoundMessage::Message(_) | FoundMessage::Tombstone { .. } => Err(Refusal::NoThread.into()),
@@ -208,12 +209,12 @@ fn read_thread(
 /// Moves the marker that reads the message at `seq` back to before it.
 fn unread(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     me: &mut MemberRow,
     seq: u64,
 ) -> Result<(), CommandStop> {
-    let message = message::find_alive(scope, place.room, seq)?;
-    let (before, expired) = (seq.saturating_sub(1), place.room_row.retention.expired);
+    let message = message::find_alive(scope, context.room, seq)?;
+    let (before, expired) = (seq.saturating_sub(1), context.room_row.retention.expired);
     if let Some(root) = message.extra.only_thread().filter(|root| *root > expired.through) {
         let read_seq = me.markers.of_thread(root).map_or(me.read_seq, |thread| thread.read_seq);
         follow(me, root, read_seq.min(before));
@@ -223,7 +224,7 @@ fn unread(
         me.markers.inexact_through = me.markers.inexact_through.max(me.read_seq);
         me.read_seq = before;
         (me.read_messages, me.read_messages_in_threads) =
-            counters_at(scope, place, before)?.unwrap_or((expired.messages, expired.messages_in_threads));
+            counters_at(scope, context, before)?.unwrap_or((expired.messages, expired.messages_in_threads));
     }
     for thread in me.markers.threads.iter_mut().filter(|thread| thread.follows == Switch::Off) {
         thread.read_seq = thread.read_seq.min(before);
@@ -250,37 +251,37 @@ fn keep(me: &mut MemberRow, marker: ThreadMarker) {
 /// Tells a member's devices of changed markers. The caller saves the row.
 fn announce(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     (user, row): (&UserId, &mut MemberRow),
     moved: Option<MarkerMove>,
 ) {
     row.markers.version += 1;
     scope.tell(ShardEvent::Marked {
         user: user.clone(),
-        room: *place.room,
+        room: *context.room,
         moved,
-        counts: counts(place, row),
+        counts: counts(context, row),
     });
 }
 
-fn counts(place: &MemberContext<'_>, row: &MemberRow) -> Option<Box<UnreadCounts>> {
-    row.has_read_all(&place.room_row).then(|| Box::new(row.counters(&place.room_row)))
+fn counts(context: &MemberContext<'_>, row: &MemberRow) -> Option<Box<UnreadCounts>> {
+    row.has_read_all(&context.room_row).then(|| Box::new(row.counters(&context.room_row)))
 }
 
 /// How many messages the room had at an event, and how many of them only in threads. `None`: the event is gone.
 fn counters_at(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Option<(u64, u64)>, StorageError> {
-    let event = scope.rows.load(table::ROOM_LOG, (place.room, seq))?;
+    let event = scope.rows.load(table::ROOM_LOG, (context.room, seq))?;
     Ok(event.map(|event| (event.messages, event.messages_in_threads)))
 }
 
 fn newest_reply(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     root: u64,
 ) -> Result<Option<u64>, StorageError> {
-    Ok(message::annotations(scope, place.room, root)?.thread.map(|thread| thread.last_seq))
+    Ok(message::annotations(scope, context.room, root)?.thread.map(|thread| thread.last_seq))
 }

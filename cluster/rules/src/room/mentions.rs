@@ -16,9 +16,9 @@ pub const UNREAD_MENTIONS_MAX: usize = 100;
 pub const EVERYBODY_MENTIONS_MAX: usize = 20;
 
 /// Refuses if the sender may not mention everybody.
-pub(super) fn check(place: &MemberContext<'_>, mentions: &Mentions) -> Result<(), Refusal> {
+pub(super) fn check(context: &MemberContext<'_>, mentions: &Mentions) -> Result<(), Refusal> {
     match mentions.everybody {
-        Everybody::Yes => place.may(RoomAction::Use(Right::MentionRoom)),
+        Everybody::Yes => context.may(RoomAction::Use(Right::MentionRoom)),
         Everybody::No => Ok(()),
     }
 }
@@ -27,22 +27,22 @@ pub(super) fn check(place: &MemberContext<'_>, mentions: &Mentions) -> Result<()
 /// Senders cannot mention themselves, and only joined members are mentioned.
 pub(super) fn change(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     seq: u64,
     (before, after): (&Mentions, &Mentions),
 ) -> Result<(), CommandStop> {
-    let room_seq = place.room_row.last_seq + 1;
+    let room_seq = context.room_row.last_seq + 1;
     for user in after.users.iter().filter(|user| !before.users.contains(user)) {
-        begin(scope, place, seq, user, room_seq)?;
+        begin(scope, context, seq, user, room_seq)?;
     }
     for user in before.users.iter().filter(|user| !after.users.contains(user)) {
-        end(scope, place, seq, user, room_seq)?;
+        end(scope, context, seq, user, room_seq)?;
     }
     match (before.everybody, after.everybody) {
         (Everybody::No, Everybody::Yes) => {
-            keep_newest(&mut place.room_row.calls, seq, EVERYBODY_MENTIONS_MAX)
+            keep_newest(&mut context.room_row.calls, seq, EVERYBODY_MENTIONS_MAX)
         }
-        (Everybody::Yes, Everybody::No) => place.room_row.calls.retain(|call| *call != seq),
+        (Everybody::Yes, Everybody::No) => context.room_row.calls.retain(|call| *call != seq),
         _ => {}
     }
     Ok(())
@@ -50,54 +50,54 @@ pub(super) fn change(
 
 fn begin(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
     user: &UserId,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    if user == place.user {
+    if user == context.user {
         return Ok(());
     }
-    let inside = place.other(scope, user)?.filter(|row| row.state == MemberState::Joined);
+    let inside = context.other(scope, user)?.filter(|row| row.state == MemberState::Joined);
     let Some(mut row) = inside else { return Ok(()) };
     if seq > row.read_seq {
         keep_newest(&mut row.mentions, seq, UNREAD_MENTIONS_MAX);
-        save_member(scope, place.room, user, &row)?;
+        save_member(scope, context.room, user, &row)?;
     }
-    tell(scope, place, seq, user, Switch::On, room_seq)
+    tell(scope, context, seq, user, Switch::On, room_seq)
 }
 
 fn end(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
     user: &UserId,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    if user == place.user {
+    if user == context.user {
         return Ok(());
     }
     // A user outside the room was either never informed, or finds on reading that the message does not
     // mention them. So nobody can fill the lists of strangers.
-    let inside = place.other(scope, user)?.filter(|row| row.state == MemberState::Joined);
+    let inside = context.other(scope, user)?.filter(|row| row.state == MemberState::Joined);
     let Some(mut row) = inside else { return Ok(()) };
     if row.mentions.contains(&seq) {
         row.mentions.retain(|call| *call != seq);
-        save_member(scope, place.room, user, &row)?;
+        save_member(scope, context.room, user, &row)?;
     }
-    tell(scope, place, seq, user, Switch::Off, room_seq)
+    tell(scope, context, seq, user, Switch::Off, room_seq)
 }
 
 /// Sends the change to the user's own shard.
 fn tell(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
     user: &UserId,
     state: Switch,
     room_seq: u64,
 ) -> Result<(), CommandStop> {
-    Ok(scope.effect(Effect::Mention { user: user.clone(), room: *place.room, seq, state, room_seq })?)
+    Ok(scope.effect(Effect::Mention { user: user.clone(), room: *context.room, seq, state, room_seq })?)
 }
 
 /// Inserts `seq` in order and drops the oldest beyond `max`.

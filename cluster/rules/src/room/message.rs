@@ -105,15 +105,15 @@ pub(super) fn save_annotations(
 }
 
 /// The reply to a command that logged the newest event.
-pub(super) fn logged(place: &MemberContext<'_>) -> Reply {
-    reply(place, Repeat::First)
+pub(super) fn logged(context: &MemberContext<'_>) -> Reply {
+    reply(context, Repeat::First)
 }
 
 /// The reply to a command that changed nothing, since its result already existed at the newest event.
-pub(super) fn unchanged(place: &MemberContext<'_>) -> Reply {
-    reply(place, Repeat::Again)
+pub(super) fn unchanged(context: &MemberContext<'_>) -> Reply {
+    reply(context, Repeat::Again)
 }
 
-fn reply(place: &MemberContext<'_>, dup: Repeat) -> Reply {
-    Reply::Sent { seq: place.room_row.last_seq, at_ms: place.room_row.last_event_ms, dup }
+fn reply(context: &MemberContext<'_>, dup: Repeat) -> Reply {
+    Reply::Sent { seq: context.room_row.last_seq, at_ms: context.room_row.last_event_ms, dup }
 }

@@ -17,50 +17,50 @@ pub const BANS_MAX: u64 = 10_000;
 /// Removes a member with a lower role.
 pub(super) fn kick(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     target: &UserId,
 ) -> Result<(), CommandStop> {
-    place.not_direct()?;
-    place.may(RoomAction::Moderate)?;
-    let row = place.other(scope, target)?.ok_or(Refusal::NotMember)?;
-    place.outranks(&row)?;
-    membership::remove(scope, place, &row, target, EventBody::Kicked { target: target.clone() })
+    context.not_direct()?;
+    context.may(RoomAction::Moderate)?;
+    let row = context.other(scope, target)?.ok_or(Refusal::NotMember)?;
+    context.outranks(&row)?;
+    membership::remove(scope, context, &row, target, EventBody::Kicked { target: target.clone() })
 }
 
 /// Bans a user, and removes them if they are a member. Repeating it with another end or reason replaces the
 /// ban.
 pub(super) fn ban(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     target: &UserId,
     (until, for_ms, reason): (Until, Option<u64>, &str),
 ) -> Result<(), CommandStop> {
-    let until = end(place.now_ms, until, for_ms);
-    place.not_direct()?;
-    place.may(RoomAction::Moderate)?;
-    let row = place.other(scope, target)?;
+    let until = end(context.now_ms, until, for_ms);
+    context.not_direct()?;
+    context.may(RoomAction::Moderate)?;
+    let row = context.other(scope, target)?;
     if let Some(row) = &row {
-        place.outranks(row)?;
+        context.outranks(row)?;
     }
-    if target == place.user {
+    if target == context.user {
         return Err(Refusal::Forbidden.into());
     }
-    let known = ban_of(scope, place.room, target)?;
+    let known = ban_of(scope, context.room, target)?;
     match known {
         Some(known) if known.until == until && known.reason == reason => return Ok(()),
         Some(_) => {}
-        None if place.room_row.bans >= BANS_MAX => {
+        None if context.room_row.bans >= BANS_MAX => {
             return Err(Refusal::TooMany { what: "bans".to_owned(), max: BANS_MAX }.into());
         }
-        None => place.room_row.bans += 1,
+        None => context.room_row.bans += 1,
     }
-    let ban = BanRow { by: place.user.clone(), at_ms: place.now_ms, until, reason: reason.to_owned() };
-    scope.rows.save(table::BAN, (place.room, target), &ban)?;
+    let ban = BanRow { by: context.user.clone(), at_ms: context.now_ms, until, reason: reason.to_owned() };
+    scope.rows.save(table::BAN, (context.room, target), &ban)?;
     let body = EventBody::Banned { target: target.clone(), until, reason: reason.to_owned() };
     match row {
-        Some(row) => membership::remove(scope, place, &row, target, body),
+        Some(row) => membership::remove(scope, context, &row, target, body),
         None => {
-            scope.log(place.room, &mut place.room_row, place.user, body)?;
+            scope.log(context.room, &mut context.room_row, context.user, body)?;
             Ok(())
         }
     }
@@ -69,17 +69,17 @@ pub(super) fn ban(
 /// Lifts a ban. Succeeds if there is none.
 pub(super) fn unban(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     target: &UserId,
 ) -> Result<(), CommandStop> {
-    place.may(RoomAction::Moderate)?;
-    let Some(known) = ban_of(scope, place.room, target)? else { return Ok(()) };
-    forget_ban(scope, place, target);
-    if known.until.holds(place.now_ms) {
+    context.may(RoomAction::Moderate)?;
+    let Some(known) = ban_of(scope, context.room, target)? else { return Ok(()) };
+    forget_ban(scope, context, target);
+    if known.until.holds(context.now_ms) {
         let body = EventBody::Unbanned { target: target.clone() };
-        scope.log(place.room, &mut place.room_row, place.user, body)?;
+        scope.log(context.room, &mut context.room_row, context.user, body)?;
     } else {
-        scope.rows.save(table::ROOM, place.room, &place.room_row)?;
+        scope.rows.save(table::ROOM, context.room, &context.room_row)?;
     }
     Ok(())
 }
@@ -87,25 +87,25 @@ pub(super) fn unban(
 /// Mutes a member with a lower role; [`Until::OVER`] unmutes.
 pub(super) fn mute(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     target: &UserId,
     (until, for_ms): (Until, Option<u64>),
 ) -> Result<(), CommandStop> {
-    let until = end(place.now_ms, until, for_ms);
-    place.not_direct()?;
-    place.may(RoomAction::Moderate)?;
-    let mut row = place.other(scope, target)?.ok_or(Refusal::NotMember)?;
-    place.outranks(&row)?;
-    let was_muted = row.muted.holds(place.now_ms);
-    if row.muted == until || !was_muted && !until.holds(place.now_ms) {
+    let until = end(context.now_ms, until, for_ms);
+    context.not_direct()?;
+    context.may(RoomAction::Moderate)?;
+    let mut row = context.other(scope, target)?.ok_or(Refusal::NotMember)?;
+    context.outranks(&row)?;
+    let was_muted = row.muted.holds(context.now_ms);
+    if row.muted == until || !was_muted && !until.holds(context.now_ms) {
         return Ok(());
     }
-    (row.muted, row.muted_ms) = (until, scope.since(place.now_ms, until));
-    save_member(scope, place.room, target, &row)?;
+    (row.muted, row.muted_ms) = (until, scope.since(context.now_ms, until));
+    save_member(scope, context.room, target, &row)?;
     scope.log(
-        place.room,
-        &mut place.room_row,
-        place.user,
+        context.room,
+        &mut context.room_row,
+        context.user,
         EventBody::Muted { target: target.clone(), until },
     )?;
     Ok(())
@@ -114,14 +114,14 @@ pub(super) fn mute(
 /// Stores what is restored when a departing member returns.
 pub(super) fn save_former_member(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     user: &UserId,
     row: &MemberRow,
 ) -> Result<(), StorageError> {
-    if row.muted.holds(place.now_ms) || waits(&place.room_row, row, place.now_ms) {
+    if row.muted.holds(context.now_ms) || waits(&context.room_row, row, context.now_ms) {
         let left =
             FormerMemberRow { muted: row.muted, last_send_ms: row.last_send_ms, muted_ms: row.muted_ms };
-        scope.rows.save(table::FORMER_MEMBER, (place.room, user), &left)?;
+        scope.rows.save(table::FORMER_MEMBER, (context.room, user), &left)?;
     }
     Ok(())
 }

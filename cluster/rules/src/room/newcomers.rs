@@ -30,58 +30,59 @@ pub fn may_bring_in(room_row: &RoomRow, member: Option<&MemberRow>) -> bool {
 /// Applies one command.
 pub(super) fn decide(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     op: &NewcomerOp,
 ) -> Result<(), CommandStop> {
     match op {
         NewcomerOp::MakeLink { secret, for_ms, uses_max } => {
-            make_link(scope, &place, *secret, (*for_ms, *uses_max))
+            make_link(scope, &context, *secret, (*for_ms, *uses_max))
         }
-        NewcomerOp::TakeUse(secret) => take_use(scope, &place, secret),
-        NewcomerOp::ReturnUse(link) => Ok(return_use(scope, &place, *link)?),
-        NewcomerOp::BringIn { by } => bring_in(scope, &mut place, by),
+        NewcomerOp::TakeUse(secret) => take_use(scope, &context, secret),
+        NewcomerOp::ReturnUse(link) => Ok(return_use(scope, &context, *link)?),
+        NewcomerOp::BringIn { by } => bring_in(scope, &mut context, by),
     }
 }
 
 fn make_link(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     secret: LinkSecret,
     (for_ms, uses_max): (Option<u64>, Option<u32>),
 ) -> Result<(), CommandStop> {
-    place.visible()?;
+    context.visible()?;
     let id = link_id(&secret);
-    let is_repeat = links::load(scope, place.room)?.links.iter().any(|link| link.id == id);
-    links::make(scope, place, secret, (Until::FOREVER, for_ms, uses_max))?;
+    let is_repeat = links::load(scope, context.room)?.links.iter().any(|link| link.id == id);
+    links::make(scope, context, secret, (Until::FOREVER, for_ms, uses_max))?;
     if is_repeat {
         return Ok(());
     }
-    change_link(scope, place, id, |link| link.signs_up = true)?;
-    Ok(scope.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::SignUpLinkMade))?)
+    change_link(scope, context, id, |link| link.signs_up = true)?;
+    Ok(scope.audit(context.user, audit::in_room(context.room, None, RoomAuditAction::SignUpLinkMade))?)
 }
 
 /// Takes a use for this user name, which counts once. Refuses whom the room would not let in afterwards.
 fn take_use(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     secret: &LinkSecret,
 ) -> Result<(), CommandStop> {
     let id = link_id(secret);
-    let link = links::load(scope, place.room)?.links.into_iter().find(|link| link.id == id && link.signs_up);
+    let link =
+        links::load(scope, context.room)?.links.into_iter().find(|link| link.id == id && link.signs_up);
     let link = link.ok_or(Refusal::LinkExpired)?;
-    let key = (place.room, &id, place.user);
+    let key = (context.room, &id, context.user);
     let is_counted = scope.rows.has(table::LINK_USE, key)?;
-    let maker = place.other(scope, &link.by)?;
+    let maker = context.other(scope, &link.by)?;
     let asked = if is_counted { RoomLink { uses_max: None, ..link } } else { link };
-    if !admits(&place.room_row, &asked, maker.as_ref(), place.now_ms) {
+    if !admits(&context.room_row, &asked, maker.as_ref(), context.now_ms) {
         return Err(Refusal::LinkExpired.into());
     }
-    place.not_banned()?;
-    place.live()?;
-    check_places(&place.room_row, 1)?;
+    context.not_banned()?;
+    context.live()?;
+    check_places(&context.room_row, 1)?;
     if !is_counted {
         scope.rows.mark(table::LINK_USE, key);
-        change_link(scope, place, id, |link| link.uses += 1)?;
+        change_link(scope, context, id, |link| link.uses += 1)?;
     }
     Ok(())
 }
@@ -89,45 +90,45 @@ fn take_use(
 /// Gives the use of this user name back, unless whoever has the name has joined by it.
 fn return_use(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), StorageError> {
-    let key = (place.room, &id, place.user);
-    let is_known = links::load(scope, place.room)?.links.iter().any(|link| link.id == id && link.signs_up);
-    if !is_known || place.is_inside() || !scope.rows.has(table::LINK_USE, key)? {
+    let key = (context.room, &id, context.user);
+    let is_known = links::load(scope, context.room)?.links.iter().any(|link| link.id == id && link.signs_up);
+    if !is_known || context.is_inside() || !scope.rows.has(table::LINK_USE, key)? {
         return Ok(());
     }
     scope.rows.remove(table::LINK_USE, key);
-    change_link(scope, place, id, |link| link.uses = link.uses.saturating_sub(1))
+    change_link(scope, context, id, |link| link.uses = link.uses.saturating_sub(1))
 }
 
 fn change_link(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     id: LinkId,
     change: impl FnMut(&mut RoomLink),
 ) -> Result<(), StorageError> {
-    let mut row = links::load(scope, place.room)?;
+    let mut row = links::load(scope, context.room)?;
     row.links.iter_mut().filter(|link| link.id == id).for_each(change);
-    scope.rows.save(table::LINKS, place.room, &row)
+    scope.rows.save(table::LINKS, context.room, &row)
 }
 
 /// Makes the user a member, once: a repeat that comes late brings nobody back who has left since.
 fn bring_in(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     by: &UserId,
 ) -> Result<(), CommandStop> {
-    if !may_bring_in(&place.room_row, place.other(scope, by)?.as_ref()) {
+    if !may_bring_in(&context.room_row, context.other(scope, by)?.as_ref()) {
         return Err(Refusal::Forbidden.into());
     }
-    let key = (place.room, place.user);
+    let key = (context.room, context.user);
     if scope.rows.has(table::BROUGHT_IN, key)? {
         return Ok(());
     }
-    if !place.is_inside() {
-        place.not_banned()?;
-        membership::enter(scope, place)?;
+    if !context.is_inside() {
+        context.not_banned()?;
+        membership::enter(scope, context)?;
     }
     scope.rows.mark(table::BROUGHT_IN, key);
     Ok(())

@@ -11,16 +11,16 @@ use crate::command_scope::{CommandScope, CommandStop};
 /// Sets the picture, instead of any other. A repeat logs nothing.
 pub(super) fn set(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     picture: &PictureRow,
 ) -> Result<(), CommandStop> {
     settings::change(
         scope,
-        place,
+        context,
         &RoomChange { picture: Some(picture.name()), ..RoomChange::default() },
         "",
     )?;
-    Ok(scope.rows.save(table::ROOM_PICTURE, place.room, picture)?)
+    Ok(scope.rows.save(table::ROOM_PICTURE, context.room, picture)?)
 }
 
 /// Removes the row. Without one nothing is written, as in the releases that know none.

@@ -15,44 +15,44 @@ pub const PINS_MAX: usize = 50;
 /// Pins or unpins a message. Repeats change nothing.
 pub(super) fn pin(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     to: Switch,
 ) -> Result<Reply, CommandStop> {
-    place.may(RoomAction::Use(Right::Pin))?;
-    message::find_alive(scope, place.room, target)?;
-    let mut overlay = message::annotations(scope, place.room, target)?;
+    context.may(RoomAction::Use(Right::Pin))?;
+    message::find_alive(scope, context.room, target)?;
+    let mut overlay = message::annotations(scope, context.room, target)?;
     match (to, overlay.pinned_ms) {
-        (Switch::On, Some(_)) | (Switch::Off, None) => return Ok(message::unchanged(&place)),
+        (Switch::On, Some(_)) | (Switch::Off, None) => return Ok(message::unchanged(&context)),
         (Switch::On, None) => {
-            let at_ms = scope.time(&place.room_row);
-            put_on(scope, &place, target, at_ms)?;
+            let at_ms = scope.time(&context.room_row);
+            put_on(scope, &context, target, at_ms)?;
             overlay.pinned_ms = Some(at_ms);
         }
         (Switch::Off, Some(_)) => {
-            take_off(scope, place.room, target)?;
+            take_off(scope, context.room, target)?;
             overlay.pinned_ms = None;
         }
     }
-    let changes = vec![message::save_annotations(scope, place.room, target, overlay, None)?];
+    let changes = vec![message::save_annotations(scope, context.room, target, overlay, None)?];
     let body = EventBody::Pinned { target, to };
-    scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
-    Ok(message::logged(&place))
+    scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
+    Ok(message::logged(&context))
 }
 
 fn put_on(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
     at_ms: u64,
 ) -> Result<(), CommandStop> {
-    let mut row = load(scope, place.room)?;
+    let mut row = load(scope, context.room)?;
     if row.pins.len() >= PINS_MAX {
         let what = "pinned messages in this room".to_owned();
         return Err(Refusal::TooMany { what, max: PINS_MAX as u64 }.into());
     }
-    row.pins.push(Pin { seq, user: place.user.clone(), at_ms });
-    Ok(scope.rows.save(table::PINS, place.room, &row)?)
+    row.pins.push(Pin { seq, user: context.user.clone(), at_ms });
+    Ok(scope.rows.save(table::PINS, context.room, &row)?)
 }
 
 /// Removes a message from the room's list of pins.

@@ -23,26 +23,26 @@ use crate::event::ShardEvent;
 /// It needs no right to send, so that a room in which only moderators speak can be asked.
 pub(super) fn vote(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     answers: &ChosenAnswers,
 ) -> Result<Reply, CommandStop> {
-    place.joined()?;
-    let asked = message::find_alive(scope, place.room, target)?;
+    context.joined()?;
+    let asked = message::find_alive(scope, context.room, target)?;
     let poll = poll_of(&asked)?;
     check_choice(poll, answers)?;
-    let key = (place.room, target, place.user);
+    let key = (context.room, target, context.user);
     let before = scope.rows.load(table::VOTE, key)?.map(|row| row.answers).unwrap_or_default();
     if before == *answers {
-        return Ok(message::unchanged(&place));
+        return Ok(message::unchanged(&context));
     }
-    place.live()?;
+    context.live()?;
     // A muted member may take a vote back, like a reaction.
     if !answers.is_empty() {
-        place.not_muted()?;
+        context.not_muted()?;
     }
-    let mut overlay = message::annotations(scope, place.room, target)?;
-    let tally = running(&mut overlay, poll, asked.at_ms, place.now_ms).ok_or(Refusal::PollEnded)?;
+    let mut overlay = message::annotations(scope, context.room, target)?;
+    let tally = running(&mut overlay, poll, asked.at_ms, context.now_ms).ok_or(Refusal::PollEnded)?;
     recount(tally, &before, answers);
     let (counts, voters) = (tally.counts.clone(), tally.voters);
     if answers.is_empty() {
@@ -51,42 +51,42 @@ pub(super) fn vote(
         scope.rows.save(table::VOTE, key, &VoteRow { answers: answers.clone() })?;
     }
     let (shown_as, answers) = match poll.ballot {
-        Ballot::Open => (place.user, Some(answers.clone())),
+        Ballot::Open => (context.user, Some(answers.clone())),
         Ballot::Secret => (&asked.user, None),
     };
-    let changes = vec![message::save_annotations(scope, place.room, target, overlay, None)?];
+    let changes = vec![message::save_annotations(scope, context.room, target, overlay, None)?];
     let body = EventBody::Voted { target, answers, counts, voters };
-    scope.log_changing(place.room, &mut place.room_row, shown_as, body, changes)?;
-    Ok(message::logged(&place))
+    scope.log_changing(context.room, &mut context.room_row, shown_as, body, changes)?;
+    Ok(message::logged(&context))
 }
 
 /// Ends a poll for good. Who asked may, and moderators. Ending one that has ended succeeds.
 pub(super) fn end(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
 ) -> Result<Reply, CommandStop> {
-    place.joined()?;
-    let asked = message::find_alive(scope, place.room, target)?;
+    context.joined()?;
+    let asked = message::find_alive(scope, context.room, target)?;
     let poll = poll_of(&asked)?;
-    if asked.user != *place.user {
-        place.may(RoomAction::Moderate)?;
+    if asked.user != *context.user {
+        context.may(RoomAction::Moderate)?;
     }
-    let mut overlay = message::annotations(scope, place.room, target)?;
-    let Some(tally) = running(&mut overlay, poll, asked.at_ms, place.now_ms) else {
-        return Ok(message::unchanged(&place));
+    let mut overlay = message::annotations(scope, context.room, target)?;
+    let Some(tally) = running(&mut overlay, poll, asked.at_ms, context.now_ms) else {
+        return Ok(message::unchanged(&context));
     };
-    place.live()?;
-    tally.ended_ms = Some(place.now_ms);
-    let changes = vec![message::save_annotations(scope, place.room, target, overlay, None)?];
+    context.live()?;
+    tally.ended_ms = Some(context.now_ms);
+    let changes = vec![message::save_annotations(scope, context.room, target, overlay, None)?];
     scope.log_changing(
-        place.room,
-        &mut place.room_row,
-        place.user,
+        context.room,
+        &mut context.room_row,
+        context.user,
         EventBody::PollEnded { target },
         changes,
     )?;
-    Ok(message::logged(&place))
+    Ok(message::logged(&context))
 }
 
 /// Has the votes of a message removed that is deleted or has expired. They may be many, so the sweeper does it.

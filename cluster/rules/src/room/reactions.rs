@@ -14,30 +14,30 @@ pub const REACTION_KINDS_MAX: usize = 20;
 /// Adds or removes a reaction. Repeats change nothing.
 pub(super) fn react(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     target: u64,
     emoji: &Emoji,
     to: Switch,
 ) -> Result<Reply, CommandStop> {
-    place.joined()?;
+    context.joined()?;
     // Removing a reaction is always allowed, like deleting a message.
     if to == Switch::On {
-        place.may_take_part()?;
-        place.has(Feature::Reactions)?;
+        context.may_take_part()?;
+        context.has(Feature::Reactions)?;
     }
-    message::find_alive(scope, place.room, target)?;
-    let my_key = (place.room, place.user, target);
+    message::find_alive(scope, context.room, target)?;
+    let my_key = (context.room, context.user, target);
     let mut mine = scope.rows.load(table::MY_REACTIONS, my_key)?.unwrap_or_default();
-    let mut overlay = message::annotations(scope, place.room, target)?;
+    let mut overlay = message::annotations(scope, context.room, target)?;
     let count = match (to, mine.emojis.contains(emoji)) {
-        (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(&place)),
+        (Switch::On, true) | (Switch::Off, false) => return Ok(message::unchanged(&context)),
         (Switch::On, false) => one_more(&mut overlay, emoji)?,
         (Switch::Off, true) => one_less(&mut overlay, emoji),
     };
-    let key = (place.room, target, emoji, place.user);
+    let key = (context.room, target, emoji, context.user);
     match to {
         Switch::On => {
-            let at_ms = scope.time(&place.room_row);
+            let at_ms = scope.time(&context.room_row);
             scope.rows.save(table::REACTION, key, &ReactionRow { at_ms })?;
             mine.emojis.push(emoji.clone());
         }
@@ -51,11 +51,11 @@ pub(super) fn react(
     } else {
         scope.rows.save(table::MY_REACTIONS, my_key, &mine)?;
     }
-    let room: &RoomId = place.room;
+    let room: &RoomId = context.room;
     let changes = vec![message::save_annotations(scope, room, target, overlay, None)?];
     let body = EventBody::Reacted { target, emoji: emoji.clone(), to, count };
-    scope.log_changing(room, &mut place.room_row, place.user, body, changes)?;
-    Ok(message::logged(&place))
+    scope.log_changing(room, &mut context.room_row, context.user, body, changes)?;
+    Ok(message::logged(&context))
 }
 
 /// Gives the message that was logged last the reactions that it had in another program. They have no events, so they

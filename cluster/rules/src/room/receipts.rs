@@ -20,22 +20,22 @@ pub fn shares_positions(room_row: &RoomRow) -> bool {
 /// Moves the read position, as formats before 9 ask for it.
 pub(super) fn read(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
     reading: ReadPrivacy,
 ) -> Result<Reply, CommandStop> {
-    let mut me: MemberRow = place.joined()?.clone();
+    let mut me: MemberRow = context.joined()?.clone();
     let before = me.clone();
-    let seq = seq.min(place.room_row.last_seq);
-    markers::read_all(scope, place, &mut me, seq)?;
+    let seq = seq.min(context.room_row.last_seq);
+    markers::read_all(scope, context, &mut me, seq)?;
     if reading == ReadPrivacy::Shown {
         show(&mut me, seq);
     }
-    save(scope, place, &before, &me)?;
-    let (unread, mentions) = (me.unread(&place.room_row), me.unread_mentions(&place.room_row));
-    let unread_in_threads = me.unread_in_threads(&place.room_row);
+    save(scope, context, &before, &me)?;
+    let (unread, mentions) = (me.unread(&context.room_row), me.unread_mentions(&context.room_row));
+    let unread_in_threads = me.unread_in_threads(&context.room_row);
     if me.read_seq > before.read_seq {
-        let (user, room) = (place.user.clone(), *place.room);
+        let (user, room) = (context.user.clone(), *context.room);
         let read_seq = me.read_seq;
         scope.tell(ShardEvent::Read { user, room, read_seq, unread, mentions, unread_in_threads });
     }
@@ -51,30 +51,30 @@ pub(super) fn show(me: &mut MemberRow, seq: u64) {
 /// Moves the received position.
 pub(super) fn receive(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Reply, CommandStop> {
-    let before: MemberRow = place.joined()?.clone();
-    let received_seq = before.received_seq.max(seq.min(place.room_row.last_seq));
-    save(scope, place, &before, &MemberRow { received_seq, ..before.clone() })?;
+    let before: MemberRow = context.joined()?.clone();
+    let received_seq = before.received_seq.max(seq.min(context.room_row.last_seq));
+    save(scope, context, &before, &MemberRow { received_seq, ..before.clone() })?;
     Ok(Reply::Received { received_seq })
 }
 
 /// Saves the positions if they moved, and publishes what the other members may see.
 pub(super) fn save(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     before: &MemberRow,
     me: &MemberRow,
 ) -> Result<(), StorageError> {
     if me == before {
         return Ok(());
     }
-    save_member(scope, place.room, place.user, me)?;
+    save_member(scope, context.room, context.user, me)?;
     let (read_seq, received_seq) = (me.shown_seq, me.received_seq);
     let moved = (read_seq, received_seq) != (before.shown_seq, before.received_seq);
-    if moved && shares_positions(&place.room_row) {
-        let (user, room) = (place.user.clone(), *place.room);
+    if moved && shares_positions(&context.room_row) {
+        let (user, room) = (context.user.clone(), *context.room);
         scope.tell(ShardEvent::Receipt { user, room, read_seq, received_seq });
     }
     Ok(())

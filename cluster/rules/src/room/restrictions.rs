@@ -10,9 +10,9 @@ use crate::room::MemberContext;
 use crate::room::rights::MODERATING_ROLE;
 
 /// Deletes a ban without logging it. The caller saves the room's row.
-pub(crate) fn forget_ban(scope: &mut CommandScope<'_, '_>, place: &mut MemberContext<'_>, target: &UserId) {
-    scope.rows.remove(table::BAN, (place.room, target));
-    place.room_row.bans = place.room_row.bans.saturating_sub(1);
+pub(crate) fn forget_ban(scope: &mut CommandScope<'_, '_>, context: &mut MemberContext<'_>, target: &UserId) {
+    scope.rows.remove(table::BAN, (context.room, target));
+    context.room_row.bans = context.room_row.bans.saturating_sub(1);
 }
 
 /// The stored ban of a user, in force or expired.
@@ -27,33 +27,35 @@ pub(crate) fn ban_of(
 /// Refuses the entry of a bot whose owner is banned or muted, also if the owner has left since.
 pub(crate) fn check_owner(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     owner: &UserId,
     entry: &BotEntry,
 ) -> Result<(), CommandStop> {
     let is_new = match entry {
         // An outsider learns nothing here about a hidden room: the entry itself is refused.
-        BotEntry::Join => !place.is_inside() && (place.me.is_some() || place.room_row.kind == RoomKind::Open),
-        BotEntry::Link(_) => !place.is_inside(),
-        BotEntry::Invite(bot) => place.is_inside() && place.other(scope, bot)?.is_none(),
+        BotEntry::Join => {
+            !context.is_inside() && (context.me.is_some() || context.room_row.kind == RoomKind::Open)
+        }
+        BotEntry::Link(_) => !context.is_inside(),
+        BotEntry::Invite(bot) => context.is_inside() && context.other(scope, bot)?.is_none(),
     };
     if !is_new {
         return Ok(());
     }
-    check_owner_of_new_bot(scope, place, owner)
+    check_owner_of_new_bot(scope, context, owner)
 }
 
 /// The same for a bot that is not in the room yet, however it enters.
 pub(super) fn check_owner_of_new_bot(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     owner: &UserId,
 ) -> Result<(), CommandStop> {
-    place.check_ban(ban_of(scope, place.room, owner)?.as_ref())?;
-    let former = scope.rows.load(table::FORMER_MEMBER, (place.room, owner))?;
-    let muted = place.other(scope, owner)?.map(|row| row.muted).or(former.map(|row| row.muted));
-    match muted.filter(|muted| muted.holds(place.now_ms)) {
-        Some(muted) => Err(Refusal::Muted { retry_after_ms: muted.remaining_ms(place.now_ms) }.into()),
+    context.check_ban(ban_of(scope, context.room, owner)?.as_ref())?;
+    let former = scope.rows.load(table::FORMER_MEMBER, (context.room, owner))?;
+    let muted = context.other(scope, owner)?.map(|row| row.muted).or(former.map(|row| row.muted));
+    match muted.filter(|muted| muted.holds(context.now_ms)) {
+        Some(muted) => Err(Refusal::Muted { retry_after_ms: muted.remaining_ms(context.now_ms) }.into()),
         None => Ok(()),
     }
 }

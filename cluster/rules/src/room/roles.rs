@@ -13,28 +13,28 @@ use crate::command_scope::{CommandScope, CommandStop};
 /// sender's. The owner may also transfer the room, and becomes an admin.
 pub(super) fn set_role(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     target: &UserId,
     role: Role,
 ) -> Result<(), CommandStop> {
-    place.not_direct()?;
-    place.may(RoomAction::AssignRole)?;
-    let row = place.other(scope, target)?.filter(|row| row.state == MemberState::Joined);
+    context.not_direct()?;
+    context.may(RoomAction::AssignRole)?;
+    let row = context.other(scope, target)?.filter(|row| row.state == MemberState::Joined);
     let row = row.ok_or(Refusal::NotMember)?;
     if row.role == role {
         return Ok(());
     }
     // This also prevents changing one's own role: there is always exactly one owner, who can only resign by
     // transferring the room.
-    place.outranks(&row)?;
-    let me = place.joined()?.clone();
+    context.outranks(&row)?;
+    let me = context.joined()?.clone();
     let hands_over = me.role == Role::Owner && role == Role::Owner;
     if me.role <= role && !hands_over {
         return Err(Refusal::Forbidden.into());
     }
-    give(scope, place, target, row, role)?;
+    give(scope, context, target, row, role)?;
     if hands_over {
-        give(scope, place, &place.user.clone(), me, Role::Admin)?;
+        give(scope, context, &context.user.clone(), me, Role::Admin)?;
     }
     Ok(())
 }
@@ -42,17 +42,17 @@ pub(super) fn set_role(
 /// Makes a joined member the owner, before the present one leaves.
 pub(super) fn hand_over(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     successor: &UserId,
 ) -> Result<(), CommandStop> {
-    let row = place.other(scope, successor)?.filter(|row| row.state == MemberState::Joined);
-    give(scope, place, successor, row.ok_or(Refusal::NotMember)?, Role::Owner)
+    let row = context.other(scope, successor)?.filter(|row| row.state == MemberState::Joined);
+    give(scope, context, successor, row.ok_or(Refusal::NotMember)?, Role::Owner)
 }
 
 /// Gives a member a role, whoever asks.
 pub(super) fn give(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     target: &UserId,
     mut row: MemberRow,
     role: Role,
@@ -62,8 +62,8 @@ pub(super) fn give(
         // Nobody could unmute an owner.
         row.muted = Until::OVER;
     }
-    save_member(scope, place.room, target, &row)?;
+    save_member(scope, context.room, target, &row)?;
     let body = EventBody::Role { target: target.clone(), role };
-    scope.log(place.room, &mut place.room_row, place.user, body)?;
+    scope.log(context.room, &mut context.room_row, context.user, body)?;
     Ok(())
 }

@@ -29,12 +29,12 @@ pub(super) fn create(
 /// Deletes the room with its messages and files. Refuses for any other room.
 pub(super) fn delete(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
-    if !place.room_row.is_self_chat_of(place.user) {
+    if !context.room_row.is_self_chat_of(context.user) {
         return Err(Refusal::Forbidden.into());
     }
-    Ok(archive::set_life(scope, place, RoomLife::Deleted)?)
+    Ok(archive::set_life(scope, context, RoomLife::Deleted)?)
 }
 
 #[cfg(test)]

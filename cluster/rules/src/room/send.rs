@@ -30,50 +30,50 @@ pub(super) struct SendCommand<'a> {
 /// long.
 pub(super) fn send(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     said: &SendCommand<'_>,
 ) -> Result<Reply, CommandStop> {
-    place.joined()?;
+    context.joined()?;
     let hash = said.hash()?;
-    if let Some(reply) = repeated(scope, &place, said.cid, hash)? {
+    if let Some(reply) = repeated(scope, &context, said.cid, hash)? {
         return Ok(reply);
     }
-    place.not_blocked(scope)?;
-    check_order(scope, &place, said)?;
-    place.may_speak()?;
+    context.not_blocked(scope)?;
+    check_order(scope, &context, said)?;
+    context.may_speak()?;
     if let Some(extra) = said.extra {
         if extra.content == Content::System {
-            place.may(RoomAction::Moderate)?;
+            context.may(RoomAction::Moderate)?;
         }
-        mentions::check(&place, &extra.mentions)?;
+        mentions::check(&context, &extra.mentions)?;
     }
-    let had_unread = place.joined()?.unread(&place.room_row);
-    let (seq, at_ms) = log_message(scope, &mut place, said, hash)?;
-    let mut me: MemberRow = place.joined()?.clone();
+    let had_unread = context.joined()?.unread(&context.room_row);
+    let (seq, at_ms) = log_message(scope, &mut context, said, hash)?;
+    let mut me: MemberRow = context.joined()?.clone();
     me.last_send_ms = at_ms;
     match said.by_content() {
-        Some(extra) => markers::sent(scope, &place, &mut me, (extra, had_unread))?,
-        None => markers::read_room_to_end(scope, &place, &mut me)?,
+        Some(extra) => markers::sent(scope, &context, &mut me, (extra, had_unread))?,
+        None => markers::read_room_to_end(scope, &context, &mut me)?,
     }
-    save_member(scope, place.room, place.user, &me)?;
+    save_member(scope, context.room, context.user, &me)?;
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
 }
 
 /// The same for the system, which is in no room and has every right of a sender.
 pub(super) fn send_as_system(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     said: &SendCommand<'_>,
 ) -> Result<Reply, CommandStop> {
     let hash = said.hash()?;
-    if let Some(reply) = repeated(scope, &place, said.cid, hash)? {
+    if let Some(reply) = repeated(scope, &context, said.cid, hash)? {
         return Ok(reply);
     }
-    check_order(scope, &place, said)?;
-    place.live()?;
-    let (seq, at_ms) = log_message(scope, &mut place, said, hash)?;
+    check_order(scope, &context, said)?;
+    context.live()?;
+    let (seq, at_ms) = log_message(scope, &mut context, said, hash)?;
     if let Some(extra) = said.by_content() {
-        markers::add_followers_of_reply(scope, &place, extra)?;
+        markers::add_followers_of_reply(scope, &context, extra)?;
     }
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
 }
@@ -81,11 +81,11 @@ pub(super) fn send_as_system(
 /// The answer to the earlier command with this cid, if there was one. Refuses if that had another hash.
 pub(super) fn repeated(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     cid: &Cid,
     hash: u64,
 ) -> Result<Option<Reply>, CommandStop> {
-    let sent = scope.rows.load(table::SENT, (place.room, place.user, cid))?;
+    let sent = scope.rows.load(table::SENT, (context.room, context.user, cid))?;
     match sent.filter(|_| scope.rows.fault_switch() != FaultSwitch::WithoutDedup) {
         Some(sent) if sent.hash.is_some_and(|known| known != hash) => Err(Refusal::CidConflict.into()),
         Some(sent) => Ok(Some(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again })),
@@ -96,11 +96,11 @@ pub(super) fn repeated(
 /// Refuses if the send that must come first is not in the log.
 fn check_order(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     said: &SendCommand<'_>,
 ) -> Result<(), CommandStop> {
     match said.after {
-        Some(after) if !scope.rows.has(table::SENT, (place.room, place.user, after))? => {
+        Some(after) if !scope.rows.has(table::SENT, (context.room, context.user, after))? => {
             Err(Refusal::OutOfOrder.into())
         }
         _ => Ok(()),
@@ -110,24 +110,24 @@ fn check_order(
 /// Logs the message of a sender who may send it, with the record of the send. Answers its seq and time.
 fn log_message(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     said: &SendCommand<'_>,
     hash: u64,
 ) -> Result<(u64, u64), CommandStop> {
     let (extra, changes) = match said.extra {
-        Some(extra) => apply_extra(scope, place, extra)?,
+        Some(extra) => apply_extra(scope, context, extra)?,
         None => (None, Vec::new()),
     };
     if said.stands_in == StandsIn::Thread || said.by_content().is_some_and(Extra::is_only_in_thread) {
-        place.room_row.messages_in_threads += 1;
+        context.room_row.messages_in_threads += 1;
     }
     let body = EventBody::Message { cid: said.cid.clone(), text: said.text.to_owned(), extra };
-    let seq = scope.log_changing(place.room, &mut place.room_row, place.user, body, changes)?;
-    let at_ms = place.room_row.last_event_ms;
-    let key = (place.room, place.user, said.cid);
+    let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
+    let at_ms = context.room_row.last_event_ms;
+    let key = (context.room, context.user, said.cid);
     scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
     if let Some(key) = said.extra.and_then(|extra| extra.server.as_ref()) {
-        server::audit_message(scope, place, (key, ServerAct::MessageSent), seq)?;
+        server::audit_message(scope, context, (key, ServerAct::MessageSent), seq)?;
     }
     Ok((seq, at_ms))
 }
@@ -136,34 +136,34 @@ fn log_message(
 /// stored with the message.
 fn apply_extra(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     extra: &Extra,
 ) -> Result<(Option<Box<Extra>>, Vec<LogChange>), CommandStop> {
     if extra.live.is_some() {
-        live::check_opening(scope, place, extra)?;
+        live::check_opening(scope, context, extra)?;
     }
     if let Some(reply) = extra.reply {
-        message::find(scope, place.room, reply)?;
+        message::find(scope, context.room, reply)?;
     }
     let thread = match extra.thread {
-        Some(thread) => Some(threads::root(scope, place, thread.root)?),
+        Some(thread) => Some(threads::root(scope, context, thread.root)?),
         None => None,
     };
-    let file = files::named(scope, place, &extra.content)?;
+    let file = files::named(scope, context, &extra.content)?;
     // No refusal is possible after this line: it starts to write.
-    let seq = place.room_row.last_seq + 1;
+    let seq = context.room_row.last_seq + 1;
     if extra.is_being_written() {
-        live::open(scope, place, seq)?;
+        live::open(scope, context, seq)?;
     } else {
-        mentions::change(scope, place, seq, (&Mentions::default(), &extra.mentions))?;
+        mentions::change(scope, context, seq, (&Mentions::default(), &extra.mentions))?;
     }
     let mut stored = extra.clone();
     if let Some(file) = file {
-        stored.content = file.send(scope, place.room, seq, stored.content)?;
+        stored.content = file.send(scope, context.room, seq, stored.content)?;
     }
     let mut changes = Vec::new();
     if let Some(thread) = thread {
-        let (in_thread, change) = thread.grow(scope, place.room, seq)?;
+        let (in_thread, change) = thread.grow(scope, context.room, seq)?;
         stored.thread = Some(in_thread);
         changes.push(change);
     }

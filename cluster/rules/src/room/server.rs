@@ -38,9 +38,9 @@ pub(super) fn decide(
         return Err(Refusal::Forbidden.into());
     }
     let load = |scope: &CommandScope<'_, '_>| -> Result<_, CommandStop> {
-        let place = MemberContext::load(scope, room, server)?;
-        place.not_direct()?;
-        Ok(place)
+        let context = MemberContext::load(scope, room, server)?;
+        context.not_direct()?;
+        Ok(context)
     };
     let (act, user) = match op {
         ServerRoomOp::Create { room_key, title, topic, members, custom } => {
@@ -50,16 +50,16 @@ pub(super) fn decide(
         }
         ServerRoomOp::Change { title, topic, sort_title, custom } => {
             let asked = RoomChange { title: title.clone(), topic: topic.clone(), ..RoomChange::default() };
-            let place = load(scope)?;
-            (change(scope, place, (&asked, sort_title), custom.as_ref())?, None)
+            let context = load(scope)?;
+            (change(scope, context, (&asked, sort_title), custom.as_ref())?, None)
         }
         ServerRoomOp::AddMember { user, role, bot_owner } => {
-            let place = load(scope)?;
-            (add_member(scope, &place, (user, bot_owner.as_ref()), *role)?, Some(user.clone()))
+            let context = load(scope)?;
+            (add_member(scope, &context, (user, bot_owner.as_ref()), *role)?, Some(user.clone()))
         }
         ServerRoomOp::RemoveMember(user) => {
-            let place = load(scope)?;
-            (remove_member(scope, place, user)?, Some(user.clone()))
+            let context = load(scope)?;
+            (remove_member(scope, context, user)?, Some(user.clone()))
         }
     };
     let Some(act) = act else { return Ok(()) };
@@ -72,11 +72,11 @@ pub(super) fn decide(
 /// Audits what a key did to the sender's message at `seq`.
 pub(super) fn audit_message(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     (key, act): (&str, ServerAct),
     seq: u64,
 ) -> Result<(), StorageError> {
-    let (room, user) = (Some(*place.room), Some(place.user).filter(|user| !user.is_server()).cloned());
+    let (room, user) = (Some(*context.room), Some(context.user).filter(|user| !user.is_server()).cloned());
     scope.audit(
         &UserId::of_server(),
         AuditAction::Server { key: key.to_owned(), act, room, user, seq: Some(seq) },
@@ -86,12 +86,12 @@ pub(super) fn audit_message(
 /// What a server has said about the room; the default if nothing.
 pub(super) fn row_of(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
 ) -> Result<ServerRoomRow, StorageError> {
-    if !place.room_row.has_server_row {
+    if !context.room_row.has_server_row {
         return Ok(ServerRoomRow::default());
     }
-    Ok(scope.rows.load(table::SERVER_ROOM, place.room)?.unwrap_or_default())
+    Ok(scope.rows.load(table::SERVER_ROOM, context.room)?.unwrap_or_default())
 }
 
 /// Creates the room with its members in one step, so that nobody finds half a room. Like the operations below, it answers
@@ -119,39 +119,39 @@ fn create(
     let created = EventBody::Created { kind: room_row.kind, title: room_row.title.clone() };
     scope.log(room, &mut room_row, server, created)?;
     for member in members {
-        let mut place = MemberContext::load(scope, room, member)?;
-        membership::enter(scope, &mut place)?;
+        let mut context = MemberContext::load(scope, room, member)?;
+        membership::enter(scope, &mut context)?;
     }
     Ok(Some(ServerAct::RoomCreated))
 }
 
 fn change(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     (asked, sort_title): (&RoomChange, &str),
     custom: Option<&CustomData>,
 ) -> Result<Option<ServerAct>, CommandStop> {
-    place.live()?;
-    let (known, last_seq) = (row_of(scope, &place)?, place.room_row.last_seq);
+    context.live()?;
+    let (known, last_seq) = (row_of(scope, &context)?, context.room_row.last_seq);
     let custom = custom.filter(|custom| known.custom.as_ref() != Some(*custom));
     if let Some(custom) = custom {
         let row = ServerRoomRow { custom: Some(custom.clone()), ..known };
-        scope.rows.save(table::SERVER_ROOM, place.room, &row)?;
-        place.room_row.has_server_row = true;
-        scope.rows.save(table::ROOM, place.room, &place.room_row)?;
+        scope.rows.save(table::SERVER_ROOM, context.room, &row)?;
+        context.room_row.has_server_row = true;
+        scope.rows.save(table::ROOM, context.room, &context.room_row)?;
     }
-    settings::apply_change(scope, &mut place, asked, sort_title)?;
-    Ok((custom.is_some() || place.room_row.last_seq > last_seq).then_some(ServerAct::RoomChanged))
+    settings::apply_change(scope, &mut context, asked, sort_title)?;
+    Ok((custom.is_some() || context.room_row.last_seq > last_seq).then_some(ServerAct::RoomChanged))
 }
 
 /// The first member of a room that a person made owns it, as whoever joins it does.
 fn add_member(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     (user, bot_owner): (&UserId, Option<&UserId>),
     role: Option<Role>,
 ) -> Result<Option<ServerAct>, CommandStop> {
-    let mut member = MemberContext::load(scope, place.room, user)?;
+    let mut member = MemberContext::load(scope, context.room, user)?;
     let known = member.joined().ok().map(|row| row.role);
     if known.is_some() && role.is_none_or(|role| known == Some(role)) {
         return Ok(None);
@@ -169,25 +169,25 @@ fn add_member(
         }
         membership::enter(scope, &mut member)?;
     }
-    let row: Option<MemberRow> = place.other(scope, user)?;
+    let row: Option<MemberRow> = context.other(scope, user)?;
     if let Some((row, role)) =
         row.zip(role).filter(|(row, role)| row.role != *role && row.role != Role::Owner)
     {
-        let mut place = MemberContext::load(scope, place.room, place.user)?;
-        roles::give(scope, &mut place, user, row, role)?;
+        let mut context = MemberContext::load(scope, context.room, context.user)?;
+        roles::give(scope, &mut context, user, row, role)?;
     }
     Ok(Some(if known.is_none() { ServerAct::MemberAdded } else { ServerAct::RoleChanged }))
 }
 
 fn remove_member(
     scope: &mut CommandScope<'_, '_>,
-    mut place: MemberContext<'_>,
+    mut context: MemberContext<'_>,
     user: &UserId,
 ) -> Result<Option<ServerAct>, CommandStop> {
-    let Some(row) = place.other(scope, user)? else { return Ok(None) };
-    if row.role == Role::Owner && place.room_row.joined > 1 {
+    let Some(row) = context.other(scope, user)? else { return Ok(None) };
+    if row.role == Role::Owner && context.room_row.joined > 1 {
         return Err(Refusal::OwnerFixed.into());
     }
-    membership::remove(scope, &mut place, &row, user, EventBody::Kicked { target: user.clone() })?;
+    membership::remove(scope, &mut context, &row, user, EventBody::Kicked { target: user.clone() })?;
     Ok(Some(ServerAct::MemberRemoved))
 }

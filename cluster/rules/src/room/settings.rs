@@ -71,54 +71,54 @@ pub(super) fn create(
 /// Changes the room's description or settings. Values that stay the same are dropped.
 pub(super) fn change(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     asked: &RoomChange,
     sort_title: &str,
 ) -> Result<(), CommandStop> {
-    place.not_direct()?;
-    may_change(place, asked)?;
-    apply_change(scope, place, asked, sort_title)
+    context.not_direct()?;
+    may_change(context, asked)?;
+    apply_change(scope, context, asked, sort_title)
 }
 
 /// The same, whoever asks.
 pub(super) fn apply_change(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     asked: &RoomChange,
     sort_title: &str,
 ) -> Result<(), CommandStop> {
-    let change = what_is_new(&place.room_row, asked);
+    let change = what_is_new(&context.room_row, asked);
     if change == RoomChange::default() {
         return Ok(());
     }
     if let Some(title) = &change.title {
-        archive::remove_from_directory(scope, place);
-        place.room_row.title.clone_from(title);
-        sort_title.clone_into(&mut place.room_row.sort_title);
-        if place.room_row.life == RoomLife::Live {
-            archive::add_to_directory(scope, place);
+        archive::remove_from_directory(scope, context);
+        context.room_row.title.clone_from(title);
+        sort_title.clone_into(&mut context.room_row.sort_title);
+        if context.room_row.life == RoomLife::Live {
+            archive::add_to_directory(scope, context);
         }
     }
     if change.picture.is_some() {
-        super::picture::forget(scope, place.room)?;
+        super::picture::forget(scope, context.room)?;
     }
-    take_over(&mut place.room_row, &change);
-    scope.log(place.room, &mut place.room_row, place.user, EventBody::Changed(Box::new(change)))?;
+    take_over(&mut context.room_row, &change);
+    scope.log(context.room, &mut context.room_row, context.user, EventBody::Changed(Box::new(change)))?;
     Ok(())
 }
 
 /// Refuses rights that need, or would need, a role above the user's own.
-fn may_change(place: &MemberContext<'_>, asked: &RoomChange) -> Result<(), Refusal> {
+fn may_change(context: &MemberContext<'_>, asked: &RoomChange) -> Result<(), Refusal> {
     let RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention } = asked;
     if title.is_some() || topic.is_some() || picture.is_some() {
-        place.may(RoomAction::Use(Right::Describe))?;
+        context.may(RoomAction::Use(Right::Describe))?;
     }
     let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
     if !features.is_empty() || !rights.is_empty() || is_limited {
-        place.may(RoomAction::Configure)?;
+        context.may(RoomAction::Configure)?;
     }
-    let mine = place.joined()?.role;
-    let above = |(right, least): &(Right, Role)| place.room_row.rights.least(*right).max(*least) > mine;
+    let mine = context.joined()?.role;
+    let above = |(right, least): &(Right, Role)| context.room_row.rights.least(*right).max(*least) > mine;
     if rights.iter().any(above) { Err(Refusal::Forbidden) } else { Ok(()) }
 }
 

@@ -21,12 +21,12 @@ pub(super) struct Root {
 /// but cannot start one.
 pub(super) fn root(
     scope: &CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     seq: u64,
 ) -> Result<Root, CommandStop> {
-    place.has(Feature::Threads)?;
-    let found = message::find(scope, place.room, seq)?;
-    let overlay = message::annotations(scope, place.room, seq)?;
+    context.has(Feature::Threads)?;
+    let found = message::find(scope, context.room, seq)?;
+    let overlay = message::annotations(scope, context.room, seq)?;
     match found {
         FoundMessage::Message(message) if message.extra.thread.is_none() => {}
         FoundMessage::Tombstone { thread: None } if overlay.thread.is_some() => {}

@@ -27,18 +27,18 @@ pub(super) fn decide(
     user: &UserId,
     op: &WebhookOp,
 ) -> Result<Option<Reply>, CommandStop> {
-    let mut place = MemberContext::load(scope, room, user)?;
+    let mut context = MemberContext::load(scope, room, user)?;
     match op {
-        WebhookOp::Add { webhook, name, target } => add(scope, &place, *webhook, (name, target.as_ref())),
-        WebhookOp::Listen { webhook, name, target } => listen(scope, &mut place, *webhook, (name, target)),
-        WebhookOp::TakeOver(webhook) => take_over(scope, &mut place, *webhook),
+        WebhookOp::Add { webhook, name, target } => add(scope, &context, *webhook, (name, target.as_ref())),
+        WebhookOp::Listen { webhook, name, target } => listen(scope, &mut context, *webhook, (name, target)),
+        WebhookOp::TakeOver(webhook) => take_over(scope, &mut context, *webhook),
         WebhookOp::StopAllOf { user, why } => Ok(stop_all_of(scope, room, user, why)?),
         WebhookOp::Advance { webhook, from, to } => Ok(advance(scope, room, *webhook, (*from, *to))?),
-        WebhookOp::Remove(webhook) => remove(scope, &place, *webhook),
-        WebhookOp::Resume(webhook) => resume(scope, &place, *webhook),
+        WebhookOp::Remove(webhook) => remove(scope, &context, *webhook),
+        WebhookOp::Resume(webhook) => resume(scope, &context, *webhook),
         WebhookOp::Post { webhook, cid, text, name, mentions } => {
             let said = PostedMessage { cid, text, name: name.as_deref(), mentions };
-            return post(scope, &mut place, *webhook, &said).map(Some);
+            return post(scope, &mut context, *webhook, &said).map(Some);
         }
         WebhookOp::Deliver { webhook, from, to } => Ok(deliver(scope, room, *webhook, (*from, *to))?),
         WebhookOp::Fail { webhook, why, off_after_ms } => {
@@ -51,72 +51,77 @@ pub(super) fn decide(
 /// Creates a webhook. A repeat changes nothing.
 fn add(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     id: LinkId,
     (name, target): (&str, Option<&WebhookTarget>),
 ) -> Result<(), CommandStop> {
-    keeps(place)?;
-    place.live()?;
-    let mut row = load(scope, place.room)?;
+    keeps(context)?;
+    context.live()?;
+    let mut row = load(scope, context.room)?;
     if row.webhooks.iter().any(|webhook| webhook.id == id) {
         return Ok(());
     }
     if row.webhooks.len() as u64 >= WEBHOOKS_MAX {
         return Err(Refusal::TooMany { what: "webhooks of this room".to_owned(), max: WEBHOOKS_MAX }.into());
     }
-    let (name, by, created_ms) = (name.to_owned(), place.user.clone(), scope.at_ms);
+    let (name, by, created_ms) = (name.to_owned(), context.user.clone(), scope.at_ms);
     row.webhooks.push(RoomWebhook { id, name, by, created_ms, stopped_ms: 0 });
-    scope.rows.save(table::WEBHOOKS, place.room, &row)?;
+    scope.rows.save(table::WEBHOOKS, context.room, &row)?;
     if let Some(WebhookTarget { address, secret, bot }) = target.cloned() {
         // Only what happens from now on is posted.
-        let (done_seq, until_seq) = (place.room_row.last_seq, place.room_row.last_seq);
+        let (done_seq, until_seq) = (context.room_row.last_seq, context.room_row.last_seq);
         let state = ReceiverState::Working;
         let target = WebhookTargetRow { address, secret, bot, done_seq, until_seq, state };
-        scope.rows.save(table::WEBHOOK_TARGET, (place.room, &id), &target)?;
+        scope.rows.save(table::WEBHOOK_TARGET, (context.room, &id), &target)?;
     }
-    Ok(scope.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookAdded))?)
+    Ok(scope.audit(context.user, audit::in_room(context.room, None, RoomAuditAction::WebhookAdded))?)
 }
 
 /// Creates a webhook with a receiver, and tells the room. A repeat changes nothing.
 fn listen(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     id: LinkId,
     (name, target): (&str, &WebhookTarget),
 ) -> Result<(), CommandStop> {
-    let is_known = load(scope, place.room)?.webhooks.iter().any(|webhook| webhook.id == id);
-    add(scope, place, id, (name, Some(target)))?;
-    let Some(row) = load_target(scope, place.room, id)?.filter(|_| !is_known) else { return Ok(()) };
+    let is_known = load(scope, context.room)?.webhooks.iter().any(|webhook| webhook.id == id);
+    add(scope, context, id, (name, Some(target)))?;
+    let Some(row) = load_target(scope, context.room, id)?.filter(|_| !is_known) else { return Ok(()) };
     // The receiver begins behind the event about itself.
-    let seq = announce(scope, place, name)?;
-    Ok(save_target(scope, place.room, id, &WebhookTargetRow { done_seq: seq, until_seq: seq, ..row })?)
+    let seq = announce(scope, context, name)?;
+    Ok(save_target(scope, context.room, id, &WebhookTargetRow { done_seq: seq, until_seq: seq, ..row })?)
 }
 
 fn announce(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     name: &str,
 ) -> Result<u64, StorageError> {
-    scope.log(place.room, &mut place.room_row, place.user, EventBody::Listening { name: name.to_owned() })
+    scope.log(
+        context.room,
+        &mut context.room_row,
+        context.user,
+        EventBody::Listening { name: name.to_owned() },
+    )
 }
 
 /// Makes a webhook the user's, and has it go on where it stopped.
 fn take_over(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), CommandStop> {
-    keeps(place)?;
-    let mut row = load(scope, place.room)?;
+    keeps(context)?;
+    let mut row = load(scope, context.room)?;
     let webhook = row.webhooks.iter_mut().find(|webhook| webhook.id == id).ok_or(Refusal::NoWebhook)?;
-    if let Some(target) = load_target(scope, place.room, id)? {
-        save_target(scope, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..target })?;
-        if webhook.by != *place.user {
-            announce(scope, place, &webhook.name)?;
+    if let Some(target) = load_target(scope, context.room, id)? {
+        save_target(scope, context.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..target })?;
+        if webhook.by != *context.user {
+            announce(scope, context, &webhook.name)?;
         }
     }
-    (webhook.by, webhook.stopped_ms) = (place.user.clone(), 0);
-    Ok(scope.rows.save(table::WEBHOOKS, place.room, &row)?)
+    (webhook.by, webhook.stopped_ms) = (context.user.clone(), 0);
+    Ok(scope.rows.save(table::WEBHOOKS, context.room, &row)?)
 }
 
 /// Stops the webhooks of a user until somebody takes them over.
@@ -138,34 +143,34 @@ fn stop_all_of(
 /// Deletes a webhook. Deleting an unknown one succeeds.
 fn remove(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), CommandStop> {
-    keeps(place)?;
-    let mut row = load(scope, place.room)?;
+    keeps(context)?;
+    let mut row = load(scope, context.room)?;
     let Some(at) = row.webhooks.iter().position(|webhook| webhook.id == id) else { return Ok(()) };
     row.webhooks.remove(at);
-    scope.rows.save(table::WEBHOOKS, place.room, &row)?;
-    scope.rows.remove(table::WEBHOOK_TARGET, (place.room, &id));
-    Ok(scope.audit(place.user, audit::in_room(place.room, None, RoomAuditAction::WebhookRemoved))?)
+    scope.rows.save(table::WEBHOOKS, context.room, &row)?;
+    scope.rows.remove(table::WEBHOOK_TARGET, (context.room, &id));
+    Ok(scope.audit(context.user, audit::in_room(context.room, None, RoomAuditAction::WebhookRemoved))?)
 }
 
 /// Has events posted again, from where it stopped.
 fn resume(
     scope: &mut CommandScope<'_, '_>,
-    place: &MemberContext<'_>,
+    context: &MemberContext<'_>,
     id: LinkId,
 ) -> Result<(), CommandStop> {
-    keeps(place)?;
-    let row = load_target(scope, place.room, id)?.ok_or(Refusal::NoWebhook)?;
-    Ok(save_target(scope, place.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..row })?)
+    keeps(context)?;
+    let row = load_target(scope, context.room, id)?.ok_or(Refusal::NoWebhook)?;
+    Ok(save_target(scope, context.room, id, &WebhookTargetRow { state: ReceiverState::Working, ..row })?)
 }
 
 /// Refuses who does not keep the room. A direct room has no webhooks: nobody keeps it.
-fn keeps(place: &MemberContext<'_>) -> Result<(), CommandStop> {
-    place.visible()?;
-    place.not_direct()?;
-    Ok(place.may(RoomAction::ManageWebhooks)?)
+fn keeps(context: &MemberContext<'_>) -> Result<(), CommandStop> {
+    context.visible()?;
+    context.not_direct()?;
+    Ok(context.may(RoomAction::ManageWebhooks)?)
 }
 
 /// A message that a program posts.
@@ -179,31 +184,31 @@ struct PostedMessage<'a> {
 /// Logs the message at most once, like a send. Whoever made the webhook could mention everybody, so it may too.
 fn post(
     scope: &mut CommandScope<'_, '_>,
-    place: &mut MemberContext<'_>,
+    context: &mut MemberContext<'_>,
     id: LinkId,
     said: &PostedMessage<'_>,
 ) -> Result<Reply, CommandStop> {
     let PostedMessage { cid, text, name, mentions } = *said;
-    let webhook = load(scope, place.room)?.webhooks.into_iter().find(|webhook| webhook.id == id);
+    let webhook = load(scope, context.room)?.webhooks.into_iter().find(|webhook| webhook.id == id);
     let webhook = webhook.filter(|webhook| webhook.stopped_ms == 0).ok_or(Refusal::NoWebhook)?;
     let name = name.map_or(webhook.name, str::to_owned);
     let automatic = Some(AutomaticAuthor::Webhook { id, name });
     let extra = Extra { mentions: mentions.clone(), automatic, ..Extra::default() };
     let (after, stands_in) = (None, StandsIn::Room);
     let hash = SendCommand { cid, text, extra: Some(&extra), after, stands_in }.hash()?;
-    let key = (place.room, place.user, cid);
+    let key = (context.room, context.user, cid);
     if let Some(sent) = scope.rows.load(table::SENT, key)? {
         if sent.hash.is_some_and(|known| known != hash) {
             return Err(Refusal::CidConflict.into());
         }
         return Ok(Reply::Sent { seq: sent.seq, at_ms: sent.at_ms, dup: Repeat::Again });
     }
-    place.live()?;
-    let seq = place.room_row.last_seq + 1;
-    mentions::change(scope, place, seq, (&Mentions::default(), mentions))?;
+    context.live()?;
+    let seq = context.room_row.last_seq + 1;
+    mentions::change(scope, context, seq, (&Mentions::default(), mentions))?;
     let body = EventBody::Message { cid: cid.clone(), text: text.to_owned(), extra: extra.boxed() };
-    let seq = scope.log(place.room, &mut place.room_row, place.user, body)?;
-    let at_ms = place.room_row.last_event_ms;
+    let seq = scope.log(context.room, &mut context.room_row, context.user, body)?;
+    let at_ms = context.room_row.last_event_ms;
     scope.rows.save(table::SENT, key, &SentRow { seq, at_ms, hash: Some(hash) })?;
     Ok(Reply::Sent { seq, at_ms, dup: Repeat::First })
 }
