@@ -19,7 +19,7 @@ use crate::command::{Authority, Refusal, StaffOp};
 pub(super) fn decide(
     scope: &mut CommandScope<'_, '_>,
     by: &UserId,
-    standing: Authority,
+    authority: Authority,
     op: &StaffOp,
 ) -> Result<(), CommandStop> {
     match op {
@@ -28,49 +28,49 @@ pub(super) fn decide(
             Ok(reports::take_in(scope, *report, by, &words)?)
         }
         StaffOp::Move { report, to, note } => {
-            let rank = rank(scope, by, standing)?;
+            let rank = rank(scope, by, authority)?;
             reports::advance(scope, *report, (by, rank), *to, note)
         }
         StaffOp::Appoint { user, role } => {
-            admin(scope, by, standing)?;
+            admin(scope, by, authority)?;
             Ok(appoint(scope, by, user, *role)?)
         }
         StaffOp::Suspend { user, until, reason, for_ms } => {
-            rank(scope, by, standing)?;
+            rank(scope, by, authority)?;
             suspension::suspend(scope, by, user, (*until, *for_ms, reason))
         }
         StaffOp::Restore(user) => {
-            rank(scope, by, standing)?;
+            rank(scope, by, authority)?;
             Ok(suspension::restore(scope, by, user)?)
         }
         StaffOp::Invite { secret, for_ms, uses_max } => {
-            admin(scope, by, standing)?;
+            admin(scope, by, authority)?;
             sign_up_links::make(scope, by, *secret, (*for_ms, *uses_max))
         }
         StaffOp::RevokeInvitation(link) => {
-            admin(scope, by, standing)?;
+            admin(scope, by, authority)?;
             Ok(sign_up_links::revoke(scope, by, *link)?)
         }
         StaffOp::UseInvitation(secret) => sign_up_links::take(scope, by, secret),
         StaffOp::ReturnInvitation(link) => Ok(sign_up_links::give_back(scope, by, *link)?),
         StaffOp::SetDefaultRoom(room, to) => {
-            admin(scope, by, standing)?;
+            admin(scope, by, authority)?;
             default_rooms::set(scope, by, room, *to)
         }
     }
 }
 
 /// Refuses a sender who is no admin.
-fn admin(scope: &CommandScope<'_, '_>, by: &UserId, standing: Authority) -> Result<(), CommandStop> {
-    if rank(scope, by, standing)? < StaffRole::Admin {
+fn admin(scope: &CommandScope<'_, '_>, by: &UserId, authority: Authority) -> Result<(), CommandStop> {
+    if rank(scope, by, authority)? < StaffRole::Admin {
         return Err(Refusal::NotStaff.into());
     }
     Ok(())
 }
 
 /// The sender's staff role.
-fn rank(scope: &CommandScope<'_, '_>, by: &UserId, standing: Authority) -> Result<StaffRole, CommandStop> {
-    if standing == Authority::Named {
+fn rank(scope: &CommandScope<'_, '_>, by: &UserId, authority: Authority) -> Result<StaffRole, CommandStop> {
+    if authority == Authority::Named {
         return Ok(StaffRole::Admin);
     }
     let row = scope.rows.load(table::STAFF, by)?;

@@ -31,8 +31,8 @@ pub fn link_id(secret: &LinkSecret) -> LinkId {
 /// Whether the link admits new members. It depends on its expiry, its uses, and whether its creator still has
 /// the right to invite.
 pub fn admits(room_row: &RoomRow, link: &RoomLink, maker: Option<&MemberRow>, now_ms: u64) -> bool {
-    let deed = RoomAction::Use(Right::Invite);
-    link.is_open(now_ms) && maker.is_some_and(|maker| allows(room_row, maker, deed))
+    let action = RoomAction::Use(Right::Invite);
+    link.is_open(now_ms) && maker.is_some_and(|maker| allows(room_row, maker, action))
 }
 
 /// Creates a link. A repeat with the same secret changes nothing. Expired and used-up links are deleted. If

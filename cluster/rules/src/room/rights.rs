@@ -60,8 +60,8 @@ impl RoomAction {
 }
 
 /// Whether `member` may do it, regardless of an archived room.
-pub fn allows(room_row: &RoomRow, member: &MemberRow, deed: RoomAction) -> bool {
-    member.state == MemberState::Joined && member.role >= deed.least(room_row)
+pub fn allows(room_row: &RoomRow, member: &MemberRow, action: RoomAction) -> bool {
+    member.state == MemberState::Joined && member.role >= action.least(room_row)
 }
 
 /// The lowest role that moderates; from it on slow mode does not apply.
@@ -69,11 +69,11 @@ pub(super) const MODERATING_ROLE: Role = Role::Moderator;
 
 impl MemberContext<'_> {
     /// Refuses if the user may not do it. Errors: `NotMember`, `Forbidden`, `Archived`.
-    pub(super) fn may(&self, deed: RoomAction) -> Result<(), Refusal> {
-        if !allows(&self.room_row, self.joined()?, deed) {
+    pub(super) fn may(&self, action: RoomAction) -> Result<(), Refusal> {
+        if !allows(&self.room_row, self.joined()?, action) {
             return Err(Refusal::Forbidden);
         }
-        if deed.is_done_in_archives() { Ok(()) } else { self.live() }
+        if action.is_done_in_archives() { Ok(()) } else { self.live() }
     }
 
     /// Refuses if the user may not change anything that others see in the conversation, such as by an edit or
