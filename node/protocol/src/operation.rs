@@ -6,7 +6,7 @@ mod types;
 
 pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Response, Schemas};
 
-/// Hands the table to the macro `$make`. It has a chapter for each subject of `docs/operations.md`. A row is
+/// Hands the table to the macro `$make`. It has a chapter for each page in `docs/api`. A row is
 ///
 /// ```text
 /// Variant "name on the wire" [METHOD "path" status] (Request => Response)
@@ -21,6 +21,10 @@ pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Respons
 /// | answer size | see [`AnswerSize`]; `Pages(50)`: 50 items if the client names no number |
 /// | words | `Shown`: other people see words of the request, so the content filter checks them. Else `Hidden` |
 /// | handler | the method of `Service` that carries it out, or a function in `node/src/operations` if it needs parts of the node |
+///
+/// A row's comment is its entry in the API reference and in OpenAPI. It has a summary, then any further paragraphs, then
+/// two optional parts. `Who:` says which users may call it, unless all may. `Errors:` lists its errors, separated by
+/// semicolons, each with an optional condition. Errors that every operation has need not be listed.
 #[macro_export]
 macro_rules! for_each_operation {
     ($make:ident) => {
@@ -34,254 +38,590 @@ macro_rules! for_each_operation {
                     (Session, Never, Commands, Small, Hidden, accounts::renew_token);
             }
             "Accounts" {
-                /// Creates a user and logs in.
+                /// Creates an account and logs in.
+                ///
+                /// If the sign-up policy is `invited`, `invitation` must be the code of a sign-up invitation, or of a
+                /// room link that has `sign_up`. With the code of a room link, the new user also joins that room. If a
+                /// node stopped between these two steps, `join_link` joins the room without counting another use of the
+                /// link.
+                ///
+                /// Errors: `already_exists`; `sign_up_closed` if the policy is `closed`, or if it is `invited` and the
+                /// request has no code that allows signing up; `link_expired`; `conflict` if the link's room is full;
+                /// `archived` if the link's room is archived; `banned`.
                 SignUp "sign_up" [POST "/v1/users" 201] (SignUp => LoggedIn)
                     (Public, Never, Commands, Small, Shown, accounts::sign_up);
-                /// Who may sign up here, and whether an invitation still admits somebody.
+                /// Returns who may sign up here, and checks an invitation.
+                ///
+                /// Errors: `link_expired` if the invitation is no longer valid; `sign_up_closed` if the code does not
+                /// allow signing up.
                 SignUpPolicy "sign_up_policy" [GET "/v1/sign-up" 200] (GetSignUpPolicy => SignUpPolicyInfo)
                     (Public, Never, Commands, Small, Hidden, accounts::sign_up_policy);
-                /// Logs in: creates a session with a token of its own.
+                /// Logs in, which creates a session with its own token.
+                ///
+                /// A user has up to 16 sessions. One more login ends the oldest session.
+                ///
+                /// Errors: `unauthenticated` if the user name or the password is wrong; `suspended` if the password is
+                /// right but the account is suspended (the message gives the reason); `conflict` if the password was
+                /// changed during the login.
                 Login "login" [POST "/v1/login" 200] (Login => LoggedIn)
                     (Public, Never, Commands, Small, Hidden, accounts::login);
-                /// The nodes to which the caller can connect, the best one first.
+                /// Returns the nodes that the caller can connect to, and the limits for clients.
                 Nodes "nodes" [GET "/v1/connect" 200] (Empty => Nodes)
                     (Session, Any + AnyKey, Commands, Small, Hidden, accounts::nodes);
-                /// A ticket that opens an event stream (`GET /v1/stream`) without a token.
+                /// Creates a ticket that opens an event stream (`GET /v1/stream`) without a token.
                 StreamTicket "stream_ticket" [POST "/v1/stream-tickets" 201] (Empty => StreamTicket)
                     (Session, Read, Commands, Small, Hidden, Service::stream_ticket);
-                /// Ends the session of the token.
+                /// Ends the caller's session.
                 Logout "logout" [POST "/v1/logout" 200] (Empty => Empty)
                     (Session, Any, Commands, Small, Hidden, Service::logout);
-                /// The caller's profile.
+                /// Returns the caller's profile.
                 Me "me" [GET "/v1/me" 200] (Empty => Profile)
                     (Session, Any, Commands, Small, Hidden, Service::me);
-                /// Changes the caller's profile.
+                /// Changes the caller's display name.
                 SetProfile "set_profile" [PATCH "/v1/me" 200] (SetProfile => Profile)
                     (Session, Send, Commands, Small, Shown, Service::set_profile);
-                /// Removes the caller's picture. `PUT` of the same path sets one.
+                /// Removes the caller's profile picture. `PUT` on the same path uploads one.
                 RemovePicture "remove_picture" [DELETE "/v1/me/picture" 200] (Empty => Profile)
                     (Session, Send, Commands, Small, Hidden, Service::remove_picture);
-                /// Changes the password. Ends all other sessions, and the tokens of bots that they made.
+                /// Changes the caller's password and ends all other sessions.
+                ///
+                /// What these sessions have set up ends too: outgoing webhooks, bot tokens and push subscriptions.
+                ///
+                /// Errors: `unauthenticated` if the old password is wrong; `conflict` if the password was changed at
+                /// the same time.
                 ChangePassword "change_password" [POST "/v1/me/password" 200] (ChangePassword => Empty)
                     (Session, Never, Passwords, Small, Hidden, Service::change_password);
                 /// Deletes the caller's account permanently.
+                ///
+                /// All sessions end at once, nobody can log in, and searches no longer find the account. Within seconds
+                /// it leaves its rooms and all contact lists. Its saved messages and its chat with itself are deleted.
+                /// The user name is never given to anybody else.
+                ///
+                /// A room that the user owned passes to the member with the highest role. A muted or suspended member
+                /// becomes the owner only if the room has no other person. In a direct room, the other user can still
+                /// read but not write.
+                ///
+                /// Messages, reactions and files stay in their rooms until they are deleted there. They keep the user
+                /// name in `user`. The profile of that user has `deleted: true` and the display name "Deleted user".
+                ///
+                /// Errors: `unauthenticated` if the password is wrong; `conflict` if the password was changed at the
+                /// same time.
                 DeleteAccount "delete_account" [POST "/v1/me/delete" 200] (DeleteAccount => Empty)
                     (Session, Never, Passwords, Small, Hidden, Service::delete_account);
-                /// The caller's sessions.
+                /// Lists the caller's sessions, one for each login.
                 Sessions "sessions" [GET "/v1/me/sessions" 200] (Empty => Sessions)
                     (Session, Never, Commands, Small, Hidden, Service::sessions);
                 /// Ends one of the caller's sessions.
+                ///
+                /// Errors: `not_found`.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::revoke);
-                /// A user's profile.
+                /// Returns a user's profile.
+                ///
+                /// Errors: `not_found`.
                 Profile "profile" [GET "/v1/users/{user}" 200] (GetProfile => Profile)
                     (Session, Read, Commands, Small, Hidden, Service::profile);
             }
             "Rooms" {
-                /// Creates a room, or finds the direct room of two users.
+                /// Creates a room, or returns the existing direct room of two users.
+                ///
+                /// The caller owns a new group or open room, and the users in `members` are invited to it. A direct
+                /// room `with` the caller's own id is a chat with oneself: it has one member, nobody else can join it,
+                /// and its messages never count as unread or cause notifications.
+                ///
+                /// Errors: `not_found` if one of the users does not exist; `forbidden` if one of the users has blocked
+                /// the caller; `too_large` if a user has too many rooms or pending invitations.
                 CreateRoom "create_room" [POST "/v1/rooms" 201] (CreateRoom => Room)
                     (Session, Rooms, Requests, Small, Shown, Service::create_room);
-                /// The caller's rooms, newest activity first.
+                /// Lists the caller's rooms: pinned rooms first, then the others by their latest activity.
+                ///
+                /// The room that was pinned last comes first. Later pages keep the order that the rooms had when the
+                /// first page was requested, so no room is repeated or missed. To see rooms that were added since,
+                /// request the first page again.
                 Rooms "rooms" [GET "/v1/rooms" 200] (RoomsPage => Rooms)
                     (Session, Read, Commands, Pages(50), Hidden, Service::rooms);
-                /// Open rooms that anybody may join, by title.
+                /// Lists the open rooms, which anybody may join, ordered by title.
+                ///
+                /// Archived rooms, and rooms from which the caller is banned, are left out.
                 OpenRooms "open_rooms" [GET "/v1/open-rooms" 200] (OpenRoomsPage => Rooms)
                     (Session, Read, Commands, Pages(50), Hidden, Service::open_rooms);
-                /// A room.
+                /// Returns a room.
+                ///
+                /// Who: Members and invited users. For an open room, any user who is not banned from it.
+                /// Errors: `not_found`.
                 Room "room" [GET "/v1/rooms/{room}" 200] (InRoom => Room)
                     (Session, Read, Commands, Large, Hidden, Service::room);
                 /// Changes a room's title, topic, picture or settings.
+                ///
+                /// Send only the fields that change. Lowering `places_max` removes no members.
+                ///
+                /// Who: Members with the right `describe` change the title, topic and picture. Admins change the other
+                /// fields, but cannot change a right from or to a role above their own.
+                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if
+                /// `places_max` is above `limits.room_places_max`.
                 SetRoom "set_room" [PATCH "/v1/rooms/{room}" 200] (SetRoom => Room)
                     (Session, Rooms, Commands, Small, Shown, Service::set_room);
                 /// Joins an open room, or accepts an invitation.
+                ///
+                /// The first person to join an empty room becomes its owner.
+                ///
+                /// Errors: `not_found`; `banned`; `archived`; `conflict` if the room is full; `link_expired` if the
+                /// inviter may no longer invite to this group (the invitation then ends, and another member can invite
+                /// again); `too_large` if the caller has too many rooms; `muted` if the caller is a bot whose owner is
+                /// muted in the room.
                 Join "join" [POST "/v1/rooms/{room}/join" 200] (InRoom => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::join);
                 /// Leaves a room, or declines an invitation.
+                ///
+                /// Who: Members and invited users.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room, or if the caller owns a room
+                /// that has other members and must transfer ownership first.
                 Leave "leave" [POST "/v1/rooms/{room}/leave" 200] (InRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::leave);
-                /// Invites a user.
+                /// Invites a user to a room.
+                ///
+                /// Who: Members with the right `invite`.
+                /// Errors: `not_found`; `forbidden` if the caller lacks the right or is blocked by the user; `banned`
+                /// if the user is banned from the room; `archived`; `conflict` if the room is full or is a direct room;
+                /// `too_large` if the user has too many pending invitations; `muted` if the user is a bot whose owner
+                /// is muted in the room.
                 Invite "invite" [POST "/v1/rooms/{room}/invite" 200] (UserInRoom => Empty)
                     (Session, Rooms, Requests, Small, Hidden, Service::invite);
-                /// Removes a user from a room.
+                /// Removes a member from a room, together with that member's bots.
+                ///
+                /// Who: Moderators and above, for members with a lower role.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Kick "kick" [POST "/v1/rooms/{room}/kick" 200] (UserInRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::kick);
-                /// Gives a member a role.
+                /// Changes a member's role.
+                ///
+                /// The role `owner` transfers ownership, and the former owner becomes an admin.
+                ///
+                /// Who: Admins and the owner, for members and roles below their own. Only the owner can transfer
+                /// ownership.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 SetRole "set_role" [POST "/v1/rooms/{room}/role" 200] (SetRole => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::set_role);
-                /// The members of a room.
+                /// Lists the members of a room, ordered by user id.
+                ///
+                /// With `search`, users whose id matches come first, then users whose display name matches, ordered by
+                /// name. Nobody is listed twice, but a user who is renamed between two pages may be on both or on
+                /// neither.
+                ///
+                /// Who: Members and invited users.
+                /// Errors: `not_found`; `forbidden`; `bad_request` if `next` comes from a page with another `search`.
                 Members "members" [GET "/v1/rooms/{room}/members" 200] (MembersPage => Members)
                     (Session, Read, Commands, Pages(100), Hidden, Service::members);
             }
-            "Keeping rooms" {
-                /// Bans a user from a room.
+            "Moderation" {
+                /// Bans a user from a room, whether or not the user is a member.
+                ///
+                /// A banned user is removed from the room. Joining, being invited and using a link fail with `banned`,
+                /// and reading the room fails with `not_found`.
+                ///
+                /// Who: Moderators and above, for users with a lower role.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if the room has
+                /// 10,000 bans.
                 Ban "ban" [POST "/v1/rooms/{room}/bans" 200] (Ban => Empty)
                     (Session, Rooms, Commands, Small, Shown, Service::ban);
-                /// Lifts the ban of a user from a room.
+                /// Lifts a user's ban from a room.
+                ///
+                /// Who: Moderators and above.
+                /// Errors: `not_found`; `forbidden`.
                 Unban "unban" [DELETE "/v1/rooms/{room}/bans/{user}" 200] (UserInRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::unban);
-                /// The users who are banned from a room.
+                /// Lists the users who are banned from a room.
+                ///
+                /// Who: Moderators and above.
+                /// Errors: `not_found`; `forbidden`.
                 Bans "bans" [GET "/v1/rooms/{room}/bans" 200] (BansPage => Bans)
                     (Session, Rooms, Commands, Pages(100), Hidden, Service::bans);
-                /// Mutes a member: the member can read but not send.
+                /// Mutes a member, who can then read but not send.
+                ///
+                /// The mute continues if the member leaves or is invited again. It ends if the member becomes the
+                /// owner.
+                ///
+                /// Who: Moderators and above, for members with a lower role.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Mute "mute" [POST "/v1/rooms/{room}/mutes" 200] (Mute => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::mute);
-                /// Ends the mute of a member.
+                /// Unmutes a member.
+                ///
+                /// Who: Moderators and above, for members with a lower role.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Unmute "unmute" [DELETE "/v1/rooms/{room}/mutes/{user}" 200] (UserInRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::unmute);
                 /// Creates an invitation link to a room.
+                ///
+                /// Who: Members with the right `invite`. With `sign_up`, the caller must also be a staff admin.
+                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
+                /// room has 50 links; `link_expired` if the link ended before it could be returned.
                 CreateLink "create_link" [POST "/v1/rooms/{room}/links" 201] (CreateLink => LinkInfo)
                     (Session, Rooms, Commands, Small, Hidden, Service::create_link);
-                /// The invitation links to a room.
+                /// Lists the valid invitation links of a room.
+                ///
+                /// Who: Members with the right `invite` see their own links. Admins see all links.
+                /// Errors: `not_found`; `forbidden`.
                 Links "links" [GET "/v1/rooms/{room}/links" 200] (InRoom => Links)
                     (Session, Rooms, Commands, Large, Hidden, Service::links);
-                /// Revokes an invitation link to a room.
+                /// Revokes an invitation link.
+                ///
+                /// Who: The member who created the link, and admins.
+                /// Errors: `not_found`; `forbidden`.
                 RevokeLink "revoke_link" [DELETE "/v1/rooms/{room}/links/{link}" 200] (RevokeLink => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::revoke_link);
-                /// The room to which an invitation link leads.
+                /// Returns the room that an invitation link leads to, without joining it.
+                ///
+                /// Errors: `link_expired`; `banned`.
                 PreviewLink "preview_link" [GET "/v1/links/{code}" 200] (ByCode => Preview)
                     (Session, Rooms, Commands, Small, Hidden, Service::preview_link);
-                /// What an invitation link shows to somebody without an account.
+                /// Returns what an invitation link shows to somebody without an account.
+                ///
+                /// One client address may make `limits.logins_per_minute` of these requests a minute.
+                ///
+                /// Errors: `link_expired`.
                 LinkCard "link_card" [GET "/v1/links/{code}/card" 200] (ByCode => LinkCard)
                     (Public, Never, Commands, Small, Hidden, Service::link_card);
                 /// Joins a room with an invitation link.
+                ///
+                /// Errors: `link_expired`; `banned`; `archived`; `conflict` if the room is full; `too_large` if the
+                /// caller has too many rooms; `muted` if the caller is a bot whose owner is muted in the room.
                 JoinLink "join_link" [POST "/v1/links/{code}/join" 200] (ByCode => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::join_link);
-                /// Archives a room: it becomes read-only.
+                /// Archives a room, which makes it read-only.
+                ///
+                /// An archived room can still be read, left, unarchived and deleted. It can also be moderated: members,
+                /// roles and links can be managed, and messages can be deleted. Everything else, such as joining or
+                /// `set_room`, fails with `archived`.
+                ///
+                /// Who: Admins and the owner.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Archive "archive" [POST "/v1/rooms/{room}/archive" 200] (InRoom => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::archive);
-                /// Takes a room out of the archive.
+                /// Unarchives a room.
+                ///
+                /// Who: Admins and the owner.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 Unarchive "unarchive" [POST "/v1/rooms/{room}/unarchive" 200] (InRoom => Room)
                     (Session, Rooms, Commands, Small, Hidden, Service::unarchive);
                 /// Deletes a room for everybody.
+                ///
+                /// Requests for the room fail with `not_found` at once. Its last event is `room_deleted`. Then its
+                /// members receive the push `room_removed`, in batches if the room is large. Its data is removed from
+                /// the disks in the background.
+                ///
+                /// Who: The owner.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 DeleteRoom "delete_room" [DELETE "/v1/rooms/{room}" 200] (InRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::delete_room);
-                /// Changes the caller's preferences for a room: notifications, and the pin in the list.
+                /// Changes the caller's own settings for a room: its notifications, and whether it is pinned in the
+                /// room list.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`.
                 SetMyRoom "set_my_room" [PATCH "/v1/rooms/{room}/my" 200] (SetMyRoom => Room)
                     (Session, Read, Commands, Small, Hidden, Service::set_my_room);
             }
             "Messages" {
-                /// Sends a message. The answer means that a majority has it on stable storage.
+                /// Sends a message.
+                ///
+                /// A successful response means that the message is permanently at `seq`, on stable storage on a
+                /// majority of the room's nodes.
+                ///
+                /// If you receive no response, retry with the same `cid`, as often as you like and even if the sender
+                /// has been muted since. The message is stored once, and the response to a retry has `dup: true` and
+                /// the original `seq`.
+                ///
+                /// Sends to one room on one connection are logged in order. To keep that order across retries, put the
+                /// `cid` of the previous send in `after`. After `out_of_order`, retry all sends from the first one that
+                /// had no response.
+                ///
+                /// Who: Members with the right `send`. Mentioning everybody needs the right `mention_room`.
+                /// Errors: `not_found`; `forbidden`; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`;
+                /// `too_large` if the text or `custom` is too long; `feature_off` if it is a reply in a thread and the
+                /// room has threads turned off; `gone` if the root of a new thread was deleted.
                 Send "send" [POST "/v1/rooms/{room}/messages" 201] (Send => Sent)
                     (Ordered, Send, Commands, Small, Shown, sending::send);
-                /// A page of a room's log.
+                /// Returns a page of a room's events, oldest first.
+                ///
+                /// Without `before`, `after` or `around` it returns the newest page. Members see the whole history that
+                /// the room's retention keeps, and messages appear in their current state.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 History "history" [GET "/v1/rooms/{room}/messages" 200] (History => Page)
                     (Session, Read, Commands, Pages(50), Hidden, Service::history);
-                /// Forwards a message from another room.
+                /// Forwards a text or media message from a room that the caller has joined.
+                ///
+                /// The server adds the original author, so that cannot be forged. A forwarded message cannot be edited.
+                ///
+                /// Who: Members with the right `send`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `slow_mode`; `archived`; `cid_conflict`;
+                /// `out_of_order`; `conflict` if the original is a live message that has not ended.
                 Forward "forward" [POST "/v1/rooms/{room}/forwards" 201] (Forward => Sent)
                     (Ordered, Send + Read, Commands, Small, Hidden, sending::forward);
-                /// Edits a message of the caller.
+                /// Edits one of the caller's messages.
+                ///
+                /// Pages and resumed connections show only the current text. An opaque message stays opaque.
+                ///
+                /// Who: The sender, with the right `send`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `too_large` if the
+                /// text is too long, or the message was edited 100 times; `conflict` if it is a poll or a live message
+                /// that has not ended.
                 Edit "edit" [PATCH "/v1/rooms/{room}/messages/{seq}" 200] (Edit => Sent)
                     (Session, Send, Commands, Small, Shown, Service::edit);
                 /// Deletes a message for everybody.
+                ///
+                /// Its earlier versions, its reactions and its pin are deleted too. An empty message with `deleted`
+                /// remains, and so do the replies in its thread. A retry of the original send still returns `dup:
+                /// true`.
+                ///
+                /// Nobody is shown the text again, but it stays on the disks of running nodes for a while. It stays in
+                /// the raft log for up to 20 times `raft.checkpoint_ms` (20 minutes), and its words stay in the search
+                /// index for up to a day. It stays in the database until the file that holds it is compacted, which
+                /// takes minutes in a small cluster and about 30 days in a large one. An attached file is deleted one
+                /// or two hours later. Older backups keep the message.
+                ///
+                /// Who: The sender. Except in direct rooms, also members with the right `delete_others`; a bot also
+                /// needs the scope `rooms` for that.
+                /// Errors: `not_found`; `forbidden`.
                 Delete "delete" [DELETE "/v1/rooms/{room}/messages/{seq}" 200] (AtMessage => Sent)
                     (Session, Send, Commands, Small, Hidden, Service::delete);
-                /// The earlier versions of an edited message, for moderators.
+                /// Lists the earlier versions of an edited message, oldest first.
+                ///
+                /// Who: Moderators and above.
+                /// Errors: `not_found`; `forbidden`.
                 Edits "edits" [GET "/v1/rooms/{room}/messages/{seq}/edits" 200] (AtMessage => Edits)
                     (Session, Read, Commands, Large, Hidden, Service::edits);
                 /// Adds or removes the caller's reaction to a message.
+                ///
+                /// A message has up to 20 different emojis, and each user can add each of them once. The server returns
+                /// emojis in their fully qualified form (UTS #51).
+                ///
+                /// Who: Members of the room. Adding a reaction needs the right `send`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `feature_off`; `too_large` if the
+                /// message has 20 other emojis.
                 React "react" [POST "/v1/rooms/{room}/messages/{seq}/reactions" 200] (React => Sent)
                     (Session, Send, Commands, Small, Shown, Service::react);
-                /// The reactions to a message, with their users.
+                /// Lists the reactions to a message, with the users who reacted.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`.
                 Reactions "reactions" [GET "/v1/rooms/{room}/messages/{seq}/reactions" 200] (ReactionsPage => Reactions)
                     (Session, Read, Commands, Pages(100), Hidden, Service::reactions);
                 /// Pins or unpins a message.
+                ///
+                /// Who: Members with the right `pin`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `archived`; `too_large` if the room has 50 pins.
                 Pin "pin" [POST "/v1/rooms/{room}/messages/{seq}/pin" 200] (Pin => Sent)
                     (Session, Rooms, Commands, Small, Hidden, Service::pin);
-                /// The pinned messages of a room. The newest pin is the room's notice.
+                /// Lists the pinned messages of a room, newest pin first.
+                ///
+                /// The newest pin is the room's notice, which clients show above the messages. Read it with `limit: 1`.
+                /// When that message is unpinned, deleted or expired, the pin before it becomes the notice. To make an
+                /// older pin the notice, unpin the message and pin it again.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 Pins "pins" [GET "/v1/rooms/{room}/pins" 200] (PinsPage => Pins)
                     (Session, Read, Commands, Pages(50), Hidden, Service::pins);
-                /// Sets the caller's whole choice in a poll.
+                /// Sets the caller's vote in a poll.
+                ///
+                /// The request replaces the caller's whole choice, and an empty list withdraws the vote. So it is safe
+                /// to retry: `dup: true` means that the vote was already the same.
+                ///
+                /// A vote counts towards the rate limits of sends, but not towards slow mode. It sends no notification,
+                /// does not count as unread, and does not mark the room as read. It stays counted if the voter leaves,
+                /// is removed or deletes the account.
+                ///
+                /// Who: Members of the room, even without the right `send`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted` unless the caller withdraws a vote; `archived`;
+                /// `bad_request` if the message is not a poll, or the poll does not allow this choice; `conflict` if
+                /// the poll has ended.
                 Vote "vote" [POST "/v1/rooms/{room}/messages/{seq}/votes" 200] (CastVote => Sent)
                     (Session, Never, Commands, Small, Hidden, Service::vote);
-                /// The votes in an open poll, with their users; of a secret one only the caller's own.
+                /// Lists the votes in a poll, with the voters. For a secret poll it returns only the caller's own vote.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`; `bad_request` if the message is not a poll.
                 PollVotes "poll_votes" [GET "/v1/rooms/{room}/messages/{seq}/votes" 200] (PollVotesPage => PollVotes)
                     (Session, Read, Commands, Pages(100), Hidden, Service::poll_votes);
                 /// Ends a poll.
+                ///
+                /// Who: The poll's sender, and moderators and above. A bot also needs the scope `rooms` to end somebody
+                /// else's poll.
+                /// Errors: `not_found`; `forbidden`; `gone`; `archived`; `bad_request` if the message is not a poll.
                 EndPoll "end_poll" [POST "/v1/rooms/{room}/messages/{seq}/end-poll" 200] (AtMessage => Sent)
                     (Session, Send, Commands, Small, Hidden, Service::end_poll);
-                /// A page of the replies in a thread.
+                /// Returns a page of the replies in a thread. Paging works as in `history`.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 Thread "thread" [GET "/v1/rooms/{room}/messages/{seq}/thread" 200] (ThreadPage => Page)
                     (Session, Read, Commands, Pages(50), Hidden, Service::thread);
-                /// The messages in all rooms that mention the caller, by name or with everybody.
+                /// Lists the messages that mention the caller in all joined rooms, newest first.
+                ///
+                /// Each message is listed once, and messages from users whom the caller has blocked are left out. The
+                /// list has the newest 1,000 mentions by name. Of the mentions of everybody since the caller joined, it
+                /// has the newest 20 from each of the 50 most recently active rooms that have any.
                 Mentions "mentions" [GET "/v1/me/mentions" 200] (MentionsPage => MentionList)
                     (Session, Read, Commands, Pages(50), Hidden, Service::mentions);
-                /// Sets how far the caller has read in a room or a thread; moves only forwards.
+                /// Marks a room or a thread as read up to a message. The read marker only moves forwards.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `bad_request` if `thread` is not the root of a thread.
                 MarkRead "mark_read" [POST "/v1/rooms/{room}/read" 200] (MarkRead => ReadMark)
                     (Session, Read, Commands, Small, Hidden, Service::mark_read);
-                /// Makes a message unread again for the caller, with what follows it.
+                /// Marks a message, and the messages after it, as unread for the caller.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`.
                 MarkUnread "mark_unread" [POST "/v1/rooms/{room}/unread" 200] (AtMessage => ReadMark)
                     (Session, Read, Commands, Small, Hidden, Service::mark_unread);
-                /// The threads that the caller follows, in all rooms: first those with unread replies.
+                /// Lists the threads that the caller follows, in up to 100 rooms.
+                ///
+                /// Threads with unread replies come first. Both groups are ordered by their newest reply.
                 Threads "threads" [GET "/v1/me/threads" 200] (FollowedThreadsPage => FollowedThreads)
                     (Session, Read, Commands, Pages(50), Hidden, Service::threads);
-                /// Puts a message into the caller's saved ones.
+                /// Adds a message to the caller's saved messages.
+                ///
+                /// The list is private, has up to 500 entries, and is the same on all devices, which receive the push
+                /// `saved`. If it is full, the new entry replaces the oldest one whose message can no longer be read,
+                /// and the response has that entry as `dropped`. The request is safe to retry.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`; `too_large` if the list is full and all its messages can
+                /// still be read.
                 SaveMessage "save_message" [POST "/v1/me/saved/{room}/{seq}" 200] (AtMessage => MessageSaved)
                     (Session, Never, Commands, Small, Hidden, Service::save_message);
-                /// Takes a message out of the caller's saved ones.
+                /// Removes a message from the caller's saved messages. The request is safe to retry.
                 UnsaveMessage "unsave_message" [DELETE "/v1/me/saved/{room}/{seq}" 200] (AtMessage => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::unsave_message);
-                /// The caller's saved messages, the last saved first.
+                /// Lists the caller's saved messages, most recently saved first.
                 SavedMessages "saved_messages" [GET "/v1/me/saved" 200] (SavedMessagesPage => SavedMessages)
                     (Session, Never, Commands, Pages(50), Hidden, Service::saved_messages);
-                /// A preview of a web page to which a message links.
+                /// Returns a preview of a web page that a message links to.
+                ///
+                /// The node fetches the page, so the site does not learn who reads the message. There is no `preview`
+                /// if the link is not an HTML page, if the page has no title, or if it does not load within 5 seconds.
+                /// The node caches a preview for an hour, and the lack of one for five minutes. The response to
+                /// `connect` has `web_previews: true` if the settings allow previews.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`; `overloaded` if the request has waited for 5 seconds,
+                /// because a node fetches up to four pages at a time for one user.
                 WebPreview "web_preview" [GET "/v1/rooms/{room}/messages/{seq}/web-preview" 200] (GetWebPreview => WebPreview)
                     (Session, Read, WebPreviews, Small, Hidden, web_previews::preview);
             }
             "Files and search" {
-                /// Addresses at which a browser can show uploaded files of a room without a token.
+                /// Returns signed paths at which a browser can load a room's files without a token.
+                ///
+                /// Use them in `<img>` and `<audio>`, which cannot send a token. They work on every node for one to two
+                /// hours, and only as long as the session lasts. A path stays the same for an hour, so that browsers
+                /// can cache the file.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 FileAddresses "file_addresses" [POST "/v1/rooms/{room}/file-addresses" 200] (GetFileAddresses => FileAddresses)
                     (Session, Read, Commands, Large, Hidden, Service::file_addresses);
-                /// Finds messages in all rooms that the caller is in.
+                /// Searches the messages of the rooms that the caller has joined, newest first.
+                ///
+                /// Errors: `not_found` if `room` does not exist or the caller may not see it; `forbidden` if the caller
+                /// has not joined `room`.
                 Search "search" [GET "/v1/search" 200] (SearchMessages => FoundMessages)
                     (Session, Read, Searches, Pages(20), Hidden, Service::search);
             }
             "People" {
-                /// Sets how far a room's messages have reached the caller's devices; moves only forwards.
+                /// Reports that a room's messages have reached one of the caller's devices. The marker only moves
+                /// forwards.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 MarkReceived "mark_received" [POST "/v1/rooms/{room}/received" 200] (MarkReceived => ReceivedMark)
                     (Session, Read, Commands, Small, Hidden, Service::mark_received);
-                /// How far the members of a room have read and received.
+                /// Returns how far each member of a room has read and received its messages.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `feature_off`; `too_large` if the room has more than 200 members.
                 Receipts "receipts" [GET "/v1/rooms/{room}/receipts" 200] (InRoom => Receipts)
                     (Session, Read, Commands, Large, Hidden, Service::receipts);
-                /// The number of unread messages and mentions in all rooms together.
+                /// Returns the caller's unread counts, added up over all joined rooms.
+                ///
+                /// Rooms whose notifications are turned off count like all others.
                 Unread "unread" [GET "/v1/me/unread" 200] (Empty => Unread)
                     (Session, Read, Commands, Small, Hidden, Service::unread);
-                /// The invitations that the caller has not answered.
+                /// Lists the caller's pending invitations to rooms, newest first.
+                ///
+                /// An invitation is pending until the user calls `join` or `decline`.
                 Invitations "invitations" [GET "/v1/me/invitations" 200] (Empty => Invitations)
                     (Session, Read, Commands, Large, Hidden, Service::invitations);
-                /// Declines an invitation.
+                /// Declines an invitation. Unlike `leave`, it never removes a member who has joined.
+                ///
+                /// Who: Users who are invited to the room.
+                /// Errors: `not_found`; `forbidden`.
                 Decline "decline" [POST "/v1/rooms/{room}/decline" 200] (InRoom => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::decline);
-                /// The caller's contacts, and the contact requests that wait.
+                /// Lists the caller's contacts and pending contact requests, ordered by user id.
                 Contacts "contacts" [GET "/v1/me/contacts" 200] (PeoplePage => Contacts)
                     (Session, Never, Commands, Pages(100), Hidden, Service::contacts);
                 /// Sends a contact request to a user.
+                ///
+                /// If that user has already sent a request to the caller, this accepts it. If that user's list is full,
+                /// the request is declined and may be sent again.
+                ///
+                /// Errors: `not_found`; `forbidden` if the user has blocked the caller or is a bot; `conflict` if the
+                /// caller has blocked the user; `too_large` if the caller's list is full.
                 RequestContact "request_contact" [POST "/v1/me/contacts/{user}" 200] (OfUser => Contact)
                     (Session, Never, Requests, Small, Hidden, Service::request_contact);
                 /// Accepts a contact request.
+                ///
+                /// Errors: `not_found`; `conflict` if there is no request from this user.
                 AcceptContact "accept_contact" [POST "/v1/me/contacts/{user}/accept" 200] (OfUser => Contact)
                     (Session, Never, Commands, Small, Hidden, Service::accept_contact);
                 /// Declines a contact request.
+                ///
+                /// Errors: `not_found`; `conflict` if there is no request from this user.
                 DeclineContact "decline_contact" [POST "/v1/me/contacts/{user}/decline" 200] (OfUser => Contact)
                     (Session, Never, Commands, Small, Hidden, Service::decline_contact);
-                /// Removes a contact, or withdraws a contact request.
+                /// Removes a contact, or ends a contact request in either direction.
+                ///
+                /// Errors: `not_found`.
                 RemoveContact "remove_contact" [DELETE "/v1/me/contacts/{user}" 200] (OfUser => Contact)
                     (Session, Never, Commands, Small, Hidden, Service::remove_contact);
-                /// The users whom the caller blocks.
+                /// Lists the users whom the caller has blocked, ordered by user id.
                 Blocks "blocks" [GET "/v1/me/blocks" 200] (PeoplePage => Blocks)
                     (Session, Never, Commands, Pages(100), Hidden, Service::blocks);
                 /// Blocks a user.
+                ///
+                /// The blocked user cannot open or write in the direct room with the caller, invite the caller, send a
+                /// contact request or see the caller's presence. Such requests fail with a plain `forbidden`. The
+                /// caller cannot write in the direct room either. Pending invitations and contact requests from the
+                /// blocked user are declined, and an existing contact is removed.
+                ///
+                /// The block also applies to the user's bots, which are added to `blocks` and removed from it together
+                /// with the user. In other rooms, both users still receive each other's messages. The chat page
+                /// collapses those of the blocked user.
+                ///
+                /// Errors: `not_found`; `too_large` if the caller has 5,000 blocks.
                 Block "block" [POST "/v1/me/blocks/{user}" 200] (OfUser => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::block);
                 /// Unblocks a user.
                 Unblock "unblock" [DELETE "/v1/me/blocks/{user}" 200] (OfUser => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::unblock);
-                /// Finds users whose id or name begins with a text.
+                /// Finds users by the beginning of their id or display name.
+                ///
+                /// A user may be listed twice: once for the id and once for the name.
                 FindUsers "find_users" [GET "/v1/users" 200] (FindUsers => People)
                     (Session, Read, Searches, Pages(20), Hidden, Service::find_users);
-                /// The people of this server, by display name.
+                /// Lists the people on this server, ordered by display name.
+                ///
+                /// It leaves out bots, suspended users, users who are not `findable`, and users who have blocked the
+                /// caller or whom the caller has blocked. It counts towards the rate limit of searches.
+                ///
+                /// Errors: `feature_off` if `safety.people_list` is off.
                 People "people" [GET "/v1/people" 200] (ListPeople => People)
                     (Session, Never, Searches, Pages(50), Hidden, Service::people);
-                /// The caller's privacy settings.
+                /// Returns the caller's privacy settings.
                 Privacy "privacy" [GET "/v1/me/privacy" 200] (Empty => Privacy)
                     (Session, Never, Commands, Small, Hidden, Service::privacy);
                 /// Changes the caller's privacy settings.
@@ -289,223 +629,485 @@ macro_rules! for_each_operation {
                     (Session, Never, Commands, Small, Hidden, Service::set_privacy);
             }
             "Notifications" {
-                /// Says which room the caller's device shows while somebody uses it.
+                /// Reports which room the user is looking at on this device.
+                ///
+                /// Send it at most every ten seconds, and only after real input from the user. It is valid for
+                /// `limits.focus_ms`. If the user seems to be looking at a room, notifications from that room are
+                /// delayed by a minute (`notifications.later_ms`), and are dropped if the user has read the message by
+                /// then.
                 Focus "focus" [POST "/v1/me/focus" 200] (SetFocus => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::focus);
-                /// Registers the caller's device for notifications.
+                /// Subscribes this device to notifications.
+                ///
+                /// Call it each time the app starts. The subscription ends with the session, or when another user
+                /// subscribes with the same endpoint or token.
                 Subscribe "subscribe" [POST "/v1/me/push" 200] (Subscribe => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::subscribe);
-                /// Ends the notifications of the caller's device.
+                /// Unsubscribes this device from notifications.
                 Unsubscribe "unsubscribe" [DELETE "/v1/me/push" 200] (Empty => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::unsubscribe);
-                /// The caller's settings for notifications.
+                /// Returns the caller's notification settings.
                 NotificationSettings "notification_settings" [GET "/v1/me/notifications" 200] (Empty => NotificationSettings)
                     (Session, Never, Commands, Small, Hidden, Service::notification_settings);
-                /// Changes the caller's settings for notifications.
+                /// Changes the caller's notification settings.
                 SetNotifications "set_notification_settings" [PATCH "/v1/me/notifications" 200] (SetNotifications => NotificationSettings)
                     (Session, Never, Commands, Small, Hidden, Service::set_notification_settings);
-                /// Says that an open page showed a notification itself.
+                /// Reports that this device has shown a notification itself, so that its push service does not deliver
+                /// it again.
                 NotificationShown "notification_shown" [POST "/v1/me/notifications/shown" 200] (NotificationShown => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::notification_shown);
-                /// What concerned the caller, newest first.
+                /// Lists the entries of the caller's inbox, newest first.
                 Inbox "inbox" [GET "/v1/me/inbox" 200] (InboxPage => Inbox)
                     (Session, Never, Commands, Pages(50), Hidden, Service::inbox);
-                /// Marks entries of the caller's inbox as read.
+                /// Marks entries of the caller's inbox as read. It moves no read marker of a room.
                 ReadInbox "read_inbox" [POST "/v1/me/inbox/read" 200] (ReadInbox => InboxUnread)
                     (Session, Never, Commands, Small, Hidden, Service::read_inbox);
             }
-            "Safety" {
+            "Staff" {
                 /// Reports a message or a user to the staff.
+                ///
+                /// Send either `room` and `seq` of a message that the caller can read, or `user`. The message, and up
+                /// to five messages on each side of it, are copied into the report at once. A new report appears in the
+                /// inboxes of the staff. Reporting the same thing again returns the same report.
+                ///
+                /// The staff can read the message's file, even if the message or the room is deleted, until 30 days
+                /// after the last report about it is closed (`safety.reported_files_ms`). Until then the file counts
+                /// towards its sender's quota.
+                ///
+                /// Errors: `not_found`; `forbidden` if the caller has not joined the room; `bad_request` if there is no
+                /// message at `seq`.
                 Report "report" [POST "/v1/reports" 201] (MakeReport => Reported)
                     (Session, Never, Reports, Small, Hidden, Service::report);
-                /// The reports in one state, for the staff.
+                /// Lists the reports in one state, oldest first.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 Reports "reports" [GET "/v1/reports" 200] (ReportsPage => Reports)
                     (Session, Never, Commands, Pages(20), Hidden, Service::reports);
                 /// Changes the state of a report.
+                ///
+                /// A report moves from `open` to `taken`, and then to `resolved` or `dismissed`. The staff member who
+                /// took it closes it or returns it to `open`. An admin may also take it over, or reopen it.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found`; `conflict` for any other change of state.
                 MoveReport "move_report" [PATCH "/v1/reports/{report}" 200] (MoveReport => Report)
                     (Session, Never, Commands, Small, Hidden, Service::move_report);
-                /// Deletes the message that a report is about, for the staff.
+                /// Deletes the message that a report is about.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found`.
                 DeleteReported "delete_reported" [DELETE "/v1/reports/{report}/message" 200] (OfReport => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::delete_reported);
-                /// The staff of the cluster.
+                /// Lists the staff of the cluster.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 Staff "staff" [GET "/v1/staff" 200] (Empty => Staff)
                     (Session, Never, Commands, Small, Hidden, Service::staff);
-                /// Gives a user a role in the staff, or takes it away.
+                /// Gives a user a staff role. The role `none` dismisses the user from the staff.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `not_found`; `bad_request` if the user is a bot.
                 Appoint "appoint" [POST "/v1/staff/{user}" 200] (Appoint => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::appoint);
                 /// Suspends a user from the whole cluster.
+                ///
+                /// All sessions of the user end, and logins fail with `suspended` until the suspension ends. The user's
+                /// messages stay. The request is safe to retry.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
+                /// first.
                 Suspend "suspend" [POST "/v1/suspensions/{user}" 200] (Suspend => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::suspend);
-                /// Lifts the suspension of a user.
+                /// Lifts a user's suspension. The request is safe to retry.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 Restore "restore" [DELETE "/v1/suspensions/{user}" 200] (OfUser => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::restore);
-                /// The suspended users.
+                /// Lists the suspended users, ordered by user id.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 Suspensions "suspensions" [GET "/v1/suspensions" 200] (SuspensionsPage => Suspensions)
                     (Session, Never, Commands, Pages(100), Hidden, Service::suspensions);
-                /// Makes an invitation to sign up, for admins.
+                /// Creates a sign-up invitation.
+                ///
+                /// An invitation is valid only while its creator is an admin, so `safety.admins` must be the same on
+                /// all nodes. Each user name counts as one use, on whichever node it signs up.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `too_large` if there are 200 valid invitations; `link_expired` if the
+                /// invitation ended before it could be returned.
                 InviteToSignUp "invite_to_sign_up" [POST "/v1/sign-up/invitations" 201] (InviteToSignUp => SignUpInvitation)
                     (Session, Never, Commands, Small, Hidden, Service::invite_to_sign_up);
-                /// The valid invitations to sign up, for the staff.
+                /// Lists the valid sign-up invitations, oldest first.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 SignUpInvitations "sign_up_invitations" [GET "/v1/sign-up/invitations" 200] (Empty => SignUpInvitations)
                     (Session, Never, Commands, Large, Hidden, Service::sign_up_invitations);
-                /// Revokes an invitation to sign up, for admins.
+                /// Revokes a sign-up invitation.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`.
                 RevokeSignUpInvitation "revoke_sign_up_invitation" [DELETE "/v1/sign-up/invitations/{link}" 200] (RevokeSignUpInvitation => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::revoke_sign_up_invitation);
-                /// The audit log: what the staff and the moderators of rooms did.
+                /// Returns a page of the audit log, newest first.
+                ///
+                /// The log records what the staff, the moderators of rooms and server keys have done. Each entry is
+                /// written together with its action. Entries are never removed, not even with the message, room or
+                /// account that they refer to.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 Audit "audit" [GET "/v1/audit" 200] (AuditPage => Audit)
                     (Session, Never, Commands, Pages(50), Hidden, Service::audit);
-                /// The accounts of the cluster, for the staff.
+                /// Lists the accounts of the cluster, ordered by user id, or by name with `search`.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 Accounts "accounts" [GET "/v1/accounts" 200] (FindAccounts => Accounts)
                     (Session, Never, Commands, Pages(50), Hidden, Service::accounts);
-                /// An account with its sessions, for the staff.
+                /// Returns an account with its sessions.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found`.
                 Account "account" [GET "/v1/accounts/{user}" 200] (OfUser => AccountWithSessions)
                     (Session, Never, Commands, Small, Hidden, Service::account);
-                /// Ends a session of another user, for the staff.
+                /// Ends one session of another user, which logs that device out.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
+                /// first.
                 EndSession "end_session" [DELETE "/v1/accounts/{user}/sessions/{session}" 200] (EndSession => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::end_session);
-                /// Gives another user a new password, for admins.
+                /// Gives another user a generated password, and logs all of that user's devices out.
+                ///
+                /// The response is the only place that shows the new password.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
+                /// first; `bad_request` if the user logs in by single sign-on and has no password yet.
                 RenewPassword "renew_password" [POST "/v1/accounts/{user}/password" 200] (OfUser => RenewedPassword)
                     (Session, Never, Passwords, Small, Hidden, Service::renew_password);
-                /// Lets somebody who logs in elsewhere have a new account after an operator deleted theirs, for admins.
+                /// Allows a single sign-on user to get a new account, after an operator has deleted the old one.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `not_found`; `bad_request` if it is not a single sign-on account that an
+                /// operator has deleted.
                 Readmit "readmit" [POST "/v1/accounts/{user}/readmit" 200] (OfUser => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::readmit);
-                /// The rooms of the cluster but direct ones, for the staff.
+                /// Lists all groups and open rooms of the cluster, newest first.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 AllRooms "all_rooms" [GET "/v1/all-rooms" 200] (FindAllRooms => AllRooms)
                     (Session, Never, Commands, Pages(50), Hidden, Service::all_rooms);
-                /// A room and its members, for the staff.
+                /// Returns a group or open room with a page of its members, ordered by user id.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room.
                 InspectRoom "inspect_room" [GET "/v1/all-rooms/{room}" 200] (InspectRoom => InspectedRoom)
                     (Session, Never, Commands, Pages(100), Hidden, Service::inspect_room);
-                /// Archives any room but a direct one, for the staff.
+                /// Archives any group or open room. The room's admins can unarchive it.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room.
                 ArchiveAnyRoom "archive_any_room" [POST "/v1/all-rooms/{room}/archive" 200] (InRoom => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::archive_any_room);
-                /// Takes any room out of the archive, for the staff.
+                /// Unarchives any group or open room.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room.
                 UnarchiveAnyRoom "unarchive_any_room" [POST "/v1/all-rooms/{room}/unarchive" 200] (InRoom => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::unarchive_any_room);
-                /// Deletes any room but a direct one, for admins.
+                /// Deletes any group or open room.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `not_found` if there is no such room, or it is a direct room.
                 DeleteAnyRoom "delete_any_room" [DELETE "/v1/all-rooms/{room}" 200] (InRoom => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::delete_any_room);
-                /// The rooms that everybody is brought into, for the staff.
+                /// Lists the default rooms, which every user joins automatically.
+                ///
+                /// Who: Staff.
+                /// Errors: `forbidden`.
                 DefaultRooms "default_rooms" [GET "/v1/default-rooms" 200] (Empty => DefaultRooms)
                     (Session, Never, Commands, Large, Hidden, Service::default_rooms);
-                /// Marks a room as one that everybody is brought into, or takes the mark away, for admins.
+                /// Makes a room a default room, or an ordinary room again.
+                ///
+                /// Who: Staff admins who have joined the room. In a group they also need the right `invite`.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room; `too_large` if there are 20
+                /// default rooms.
                 SetDefaultRoom "set_default_room" [POST "/v1/default-rooms/{room}" 200] (SetDefaultRoom => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::set_default_room);
-                /// While there is no admin: the command that makes the caller the first.
+                /// While the cluster has no admin, returns the command that an operator runs to make the caller one.
                 FirstAdmin "first_admin" [GET "/v1/first-admin" 200] (Empty => FirstAdmin)
                     (Session, Never, Commands, Small, Hidden, accounts::first_admin);
-                /// The settings of the running cluster and who changed them, for admins.
+                /// Returns the settings that can be changed while the cluster runs, and who changed them.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`.
                 Tunables "tunables" [GET "/v1/tunables" 200] (Empty => TunedSettings)
                     (Session, Never, Commands, Large, Hidden, tunables::list);
-                /// Changes a setting on all nodes, for admins.
+                /// Changes a setting on all nodes.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`.
                 Tune "tune" [PATCH "/v1/tunables" 200] (TuneSetting => TunedSettings)
                     (Session, Never, Commands, Large, Hidden, tunables::tune);
             }
             "Bots and webhooks" {
                 /// Creates a bot that belongs to the caller.
+                ///
+                /// Errors: `already_exists`; `too_large` if the caller has 20 bots (`limits.bots_per_user_max`).
                 CreateBot "create_bot" [POST "/v1/me/bots" 201] (CreateBot => Profile)
                     (Session, Never, Requests, Small, Shown, Service::create_bot);
-                /// The caller's bots.
+                /// Lists the caller's bots, oldest first.
                 Bots "bots" [GET "/v1/me/bots" 200] (Empty => Bots)
                     (Session, Never, Commands, Small, Hidden, Service::bots);
-                /// Deletes a bot of the caller.
+                /// Deletes one of the caller's bots. Its messages stay.
+                ///
+                /// Who: The bot's owner.
+                /// Errors: `not_found`.
                 DeleteBot "delete_bot" [DELETE "/v1/me/bots/{bot}" 200] (OfBot => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::delete_bot);
-                /// Gives a bot of the caller a token.
+                /// Creates a token for one of the caller's bots.
+                ///
+                /// The token is shown only once. It is valid until it is revoked or the owner's password changes. A
+                /// change of the password keeps only the tokens that were created by the session that changes it.
+                ///
+                /// Who: The bot's owner.
+                /// Errors: `not_found`; `too_large` if the bot has 20 tokens.
                 CreateBotToken "create_bot_token" [POST "/v1/me/bots/{bot}/tokens" 201] (CreateBotToken => NewBotToken)
                     (Session, Never, Commands, Small, Hidden, Service::create_bot_token);
-                /// The tokens of a bot of the caller.
+                /// Lists the tokens of one of the caller's bots, without their secrets.
+                ///
+                /// Who: The bot's owner.
+                /// Errors: `not_found`.
                 BotTokens "bot_tokens" [GET "/v1/me/bots/{bot}/tokens" 200] (OfBot => BotTokens)
                     (Session, Never, Commands, Small, Hidden, Service::bot_tokens);
-                /// Ends a token of a bot of the caller.
+                /// Revokes a token of one of the caller's bots.
+                ///
+                /// Who: The bot's owner.
+                /// Errors: `not_found`.
                 RevokeBotToken "revoke_bot_token" [DELETE "/v1/me/bots/{bot}/tokens/{session}" 200] (RevokeBotToken => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::revoke_bot_token);
-                /// Creates a webhook of a room: a URL at which programs post messages, and on request an address to which
-                /// the room's events are posted.
+                /// Creates a webhook for a room.
+                ///
+                /// Programs post messages to the `url` in the response. If the request has an `address`, the room's
+                /// events are also posted to that address. The `url` and the `secret` are shown only once.
+                ///
+                /// Who: Admins and the owner of the room. With an `address`, a bot also needs the scope `read`.
+                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
+                /// room has 20 webhooks.
                 CreateWebhook "create_webhook" [POST "/v1/rooms/{room}/webhooks" 201] (CreateWebhook => NewWebhook)
                     (Session, Rooms + Send, Requests, Small, Shown, webhooks::create);
-                /// The webhooks of a room.
+                /// Lists the webhooks of a room, without their secrets.
+                ///
+                /// Who: Admins and the owner of the room.
+                /// Errors: `not_found`; `forbidden`.
                 Webhooks "webhooks" [GET "/v1/rooms/{room}/webhooks" 200] (InRoom => Webhooks)
                     (Session, Rooms, Commands, Large, Hidden, Service::webhooks);
                 /// Deletes a webhook of a room.
+                ///
+                /// Who: Admins and the owner of the room.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 DeleteWebhook "delete_webhook" [DELETE "/v1/rooms/{room}/webhooks/{webhook}" 200] (OfWebhook => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::delete_webhook);
-                /// Switches a webhook on again, from where it stopped, and makes it the caller's.
+                /// Turns a webhook on again.
+                ///
+                /// A webhook that is `off` continues with the event at which it stopped, and one that is `failing` is
+                /// retried at once. From then on, the caller counts as the webhook's creator.
+                ///
+                /// Who: Admins and the owner of the room.
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 ResumeWebhook "resume_webhook" [POST "/v1/rooms/{room}/webhooks/{webhook}/resume" 200] (OfWebhook => Empty)
                     (Session, Rooms, Commands, Small, Hidden, Service::resume_webhook);
-                /// The programs to which a room's events are posted, for all its members.
+                /// Lists the webhooks that receive a room's events.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 Listeners "listeners" [GET "/v1/rooms/{room}/listeners" 200] (InRoom => RoomListeners)
                     (Session, Read, Commands, Small, Hidden, Service::listeners);
             }
             "Presence and typing" {
-                /// The presence of users.
+                /// Returns the presence of up to 100 users, in the order of the request.
                 Presence "presence" [POST "/v1/presence" 200] (GetPresence => Presences)
                     (Session, Read, Commands, Large, Hidden, Service::presence);
-                /// Changes the presence and status that others see of the caller.
+                /// Changes the caller's presence state, status, or both.
+                ///
+                /// `online` and `idle` apply to this device. A new connection counts as in use until it sends `idle`.
+                /// `invisible` applies to all devices: others see the user as `offline` until one of the devices sends
+                /// `online`.
+                ///
+                /// Errors: `switched_off` if `presence.enabled` is off.
                 SetPresence "set_presence" [PATCH "/v1/me/presence" 200] (SetPresence => MyPresence)
                     (Session, Send, Commands, Small, Shown, Service::set_presence);
-                /// Says whether the caller is typing in a room.
+                /// Reports that the caller is typing in a room, or has stopped.
+                ///
+                /// Send `on: true` when the user begins to type, and again every 4 seconds. Send `on: false` when the
+                /// user discards the text, and nothing when the message is sent. Stop sending after `feature_off` or
+                /// `switched_off`.
+                ///
+                /// Who: Members with the right `send`.
+                /// Errors: `not_found`; `forbidden`; `muted`; `archived`; `feature_off`; `switched_off` if the room has
+                /// more than 100 members; `rate_limited` above one request a second in a room, with bursts of five.
                 Typing "typing" [POST "/v1/rooms/{room}/typing" 200] (SetTyping => Empty)
                     (Session, Send, Commands, Small, Hidden, Service::typing);
             }
             "Server keys" {
-                /// The keys of products' servers, for admins.
+                /// Lists the server keys, without their secrets.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`.
                 ServerKeys "server_keys" [GET "/v1/server-keys" 200] (Empty => ServerKeys)
                     (Session, Never, Commands, Large, Hidden, Service::server_keys);
-                /// Ends a server key, for admins.
+                /// Revokes a server key.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `not_found`.
                 RevokeServerKey "revoke_server_key" [DELETE "/v1/server-keys/{id}" 200] (OfServerKey => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::revoke_server_key);
-                /// Creates or updates the user to whom the product's tokens with this subject lead, for server keys.
+                /// Creates or updates the user who logs in with the product's tokens for this subject.
+                ///
+                /// Set `jwt.issuer` before you create users, because the same subject with another issuer is another
+                /// user. `user` is only a preference for the id of a new user, so use the id in the response. A user
+                /// who has deleted their own account gets a new one.
+                ///
+                /// Errors: `forbidden` if an operator has deleted the account and the user has not been readmitted.
                 ServerUser "server_user" [POST "/v1/server/users" 200] (PutServerUser => Profile)
                     (Session, OnlyKeys + KeyUsers, Commands, Small, Shown, server::user);
-                /// Makes a room with its members, or finds the one with this key, for server keys.
+                /// Creates a group that has no owner, or returns the room with this `key`.
+                ///
+                /// The users in `members` join at once, and cannot invite others. Requests with the same `key` return
+                /// the same room and change nothing in it, even if they reach two nodes at the same time. After that
+                /// room is deleted, the key creates a new room, up to 1,000 rooms in total.
+                ///
+                /// Errors: `not_found` if one of the users does not exist; `too_large` if a user has too many rooms, or
+                /// the key has been used for 1,000 rooms.
                 ServerRoom "server_room" [POST "/v1/server/rooms" 200] (MakeServerRoom => Room)
                     (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, Service::server_room);
-                /// Changes a room's title, topic or data, for server keys.
+                /// Changes a room's title, topic or custom data.
+                ///
+                /// Errors: `not_found`; `archived`; `conflict` if it is a direct room.
                 ServerSetRoom "server_set_room" [PATCH "/v1/server/rooms/{room}" 200] (SetServerRoom => Room)
                     (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, Service::server_set_room);
-                /// Makes a user a member without an invitation, for server keys.
+                /// Adds a user to a room without an invitation, or changes a member's role. The request is safe to
+                /// retry.
+                ///
+                /// Errors: `not_found`; `banned`; `archived`; `conflict` if the room is full or is a direct room, or if
+                /// the request would change who owns it; `too_large` if the user has too many rooms; `muted` if the
+                /// user is a bot whose owner is muted in the room.
                 ServerAddMember "server_add_member" [POST "/v1/server/rooms/{room}/members/{user}" 200] (AddServerMember => Empty)
                     (Session, OnlyKeys + KeyRooms, Commands, Small, Hidden, Service::server_add_member);
-                /// Removes a member, for server keys.
+                /// Removes a member from a room, with the same effects as a kick. The request is safe to retry.
+                ///
+                /// Errors: `not_found`; `conflict` if it is a direct room, or if the user owns a room that has other
+                /// members.
                 ServerRemoveMember "server_remove_member" [DELETE "/v1/server/rooms/{room}/members/{user}" 200] (UserInRoom => Empty)
                     (Session, OnlyKeys + KeyRooms, Commands, Small, Hidden, Service::server_remove_member);
-                /// Sends a message as a member or as the system, for server keys.
+                /// Sends a message as a member of the room, or as the system.
+                ///
+                /// With `user`, the message is sent as that member and with that member's rights. Without it, the
+                /// sender is the system, whose user id is `_server`. The message has `server: true`, and nobody can
+                /// edit it.
+                ///
+                /// A node handles the sends of one key to one room one after the other. `limits.sends_per_second` (50
+                /// to one room) applies separately to each member and to the system.
+                ///
+                /// Errors: `not_found`; `forbidden` if `user` is not a member or lacks the right `send`; `suspended` if
+                /// `user` is suspended; `muted`; `slow_mode`; `archived`; `cid_conflict`; `out_of_order`; `feature_off`
+                /// if it is a reply in a thread and the room has threads turned off; `gone` if the root of a new thread
+                /// was deleted.
                 ServerSend "server_send" [POST "/v1/server/rooms/{room}/messages" 201] (ServerSend => Sent)
                     (Ordered, OnlyKeys + KeySend, Commands, Small, Shown, sending::server_send);
             }
             "Buttons and commands" {
                 /// Presses a button of a message.
+                ///
+                /// A press is logged as the event `pressed`, whose `user` is the caller. So it reaches the bot by push,
+                /// resume and webhook, and all members can see it. It does not count as unread and sends no
+                /// notification. A retry with the same `cid` is logged once. The event stays if its message is deleted,
+                /// and is not part of an account's export.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `bad_request` if the
+                /// message has no such button.
                 Press "press" [POST "/v1/rooms/{room}/messages/{seq}/presses" 200] (PressButton => Sent)
                     (Session, Never, Commands, Small, Hidden, Service::press);
-                /// Names the commands of the calling bot.
+                /// Sets the commands of the calling bot, replacing its earlier ones.
+                ///
+                /// Who: Only bots.
+                /// Errors: `forbidden`.
                 SetCommands "set_commands" [POST "/v1/me/commands" 200] (OwnCommands => OwnCommands)
                     (Session, Send, Commands, Small, Shown, Service::set_commands);
-                /// The commands of a room's bots.
+                /// Lists the commands of the bots in a room.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`.
                 Commands "commands" [GET "/v1/rooms/{room}/commands" 200] (InRoom => OfferedCommands)
                     (Session, Read, Commands, Large, Hidden, Service::commands);
             }
-            "One webhook for all rooms" {
-                /// Sets the address to which the events of a bot's rooms are posted; with a server key, of all rooms.
+            "Account-wide webhook" {
+                /// Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key.
+                ///
+                /// The `secret` in the response is shown only once.
+                ///
+                /// Who: Only bots and server keys.
+                /// Errors: `forbidden`.
                 SetMyWebhook "set_my_webhook" [POST "/v1/me/webhook" 200] (SetMyWebhook => MyWebhook)
                     (Session, Read + KeyWebhook, Requests, Small, Hidden, Service::set_my_webhook);
-                /// The webhook of the calling bot, or of the product.
+                /// Returns the account-wide webhook of the calling bot or of the product.
+                ///
+                /// Who: Only bots and server keys.
+                /// Errors: `forbidden`; `not_found` if no webhook is set.
                 MyWebhook "my_webhook" [GET "/v1/me/webhook" 200] (Empty => MyWebhook)
                     (Session, Read + KeyWebhook, Commands, Small, Hidden, Service::my_webhook);
-                /// Deletes the webhook of the calling bot, or of the product.
+                /// Deletes the account-wide webhook of the calling bot or of the product.
+                ///
+                /// Who: Only bots and server keys.
+                /// Errors: `forbidden`.
                 DeleteMyWebhook "delete_my_webhook" [DELETE "/v1/me/webhook" 200] (Empty => Empty)
                     (Session, Read + KeyWebhook, Commands, Small, Hidden, Service::delete_my_webhook);
             }
             "Live messages" {
-                /// Adds a part to a message that was sent with `live`.
+                /// Adds a part to a live message.
+                ///
+                /// Send the parts of a message one at a time, to any node. Repeated or overlapping parts are harmless.
+                ///
+                /// Who: The sender of the message, with the right `send`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `wrong_offset`; `live_ended`;
+                /// `content_refused`; `bad_request` if it is not a live message; `too_large` if the whole text would
+                /// exceed `limits.text_bytes_max`.
                 Append "append" [POST "/v1/rooms/{room}/messages/{seq}/parts" 200] (AppendPart => PartAppended)
                     (Session, Send + KeySend, Parts, Small, Hidden, Service::append);
-                /// Ends a live message. The answer means that its whole text is on stable storage.
+                /// Adds the last part to a live message, and stores its whole text durably.
+                ///
+                /// Only now is the message indexed for search, notifications are sent, and the `mentions` of the
+                /// original `send` take effect. The message is not marked as edited. A retry returns the same response.
+                ///
+                /// Who: The sender of the message, with the right `send`.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `wrong_offset`; `live_ended`;
+                /// `bad_request` if it is not a live message.
                 Finish "finish" [POST "/v1/rooms/{room}/messages/{seq}/finish" 200] (FinishMessage => Sent)
                     (Session, Send + KeySend, Commands, Small, Shown, Service::finish);
-                /// The text of a live message so far.
+                /// Returns the text that a live message has so far.
+                ///
+                /// Who: Members of the room. A server key can read the messages that a server key has sent.
+                /// Errors: `not_found`; `forbidden`; `gone`; `bad_request` if it is not a live message.
                 LiveText "live_text" [GET "/v1/rooms/{room}/messages/{seq}/live" 200] (AtMessage => TextSoFar)
                     (Session, Read + KeySend, Commands, Large, Hidden, Service::live_text);
-                /// Asks the sender of a live message to stop.
+                /// Asks the sender of a live message to stop writing.
+                ///
+                /// The response to the sender's next `append` has `stop_asked`, and the sender should then call
+                /// `finish`. After 5 seconds the server ends the message itself. In both cases `live` becomes
+                /// `stopped`. The request is lost if the room's leader changes.
+                ///
+                /// Who: Members of the room.
+                /// Errors: `not_found`; `forbidden`; `gone`; `live_ended`; `bad_request` if it is not a live message.
                 AskToStop "ask_to_stop" [POST "/v1/rooms/{room}/messages/{seq}/stop" 200] (AtMessage => Empty)
                     (Session, Send, Commands, Small, Hidden, Service::ask_to_stop);
             }
