@@ -36,7 +36,7 @@ pub struct RenewToken {
     pub token: Secret,
 }
 
-/// The connection goes on with the new token.
+/// The connection continues with the new token.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 pub struct TokenRenewed {
     /// How long it is valid, in milliseconds; absent: as long as the session exists.
@@ -66,7 +66,7 @@ pub struct Connected {
     /// The session of the token.
     #[schema(value_type = String)]
     pub session: SessionId,
-    /// The node that answered.
+    /// The node that handles this connection.
     pub node: String,
     /// How often an idle connection is pinged, in milliseconds.
     pub ping_ms: u64,
@@ -77,7 +77,7 @@ pub struct Connected {
     pub resume: Option<Resume>,
     /// The cursor to resume from if this connection breaks.
     pub cursor: String,
-    /// Nodes to connect to if this one goes away, the best first. May be empty, and may include this node.
+    /// Nodes to connect to if this one becomes unreachable, the best first. May be empty, and may include this node.
     pub nodes: Vec<String>,
     /// How long the token is valid, in milliseconds; absent: as long as the session exists.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -100,9 +100,9 @@ pub struct Nodes {
 /// A ticket for an event stream.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct StreamTicket {
-    /// What opens the stream.
+    /// The ticket. Pass it as the query parameter `ticket`.
     pub ticket: String,
-    /// How long it opens a first stream, in milliseconds. It opens that stream again later.
+    /// For how many milliseconds it can open a new stream. After that it can still reopen the same stream.
     pub valid_ms: u64,
 }
 
@@ -125,7 +125,7 @@ pub struct ClientLimits {
     pub room_sends_per_second: u32,
     /// The largest file that can be uploaded, in bytes. 0: none can.
     pub file_bytes_max: u64,
-    /// How long `focus` holds, in milliseconds.
+    /// How long a `focus` request stays valid, in milliseconds.
     pub focus_ms: u64,
 }
 
@@ -133,10 +133,10 @@ pub struct ClientLimits {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SignUp {
-    /// The login name: 2 to 32 of `a-z 0-9 . _ -`, the first a letter or digit. It cannot be changed.
+    /// The login name: 2 to 32 characters of `a-z 0-9 . _ -`, the first a letter or digit. It cannot be changed.
     #[schema(value_type = String)]
     pub user: UserId,
-    /// 8 to 256 bytes.
+    /// The password, 8 to 256 bytes.
     #[schema(value_type = String, format = Password)]
     pub password: Password,
     /// The name shown to other users; the login name if absent.
@@ -145,8 +145,8 @@ pub struct SignUp {
     /// A name for this device.
     #[schema(value_type = Option<String>, max_length = 64)]
     pub device: Option<DeviceName>,
-    /// The code of an invitation, where one is needed: see `sign_up_policy`. Or that of a link to a room, which the new user
-    /// enters.
+    /// The code of a sign-up invitation, if `sign_up_policy` requires one. Or the code of a room link: the new user
+    /// then joins that room.
     #[schema(value_type = Option<String>)]
     pub invitation: Option<SignUpCode>,
 }
@@ -206,7 +206,7 @@ pub struct ChangePassword {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteAccount {
-    /// The password, once more. Accounts without a password need none.
+    /// The caller's password, as confirmation. Not needed if the account has no password.
     #[schema(value_type = Option<String>, format = Password)]
     pub password: Option<Secret>,
 }
@@ -228,7 +228,8 @@ pub struct SessionInfo {
     pub device: String,
     /// Time of the login.
     pub created_ms: u64,
-    /// When the session was last active, accurate to about five minutes.
+    /// When the session was last active, accurate to about five minutes. It is stored half a minute later, and lost if
+    /// the node dies before that.
     pub seen_ms: u64,
     /// Whether it is connected now, to any node.
     pub online: bool,
@@ -264,26 +265,27 @@ pub struct Profile {
     pub display_name: String,
     /// When the account was created.
     pub created_ms: u64,
-    /// There if the account was deleted. The display name is "Deleted user" then.
+    /// Present and true if the account was deleted. The display name is then "Deleted user".
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub deleted: bool,
     /// The path of the user's picture, if there is one. It needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
-    /// There if it is a bot.
+    /// Present and true if the user is a bot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub bot: bool,
-    /// Who owns the bot.
+    /// The user who owns the bot.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub owner: Option<UserId>,
-    /// There in the answer of `me` if the account has no password here, because its user logs in elsewhere.
+    /// Only in the response to `me`: present and true if the account has no password, because its user logs in by
+    /// single sign-on.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub without_password: bool,
-    /// The product's data on the user.
+    /// Custom data about the user, set with a server key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
 }

@@ -38,11 +38,12 @@ pub struct OfBot {
     pub bot: UserId,
 }
 
-/// Something that a bot's token may be allowed to do.
+/// A scope of a bot token. `read` reads rooms, messages, files and profiles. `send` sends messages and files. `rooms`
+/// creates, joins, leaves and moderates rooms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Scope {
-    /// Read rooms, messages and profiles, and hear events.
+    /// Read rooms, messages and profiles, and receive events.
     Read,
     /// Send messages and files, react, and change what others see of the bot.
     Send,
@@ -57,10 +58,10 @@ pub struct CreateBotToken {
     /// The bot.
     #[schema(value_type = String)]
     pub bot: UserId,
-    /// What it may do.
+    /// Its scopes.
     #[schema(min_items = 1)]
     pub scopes: Vec<Scope>,
-    /// A name for the token, for people.
+    /// A name by which people recognise the token.
     #[schema(value_type = Option<String>, max_length = 64)]
     pub name: Option<DeviceName>,
 }
@@ -90,7 +91,7 @@ pub struct BotToken {
     pub session: SessionId,
     /// Its name; empty if none was given.
     pub name: String,
-    /// What it may do.
+    /// Its scopes.
     pub scopes: Vec<Scope>,
     /// When it was created.
     pub created_ms: u64,

@@ -36,38 +36,43 @@ macro_rules! errors {
             pub const fn is_temporary(self) -> bool {
                 match self { $( Self::$kind => $temporary, )* }
             }
+
+            /// What it means, for the API reference.
+            pub const fn doc(self) -> &'static str {
+                match self { $( Self::$kind => concat!($($doc),*), )* }
+            }
         }
     };
 }
 
 errors! {
-    /// The command is malformed; the message says which field.
+    /// The request is malformed. The message says which field is wrong.
     BadRequest = 1000, "bad_request", 400, false;
-    /// No valid token, or a wrong user name or password.
+    /// The token is missing or invalid, or the user name or password is wrong.
     Unauthenticated = 1001, "unauthenticated", 401, false;
-    /// The caller's role does not allow it.
+    /// The caller is not allowed to do this.
     Forbidden = 1002, "forbidden", 403, false;
-    /// There is no such user, room, session or path, or the caller may not see the room.
+    /// Something that the request refers to does not exist, or the caller may not see it.
     NotFound = 1003, "not_found", 404, false;
     /// The user name is taken.
     AlreadyExists = 1004, "already_exists", 409, false;
     /// This cid was used for another message.
     CidConflict = 1005, "cid_conflict", 409, false;
-    /// The send named in `after` is not in the log.
+    /// The send that `after` refers to is not in the log.
     OutOfOrder = 1006, "out_of_order", 409, true;
-    /// A limit is exceeded; the message names it.
+    /// A limit is exceeded. The message says which.
     TooLarge = 1007, "too_large", 413, false;
     /// Too many requests: wait `retry_after_ms`.
     RateLimited = 1008, "rate_limited", 429, true;
     /// A queue is full; nothing was done.
     Overloaded = 1009, "overloaded", 503, true;
-    /// No quorum, the node is stopping, or its disk failed; nothing is known to be lost.
+    /// There is no quorum, the node is stopping, or its disk has failed. Nothing is known to be lost.
     Unavailable = 1010, "unavailable", 503, true;
-    /// No answer arrived in time: the command may or may not have taken effect.
+    /// The request timed out. It may or may not have taken effect.
     Timeout = 1011, "timeout", 504, true;
-    /// A bug in the server; it was logged.
+    /// The server has a bug. The error was logged.
     Internal = 1012, "internal", 500, false;
-    /// The room's state does not allow it.
+    /// The current state of the room or account does not allow it.
     Conflict = 1013, "conflict", 409, false;
     /// The account is suspended by the staff. `retry_after_ms` says when a temporary suspension ends.
     Suspended = 1014, "suspended", 403, false;
@@ -91,7 +96,7 @@ errors! {
     ContentRefused = 1040, "content_refused", 422, false;
     /// The feature is turned off in the room or in the whole cluster, or the room is too large for it.
     SwitchedOff = 1060, "switched_off", 409, false;
-    /// The part does not go on from the text that the live message has: send again from `length`.
+    /// The part does not continue the text that the server has. Send again from the error's `length`.
     WrongOffset = 1070, "wrong_offset", 409, false;
     /// The live message has ended.
     LiveEnded = 1071, "live_ended", 409, false;

@@ -35,11 +35,11 @@ impl Check for GetFileAddresses {
 /// Addresses of files. They need no token, and stay the same for an hour.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct FileAddresses {
-    /// By file: a path that every node serves. `&size=small` or `&size=large` asks for a smaller picture,
+    /// For each file id, a path that every node serves. Append `&size=small` or `&size=large` for a smaller picture, or
     /// `&download=1` for a download.
     #[schema(value_type = BTreeMap<String, String>)]
     pub addresses: BTreeMap<FileId, String>,
-    /// How long they are valid at least.
+    /// For how many milliseconds the paths are valid, at least.
     pub valid_ms: u64,
 }
 
@@ -61,11 +61,11 @@ pub struct UploadedFile {
     /// Its id, for `content.file` of a message.
     #[schema(value_type = String)]
     pub file: FileId,
-    /// What it is sent as.
+    /// The `content.type` with which to send it.
     pub r#type: SentAs,
     /// Its name.
     pub name: String,
-    /// Its type, found by its content.
+    /// Its MIME type, detected from its content.
     pub mime: String,
     /// Its size in bytes.
     pub bytes: u64,
@@ -78,7 +78,8 @@ pub struct UploadedFile {
     /// The playing time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub duration_ms: Option<u64>,
-    /// A picture or video that may still say where it was taken: ask the sender before it is sent.
+    /// Whether it is a picture or video that may still contain the location where it was taken. If so, ask the user
+    /// before you send it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub may_have_location: bool,
 }

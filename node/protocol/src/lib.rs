@@ -2,7 +2,7 @@
 //!
 //! [`operation`] lists every operation with its request and response types. WebSocket commands ([`request`],
 //! [`response`], [`push`]) and the node's HTTP routes are two transports for the same operations. The contract is
-//! `docs/protocol.md` and `docs/operations.md`; tests compare the tables there with the code.
+//! `docs/protocol.md`, whose tables tests compare with the code, and `docs/api`, which `make docs` writes from this crate.
 //!
 //! This crate neither decides anything about rooms and users nor handles sockets.
 
@@ -38,7 +38,7 @@ pub use operation::{Operation, Request, Response};
 pub use push::Push;
 pub use request::{ClientCommand, IncomingObject, InvalidCommand};
 
-/// For numbers that answers and pushes leave out while they are zero.
+/// For numbers that responses and pushes leave out while they are zero.
 fn is_zero(number: &u64) -> bool {
     *number == 0
 }

@@ -31,10 +31,10 @@ pub struct Send {
     /// The room to send to.
     #[schema(value_type = String)]
     pub room: RoomId,
-    /// The client's own id for this send, unique per user and room.
+    /// An id that the client chooses for this send, unique per user and room. A retry uses the same id.
     #[schema(value_type = String, min_length = 1, max_length = 64)]
     pub cid: Cid,
-    /// The text, 1 to `limits.text_bytes_max` bytes; may be empty beside media or opaque content, or with `live`.
+    /// The text, 1 to `limits.text_bytes_max` bytes. It may be empty with media or opaque content, or with `live`.
     pub text: String,
     /// The cid of the previous send, which must already be in the log.
     #[schema(value_type = Option<String>)]
@@ -43,16 +43,16 @@ pub struct Send {
     pub content: Option<Box<Content>>,
     /// The seq of the message that this one replies to.
     pub reply: Option<u64>,
-    /// The seq of the message whose thread this one belongs to.
+    /// The seq of the thread's root, if this is a reply in a thread. The root must not be in a thread itself.
     pub thread: Option<u64>,
     /// The users that the message mentions.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub mentions: Option<Mentions>,
-    /// The sender's data on the message.
+    /// Custom data that the sender attaches to the message.
     pub custom: Option<Custom>,
     /// Up to 10 buttons below the message, from bots.
     pub buttons: Option<Vec<Button>>,
-    /// Whether the text goes on with `append`, until `finish`.
+    /// Whether it is a live message, whose text continues with `append` and ends with `finish`.
     pub live: Option<bool>,
 }
 
@@ -85,14 +85,15 @@ impl Check for Send {
     }
 }
 
-/// The message was sent: it is on stable storage.
+/// The event that the request has logged. It is on stable storage.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Sent {
     /// Its position in the room's log.
     pub seq: u64,
     /// When it was logged.
     pub at_ms: u64,
-    /// Whether this repeats the response to an earlier send with the same cid.
+    /// Whether the request changed nothing: it repeats an earlier one with the same cid, or what it requests has been
+    /// true since the event `seq` or before.
     pub dup: bool,
 }
 
@@ -103,11 +104,11 @@ pub struct History {
     /// The room.
     #[schema(value_type = String)]
     pub room: RoomId,
-    /// Events before this seq.
+    /// Return events before this seq, excluding it. Use only one of `before`, `after` and `around`.
     pub before: Option<u64>,
-    /// Events after this seq.
+    /// Return events after this seq, excluding it.
     pub after: Option<u64>,
-    /// Events on both sides of this seq.
+    /// Return events centred on this seq.
     pub around: Option<u64>,
     /// Events on the page, 1 to 200; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
@@ -206,7 +207,7 @@ pub enum EventKind {
         /// The users that the new text mentions.
         #[serde(skip_serializing_if = "Option::is_none")]
         mentions: Option<Mentions>,
-        /// There if this is the end of a live message: how it ended. The message does not count as edited then.
+        /// Present if this event ends a live message: how it ended. The message then does not count as edited.
         #[serde(skip_serializing_if = "Option::is_none")]
         live: Option<LiveState>,
         /// The buttons that the live message has now.
@@ -241,8 +242,7 @@ pub enum EventKind {
         /// Whether it was pinned.
         on: bool,
     },
-    /// Somebody voted in a poll, changed a vote or took it back. In an open poll that is the user; in a secret one `user`
-    /// has no meaning.
+    /// The user voted in a poll, or changed or withdrew a vote. In a secret poll, `user` has no meaning.
     Voted {
         /// The seq of the poll.
         target: u64,
@@ -307,7 +307,7 @@ pub enum EventKind {
         target: UserId,
         /// When the ban ends; 9007199254740991: never.
         until_ms: u64,
-        /// The reason, for people; may be empty.
+        /// The reason, shown to people; may be empty.
         reason: String,
     },
     /// The user lifted a ban.
@@ -336,12 +336,12 @@ pub enum EventKind {
     Unarchived {},
     /// The user deleted the room. This is its last event.
     RoomDeleted {},
-    /// The user made or took over a webhook to which the room's events are posted.
+    /// The user created or took over a webhook that receives the room's events.
     Listening {
         /// The webhook's name.
         name: String,
     },
-    /// The room keeps nothing before this seq any more. Nobody did that: `user` has no meaning.
+    /// Retention has removed the room's oldest events. No user caused this, so `user` has no meaning.
     Expired {
         /// The seq of the oldest event that is left.
         before: u64,

@@ -32,13 +32,14 @@ pub struct PeoplePage {
     pub next: Option<String>,
 }
 
-/// The state of a contact between two users, as one of them sees it.
+/// The state of a contact, as one user sees it: `asked` (this user has sent a request), `asking` (the other user has),
+/// `contact` or `none`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ContactState {
     /// There is neither a contact nor a request.
     None,
-    /// The user has sent a request and waits for the answer.
+    /// The user has sent a request, which is pending.
     Asked,
     /// The other user has sent a request.
     Asking,
@@ -137,7 +138,7 @@ pub struct Person {
     /// The path of the user's picture, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
-    /// There if it is a bot.
+    /// Present and true if the user is a bot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub bot: bool,
@@ -164,9 +165,10 @@ pub struct People {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetPrivacy {
-    /// Whether other users cannot see how far the caller has read.
+    /// Whether read receipts are hidden from other users. If so, only the caller's own devices learn what is read from
+    /// then on, and `mark_read` does not move `received_seq`.
     pub private_reading: Option<bool>,
-    /// Whether searches of all users find the caller. Searches among a room's members always do.
+    /// Whether searches of all users find the caller. `members` of a shared room always does.
     pub findable: Option<bool>,
 }
 
@@ -182,9 +184,10 @@ impl Check for SetPrivacy {
 /// The caller's privacy settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Privacy {
-    /// Whether other users cannot see how far the caller has read.
+    /// Whether read receipts are hidden from other users. If so, only the caller's own devices learn what is read from
+    /// then on, and `mark_read` does not move `received_seq`.
     pub private_reading: bool,
-    /// Whether searches of all users find the caller. Searches among a room's members always do.
+    /// Whether searches of all users find the caller. `members` of a shared room always does.
     pub findable: bool,
 }
 
@@ -197,7 +200,7 @@ pub struct Unread {
     pub unread: u64,
     /// How many of them mention the user.
     pub mentions: u64,
-    /// How many of `unread` stand only in threads; absent: none.
+    /// How many of `unread` appear only in threads. Absent if there are none.
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub unread_in_threads: u64,

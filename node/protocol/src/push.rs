@@ -22,7 +22,7 @@ pub enum Push {
     Event(Event),
     /// The user was invited to a room, or joined one on another device.
     RoomAdded(Room),
-    /// The user left a room, declined an invitation or was kicked.
+    /// The user left a room, declined an invitation or was removed.
     RoomRemoved {
         /// The room.
         #[schema(value_type = String)]
@@ -42,16 +42,16 @@ pub enum Push {
         unread: u64,
         /// How many of them mention the user.
         mentions: u64,
-        /// How many of `unread` stand only in threads; absent: none.
+        /// How many of `unread` appear only in threads. Absent if there are none.
         #[serde(skip_serializing_if = "is_zero")]
         unread_in_threads: u64,
         /// The threads that the user follows; absent: none.
         #[serde(skip_serializing_if = "Vec::is_empty")]
         threads: Vec<ThreadReadMark>,
-        /// The numbers include the room's events up to this seq; absent: those that came before.
+        /// The counts include the room's events up to this seq. If absent, they include the events received so far.
         #[serde(skip_serializing_if = "is_zero")]
         last_seq: u64,
-        /// Of two with the same `last_seq`, that with the greater number is newer; absent: 0.
+        /// Of two states with the same `last_seq`, the one with the greater version is newer. Absent if 0.
         #[serde(skip_serializing_if = "is_zero")]
         read_version: u64,
     },
@@ -72,13 +72,13 @@ pub enum Push {
     Inbox {
         /// How many entries are unread, also for the badge.
         unread: u32,
-        /// The tags of what was read on any device, or taken back: their notifications can be closed.
+        /// The tags of entries that were read on any device, or removed. Their notifications can be closed.
         read: Vec<String>,
     },
-    /// A notification for the user. A page that shows it says so with `notification_shown`.
+    /// A notification for the user. A client that shows it calls `notification_shown`.
     Notification(Notification),
-    /// The notification with this tag gets these words without a sound, or is `closed`. A page that has done so, or
-    /// does not show it, says so with `notification_shown`.
+    /// The notification with this tag is updated silently, or is `closed`. A client that has applied the change, or
+    /// does not show the notification, calls `notification_shown`.
     NotificationChanged(Notification),
     /// A member of a room has read or received more messages, as far as others may see it.
     Receipt {
@@ -136,14 +136,14 @@ pub enum Push {
         /// Whether the user is typing.
         on: bool,
     },
-    /// New text of a live message. It may be lost: after a gap, ask `live_text`.
+    /// New text of a live message. It may be lost: after a gap, call `live_text`.
     Part {
         /// The room.
         #[schema(value_type = String)]
         room: RoomId,
         /// The seq of the message.
         seq: u64,
-        /// The UTF-8 bytes of the whole text before this part.
+        /// The length of the whole text before this part, in UTF-8 bytes.
         offset: u64,
         /// The part.
         text: String,
@@ -163,7 +163,7 @@ pub enum Push {
         /// Clients spread the reads that replace missing pushes over this time.
         spread_ms: u64,
     },
-    /// How far a room's log goes. Clients read the events that were not pushed.
+    /// The length of a room's log. Clients read the events that were not pushed from `history`.
     Head {
         /// The room.
         #[schema(value_type = String)]
@@ -204,7 +204,7 @@ pub struct Notification {
     pub text: String,
     /// How many entries of the inbox are unread.
     pub badge: u32,
-    /// Only in `notification_changed`: it has ended, and has no words.
+    /// Only in `notification_changed`: the notification has ended, and has no text.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub closed: bool,

@@ -26,7 +26,8 @@ pub const INVITED_AT_CREATION_MAX: usize = 99;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateRoom {
-    /// The kind of the room.
+    /// `direct` is a room of the caller and `with`. Users join a `group` by invitation. Anybody may join an `open`
+    /// room.
     pub kind: RoomKind,
     /// Its title.
     #[schema(value_type = Option<String>, max_length = 128)]
@@ -175,7 +176,7 @@ pub struct Member {
     /// The path of the member's picture, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
-    /// There if it is a bot.
+    /// Present and true if the user is a bot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub bot: bool,
@@ -202,31 +203,32 @@ pub struct Room {
     pub kind: RoomKind,
     /// Its title, empty if it has none.
     pub title: String,
-    /// What to call a group without a title: the names of the other members, as in `Ara, Jun, Minji +2`.
+    /// For members and invited users of a group without a title: the names of up to three other members, ordered by
+    /// user id, as in `Ara, Jun, Minji +2`. Read the room again when its members change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_title: Option<String>,
     /// Its topic, empty if it has none.
     pub topic: String,
     /// Its picture, empty if it has none.
     pub picture: String,
-    /// Where every node serves it, if it was uploaded.
+    /// The path of the picture on every node, if it was uploaded. It needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture_path: Option<String>,
     /// Whether the room is archived: it can be read but not changed.
     pub archived: bool,
     /// The features that are turned on.
     pub features: Features,
-    /// The lowest role for each right that the room can configure.
+    /// The minimum role for each right that the room can configure.
     pub rights: Rights,
     /// Seconds between two messages of one member; 0: no slow mode.
     pub slow_mode_s: u32,
-    /// The highest number of members, invited users included.
+    /// The maximum number of members, including invited users.
     pub places_max: u64,
-    /// Which messages stay, by the limits of the room and of the server; absent: all.
+    /// The effective retention limits, from the room's and the operator's settings. Absent if all messages are kept.
     #[serde(skip_serializing_if = "KeptMessages::is_all")]
     #[schema(required = false)]
     pub retention: KeptMessages,
-    /// What of it the room itself has set; absent: nothing.
+    /// The retention limits that the room itself has set, if any.
     #[serde(skip_serializing_if = "KeptMessages::is_all")]
     #[schema(required = false)]
     pub own_retention: KeptMessages,
@@ -236,23 +238,25 @@ pub struct Room {
     pub members: u64,
     /// The seq of the newest event.
     pub last_seq: u64,
-    /// The newest message.
+    /// The newest message event. Null if there is none, or if the caller has not joined.
     #[schema(required)]
     pub last: Option<Event>,
-    /// If `last` stands only in its thread: the newest message of the room itself.
+    /// If `last` appears only in its thread: the newest message in the room itself, which a room list should show. A
+    /// deleted reply counts as appearing only in its thread. For imported messages, only the last 128 events are
+    /// searched.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Event>)]
     pub last_in_room: Option<Box<Event>>,
-    /// The caller's membership; null if the caller is not a member.
+    /// The caller's membership. Null if the caller has neither joined nor been invited.
     #[schema(required)]
     pub my: Option<My>,
     /// The other user of a direct room; in a chat with oneself, the caller.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peer: Option<Profile>,
-    /// The product's own name for the room.
+    /// The key by which the product identifies the room, if it has set one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The product's data on the room.
+    /// Custom data about the room, set with a server key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
     /// Present and true while a shard has no majority or this node is cut off: the response may be outdated.
@@ -273,11 +277,11 @@ pub struct My {
     /// How far the room itself is read; absent: as far as `read_seq`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub room_read_seq: Option<u64>,
-    /// Unread messages from other people.
+    /// Unread messages from other people; 0 while the caller is only invited.
     pub unread: u64,
     /// How many of them mention the caller, by name or together with everybody.
     pub mentions: u64,
-    /// How many of `unread` stand only in threads; absent: none.
+    /// How many of `unread` appear only in threads. Absent if there are none.
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub unread_in_threads: u64,
@@ -301,7 +305,8 @@ pub struct My {
     pub notify: RoomNotify,
 }
 
-/// Which messages of a room notify a user.
+/// Which messages of a room notify a user: `all`, `mentions` (also replies, and threads that the user takes part in) or
+/// `nothing`. In rooms of more than 100 people, `all` means the same as `mentions`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RoomNotify {
@@ -314,7 +319,7 @@ pub enum RoomNotify {
 }
 
 impl RoomNotify {
-    /// Whether all messages notify, which answers leave out.
+    /// Whether all messages notify, in which case responses leave the field out.
     pub fn is_all(&self) -> bool {
         *self == Self::All
     }

@@ -34,7 +34,7 @@ pub struct SearchMessages {
     /// Only messages of this user.
     #[schema(value_type = Option<String>)]
     pub from: Option<UserId>,
-    /// Only messages that carry this.
+    /// Only messages that have a picture (`image`), a voice message or other file (`file`), or a `link`.
     pub has: Option<HasContent>,
     /// Only messages from this time on.
     pub after_ms: Option<u64>,
@@ -43,7 +43,7 @@ pub struct SearchMessages {
     /// Messages on the page, 1 to 100; 20 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     pub next: Option<String>,
 }
 
@@ -59,12 +59,12 @@ impl Check for SearchMessages {
 /// A page of found messages, the newest first.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub struct FoundMessages {
-    /// The messages. There may be fewer than were asked for, although there is a next page.
+    /// The messages. There may be fewer than `limit` even if there is a next page.
     pub found: Vec<FoundEvent>,
     /// Where the next page begins; absent on the last one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
-    /// Present and true if some rooms could not be searched now.
+    /// Present and true if some rooms could not be searched, or not all of their messages are indexed yet.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub partial: bool,

@@ -27,7 +27,7 @@ pub enum KeyScope {
     Rooms,
     /// Send as a member or as the system.
     Send,
-    /// Set the webhook that hears all rooms.
+    /// Set the account-wide webhook, which receives the events of all rooms.
     Webhook,
 }
 
@@ -46,7 +46,7 @@ pub struct ServerKeyInfo {
     pub id: SessionId,
     /// Its name, which the audit log shows.
     pub name: String,
-    /// What it may do.
+    /// Its scopes.
     pub scopes: Vec<KeyScope>,
     /// When it was created.
     pub created_ms: u64,
@@ -69,15 +69,15 @@ pub struct OfServerKey {
 pub struct PutServerUser {
     /// The product's own id of the user: `sub` in its tokens. 1 to 255 bytes.
     pub subject: String,
-    /// `iss` in these tokens; may be absent unless the settings name two issuers.
+    /// `iss` in these tokens. Needed only if two issuers are configured.
     pub issuer: Option<String>,
-    /// The wish for the user id of a new user. The answer has the id that it got.
+    /// The preferred user id for a new user. The response has the id that was assigned.
     #[schema(value_type = Option<String>)]
     pub user: Option<UserId>,
     /// The name shown to other users.
     #[schema(value_type = Option<String>, min_length = 1, max_length = 64)]
     pub name: Option<DisplayName>,
-    /// Replaces the product's data on the user. Whoever sees the profile sees it.
+    /// Replaces the custom data about the user. Everybody who can see the profile can see it.
     pub custom: Option<Custom>,
 }
 
@@ -85,7 +85,7 @@ pub struct PutServerUser {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MakeServerRoom {
-    /// The product's own name for the room, 1 to 128 bytes.
+    /// A key by which the product identifies the room, 1 to 128 bytes.
     pub key: Option<String>,
     /// Its title.
     #[schema(value_type = String, max_length = 128)]
@@ -97,7 +97,7 @@ pub struct MakeServerRoom {
     #[serde(default)]
     #[schema(value_type = Option<Vec<String>>, max_items = 99)]
     pub members: Vec<UserId>,
-    /// The product's data on the room.
+    /// Custom data about the room, set with a server key.
     pub custom: Option<Custom>,
 }
 
@@ -114,7 +114,7 @@ pub struct SetServerRoom {
     /// Its topic.
     #[schema(value_type = Option<String>, max_length = 512)]
     pub topic: Option<Topic>,
-    /// Replaces the product's data on the room.
+    /// Replaces the custom data about the room.
     pub custom: Option<Custom>,
 }
 
@@ -139,7 +139,7 @@ pub struct ServerSend {
     /// The room to send to.
     #[schema(value_type = String)]
     pub room: RoomId,
-    /// The member who says it; the system if absent.
+    /// The member as whom the message is sent. If absent, it is sent as the system.
     #[schema(value_type = Option<String>)]
     pub user: Option<UserId>,
     /// The server's own id for this send, unique per sender and room.
@@ -152,16 +152,16 @@ pub struct ServerSend {
     pub after: Option<Cid>,
     /// The seq of the message that this one replies to.
     pub reply: Option<u64>,
-    /// The seq of the message whose thread this one belongs to.
+    /// The seq of the thread's root, if this is a reply in a thread. The root must not be in a thread itself.
     pub thread: Option<u64>,
     /// The users that the message mentions.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub mentions: Option<Mentions>,
-    /// The product's data on the message.
+    /// Custom data that the product attaches to the message.
     pub custom: Option<Custom>,
     /// Up to 10 buttons below the message.
     pub buttons: Option<Vec<Button>>,
-    /// Whether the text goes on with `append`, until `finish`.
+    /// Whether it is a live message, whose text continues with `append` and ends with `finish`.
     pub live: Option<bool>,
 }
 

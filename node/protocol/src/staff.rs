@@ -219,7 +219,7 @@ pub struct StaffMember {
     pub user: UserId,
     /// The role.
     pub role: StaffRole,
-    /// The user who appointed them; null for those named in the node's settings.
+    /// The user who appointed them. Null for admins who are listed in `safety.admins`.
     #[schema(value_type = Option<String>)]
     pub by: Option<UserId>,
 }
@@ -299,7 +299,7 @@ pub enum Act {
         #[serde(skip_serializing_if = "Option::is_none")]
         reason: Option<String>,
     },
-    /// Made an invitation to sign up.
+    /// Created a sign-up invitation.
     Invited {
         /// The invitation.
         #[schema(value_type = String)]
@@ -339,7 +339,7 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
-    /// Let somebody who logs in elsewhere have a new account, after an operator had deleted theirs.
+    /// Allowed a single sign-on user to get a new account, after an operator had deleted the old one.
     Readmitted {
         /// The deleted account.
         #[schema(value_type = String)]
@@ -351,12 +351,12 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
-    /// Made a server key.
+    /// Created a server key.
     KeyMade {
         /// The key's name.
         name: String,
     },
-    /// Ended a server key.
+    /// Revoked a server key.
     KeyRevoked {
         /// The key's name.
         name: String,

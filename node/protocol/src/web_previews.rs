@@ -18,7 +18,7 @@ pub struct GetWebPreview {
     pub room: RoomId,
     /// The seq of the message.
     pub seq: u64,
-    /// The link as it stands in the message's text, up to 2,048 bytes; also without `https://`.
+    /// The link exactly as it appears in the message's text, which may be without `https://`; up to 2,048 bytes.
     #[schema(max_length = 2048)]
     pub link: String,
 }
@@ -35,7 +35,7 @@ impl Check for GetWebPreview {
 /// The preview, if there is one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct WebPreview {
-    /// Absent if the page cannot be read, says nothing about itself, or previews are off.
+    /// Absent if the page cannot be read or has no title, or if previews are turned off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preview: Option<WebPageCard>,
 }
@@ -43,15 +43,16 @@ pub struct WebPreview {
 /// What a card about a web page shows. All texts are on one line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct WebPageCard {
-    /// The page's address, after redirects.
+    /// The page's URL after redirects. The card should link to it, because a site can redirect the node to another page
+    /// than its visitors.
     pub url: String,
     /// The page's host.
     pub site: String,
     /// The page's title.
     pub title: String,
-    /// What the page says it is about; may be empty.
+    /// The page's description; may be empty.
     pub text: String,
-    /// Where every node serves a small copy of the page's picture, without a token, for a day at least.
+    /// The path of a small copy of the page's picture. Every node serves it without a token, for one or two days.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
 }

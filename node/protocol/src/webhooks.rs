@@ -21,7 +21,7 @@ pub struct CreateWebhook {
     pub name: DisplayName,
     /// An https address to which the room's events are posted.
     pub address: Option<String>,
-    /// The bot of the same program: its own events are not posted to it.
+    /// A bot that belongs to the same program. Its events are not posted to `address`.
     #[schema(value_type = Option<String>)]
     pub bot: Option<UserId>,
 }
@@ -32,9 +32,9 @@ pub struct NewWebhook {
     /// The id of the webhook.
     #[schema(value_type = String)]
     pub webhook: LinkId,
-    /// Where programs post messages. Whoever knows it can.
+    /// The URL to which programs post messages. Anybody who knows it can post.
     pub url: String,
-    /// With what requests to `address` are signed, by Standard Webhooks.
+    /// The secret with which requests to `address` are signed, as in Standard Webhooks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
 }
@@ -66,7 +66,7 @@ pub struct WebhookInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub bot: Option<UserId>,
-    /// Whether events reach `address`. Without an address: `off` while it takes no messages.
+    /// Whether events reach `address`. For a webhook without an address: `off` while it accepts no messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<WebhookState>,
     /// Since when it has failed or been off.
@@ -77,7 +77,8 @@ pub struct WebhookInfo {
     pub why: Option<String>,
 }
 
-/// Whether events reach the address of a webhook.
+/// Whether events reach a webhook's address: they do (`working`), the last request failed and is retried (`failing`),
+/// or nothing is sent until the webhook is resumed (`off`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum WebhookState {
@@ -118,7 +119,7 @@ pub struct OfWebhook {
     pub webhook: LinkId,
 }
 
-/// Sets the one webhook of the calling bot, or of the product.
+/// Sets the account-wide webhook of the calling bot, or of the product.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetMyWebhook {
@@ -126,12 +127,12 @@ pub struct SetMyWebhook {
     pub url: String,
 }
 
-/// The one webhook of a bot, or of the product.
+/// The account-wide webhook of a bot, or of the product.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct MyWebhook {
     /// Where events are posted to.
     pub url: String,
-    /// With what requests are signed, by Standard Webhooks. Only `set_my_webhook` shows it.
+    /// The secret with which requests are signed, as in Standard Webhooks. Only `set_my_webhook` returns it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
     /// When it was set.

@@ -50,7 +50,8 @@ pub struct GetSignUpPolicy {
     pub invitation: Option<SignUpCode>,
 }
 
-/// Who may sign up.
+/// Who may sign up: everybody (`open`), people with an invitation (`invited`), or nobody, so that operators create the
+/// accounts (`closed`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SignUpBy {
@@ -67,17 +68,17 @@ pub enum SignUpBy {
 pub struct SignUpPolicyInfo {
     /// Who may sign up.
     pub sign_up: SignUpBy,
-    /// Where people can log in without a password here; absent: nowhere.
+    /// The OpenID Connect provider at which people can log in. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<LoginProvider>,
 }
 
-/// Where people log in who have an account elsewhere. Their first login creates one here, whoever else may sign up.
+/// An OpenID Connect provider. A person's first login there creates an account here, whatever the sign-up policy is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct LoginProvider {
     /// The provider's name.
     pub label: String,
-    /// The address that a browser opens to log in. It comes back to the chat page.
+    /// The URL that a browser opens to log in. The browser is then redirected back to the chat page.
     pub url: String,
 }
 
@@ -102,7 +103,7 @@ pub struct SignUpInvitation {
     /// The secret code: whoever has it can sign up.
     #[schema(value_type = String)]
     pub code: InvitationCode,
-    /// Who made it; `operator`: somebody who runs the server.
+    /// The user who created it, or `operator` if it was created on the command line.
     #[schema(value_type = String)]
     pub by: UserId,
     /// When it was made.
@@ -135,7 +136,7 @@ pub struct RevokeSignUpInvitation {
 /// How the first admin is appointed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct FirstAdmin {
-    /// What whoever runs the server types on its machine to make the caller an admin; absent: there is an admin.
+    /// The command that an operator runs on the server to make the caller an admin. Absent if there is an admin.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
 }

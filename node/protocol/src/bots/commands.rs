@@ -17,7 +17,7 @@ const HELP_CHARS_MAX: usize = 100;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OwnCommands {
-    /// Up to 50. They replace all earlier ones.
+    /// The bot's commands, up to 50.
     #[schema(max_items = 50)]
     pub commands: Vec<OwnCommand>,
 }
@@ -26,13 +26,13 @@ pub struct OwnCommands {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OwnCommand {
-    /// What follows the slash: `a-z 0-9 _ -`, or letters of other scripts.
+    /// The name after the slash: 1 to 32 characters of `a-z 0-9 _ -`, or letters of other scripts.
     #[schema(min_length = 1, max_length = 32)]
     pub name: String,
-    /// What it does: one line.
+    /// What the command does: one line of up to 100 characters.
     #[schema(min_length = 1, max_length = 100)]
     pub description: String,
-    /// What follows the name, such as `<city>`: one line.
+    /// Its arguments, such as `<city>`: one line of up to 100 characters.
     #[serde(
         default,
         deserialize_with = "crate::json::unless_empty",
@@ -48,7 +48,8 @@ pub struct OwnCommand {
 pub struct OfferedCommands {
     /// The commands, bot by bot.
     pub commands: Vec<OfferedCommand>,
-    /// There if the list may not be complete.
+    /// Present and true if the list may be incomplete, because it does not fit into the response or a shard cannot be
+    /// read.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub more: bool,
@@ -60,11 +61,11 @@ pub struct OfferedCommand {
     /// The bot.
     #[schema(value_type = String)]
     pub bot: UserId,
-    /// What follows the slash.
+    /// The name after the slash.
     pub name: String,
     /// What it does.
     pub description: String,
-    /// What follows the name.
+    /// Its arguments.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub usage: Option<String>,
 }

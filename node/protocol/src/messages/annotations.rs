@@ -40,10 +40,11 @@ pub struct Edit {
     pub seq: u64,
     /// The new text.
     pub text: String,
-    /// The client's own id for this edit: a retry with the same id never overwrites a newer edit.
+    /// An id that the client chooses for this edit, unique as for `send`. A retry with the same id never overwrites a
+    /// newer edit.
     #[schema(value_type = Option<String>)]
     pub cid: Option<Cid>,
-    /// The users that the new text mentions; nobody if absent.
+    /// The users that the new text mentions. They replace the old mentions; if absent, nobody is mentioned.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub mentions: Option<Mentions>,
     /// The new data of an opaque message, base64.
@@ -96,7 +97,8 @@ pub struct React {
     pub room: RoomId,
     /// The seq of the message.
     pub seq: u64,
-    /// The emoji: 1 to 64 bytes without spaces. It is the same with and without U+FE0F.
+    /// The emoji: 1 to 64 bytes without spaces (32 until an upgrade from the first release is finished). It is the same
+    /// with and without U+FE0F.
     #[schema(value_type = String, min_length = 1, max_length = 64)]
     pub emoji: Emoji,
     /// True, or absent, adds the reaction; false removes it.
@@ -235,7 +237,7 @@ pub struct MentionsPage {
     pub next: Option<String>,
 }
 
-/// A page of messages that mention the caller by name, the newest first.
+/// A page of messages that mention the caller, newest first.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub struct MentionList {
     /// The messages.

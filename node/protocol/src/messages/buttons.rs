@@ -16,17 +16,17 @@ const LABEL_CHARS_MAX: usize = 80;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Button {
-    /// What a press names: 1 to 64 bytes, unique in the message.
+    /// The id that a press refers to: 1 to 64 bytes, unique in the message.
     pub id: String,
-    /// What people read: one line.
+    /// The text on the button: one line of up to 80 characters.
     #[schema(min_length = 1, max_length = 80)]
     pub label: String,
-    /// How it stands out; absent: it does not.
+    /// How it is highlighted. Absent for a plain button.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub style: Option<ButtonStyle>,
 }
 
-/// How a button stands out.
+/// How a button is highlighted: `primary` for the usual choice, `danger` for an action that is hard to undo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ButtonStyle {

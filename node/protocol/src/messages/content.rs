@@ -77,8 +77,8 @@ pub(crate) fn check_base64(field: &str, data: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// A file: one that was uploaded to the room (`file`), or one that is stored elsewhere, at `url` or under the id
-/// `media` in the clients' media service. Of an uploaded file the node itself tells name, type and size.
+/// A file that was uploaded to the room (`file`), or that is stored elsewhere: at `url`, or under the id `media` in the
+/// clients' media service. For an uploaded file, the node fills in the name, type and size.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Media {
@@ -208,15 +208,15 @@ pub struct Message {
     /// The original message, if this one was forwarded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forward: Option<Forwarded>,
-    /// There if a bot sent it.
+    /// Present and true if a bot sent it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub bot: bool,
-    /// There if it was said in another program and imported. It notifies nobody and is never unread.
+    /// Present and true if it was imported from another program. It sends no notification and never counts as unread.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub imported: bool,
-    /// The webhook that posted it. The `user` of the event is `webhook` then, who is nobody.
+    /// The webhook that posted it. The `user` of the event is then `webhook`, which is not an account.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub webhook: Option<WebhookAuthor>,
     /// Present if the message was edited.
@@ -225,7 +225,7 @@ pub struct Message {
     /// Present if the message was deleted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted: Option<DeleteMark>,
-    /// The number of reactions for each emoji.
+    /// The number of reactions for each emoji, in the order in which the emojis were first used.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub reactions: Vec<ReactionCount>,
@@ -238,18 +238,19 @@ pub struct Message {
     /// The result so far, if the message is a poll.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub poll: Option<PollResult>,
-    /// There if a product's server sent it. The `user` of the event is `_server` if it speaks as the system.
+    /// Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is
+    /// `_server`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub server: bool,
-    /// The sender's data on the message.
+    /// Custom data that the sender attaches to the message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
     /// The buttons below the message.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub buttons: Vec<Button>,
-    /// There if it is or was written live: how far it is.
+    /// Present if it is or was a live message: its state.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub live: Option<LiveState>,
 }
@@ -306,7 +307,7 @@ pub struct ReactionCount {
     pub emoji: Emoji,
     /// The number of users.
     pub count: u64,
-    /// Whether the caller is one of them; only on pages, not in pushes.
+    /// Whether the caller is one of them. Only in `history`, `thread` and `pins`, not in pushes.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub mine: bool,

@@ -9,7 +9,8 @@ use super::buttons::{Button, check_buttons};
 use crate::custom::Custom;
 use crate::fields::Check;
 
-/// How far a live message is.
+/// The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`, or
+/// `abandoned` because its sender sent no more parts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum LiveState {
@@ -32,19 +33,19 @@ pub struct AppendPart {
     pub room: RoomId,
     /// The seq of the message.
     pub seq: u64,
-    /// The UTF-8 bytes of the whole text before this part.
+    /// The length of the whole text before this part, in UTF-8 bytes.
     pub offset: u64,
-    /// The part. An empty one says that the sender is still there.
+    /// The part. An empty part keeps the message open.
     pub text: String,
 }
 
-/// The part is taken. It is durable only with the finish.
+/// The part was accepted. It is not durable until `finish` succeeds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = Appended)]
 pub struct PartAppended {
-    /// The UTF-8 bytes of the whole text so far.
+    /// The length of the whole text so far, in UTF-8 bytes.
     pub length: u64,
-    /// There if a reader has asked to stop: finish now.
+    /// Present and true if a member has called `ask_to_stop`. The sender should call `finish` now.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stop_asked: bool,
@@ -59,13 +60,13 @@ pub struct FinishMessage {
     pub room: RoomId,
     /// The seq of the message.
     pub seq: u64,
-    /// The UTF-8 bytes of the whole text before the last part.
+    /// The length of the whole text before the last part, in UTF-8 bytes.
     pub offset: u64,
     /// The last part.
     pub text: Option<String>,
     /// Up to 10 buttons below the message, from bots and server keys.
     pub buttons: Option<Vec<Button>>,
-    /// The sender's data on the message.
+    /// Custom data that the sender attaches to the message.
     pub custom: Option<Custom>,
 }
 
@@ -75,9 +76,9 @@ pub struct FinishMessage {
 pub struct TextSoFar {
     /// The whole text.
     pub text: String,
-    /// Its UTF-8 bytes: the offset of the next part.
+    /// Its length in UTF-8 bytes, which is the offset of the next part.
     pub length: u64,
-    /// How far the message is.
+    /// The state of the message.
     pub live: LiveState,
 }
 

@@ -14,7 +14,7 @@ const ANSWER_CHARS_MAX: usize = 100;
 /// A year.
 const FOR_MS_MAX: u64 = 366 * 24 * 3_600_000;
 
-/// What a poll has beside its question, which is the text of the message.
+/// The answers and options of a poll. Its question is the text of the message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PollContent {
@@ -25,11 +25,11 @@ pub struct PollContent {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub multiple: bool,
-    /// Whether nobody learns who has voted, and for what.
+    /// Whether it is hidden who has voted, and for what.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub secret: bool,
-    /// For how long it takes votes, up to a year; absent: until somebody ends it.
+    /// For how long it accepts votes, up to a year. If absent, until somebody ends it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1)]
     pub for_ms: Option<u64>,
@@ -62,18 +62,18 @@ impl PollContent {
     }
 }
 
-/// A poll as it stands now.
+/// The current result of a poll.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct PollResult {
     /// The votes for each answer.
     pub counts: Vec<u64>,
     /// How many people have voted.
     pub voters: u64,
-    /// The indexes of the answers that the caller has chosen; only on pages, not in pushes.
+    /// The indexes of the answers that the caller has chosen. Only in `history`, `thread` and `pins`, not in pushes.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     #[schema(value_type = Vec<u32>, required = false)]
     pub mine: BTreeSet<u8>,
-    /// When it ends by itself. No event tells of that.
+    /// When it ends automatically. No event is logged at that time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
     /// When somebody ended it.
@@ -90,7 +90,7 @@ pub struct CastVote {
     pub room: RoomId,
     /// The seq of the poll.
     pub seq: u64,
-    /// The indexes of the chosen answers, from 0. None takes the vote back.
+    /// The indexes of the chosen answers, from 0. An empty list withdraws the vote.
     #[schema(value_type = Vec<u32>)]
     pub answers: BTreeSet<u8>,
 }

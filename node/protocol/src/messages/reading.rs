@@ -17,9 +17,11 @@ pub struct MarkRead {
     pub room: RoomId,
     /// Everything up to this seq is read.
     pub seq: u64,
-    /// What is read; `all` if absent.
+    /// What to mark as read: `all` (the default) is the room and all its threads, and `room` leaves out the threads
+    /// that the caller follows.
     pub scope: Option<ReadScope>,
-    /// The root of a thread: only the replies that stand only there are read. Not together with `scope`.
+    /// The root of a thread. Only the replies that appear in this thread alone are marked as read. Cannot be combined
+    /// with `scope`.
     pub thread: Option<u64>,
 }
 
@@ -45,7 +47,7 @@ pub struct ReadMark {
     pub unread: u64,
     /// How many of them mention the user, by name or together with everybody.
     pub mentions: u64,
-    /// How many of `unread` stand only in threads; absent: none.
+    /// How many of `unread` appear only in threads. Absent if there are none.
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub unread_in_threads: u64,
@@ -53,11 +55,11 @@ pub struct ReadMark {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub threads: Vec<ThreadReadMark>,
-    /// The numbers include the room's events up to this seq; absent: those that came before.
+    /// The counts include the room's events up to this seq. If absent, they include the events received so far.
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub last_seq: u64,
-    /// Of two with the same `last_seq`, that with the greater number is newer; absent: 0.
+    /// Of two states with the same `last_seq`, the one with the greater version is newer. Absent if 0.
     #[serde(skip_serializing_if = "is_zero")]
     #[schema(required = false)]
     pub read_version: u64,
@@ -70,7 +72,7 @@ pub struct ThreadReadMark {
     pub thread: u64,
     /// Its replies up to this seq are read.
     pub read_seq: u64,
-    /// Unread replies that stand only in this thread.
+    /// Unread replies that appear only in this thread.
     pub unread: u64,
     /// How many of them mention the user.
     pub mentions: u64,
@@ -88,7 +90,7 @@ pub struct FollowedThreadsPage {
     pub next: Option<String>,
 }
 
-/// A page of followed threads: first those with unread replies, each part by the newest reply.
+/// A page of followed threads: those with unread replies first, and within both groups by the newest reply.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub struct FollowedThreads {
     /// The threads.
@@ -109,11 +111,11 @@ pub struct FollowedThreads {
 /// A thread that the caller follows.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub struct FollowedThread {
-    /// The message on which it hangs.
+    /// The message that started the thread.
     pub root: Event,
     /// Its newest reply.
     pub last: Event,
-    /// Unread replies that stand only in this thread.
+    /// Unread replies that appear only in this thread.
     pub unread: u64,
     /// How many of them mention the caller.
     pub mentions: u64,

@@ -11,7 +11,8 @@ use crate::fields::{Check, PageLimit};
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SavedMessagesPage {
-    /// What the entries have; `messages` if absent.
+    /// `messages` (the default) includes the messages. `references` leaves them out, and without `limit` returns the
+    /// whole list.
     pub with: Option<SavedContent>,
     /// Entries on the page, 1 to 100; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
@@ -70,7 +71,7 @@ pub struct SavedMessage {
 /// A message is saved.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub struct MessageSaved {
-    /// The list was full, and this entry, whose message cannot be read any more, has made room.
+    /// The entry that was removed because the list was full. Its message can no longer be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dropped: Option<SavedMessage>,
 }

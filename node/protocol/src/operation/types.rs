@@ -202,7 +202,7 @@ macro_rules! define {
         }
 
         impl Operation {
-            /// All operations, in the order of `docs/operations.md`.
+            /// All operations, in the order of the table.
             pub const ALL: &'static [Self] = &[$($( Self::$op, )*)*];
 
             /// Its name in the protocol.
@@ -235,7 +235,7 @@ macro_rules! define {
                 match self { $($( Self::$op => AnswerSize::$size$(($items))?, )*)* }
             }
 
-            /// The chapter of `docs/operations.md` that describes it.
+            /// The title of the page in `docs/api` that describes it.
             pub const fn chapter(self) -> &'static str {
                 match self { $($( Self::$op => $chapter, )*)* }
             }
@@ -246,9 +246,14 @@ macro_rules! define {
                     || match self { $($( Self::$op => is_get!($route), )*)* }
             }
 
-            /// What it does, in a sentence. The OpenAPI document shows it.
+            /// Whether the content filter checks its request.
+            pub fn is_filtered(self) -> bool {
+                match self { $($( Self::$op => stringify!($words) == "Shown", )*)* }
+            }
+
+            /// The comment of its row, from which the API reference is made.
             pub const fn doc(self) -> &'static str {
-                match self { $($( Self::$op => concat!($($doc),*), )*)* }
+                match self { $($( Self::$op => concat!($($doc, "\n"),*), )*)* }
             }
 
             /// The schema of its request.

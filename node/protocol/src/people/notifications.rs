@@ -20,12 +20,13 @@ const PAUSE_MS_MAX: u64 = 30 * 24 * 3_600_000;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetFocus {
-    /// The room; absent: none.
+    /// The room. Absent if the device shows none.
     #[schema(value_type = Option<String>)]
     pub room: Option<RoomId>,
 }
 
-/// How a device is notified.
+/// How a device is notified: over its open connection (`page`), by Web Push (`web`), by Firebase Cloud Messaging
+/// (`fcm`), by Apple's push service (`apns`), or by the operator's `webhook`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DeviceType {
@@ -41,7 +42,7 @@ pub enum DeviceType {
     Webhook,
 }
 
-/// The language of fixed words in notifications.
+/// The language of the texts that the server adds to notifications.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Language {
@@ -59,7 +60,7 @@ pub struct Subscribe {
     /// How it is notified.
     #[serde(rename = "type")]
     pub kind: DeviceType,
-    /// `web`: the address at the push service.
+    /// `web`: the `endpoint` of the browser's `PushSubscription`.
     pub endpoint: Option<String>,
     /// `web`: the browser's public key.
     pub p256dh: Option<String>,
@@ -67,11 +68,12 @@ pub struct Subscribe {
     pub auth: Option<String>,
     /// `fcm` and `apns`: the token of the device.
     pub token: Option<String>,
-    /// `webhook`: what the webhook knows the device by.
+    /// `webhook`: the id by which the operator's webhook knows the device.
     pub address: Option<String>,
-    /// The language of fixed words.
+    /// The language of the texts that the server adds.
     pub language: Option<Language>,
-    /// `fcm`, `apns` and `webhook`: the receiver closes a notification when it gets `closed`. Needs the upgrade finished.
+    /// `fcm`, `apns` and `webhook`: whether the receiver closes a notification when it receives `closed`. Available
+    /// once the cluster's upgrade is finished.
     pub closes: Option<bool>,
 }
 
@@ -102,7 +104,8 @@ impl Check for Subscribe {
     }
 }
 
-/// What a notification shows.
+/// What a notification shows: the sender, room and text (`all`), the sender and room (`sender`), or only that there is
+/// news (`nothing`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Shows {
@@ -114,7 +117,8 @@ pub enum Shows {
     Nothing,
 }
 
-/// A time of each day in which nothing rings. It may go over midnight.
+/// Hours of each day in which no notifications are sent. They may span midnight. A time that occurs twice when summer
+/// time ends refers to its first occurrence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct QuietTimes {
     /// When it begins, such as `22:00`.
@@ -125,7 +129,7 @@ pub struct QuietTimes {
     pub time_zone: String,
 }
 
-/// New quiet hours; without any field there are none any more.
+/// New quiet hours. `{}` removes them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QuietHoursAsked {
@@ -176,10 +180,11 @@ pub fn time_text(minute: u16) -> String {
 pub struct SetNotifications {
     /// What a notification shows.
     pub show: Option<Shows>,
-    /// When nothing rings.
+    /// The daily hours without notifications. `{}` removes them.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub quiet_hours: Option<QuietHoursAsked>,
-    /// Nothing rings for so long, up to 30 days; 0 ends a pause. Needs the upgrade finished.
+    /// Pauses notifications on all devices for this long, up to 30 days; 0 ends a pause. The inbox is still updated.
+    /// Available once the cluster's upgrade is finished.
     pub paused_for_ms: Option<u64>,
 }
 
@@ -203,16 +208,16 @@ impl Check for SetNotifications {
 pub struct NotificationSettings {
     /// What a notification shows.
     pub show: Shows,
-    /// When nothing rings; absent: never.
+    /// The daily hours without notifications, if there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietTimes>,
-    /// Until when nothing rings; absent: there is no pause.
+    /// Until when notifications are paused, if they are.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub paused_until_ms: Option<u64>,
     /// How this device is notified; absent: not at all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub device: Option<DeviceType>,
-    /// The key with which browsers subscribe; absent: this cluster has no web push.
+    /// The public key with which browsers subscribe to Web Push. Absent if this cluster has no Web Push.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub web_push_key: Option<String>,
 }
@@ -221,7 +226,7 @@ pub struct NotificationSettings {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NotificationShown {
-    /// Its `id`.
+    /// The `id` of the notification.
     pub id: String,
 }
 
@@ -261,7 +266,8 @@ pub enum Reason {
 /// What something is about.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct About {
-    /// The same for everything about the same room, thread, message or person: a newer one replaces the older.
+    /// Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the
+    /// older one.
     pub tag: String,
     /// Why it concerns the user.
     pub reason: Reason,
@@ -272,7 +278,7 @@ pub struct About {
     /// Seq of the event in the room.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,
-    /// Seq of the first message of the thread, or of the message that got a reaction.
+    /// The seq of the thread's root, or of the message that received a reaction.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub thread: Option<u64>,
     /// Who caused it.
@@ -290,7 +296,8 @@ pub struct Entry {
     pub about: About,
     /// Whether it is unread.
     pub unread: bool,
-    /// The message as it is now; for a reaction, the one that got it.
+    /// The message in its current state; for a reaction, the message that received it. The inbox itself stores no
+    /// texts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<Event>,
 }
@@ -299,16 +306,16 @@ pub struct Entry {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct InboxPage {
-    /// Entries on the page, 1 to 100.
+    /// Entries on the page, 1 to 100; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
-    /// `next` of the page before.
+    /// `next` of the previous page.
     pub next: Option<String>,
 }
 
 impl Check for InboxPage {}
 
-/// What concerned the caller, newest first.
+/// A page of the caller's inbox, newest first.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Inbox {
     /// How many entries are unread, on all pages.
@@ -346,7 +353,7 @@ impl Check for ReadInbox {
 /// How many entries of the inbox are unread.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct InboxUnread {
-    /// The number, also for the badge.
+    /// The number of unread entries, which is also the app's badge.
     pub unread: u32,
 }
 

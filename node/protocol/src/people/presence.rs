@@ -10,7 +10,7 @@ use crate::json::Fields;
 /// The most users in one `presence` request.
 pub const PRESENCE_USERS_MAX: usize = 100;
 
-/// Whether a user is online.
+/// Whether a user is `online` (a device is in use), `idle` (connected, but no device is in use) or `offline`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
@@ -31,7 +31,7 @@ pub struct Status {
     /// An emoji; absent if there is none.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub emoji: String,
-    /// When the status ends; absent: when it is changed.
+    /// When the status expires. Absent if it stays until it is changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
 }
@@ -110,7 +110,7 @@ pub struct StatusAsked {
     /// An emoji, up to 16 characters.
     #[schema(value_type = Option<String>, max_length = 16)]
     pub emoji: Option<Emoji>,
-    /// When the status ends; absent: when it is changed.
+    /// When the status expires. Absent if it stays until it is changed.
     pub expires_ms: Option<u64>,
     /// Instead of `expires_ms`: how long the status lasts from now on, up to ten years.
     #[schema(value_type = Option<u64>, minimum = 1)]
@@ -127,7 +127,7 @@ impl Fields for StatusAsked {
 pub struct SetPresence {
     /// The state of this device, or `invisible`.
     pub state: Option<StateAsked>,
-    /// The new status.
+    /// The new status, which replaces the old one. `{}` removes it.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub status: Option<StatusAsked>,
 }

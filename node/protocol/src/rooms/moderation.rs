@@ -28,19 +28,20 @@ pub struct SetRoom {
     /// Its new topic.
     #[schema(value_type = Option<String>, max_length = 512)]
     pub topic: Option<Topic>,
-    /// Its new picture: an http(s) address, or the name that a media store gave it; an empty text removes it.
+    /// Its new picture: an http(s) URL, or a name in a media store (`A-Z a-z 0-9 . _ -`), up to 512 bytes. An empty
+    /// text removes it.
     #[schema(value_type = Option<String>, max_length = 512)]
     pub picture: Option<Picture>,
     /// Features to turn on or off.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub features: Option<FeaturesChange>,
-    /// Rights that get another lowest role.
+    /// New minimum roles for rights.
     #[serde(default, deserialize_with = "crate::json::object")]
     pub rights: Option<RightsChange>,
     /// Seconds between two messages of one member, up to a day; 0 turns slow mode off.
     #[schema(value_type = Option<u32>, maximum = 86400)]
     pub slow_mode_s: Option<SlowMode>,
-    /// The highest number of members, up to the node's limit.
+    /// The maximum number of members, including invited users; up to `limits.room_places_max`.
     #[schema(value_type = Option<u64>, minimum = 2)]
     pub places_max: Option<MemberLimit>,
     /// Which messages the room keeps. Others are removed permanently.
@@ -73,10 +74,10 @@ pub struct Ban {
     /// The user.
     #[schema(value_type = String)]
     pub user: UserId,
-    /// How long the ban lasts; without an end if absent.
+    /// How long the ban lasts. If absent, it is permanent.
     #[schema(value_type = Option<u64>, minimum = 1)]
     pub for_ms: Option<DurationMs>,
-    /// The reason, for people.
+    /// The reason, shown to people.
     #[schema(value_type = Option<String>, max_length = 200)]
     pub reason: Option<Reason>,
 }
@@ -91,7 +92,7 @@ pub struct Mute {
     /// The member.
     #[schema(value_type = String)]
     pub user: UserId,
-    /// How long the mute lasts; without an end if absent.
+    /// How long the mute lasts. If absent, until `unmute`.
     #[schema(value_type = Option<u64>, minimum = 1)]
     pub for_ms: Option<DurationMs>,
 }
@@ -144,7 +145,7 @@ pub struct BanInfo {
     pub at_ms: u64,
     /// When it ends; 9007199254740991: never.
     pub until_ms: u64,
-    /// The reason, for people; may be empty.
+    /// The reason, shown to people; may be empty.
     pub reason: String,
 }
 
@@ -155,13 +156,13 @@ pub struct CreateLink {
     /// The room.
     #[schema(value_type = String)]
     pub room: RoomId,
-    /// How long the link is valid; without an end if absent.
+    /// How long the link is valid. If absent, until it is revoked.
     #[schema(value_type = Option<u64>, minimum = 1)]
     pub for_ms: Option<DurationMs>,
     /// How many users may join through it; any number if absent.
     #[schema(value_type = Option<u32>, minimum = 1)]
     pub uses_max: Option<LinkUses>,
-    /// Whether it is also an invitation to sign up. Only for admins of the staff, where people need one.
+    /// Whether it is also a sign-up invitation. Only for staff admins, and only if `auth.sign_up` is `invited`.
     pub sign_up: Option<bool>,
 }
 
@@ -193,7 +194,7 @@ pub struct LinkInfo {
     /// How many users may join through it; null: any number.
     #[schema(required)]
     pub uses_max: Option<u32>,
-    /// There if it is also an invitation to sign up.
+    /// Present and true while it is also a sign-up invitation.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub sign_up: bool,
@@ -234,7 +235,7 @@ pub struct Preview {
     pub topic: String,
     /// Its picture, empty if it has none.
     pub picture: String,
-    /// Where every node serves it, if it was uploaded.
+    /// The path of the picture on every node, if it was uploaded. It needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture_path: Option<String>,
     /// The number of joined members.
@@ -248,11 +249,11 @@ pub struct Preview {
 pub struct LinkCard {
     /// The title of the room.
     pub title: String,
-    /// The display name of who made the link.
+    /// The display name of the user who created the link.
     pub host: String,
     /// The number of joined members.
     pub members: u64,
-    /// Whether who has the link can sign up.
+    /// Whether somebody with this link can sign up.
     pub sign_up: bool,
 }
 

@@ -35,6 +35,6 @@ pub enum Role {
 pub enum MemberState {
     /// The user has joined.
     Joined,
-    /// The user is invited and has not answered yet.
+    /// The user is invited and has not accepted yet.
     Invited,
 }

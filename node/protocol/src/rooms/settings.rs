@@ -27,24 +27,24 @@ pub struct Features {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FeaturesChange {
-    /// See [`Features`].
+    /// Typing notices.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub typing: Option<bool>,
-    /// See [`Features`].
+    /// Read receipts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub receipts: Option<bool>,
-    /// See [`Features`].
+    /// Reactions to messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reactions: Option<bool>,
-    /// See [`Features`].
+    /// Threads.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub threads: Option<bool>,
-    /// See [`Features`].
+    /// Whether members see who is online.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub presence: Option<bool>,
 }
 
-/// The lowest role for each right that the room can configure.
+/// The minimum role for each right that the room can configure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Rights {
     /// To send messages.
@@ -61,26 +61,26 @@ pub struct Rights {
     pub delete_others: Role,
 }
 
-/// New lowest roles; absent rights stay as they are.
+/// New minimum roles. Absent rights stay as they are.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RightsChange {
-    /// See [`Rights`].
+    /// To send messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub send: Option<Role>,
-    /// See [`Rights`].
+    /// To invite users, by name or by link.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub invite: Option<Role>,
-    /// See [`Rights`].
+    /// To pin messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pin: Option<Role>,
-    /// See [`Rights`].
+    /// To change title, topic and picture.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub describe: Option<Role>,
-    /// See [`Rights`].
+    /// To mention everybody in a message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mention_room: Option<Role>,
-    /// See [`Rights`].
+    /// To delete other people's messages.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub delete_others: Option<Role>,
 }
@@ -105,7 +105,7 @@ impl KeptMessages {
     }
 }
 
-/// Which messages a room keeps from now on. What is absent or 0 is as the operator has set it for all rooms.
+/// Which messages a room keeps from now on. A field that is absent or 0 uses the operator's limit for all rooms.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RetentionChange {
@@ -141,22 +141,22 @@ pub struct Changed {
     /// The new picture; empty if it was removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
-    /// Where every node serves it, if it was uploaded.
+    /// The path of the picture on every node, if it was uploaded. It needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture_path: Option<String>,
     /// Features that were turned on or off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub features: Option<FeaturesChange>,
-    /// Rights that got another lowest role.
+    /// Rights whose minimum role was changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rights: Option<RightsChange>,
     /// Seconds between two messages of one member; 0: no slow mode.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub slow_mode_s: Option<u32>,
-    /// The highest number of members.
+    /// The maximum number of members.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub places_max: Option<u64>,
-    /// Which messages the room itself wants to keep.
+    /// The retention limits that the room itself has set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retention: Option<KeptMessages>,
 }

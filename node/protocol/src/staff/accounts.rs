@@ -40,10 +40,10 @@ pub struct Account {
     /// The role in the staff, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<StaffRole>,
-    /// The suspension that holds now, if there is one.
+    /// The current suspension, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub suspended: Option<Suspension>,
-    /// Whether the user logs in at another issuer, with its tokens or by OpenID Connect; absent if not.
+    /// Present and true if the user logs in by single sign-on, with another issuer's tokens or by OpenID Connect.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub logs_in_elsewhere: bool,
 }
@@ -92,7 +92,7 @@ pub struct EndSession {
 /// A generated password.
 #[derive(Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct RenewedPassword {
-    /// The password. It is shown this once.
+    /// The password. It is shown only in this response.
     pub password: String,
 }
 

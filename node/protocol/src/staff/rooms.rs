@@ -124,14 +124,14 @@ pub struct SetDefaultRoom {
 
 impl Check for SetDefaultRoom {}
 
-/// The rooms that everybody is brought into.
+/// The default rooms, which every user joins automatically.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct DefaultRooms {
     /// The rooms, in the order in which they were marked.
     pub rooms: Vec<DefaultRoom>,
 }
 
-/// A room that everybody is brought into.
+/// A default room, which every user joins automatically.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct DefaultRoom {
     /// The room.
@@ -142,12 +142,13 @@ pub struct DefaultRoom {
     /// The admin who marked it.
     #[schema(value_type = String)]
     pub by: UserId,
-    /// Why nobody is brought in for now; absent: people are.
+    /// Why no users are added at present. Absent while they are.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub paused: Option<DefaultRoomPause>,
 }
 
-/// Why a default room takes nobody in.
+/// Why no users are added to a default room: it is `full` or `archived`, or the admin who set it has lost the right to
+/// do so (`lapsed`). Another admin takes it over by setting it again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DefaultRoomPause {

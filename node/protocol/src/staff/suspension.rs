@@ -13,7 +13,7 @@ pub struct Suspend {
     /// The user.
     #[schema(value_type = String)]
     pub user: UserId,
-    /// How long the suspension lasts; without an end if absent.
+    /// How long the suspension lasts. If absent, until `restore`.
     #[schema(value_type = Option<u64>, minimum = 1)]
     pub for_ms: Option<DurationMs>,
     /// The reason, shown to the user.

@@ -21,7 +21,7 @@ pub struct TuneSetting {
 pub struct SettingChange {
     /// When it was made.
     pub at_ms: u64,
-    /// The admin who made it, or `operator`.
+    /// The admin who made it, or `operator` for `madang tune`.
     pub by: String,
     /// The name of the setting.
     pub name: String,
@@ -38,12 +38,13 @@ pub struct TunedSettings {
     pub tunables: Vec<TunableReport>,
     /// The newest 100 changes, newest first.
     pub changes: Vec<SettingChange>,
-    /// What `tune` cannot change. Nodes of older releases leave it out.
+    /// Settings from the configuration of the responding node, which `tune` cannot change. Nodes of older releases
+    /// leave it out.
     #[schema(required = false)]
     pub configured: ConfiguredSettings,
 }
 
-/// What a community needs to know of the answering node's configuration. A change takes a restart.
+/// Settings from the configuration of the responding node. Changing them takes a restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 pub struct ConfiguredSettings {
     /// `auth.sign_up`: who may create an account.
@@ -54,7 +55,7 @@ pub struct ConfiguredSettings {
     pub web_push: bool,
     /// `files.file_bytes_max`: the largest file; 0: no uploads.
     pub file_bytes_max: u64,
-    /// `files.user_bytes_max`: what the files of one user may take; 0: no limit.
+    /// `files.user_bytes_max`: the total size of one user's files; 0: no limit.
     pub user_bytes_max: u64,
 }
 
