@@ -1,5 +1,5 @@
-//! Tests that compare the tables in the code with those in `docs/protocol.md` and `docs/operations.md`, the
-//! contract with clients.
+//! Tests that compare the tables in the code with those in `docs/protocol.md`, and check the form of the OpenAPI
+//! document. `tests/generated/reference.test.mjs` compares that document with the API reference.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -12,8 +12,6 @@ use super::{ROUTES, document};
 
 /// The page on connections: errors, pushes, close codes.
 const PROTOCOL: &str = "protocol.md";
-/// The page on operations, one chapter per subject.
-const OPERATIONS: &str = "operations.md";
 
 fn page(name: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name)).unwrap()
@@ -65,25 +63,6 @@ fn the_error_table_is_the_one_of_the_protocol() {
 }
 
 #[test]
-fn operations_and_routes_are_those_of_the_protocol() {
-    let mut written = Vec::new();
-    for row in rows(&page(OPERATIONS), "operation") {
-        let http = &row[3];
-        let route = http.split('`').nth(1).unwrap();
-        let status = http.split('(').nth(1).map_or("200", |rest| &rest[..3]);
-        written.push((unquoted(&row[0]), route.to_owned(), status.to_owned()));
-    }
-    let ours: Vec<_> = ROUTES
-        .iter()
-        .map(|route| {
-            let line = format!("{} {}", route.method, route.path);
-            (route.operation.name().to_owned(), line, route.status.to_string())
-        })
-        .collect();
-    assert_eq!(ours, written);
-}
-
-#[test]
 fn every_operation_that_is_not_for_a_connection_has_exactly_one_route() {
     let routed: Vec<_> = ROUTES.iter().map(|route| route.operation).collect();
     let is_for_connections = |op: &Operation| matches!(op, Operation::Connect | Operation::RenewToken);
@@ -91,57 +70,33 @@ fn every_operation_that_is_not_for_a_connection_has_exactly_one_route() {
     assert_eq!(routed, all);
 }
 
-/// The names in a cell such as `room, title?, members? (up to 100 user ids)`, with `?` kept.
-fn field_names(cell: &str) -> BTreeSet<String> {
-    let mut depth = 0_usize;
-    let plain: String = cell
-        .chars()
-        .filter(|c| {
-            match c {
-                '(' => depth += 1,
-                ')' => depth -= 1,
-                _ => return depth == 0,
-            }
-            false
-        })
-        .collect();
-    plain
-        .replace(" or ", ",")
-        .split(',')
-        .map(|name| name.trim().to_owned())
-        .filter(|name| !name.is_empty())
-        .collect()
-}
-
 #[test]
 fn the_openapi_document_has_every_operation_with_the_fields_of_the_protocol() {
     let document = document();
     assert!(document["openapi"].as_str().unwrap().starts_with("3.1"));
-    for row in rows(&page(OPERATIONS), "operation") {
-        let (name, fields) = (unquoted(&row[0]), field_names(&row[1]));
-        let route = row[3].split('`').nth(1).unwrap();
-        let (method, path) = route.split_once(' ').unwrap();
-        let operation = &document["paths"][path][method.to_lowercase()];
-        assert_eq!(operation["operationId"], name.as_str(), "{route}");
+    for route in ROUTES {
+        let (name, request) = (route.operation.name(), serde_json::json!(route.operation.request_schema()));
+        let operation = &document["paths"][route.path][route.method.as_str().to_lowercase()];
+        assert_eq!(operation["operationId"], name);
+        assert!(operation["responses"][route.status.to_string()].is_object(), "{name}");
 
-        let mut ours = BTreeSet::new();
-        let mut add = |name: &str, required: bool| {
-            ours.insert(if required { name.to_owned() } else { format!("{name}?") });
-        };
         let parameters = operation["parameters"].as_array().into_iter().flatten();
         let (headers, parameters): (Vec<_>, Vec<_>) = parameters.partition(|each| each["in"] == "header");
-        for parameter in parameters {
-            add(parameter["name"].as_str().unwrap(), parameter["required"] == true);
+        let mut ours = fields(&operation["requestBody"]["content"]["application/json"]["schema"]);
+        ours.extend(parameters.iter().map(|each| (each["name"].as_str().unwrap(), each["required"] == true)));
+        if headers.iter().any(|each| each["name"] == "Idempotency-Key") {
+            ours.insert("cid", true);
         }
-        let body = &operation["requestBody"]["content"]["application/json"]["schema"];
-        let required: Vec<&str> =
-            body["required"].as_array().into_iter().flatten().filter_map(|name| name.as_str()).collect();
-        for name in body["properties"].as_object().into_iter().flat_map(|fields| fields.keys()) {
-            let may_be_header = name == "cid" && headers.iter().any(|each| each["name"] == "Idempotency-Key");
-            add(name, required.contains(&name.as_str()) || may_be_header);
-        }
-        assert_eq!(ours, fields, "{name}");
+        assert_eq!(ours, fields(&request), "{name}");
     }
+}
+
+/// The fields of an object's schema, and whether each is required.
+fn fields(schema: &Value) -> BTreeMap<&str, bool> {
+    let is_required =
+        |name: &str| schema["required"].as_array().is_some_and(|all| all.contains(&name.into()));
+    let names = schema["properties"].as_object().into_iter().flat_map(|fields| fields.keys());
+    names.map(|name| (name.as_str(), is_required(name))).collect()
 }
 
 #[test]
@@ -206,25 +161,24 @@ fn the_openapi_document_has_the_pushes_of_the_protocol() {
     assert_eq!(ours, written.iter().map(String::as_str).collect());
 }
 
+/// Generated clients name their modules after the tags.
 #[test]
-fn the_openapi_document_files_operations_under_the_chapters_of_the_protocol() {
+fn the_tags_of_the_openapi_document_stay_the_same() {
     let document = document();
-    let mut chapters = vec!["Connecting"];
-    let page = page(OPERATIONS);
-    for part in page.split("\n## ").skip(1) {
-        let chapter = part.lines().next().unwrap();
-        for row in rows(part, "operation") {
-            let (method, path) = row[3].split('`').nth(1).unwrap().split_once(' ').unwrap();
-            let operation = &document["paths"][path][method.to_lowercase()];
-            assert_eq!(operation["tags"], serde_json::json!([chapter]), "{method} {path}");
-            if chapters.last() != Some(&chapter) {
-                chapters.push(chapter);
-            }
-        }
+    let tags = document["tags"].as_array().unwrap();
+    let names: Vec<_> = tags.iter().map(|tag| tag["name"].as_str().unwrap()).collect();
+    assert_eq!(
+        names.join(", "),
+        "Connecting, Accounts, Rooms, Keeping rooms, Messages, Files and search, People, Notifications, Safety, \
+         Bots and webhooks, Presence and typing, Server keys, Buttons and commands, One webhook for all rooms, \
+         Live messages, Operators"
+    );
+    for route in ROUTES {
+        let is_chapter =
+            |tag: &&Value| tag.get("description").unwrap_or(&tag["name"]) == route.operation.chapter();
+        let operation = &document["paths"][route.path][route.method.as_str().to_lowercase()];
+        assert_eq!(operation["tags"], serde_json::json!([tags.iter().find(is_chapter).unwrap()["name"]]));
     }
-    chapters.push("Operators");
-    let listed: Vec<_> = document["tags"].as_array().unwrap().iter().map(|tag| &tag["name"]).collect();
-    assert_eq!(listed, chapters);
 }
 
 #[test]
@@ -233,7 +187,8 @@ fn the_openapi_document_says_what_a_retry_is_answered_and_what_needs_no_token() 
     for path in ["/v1/rooms/{room}/messages", "/v1/rooms/{room}/forwards"] {
         let answers = &document["paths"][path]["post"]["responses"];
         assert!(answers["201"]["content"].is_object(), "{path}");
-        assert_eq!(answers["200"]["content"], answers["201"]["content"], "{path}");
+        let schema = |status: &str| &answers[status]["content"]["application/json"]["schema"];
+        assert_eq!(schema("200"), schema("201"), "{path}");
     }
     assert_eq!(document["paths"]["/v1/login"]["post"]["security"], serde_json::json!([]));
     assert_eq!(document["paths"]["/v1/me"]["get"]["security"], serde_json::json!([{ "token": [] }]));

@@ -1,6 +1,6 @@
 //! The OpenAPI 3.1 document. Its schemas come from the types, in the form that [`flat`] gives them, and its operations
 //! from their table. The other routes ([`files`], [`pushes`], [`programs`], [`operators`]) are described by hand. The
-//! tests of the server check all that they send and get against it.
+//! tests of the server check all that they send and receive against it.
 
 mod endpoint;
 mod files;
@@ -8,6 +8,7 @@ mod flat;
 mod operators;
 mod programs;
 mod pushes;
+mod row_comment;
 mod schema;
 
 use std::collections::BTreeMap;
@@ -17,7 +18,7 @@ use madang_protocol::accounts::{Connect, RenewToken};
 use madang_protocol::error::Problem;
 use madang_protocol::files::UploadedFile;
 use madang_protocol::operation::{Access, Schemas};
-use madang_protocol::{Operation, Push};
+use madang_protocol::{ErrorKind, Operation, Push};
 use serde_json::{Map, Value, json};
 use utoipa::ToSchema;
 use utoipa::openapi::{RefOr, Schema};
@@ -26,17 +27,23 @@ use super::RoomsReport;
 use super::route::{ROUTES, Route};
 use super::stream::Polled;
 use crate::tunables::TunablesReport;
-use endpoint::{Endpoint, JSON};
+use endpoint::{ApiExample, Endpoint, JSON};
+use row_comment::{COMMON_ERRORS, RowComment};
 use schema::{named, object, text};
 
 const ABOUT: &str = "The client API over HTTP. The operations with `x-websocket` also exist over WebSocket at \
-    `/v1/ws`, which begins with `Connect` and also brings each `Push`. Later releases may add fields to answers, and \
-    kinds of events and pushes. Log in, put the token into *Authorize*, and try it out.";
+    `/v1/ws`, which begins with `Connect` and also delivers each `Push`. Later releases may add fields to responses, \
+    and kinds of events and pushes. Log in, put the token into *Authorize*, and try it out.";
+
+/// An example for each operation, by its name. `make docs` records them from a running node.
+const EXAMPLES: &str = include_str!("openapi/examples.json");
 
 /// The document.
 pub fn document() -> Value {
+    let mut examples: BTreeMap<String, ApiExample> = serde_json::from_str(EXAMPLES).unwrap_or_default();
+    let operations = ROUTES.iter().map(|route| operation(route, examples.remove(route.operation.name())));
     let others = [files::endpoints(), pushes::endpoints(), programs::endpoints(), operators::endpoints()];
-    let endpoints = ROUTES.iter().map(operation).chain(others.into_iter().flatten());
+    let endpoints = operations.chain(others.into_iter().flatten());
     let derived: Map<_, _> = schemas().into_iter().map(|(name, schema)| (name, json!(schema))).collect();
     let mut schemas = flat::flatten(&derived);
     let written = [pushes::schemas(), programs::schemas(), operators::schemas()];
@@ -50,7 +57,7 @@ pub fn document() -> Value {
         "info": { "title": "madang", "version": env!("CARGO_PKG_VERSION"), "description": ABOUT },
         // The node that serves the document.
         "servers": [{ "url": "/" }],
-        "tags": chapters.iter().map(|name| json!({ "name": name })).collect::<Vec<_>>(),
+        "tags": chapters.into_iter().map(tag).collect::<Vec<_>>(),
         "paths": by_path(endpoints),
         "webhooks": by_path(programs::webhooks()),
         "components": {
@@ -61,6 +68,13 @@ pub fn document() -> Value {
             },
         },
     })
+}
+
+fn tag(chapter: &'static str) -> Value {
+    match endpoint::tag(chapter) {
+        name if name == chapter => json!({ "name": name }),
+        name => json!({ "name": name, "description": chapter }),
+    }
 }
 
 fn by_path(endpoints: impl IntoIterator<Item = Endpoint>) -> BTreeMap<&'static str, Map<String, Value>> {
@@ -94,21 +108,39 @@ fn add<T: ToSchema>(schemas: &mut Schemas) {
     T::schemas(schemas);
 }
 
-fn operation(route: &'static Route) -> Endpoint {
-    let operation = route.operation;
-    let answer = [(JSON, named(&operation.response_schema().0))];
+fn operation(route: &'static Route, example: Option<ApiExample>) -> Endpoint {
+    let (operation, comment) = (route.operation, RowComment::of(route.operation));
+    let response = [(JSON, named(&operation.response_schema().0))];
     let mut endpoint = Endpoint::new(route.method.as_str(), route.path, operation.name())
-        .about(operation.chapter(), operation.doc().trim())
+        .about(operation.chapter(), &comment.summary)
         .also_by_websocket()
-        .answers(route.status, "done", answer.clone());
+        .returns(route.status, "done", response.clone());
     endpoint = match operation.access() {
         Access::Public => endpoint.public(),
         Access::Session => endpoint,
         Access::Ordered => endpoint
             .header("Idempotency-Key?", text("The `cid`, if the body has none. One of them is needed."))
-            .answers(200, "done before: the answer of the first time", answer),
+            .returns(200, "a retry: the response to the first request, with `dup: true`", response),
     };
-    add_fields(endpoint, route)
+    endpoint = add_errors(add_fields(endpoint, route), &comment).described(comment.description);
+    match example {
+        Some(example) => endpoint.with_example(route.status, example),
+        None => endpoint,
+    }
+}
+
+/// Adds a response for each status that the operation's errors have, with a list of them.
+fn add_errors(endpoint: Endpoint, comment: &RowComment) -> Endpoint {
+    let mut by_status = BTreeMap::<u16, (Vec<ErrorKind>, Vec<String>)>::new();
+    for (kind, sentence) in comment.errors() {
+        let (kinds, list) = by_status.entry(kind.http_status()).or_default();
+        kinds.push(kind);
+        list.push(format!("- {sentence}"));
+    }
+    let endpoint = endpoint.fails("default", "an error that every operation can return", &COMMON_ERRORS);
+    by_status
+        .into_iter()
+        .fold(endpoint, |endpoint, (status, (kinds, list))| endpoint.fails(status, &list.join("\n"), &kinds))
 }
 
 /// Spreads the fields of the request over path, query and body.

@@ -5,13 +5,14 @@ use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 
 use futures_util::FutureExt;
+use madang_node::http::ROUTES;
 use madang_test_support::push_service::PushService;
 use reqwest::{Method, Request};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::checked_http::{Asked, Http};
-use crate::document::{DOCUMENT, check, check_command, check_frame, json_body, parameters};
+use crate::document::{DOCUMENT, check, check_command, check_frame, check_parameter, json_body, parameters};
 use crate::node::TestNode;
 
 fn picture() -> Value {
@@ -78,6 +79,23 @@ async fn the_check_finds_an_answer_over_http_that_differs_from_the_document() {
         let read = async { drop(asked.check(answer.unwrap().into()).await.unwrap().bytes().await) };
         let complaint = complaint(read).await;
         assert!(complaint.contains(said) && complaint.is_empty() == said.is_empty(), "{path}: {complaint}");
+    }
+}
+
+#[test]
+fn every_operation_has_an_example_that_fits_the_document() {
+    for route in ROUTES {
+        let name = route.operation.name();
+        let operation = &DOCUMENT["paths"][route.path][route.method.as_str().to_lowercase()];
+        let response = &operation["responses"][route.status.to_string()]["content"]["application/json"];
+        assert!(response["example"].is_object(), "`{name}` has no example: run `make docs`");
+        check(name, &response["schema"], &response["example"]);
+        for parameter in parameters(operation) {
+            check_parameter(name, parameter, parameter.get("example").cloned());
+        }
+        if let Some(schema) = json_body(operation) {
+            check(name, schema, &operation["requestBody"]["content"]["application/json"]["example"]);
+        }
     }
 }
 

@@ -10,9 +10,9 @@ export interface About {
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
-  /** The same for everything about the same room, thread, message or person: a newer one replaces the older. */
+  /** Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the older one. */
   tag: string;
-  /** Seq of the first message of the thread, or of the message that got a reaction. */
+  /** The seq of the thread's root, or of the message that received a reaction. */
   thread?: number;
   /** Who caused it. */
   user: string;
@@ -26,7 +26,7 @@ export interface Account {
   devices: number;
   /** The name shown to other users. */
   display_name: string;
-  /** Whether the user logs in at another issuer, with its tokens or by OpenID Connect; absent if not. */
+  /** Present and true if the user logs in by single sign-on, with another issuer's tokens or by OpenID Connect. */
   logs_in_elsewhere?: boolean;
   role?: StaffRole;
   suspended?: Suspension;
@@ -42,7 +42,7 @@ export interface AccountWithSessions {
   devices: number;
   /** The name shown to other users. */
   display_name: string;
-  /** Whether the user logs in at another issuer, with its tokens or by OpenID Connect; absent if not. */
+  /** Present and true if the user logs in by single sign-on, with another issuer's tokens or by OpenID Connect. */
   logs_in_elsewhere?: boolean;
   role?: StaffRole;
   /** The number of rooms that the user is in. */
@@ -78,11 +78,11 @@ export interface AllRooms {
   stale?: boolean;
 }
 
-/** The part is taken. It is durable only with the finish. */
+/** The part was accepted. It is not durable until `finish` succeeds. */
 export interface Appended {
-  /** The UTF-8 bytes of the whole text so far. */
+  /** The length of the whole text so far, in UTF-8 bytes. */
   length: number;
-  /** There if a reader has asked to stop: finish now. */
+  /** Present and true if a member has called `ask_to_stop`. The sender should call `finish` now. */
   stop_asked?: boolean;
 }
 
@@ -136,7 +136,7 @@ export interface AuditEntryInvitationRevoked {
   link: string;
 }
 
-/** Made an invitation to sign up. */
+/** Created a sign-up invitation. */
 export interface AuditEntryInvited {
   act: 'invited';
   /** When it was taken. */
@@ -147,7 +147,7 @@ export interface AuditEntryInvited {
   link: string;
 }
 
-/** Made a server key. */
+/** Created a server key. */
 export interface AuditEntryKeyMade {
   act: 'key_made';
   /** When it was taken. */
@@ -158,7 +158,7 @@ export interface AuditEntryKeyMade {
   name: string;
 }
 
-/** Ended a server key. */
+/** Revoked a server key. */
 export interface AuditEntryKeyRevoked {
   act: 'key_revoked';
   /** When it was taken. */
@@ -180,7 +180,7 @@ export interface AuditEntryPasswordRenewed {
   user: string;
 }
 
-/** Let somebody who logs in elsewhere have a new account, after an operator had deleted theirs. */
+/** Allowed a single sign-on user to get a new account, after an operator had deleted the old one. */
 export interface AuditEntryReadmitted {
   act: 'readmitted';
   /** When it was taken. */
@@ -290,7 +290,7 @@ export interface BanInfo {
   by: string;
   /** The name shown to other users. */
   display_name: string;
-  /** The reason, for people; may be empty. */
+  /** The reason, shown to people; may be empty. */
   reason: string;
   /** When it ends; 9007199254740991: never. */
   until_ms: number;
@@ -334,7 +334,7 @@ export interface BotToken {
   name: string;
   /** Whether a connection uses it now. */
   online: boolean;
-  /** What it may do. */
+  /** Its scopes. */
   scopes: Array<Scope>;
   /** When it was last used, accurate to about five minutes. */
   seen_ms: number;
@@ -356,14 +356,14 @@ export interface Bots {
 
 /** A button below a message. */
 export interface Button {
-  /** What a press names: 1 to 64 bytes, unique in the message. */
+  /** The id that a press refers to: 1 to 64 bytes, unique in the message. */
   id: string;
-  /** What people read: one line. */
+  /** The text on the button: one line of up to 80 characters. */
   label: string;
   style?: ButtonStyle;
 }
 
-/** How a button stands out. */
+/** How a button is highlighted: `primary` for the usual choice, `danger` for an action that is hard to undo. */
 export type ButtonStyle = 'primary' | 'danger';
 
 /** The changes of a room's profile and settings. Only changed fields are present. */
@@ -371,9 +371,9 @@ export interface Changed {
   features?: FeaturesChange;
   /** The new picture; empty if it was removed. */
   picture?: string;
-  /** Where every node serves it, if it was uploaded. */
+  /** The path of the picture on every node, if it was uploaded. It needs no token. */
   picture_path?: string;
-  /** The highest number of members. */
+  /** The maximum number of members. */
   places_max?: number;
   retention?: KeptMessages;
   rights?: RightsChange;
@@ -391,7 +391,7 @@ export interface ClientLimits {
   commands_in_flight_max: number;
   /** The largest file that can be uploaded, in bytes. 0: none can. */
   file_bytes_max: number;
-  /** How long `focus` holds, in milliseconds. */
+  /** How long a `focus` request stays valid, in milliseconds. */
   focus_ms: number;
   /** The longest frame, in bytes. */
   frame_bytes_max: number;
@@ -410,7 +410,7 @@ export interface ClientLimits {
 /** The state of the cluster. Its other fields list the nodes and the raft groups. */
 export type ClusterReport = Record<string, unknown>;
 
-/** The `error` that answers a command over WebSocket. */
+/** The `error` in the response to a command over WebSocket. */
 export interface CommandError {
   /** The error's code in the error table. */
   code: number;
@@ -426,13 +426,13 @@ export interface CommandError {
   temporary: boolean;
 }
 
-/** What a community needs to know of the answering node's configuration. A change takes a restart. */
+/** Settings from the configuration of the responding node. Changing them takes a restart. */
 export interface ConfiguredSettings {
   /** `files.file_bytes_max`: the largest file; 0: no uploads. */
   file_bytes_max: number;
   /** `auth.sign_up`: who may create an account. */
   sign_up: SignUpBy;
-  /** `files.user_bytes_max`: what the files of one user may take; 0: no limit. */
+  /** `files.user_bytes_max`: the total size of one user's files; 0: no limit. */
   user_bytes_max: number;
   /** `safety.web_previews`: whether links get previews. */
   web_previews: boolean;
@@ -454,9 +454,9 @@ export interface Connected {
   cursor: string;
   /** Limits for clients. */
   limits: ClientLimits;
-  /** The node that answered. */
+  /** The node that handles this connection. */
   node: string;
-  /** Nodes to connect to if this one goes away, the best first. May be empty, and may include this node. */
+  /** Nodes to connect to if this one becomes unreachable, the best first. May be empty, and may include this node. */
   nodes: Array<string>;
   /** How often an idle connection is pinged, in milliseconds. */
   ping_ms: number;
@@ -485,7 +485,7 @@ export interface Contact {
   user: string;
 }
 
-/** The state of a contact between two users, as one of them sees it. */
+/** The state of a contact, as one user sees it: `asked` (this user has sent a request), `asking` (the other user has), `contact` or `none`. */
 export type ContactState = 'none' | 'asked' | 'asking' | 'contact';
 
 /** A page of contacts and contact requests, ordered by user id. */
@@ -566,11 +566,11 @@ export interface ContentOpaque {
 export interface ContentPoll {
   /** 2 to 20 different answers, each one line of up to 100 characters. */
   answers: Array<string>;
-  /** For how long it takes votes, up to a year; absent: until somebody ends it. */
+  /** For how long it accepts votes, up to a year. If absent, until somebody ends it. */
   for_ms?: number;
   /** Whether a voter may choose several answers. */
   multiple?: boolean;
-  /** Whether nobody learns who has voted, and for what. */
+  /** Whether it is hidden who has voted, and for what. */
   secret?: boolean;
   type: 'poll';
 }
@@ -608,7 +608,7 @@ export interface ContentVoice {
 /** Data of your own: a JSON object of up to 4,096 bytes, up to 8 deep. */
 export type Custom = Record<string, unknown>;
 
-/** A room that everybody is brought into. */
+/** A default room, which every user joins automatically. */
 export interface DefaultRoom {
   /** The admin who marked it. */
   by: string;
@@ -619,10 +619,10 @@ export interface DefaultRoom {
   title: string;
 }
 
-/** Why a default room takes nobody in. */
+/** Why no users are added to a default room: it is `full` or `archived`, or the admin who set it has lost the right to do so (`lapsed`). Another admin takes it over by setting it again. */
 export type DefaultRoomPause = 'full' | 'archived' | 'lapsed';
 
-/** The rooms that everybody is brought into. */
+/** The default rooms, which every user joins automatically. */
 export interface DefaultRooms {
   /** The rooms, in the order in which they were marked. */
   rooms: Array<DefaultRoom>;
@@ -636,7 +636,7 @@ export interface DeleteMark {
   user: string;
 }
 
-/** How a device is notified. */
+/** How a device is notified: over its open connection (`page`), by Web Push (`web`), by Firebase Cloud Messaging (`fcm`), by Apple's push service (`apns`), or by the operator's `webhook`. */
 export type DeviceType = 'page' | 'web' | 'fcm' | 'apns' | 'webhook';
 
 /** The edits of a message, in short. */
@@ -667,9 +667,9 @@ export interface Entry {
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
-  /** The same for everything about the same room, thread, message or person: a newer one replaces the older. */
+  /** Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the older one. */
   tag: string;
-  /** Seq of the first message of the thread, or of the message that got a reaction. */
+  /** The seq of the thread's root, or of the message that received a reaction. */
   thread?: number;
   /** Whether it is unread. */
   unread: boolean;
@@ -698,7 +698,7 @@ export interface EventBanned {
   /** When it was logged. */
   at_ms: number;
   kind: 'banned';
-  /** The reason, for people; may be empty. */
+  /** The reason, shown to people; may be empty. */
   reason: string;
   /** The room. */
   room: string;
@@ -720,9 +720,9 @@ export interface EventChanged {
   kind: 'changed';
   /** The new picture; empty if it was removed. */
   picture?: string;
-  /** Where every node serves it, if it was uploaded. */
+  /** The path of the picture on every node, if it was uploaded. It needs no token. */
   picture_path?: string;
-  /** The highest number of members. */
+  /** The maximum number of members. */
   places_max?: number;
   retention?: KeptMessages;
   rights?: RightsChange;
@@ -798,7 +798,7 @@ export interface EventEdited {
   user: string;
 }
 
-/** The room keeps nothing before this seq any more. Nobody did that: `user` has no meaning. */
+/** Retention has removed the room's oldest events. No user caused this, so `user` has no meaning. */
 export interface EventExpired {
   /** When it was logged. */
   at_ms: number;
@@ -869,7 +869,7 @@ export interface EventLeft {
   user: string;
 }
 
-/** The user made or took over a webhook to which the room's events are posted. */
+/** The user created or took over a webhook that receives the room's events. */
 export interface EventListening {
   /** When it was logged. */
   at_ms: number;
@@ -888,7 +888,7 @@ export interface EventListening {
 export interface EventMessage {
   /** When it was logged. */
   at_ms: number;
-  /** There if a bot sent it. */
+  /** Present and true if a bot sent it. */
   bot?: boolean;
   /** The buttons below the message. */
   buttons?: Array<Button>;
@@ -899,7 +899,7 @@ export interface EventMessage {
   deleted?: DeleteMark;
   edited?: EditMark;
   forward?: Forwarded;
-  /** There if it was said in another program and imported. It notifies nobody and is never unread. */
+  /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
   imported?: boolean;
   kind: 'message';
   live?: LiveState;
@@ -907,7 +907,7 @@ export interface EventMessage {
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;
   poll?: PollResult;
-  /** The number of reactions for each emoji. */
+  /** The number of reactions for each emoji, in the order in which the emojis were first used. */
   reactions?: Array<ReactionCount>;
   replies?: ThreadMark;
   /** The seq of the message that this one replies to. */
@@ -916,7 +916,7 @@ export interface EventMessage {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
-  /** There if a product's server sent it. The `user` of the event is `_server` if it speaks as the system. */
+  /** Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is `_server`. */
   server?: boolean;
   /** The text after all edits; empty if the message was deleted. */
   text: string;
@@ -1089,7 +1089,7 @@ export interface EventUnmuted {
   user: string;
 }
 
-/** Somebody voted in a poll, changed a vote or took it back. In an open poll that is the user; in a secret one `user` has no meaning. */
+/** The user voted in a poll, or changed or withdrew a vote. In a secret poll, `user` has no meaning. */
 export interface EventVoted {
   /** The indexes of the answers that the user has chosen now; absent in a secret poll. */
   answers?: Array<number>;
@@ -1126,30 +1126,30 @@ export interface Features {
 
 /** Features to turn on or off; absent ones stay as they are. */
 export interface FeaturesChange {
-  /** See [`Features`]. */
+  /** Whether members see who is online. */
   presence?: boolean;
-  /** See [`Features`]. */
+  /** Reactions to messages. */
   reactions?: boolean;
-  /** See [`Features`]. */
+  /** Read receipts. */
   receipts?: boolean;
-  /** See [`Features`]. */
+  /** Threads. */
   threads?: boolean;
-  /** See [`Features`]. */
+  /** Typing notices. */
   typing?: boolean;
 }
 
 /** Addresses of files. They need no token, and stay the same for an hour. */
 export interface FileAddresses {
-  /** By file: a path that every node serves. `&size=small` or `&size=large` asks for a smaller picture, `&download=1` for a download. */
+  /** For each file id, a path that every node serves. Append `&size=small` or `&size=large` for a smaller picture, or `&download=1` for a download. */
   addresses: Record<string, string>;
-  /** How long they are valid at least. */
+  /** For how many milliseconds the paths are valid, at least. */
   valid_ms: number;
 }
 
-/** What the content filter's hook answers. */
+/** The response of the content filter's hook. */
 export type FilterAnswer = Record<string, unknown>;
 
-/** What the content filter's hook is asked. */
+/** The request to the content filter's hook. */
 export interface FilterQuestion {
   /** The room, if it is in one. */
   room?: string;
@@ -1163,7 +1163,7 @@ export interface FilterQuestion {
 
 /** How the first admin is appointed. */
 export interface FirstAdmin {
-  /** What whoever runs the server types on its machine to make the caller an admin; absent: there is an admin. */
+  /** The command that an operator runs on the server to make the caller an admin. Absent if there is an admin. */
   command?: string;
 }
 
@@ -1173,13 +1173,13 @@ export interface FollowedThread {
   last: Event;
   /** How many of them mention the caller. */
   mentions: number;
-  /** The message on which it hangs. */
+  /** The message that started the thread. */
   root: Event;
-  /** Unread replies that stand only in this thread. */
+  /** Unread replies that appear only in this thread. */
   unread: number;
 }
 
-/** A page of followed threads: first those with unread replies, each part by the newest reply. */
+/** A page of followed threads: those with unread replies first, and within both groups by the newest reply. */
 export interface FollowedThreads {
   /** Where the next page starts, if there is one. */
   next: (string | null);
@@ -1213,11 +1213,11 @@ export interface FoundEvent {
 
 /** A page of found messages, the newest first. */
 export interface FoundMessages {
-  /** The messages. There may be fewer than were asked for, although there is a next page. */
+  /** The messages. There may be fewer than `limit` even if there is a next page. */
   found: Array<FoundEvent>;
   /** Where the next page begins; absent on the last one. */
   next?: string;
-  /** Present and true if some rooms could not be searched now. */
+  /** Present and true if some rooms could not be searched, or not all of their messages are indexed yet. */
   partial?: boolean;
 }
 
@@ -1229,7 +1229,7 @@ export interface Health {
   status: 'alive' | 'ready';
 }
 
-/** What concerned the caller, newest first. */
+/** A page of the caller's inbox, newest first. */
 export interface Inbox {
   /** The entries of the page. */
   entries: Array<Entry>;
@@ -1243,7 +1243,7 @@ export interface Inbox {
 
 /** How many entries of the inbox are unread. */
 export interface InboxUnread {
-  /** The number, also for the badge. */
+  /** The number of unread entries, which is also the app's badge. */
   unread: number;
 }
 
@@ -1291,16 +1291,16 @@ export type KeyDeed = 'user_set' | 'room_made' | 'room_set' | 'member_added' | '
 /** Something that a server key may be allowed to do. */
 export type KeyScope = 'users' | 'rooms' | 'send' | 'webhook';
 
-/** The language of fixed words in notifications. */
+/** The language of the texts that the server adds to notifications. */
 export type Language = 'en' | 'ko';
 
 /** What an invitation link shows to somebody without an account. */
 export interface LinkCard {
-  /** The display name of who made the link. */
+  /** The display name of the user who created the link. */
   host: string;
   /** The number of joined members. */
   members: number;
-  /** Whether who has the link can sign up. */
+  /** Whether somebody with this link can sign up. */
   sign_up: boolean;
   /** The title of the room. */
   title: string;
@@ -1316,7 +1316,7 @@ export interface LinkInfo {
   created_ms: number;
   /** The id of the link. */
   link: string;
-  /** There if it is also an invitation to sign up. */
+  /** Present and true while it is also a sign-up invitation. */
   sign_up?: boolean;
   /** When it expires; 9007199254740991: never. */
   until_ms: number;
@@ -1332,14 +1332,14 @@ export interface Links {
   links: Array<LinkInfo>;
 }
 
-/** How far a live message is. */
+/** The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`, or `abandoned` because its sender sent no more parts. */
 export type LiveState = 'writing' | 'finished' | 'stopped' | 'abandoned';
 
 /** The text of a live message so far. */
 export interface LiveText {
-  /** Its UTF-8 bytes: the offset of the next part. */
+  /** Its length in UTF-8 bytes, which is the offset of the next part. */
   length: number;
-  /** How far the message is. */
+  /** The state of the message. */
   live: LiveState;
   /** The whole text. */
   text: string;
@@ -1357,15 +1357,15 @@ export interface LoggedIn {
   user: string;
 }
 
-/** Where people log in who have an account elsewhere. Their first login creates one here, whoever else may sign up. */
+/** An OpenID Connect provider. A person's first login there creates an account here, whatever the sign-up policy is. */
 export interface LoginProvider {
   /** The provider's name. */
   label: string;
-  /** The address that a browser opens to log in. It comes back to the chat page. */
+  /** The URL that a browser opens to log in. The browser is then redirected back to the chat page. */
   url: string;
 }
 
-/** A file: one that was uploaded to the room (`file`), or one that is stored elsewhere, at `url` or under the id `media` in the clients' media service. Of an uploaded file the node itself tells name, type and size. */
+/** A file that was uploaded to the room (`file`), or that is stored elsewhere: at `url`, or under the id `media` in the clients' media service. For an uploaded file, the node fills in the name, type and size. */
 export interface Media {
   /** The size in bytes. */
   bytes?: number;
@@ -1391,7 +1391,7 @@ export interface Media {
 
 /** One member. */
 export interface Member {
-  /** There if it is a bot. */
+  /** Present and true if the user is a bot. */
   bot?: boolean;
   /** The name shown to other users. */
   display_name: string;
@@ -1426,7 +1426,7 @@ export interface Members {
   stale?: boolean;
 }
 
-/** A page of messages that mention the caller by name, the newest first. */
+/** A page of messages that mention the caller, newest first. */
 export interface MentionList {
   /** The messages. */
   mentions: Array<Event>;
@@ -1448,7 +1448,7 @@ export interface Mentions {
 
 /** A message. */
 export interface Message {
-  /** There if a bot sent it. */
+  /** Present and true if a bot sent it. */
   bot?: boolean;
   /** The buttons below the message. */
   buttons?: Array<Button>;
@@ -1459,19 +1459,19 @@ export interface Message {
   deleted?: DeleteMark;
   edited?: EditMark;
   forward?: Forwarded;
-  /** There if it was said in another program and imported. It notifies nobody and is never unread. */
+  /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
   imported?: boolean;
   live?: LiveState;
   mentions?: Mentions;
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;
   poll?: PollResult;
-  /** The number of reactions for each emoji. */
+  /** The number of reactions for each emoji, in the order in which the emojis were first used. */
   reactions?: Array<ReactionCount>;
   replies?: ThreadMark;
   /** The seq of the message that this one replies to. */
   reply?: number;
-  /** There if a product's server sent it. The `user` of the event is `_server` if it speaks as the system. */
+  /** Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is `_server`. */
   server?: boolean;
   /** The text after all edits; empty if the message was deleted. */
   text: string;
@@ -1511,9 +1511,9 @@ export interface My {
   state: MemberState;
   /** The threads that the caller follows; absent: none. */
   threads?: Array<ThreadReadMark>;
-  /** Unread messages from other people. */
+  /** Unread messages from other people; 0 while the caller is only invited. */
   unread: number;
-  /** How many of `unread` stand only in threads; absent: none. */
+  /** How many of `unread` appear only in threads. Absent if there are none. */
   unread_in_threads?: number;
 }
 
@@ -1524,11 +1524,11 @@ export interface MyPresence {
   status?: Status;
 }
 
-/** The one webhook of a bot, or of the product. */
+/** The account-wide webhook of a bot, or of the product. */
 export interface MyWebhook {
   /** When it was set. */
   created_ms: number;
-  /** With what requests are signed, by Standard Webhooks. Only `set_my_webhook` shows it. */
+  /** The secret with which requests are signed, as in Standard Webhooks. Only `set_my_webhook` returns it. */
   secret?: string;
   /** Since when it has failed or been off. */
   since_ms?: number;
@@ -1550,9 +1550,9 @@ export interface NewBotToken {
 
 /** A new webhook. Its secrets are shown only now. */
 export interface NewWebhook {
-  /** With what requests to `address` are signed, by Standard Webhooks. */
+  /** The secret with which requests to `address` are signed, as in Standard Webhooks. */
   secret?: string;
-  /** Where programs post messages. Whoever knows it can. */
+  /** The URL to which programs post messages. Anybody who knows it can post. */
   url: string;
   /** The id of the webhook. */
   webhook: string;
@@ -1572,7 +1572,7 @@ export interface Notification {
   at_ms: number;
   /** How many entries of the inbox are unread. */
   badge: number;
-  /** Only in `notification_changed`: it has ended, and has no words. */
+  /** Only in `notification_changed`: the notification has ended, and has no text. */
   closed?: boolean;
   /** The same for each repeat. */
   id: string;
@@ -1582,11 +1582,11 @@ export interface Notification {
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
-  /** The same for everything about the same room, thread, message or person: a newer one replaces the older. */
+  /** Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the older one. */
   tag: string;
   /** The rest, as the user's settings allow. */
   text: string;
-  /** Seq of the first message of the thread, or of the message that got a reaction. */
+  /** The seq of the thread's root, or of the message that received a reaction. */
   thread?: number;
   /** The first line. */
   title: string;
@@ -1594,7 +1594,7 @@ export interface Notification {
   user: string;
 }
 
-/** What the push webhook gets. */
+/** What the push webhook receives. */
 export interface NotificationPost {
   data: NotificationPostData;
   type: 'notification';
@@ -1602,7 +1602,7 @@ export interface NotificationPost {
 
 /** A notification for one device. */
 export interface NotificationPostData {
-  /** The device, as `subscribe` has named it. */
+  /** The device, as given to `subscribe`. */
   address: string;
   /** When it happened. */
   at_ms: number;
@@ -1620,7 +1620,7 @@ export interface NotificationPostData {
   room?: string;
   /** The message. */
   seq?: number;
-  /** It takes the place of the one with this tag, and should make no sound. */
+  /** It replaces the notification with this tag, and should make no sound. */
   silent?: boolean;
   /** It replaces an earlier notification with this tag. */
   tag: string;
@@ -1640,12 +1640,12 @@ export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody'
 /** The caller's settings for notifications. */
 export interface NotificationSettings {
   device?: DeviceType;
-  /** Until when nothing rings; absent: there is no pause. */
+  /** Until when notifications are paused, if they are. */
   paused_until_ms?: number;
   quiet_hours?: QuietTimes;
   /** What a notification shows. */
   show: Shows;
-  /** The key with which browsers subscribe; absent: this cluster has no web push. */
+  /** The public key with which browsers subscribe to Web Push. Absent if this cluster has no Web Push. */
   web_push_key?: string;
 }
 
@@ -1655,25 +1655,25 @@ export interface OfferedCommand {
   bot: string;
   /** What it does. */
   description: string;
-  /** What follows the slash. */
+  /** The name after the slash. */
   name: string;
-  /** What follows the name. */
+  /** Its arguments. */
   usage?: string;
 }
 
 /** A command of the calling bot. */
 export interface OwnCommand {
-  /** What it does: one line. */
+  /** What the command does: one line of up to 100 characters. */
   description: string;
-  /** What follows the slash: `a-z 0-9 _ -`, or letters of other scripts. */
+  /** The name after the slash: 1 to 32 characters of `a-z 0-9 _ -`, or letters of other scripts. */
   name: string;
-  /** What follows the name, such as `<city>`: one line. */
+  /** Its arguments, such as `<city>`: one line of up to 100 characters. */
   usage?: string;
 }
 
 /** The commands of the calling bot. */
 export interface OwnCommands {
-  /** Up to 50. They replace all earlier ones. */
+  /** The bot's commands, up to 50. */
   commands: Array<OwnCommand>;
 }
 
@@ -1701,7 +1701,7 @@ export interface People {
 
 /** A user found by a search. */
 export interface Person {
-  /** There if it is a bot. */
+  /** Present and true if the user is a bot. */
   bot?: boolean;
   /** The name shown to other users. */
   display_name: string;
@@ -1729,27 +1729,27 @@ export interface Pins {
   pins: Array<PinnedMessage>;
 }
 
-/** What a poll has beside its question, which is the text of the message. */
+/** The answers and options of a poll. Its question is the text of the message. */
 export interface PollContent {
   /** 2 to 20 different answers, each one line of up to 100 characters. */
   answers: Array<string>;
-  /** For how long it takes votes, up to a year; absent: until somebody ends it. */
+  /** For how long it accepts votes, up to a year. If absent, until somebody ends it. */
   for_ms?: number;
   /** Whether a voter may choose several answers. */
   multiple?: boolean;
-  /** Whether nobody learns who has voted, and for what. */
+  /** Whether it is hidden who has voted, and for what. */
   secret?: boolean;
 }
 
-/** A poll as it stands now. */
+/** The current result of a poll. */
 export interface PollResult {
   /** The votes for each answer. */
   counts: Array<number>;
   /** When somebody ended it. */
   ended_ms?: number;
-  /** When it ends by itself. No event tells of that. */
+  /** When it ends automatically. No event is logged at that time. */
   ends_ms?: number;
-  /** The indexes of the answers that the caller has chosen; only on pages, not in pushes. */
+  /** The indexes of the answers that the caller has chosen. Only in `history`, `thread` and `pins`, not in pushes. */
   mine?: Array<number>;
   /** How many people have voted. */
   voters: number;
@@ -1817,7 +1817,7 @@ export interface Preview {
   members: number;
   /** Its picture, empty if it has none. */
   picture: string;
-  /** Where every node serves it, if it was uploaded. */
+  /** The path of the picture on every node, if it was uploaded. It needs no token. */
   picture_path?: string;
   /** The room. */
   room: string;
@@ -1829,9 +1829,9 @@ export interface Preview {
 
 /** The caller's privacy settings. */
 export interface Privacy {
-  /** Whether searches of all users find the caller. Searches among a room's members always do. */
+  /** Whether searches of all users find the caller. `members` of a shared room always does. */
   findable: boolean;
-  /** Whether other users cannot see how far the caller has read. */
+  /** Whether read receipts are hidden from other users. If so, only the caller's own devices learn what is read from then on, and `mark_read` does not move `received_seq`. */
   private_reading: boolean;
 }
 
@@ -1857,22 +1857,22 @@ export interface Problem {
 
 /** The public profile of a user. */
 export interface Profile {
-  /** There if it is a bot. */
+  /** Present and true if the user is a bot. */
   bot?: boolean;
   /** When the account was created. */
   created_ms: number;
   custom?: Custom;
-  /** There if the account was deleted. The display name is "Deleted user" then. */
+  /** Present and true if the account was deleted. The display name is then "Deleted user". */
   deleted?: boolean;
   /** The name shown to other users. */
   display_name: string;
-  /** Who owns the bot. */
+  /** The user who owns the bot. */
   owner?: string;
   /** The path of the user's picture, if there is one. It needs no token. */
   picture?: string;
   /** The login name. */
   user: string;
-  /** There in the answer of `me` if the account has no password here, because its user logs in elsewhere. */
+  /** Only in the response to `me`: present and true if the account has no password, because its user logs in by single sign-on. */
   without_password?: boolean;
 }
 
@@ -1932,12 +1932,12 @@ export interface PushEvent {
   event: Event;
 }
 
-/** How far a room's log goes. Clients read the events that were not pushed. */
+/** The length of a room's log. Clients read the events that were not pushed from `history`. */
 export interface PushHead {
   head: PushHeadData;
 }
 
-/** How far a room's log goes. Clients read the events that were not pushed. */
+/** The length of a room's log. Clients read the events that were not pushed from `history`. */
 export interface PushHeadData {
   /** The seq of the newest event. */
   last_seq: number;
@@ -1952,7 +1952,7 @@ export interface PushInbox {
 
 /** The user's inbox changed. */
 export interface PushInboxData {
-  /** The tags of what was read on any device, or taken back: their notifications can be closed. */
+  /** The tags of entries that were read on any device, or removed. Their notifications can be closed. */
   read: Array<string>;
   /** How many entries are unread, also for the badge. */
   unread: number;
@@ -1981,26 +1981,26 @@ export interface PushMyRoomData {
   room: string;
 }
 
-/** A notification for the user. A page that shows it says so with `notification_shown`. */
+/** A notification for the user. A client that shows it calls `notification_shown`. */
 export interface PushNotification {
-  /** A notification for the user. A page that shows it says so with `notification_shown`. */
+  /** A notification for the user. A client that shows it calls `notification_shown`. */
   notification: Notification;
 }
 
-/** The notification with this tag gets these words without a sound, or is `closed`. A page that has done so, or does not show it, says so with `notification_shown`. */
+/** The notification with this tag is updated silently, or is `closed`. A client that has applied the change, or does not show the notification, calls `notification_shown`. */
 export interface PushNotificationChanged {
-  /** The notification with this tag gets these words without a sound, or is `closed`. A page that has done so, or does not show it, says so with `notification_shown`. */
+  /** The notification with this tag is updated silently, or is `closed`. A client that has applied the change, or does not show the notification, calls `notification_shown`. */
   notification_changed: Notification;
 }
 
-/** New text of a live message. It may be lost: after a gap, ask `live_text`. */
+/** New text of a live message. It may be lost: after a gap, call `live_text`. */
 export interface PushPart {
   part: PushPartData;
 }
 
-/** New text of a live message. It may be lost: after a gap, ask `live_text`. */
+/** New text of a live message. It may be lost: after a gap, call `live_text`. */
 export interface PushPartData {
-  /** The UTF-8 bytes of the whole text before this part. */
+  /** The length of the whole text before this part, in UTF-8 bytes. */
   offset: number;
   /** The room. */
   room: string;
@@ -2023,13 +2023,13 @@ export interface PushRead {
 
 /** A read marker of the user moved, on any device, or the user has begun to follow a thread. */
 export interface PushReadData {
-  /** The numbers include the room's events up to this seq; absent: those that came before. */
+  /** The counts include the room's events up to this seq. If absent, they include the events received so far. */
   last_seq?: number;
   /** How many of them mention the user. */
   mentions: number;
   /** Everything up to this seq is read, in threads too. */
   read_seq: number;
-  /** Of two with the same `last_seq`, that with the greater number is newer; absent: 0. */
+  /** Of two states with the same `last_seq`, the one with the greater version is newer. Absent if 0. */
   read_version?: number;
   /** The room. */
   room: string;
@@ -2039,7 +2039,7 @@ export interface PushReadData {
   threads?: Array<ThreadReadMark>;
   /** Unread messages from other people. */
   unread: number;
-  /** How many of `unread` stand only in threads; absent: none. */
+  /** How many of `unread` appear only in threads. Absent if there are none. */
   unread_in_threads?: number;
 }
 
@@ -2066,12 +2066,12 @@ export interface PushRoomAdded {
   room_added: Room;
 }
 
-/** The user left a room, declined an invitation or was kicked. */
+/** The user left a room, declined an invitation or was removed. */
 export interface PushRoomRemoved {
   room_removed: PushRoomRemovedData;
 }
 
-/** The user left a room, declined an invitation or was kicked. */
+/** The user left a room, declined an invitation or was removed. */
 export interface PushRoomRemovedData {
   /** The room. */
   room: string;
@@ -2137,7 +2137,7 @@ export interface PushTypingData {
   user: string;
 }
 
-/** New quiet hours; without any field there are none any more. */
+/** New quiet hours. `{}` removes them. */
 export interface QuietHoursAsked {
   /** When they begin, such as `22:00`. */
   from?: string;
@@ -2147,7 +2147,7 @@ export interface QuietHoursAsked {
   to?: string;
 }
 
-/** A time of each day in which nothing rings. It may go over midnight. */
+/** Hours of each day in which no notifications are sent. They may span midnight. A time that occurs twice when summer time ends refers to its first occurrence. */
 export interface QuietTimes {
   /** When it begins, such as `22:00`. */
   from: string;
@@ -2185,7 +2185,7 @@ export interface ReactionCount {
   count: number;
   /** The emoji. */
   emoji: string;
-  /** Whether the caller is one of them; only on pages, not in pushes. */
+  /** Whether the caller is one of them. Only in `history`, `thread` and `pins`, not in pushes. */
   mine?: boolean;
 }
 
@@ -2199,13 +2199,13 @@ export interface Reactions {
 
 /** The caller's read markers in a room, and what is unread. */
 export interface ReadMark {
-  /** The numbers include the room's events up to this seq; absent: those that came before. */
+  /** The counts include the room's events up to this seq. If absent, they include the events received so far. */
   last_seq?: number;
   /** How many of them mention the user, by name or together with everybody. */
   mentions: number;
   /** Everything up to this seq is read, in threads too. */
   read_seq: number;
-  /** Of two with the same `last_seq`, that with the greater number is newer; absent: 0. */
+  /** Of two states with the same `last_seq`, the one with the greater version is newer. Absent if 0. */
   read_version?: number;
   /** How far the room itself is read; absent: as far as `read_seq`. */
   room_read_seq?: number;
@@ -2213,7 +2213,7 @@ export interface ReadMark {
   threads?: Array<ThreadReadMark>;
   /** Unread messages from other people. */
   unread: number;
-  /** How many of `unread` stand only in threads; absent: none. */
+  /** How many of `unread` appear only in threads. Absent if there are none. */
   unread_in_threads?: number;
 }
 
@@ -2250,7 +2250,7 @@ export interface RenewToken {
 
 /** A generated password. */
 export interface RenewedPassword {
-  /** The password. It is shown this once. */
+  /** The password. It is shown only in this response. */
   password: string;
 }
 
@@ -2315,7 +2315,7 @@ export interface Reports {
 /** Whether the session could resume from the cursor. */
 export type Resume = 'ok' | 'limited' | 'reset';
 
-/** Which messages a room keeps from now on. What is absent or 0 is as the operator has set it for all rooms. */
+/** Which messages a room keeps from now on. A field that is absent or 0 uses the operator's limit for all rooms. */
 export interface RetentionChange {
   /** Those that are less than this many days old. */
   days?: number;
@@ -2323,7 +2323,7 @@ export interface RetentionChange {
   messages?: number;
 }
 
-/** The lowest role for each right that the room can configure. */
+/** The minimum role for each right that the room can configure. */
 export interface Rights {
   /** To delete other people's messages. */
   delete_others: Role;
@@ -2339,7 +2339,7 @@ export interface Rights {
   send: Role;
 }
 
-/** New lowest roles; absent rights stay as they are. */
+/** New minimum roles. Absent rights stay as they are. */
 export interface RightsChange {
   delete_others?: Role;
   describe?: Role;
@@ -2359,11 +2359,11 @@ export interface Room {
   /** When it was created. */
   created_ms: number;
   custom?: Custom;
-  /** What to call a group without a title: the names of the other members, as in `Ara, Jun, Minji +2`. */
+  /** For members and invited users of a group without a title: the names of up to three other members, ordered by user id, as in `Ara, Jun, Minji +2`. Read the room again when its members change. */
   default_title?: string;
   /** The features that are turned on. */
   features: Features;
-  /** The product's own name for the room. */
+  /** The key by which the product identifies the room, if it has set one. */
   key?: string;
   /** Its kind. */
   kind: RoomKind;
@@ -2374,18 +2374,18 @@ export interface Room {
   /** The number of joined members. */
   members: number;
   my: (My | null);
-  /** What of it the room itself has set; absent: nothing. */
+  /** The retention limits that the room itself has set, if any. */
   own_retention?: KeptMessages;
   peer?: Profile;
   /** Its picture, empty if it has none. */
   picture: string;
-  /** Where every node serves it, if it was uploaded. */
+  /** The path of the picture on every node, if it was uploaded. It needs no token. */
   picture_path?: string;
-  /** The highest number of members, invited users included. */
+  /** The maximum number of members, including invited users. */
   places_max: number;
-  /** Which messages stay, by the limits of the room and of the server; absent: all. */
+  /** The effective retention limits, from the room's and the operator's settings. Absent if all messages are kept. */
   retention?: KeptMessages;
-  /** The lowest role for each right that the room can configure. */
+  /** The minimum role for each right that the room can configure. */
   rights: Rights;
   /** Its id. */
   room: string;
@@ -2403,7 +2403,7 @@ export interface Room {
 export interface RoomCommands {
   /** The commands, bot by bot. */
   commands: Array<OfferedCommand>;
-  /** There if the list may not be complete. */
+  /** Present and true if the list may be incomplete, because it does not fit into the response or a shard cannot be read. */
   more?: boolean;
 }
 
@@ -2418,7 +2418,7 @@ export interface RoomEventsPost {
 
 /** Events of a room. */
 export interface RoomEventsPostData {
-  /** In order, without holes. */
+  /** In order, without gaps. */
   events: Array<Event>;
   /** The room. */
   room: string;
@@ -2443,7 +2443,7 @@ export interface RoomListeners {
   listeners: Array<RoomListener>;
 }
 
-/** Which messages of a room notify a user. */
+/** Which messages of a room notify a user: `all`, `mentions` (also replies, and threads that the user takes part in) or `nothing`. In rooms of more than 100 people, `all` means the same as `mentions`. */
 export type RoomNotify = 'all' | 'mentions' | 'nothing';
 
 /** One room. */
@@ -2515,14 +2515,14 @@ export interface SavedMessages {
   stale?: boolean;
 }
 
-/** Something that a bot's token may be allowed to do. */
+/** A scope of a bot token. `read` reads rooms, messages, files and profiles. `send` sends messages and files. `rooms` creates, joins, leaves and moderates rooms. */
 export type Scope = 'read' | 'send' | 'rooms';
 
-/** The message was sent: it is on stable storage. */
+/** The event that the request has logged. It is on stable storage. */
 export interface Sent {
   /** When it was logged. */
   at_ms: number;
-  /** Whether this repeats the response to an earlier send with the same cid. */
+  /** Whether the request changed nothing: it repeats an earlier one with the same cid, or what it requests has been true since the event `seq` or before. */
   dup: boolean;
   /** Its position in the room's log. */
   seq: number;
@@ -2539,7 +2539,7 @@ export interface ServerKeyInfo {
   id: string;
   /** Its name, which the audit log shows. */
   name: string;
-  /** What it may do. */
+  /** Its scopes. */
   scopes: Array<KeyScope>;
   /** When it was last used, accurate to about five minutes. */
   seen_ms: number;
@@ -2561,7 +2561,7 @@ export interface SessionInfo {
   device: string;
   /** Whether it is connected now, to any node. */
   online: boolean;
-  /** When the session was last active, accurate to about five minutes. */
+  /** When the session was last active, accurate to about five minutes. It is stored half a minute later, and lost if the node dies before that. */
   seen_ms: number;
   /** The id of the session. */
   session: string;
@@ -2577,7 +2577,7 @@ export interface Sessions {
 export interface SettingChange {
   /** When it was made. */
   at_ms: number;
-  /** The admin who made it, or `operator`. */
+  /** The admin who made it, or `operator` for `madang tune`. */
   by: string;
   /** The value before. */
   from: number;
@@ -2621,15 +2621,15 @@ export interface SharedRoomMember {
   user: string;
 }
 
-/** What a notification shows. */
+/** What a notification shows: the sender, room and text (`all`), the sender and room (`sender`), or only that there is news (`nothing`). */
 export type Shows = 'all' | 'sender' | 'nothing';
 
-/** Who may sign up. */
+/** Who may sign up: everybody (`open`), people with an invitation (`invited`), or nobody, so that operators create the accounts (`closed`). */
 export type SignUpBy = 'open' | 'invited' | 'closed';
 
 /** An invitation to sign up. */
 export interface SignUpInvitation {
-  /** Who made it; `operator`: somebody who runs the server. */
+  /** The user who created it, or `operator` if it was created on the command line. */
   by: string;
   /** The secret code: whoever has it can sign up. */
   code: string;
@@ -2666,7 +2666,7 @@ export interface Staff {
 
 /** A member of the staff. */
 export interface StaffMember {
-  /** The user who appointed them; null for those named in the node's settings. */
+  /** The user who appointed them. Null for admins who are listed in `safety.admins`. */
   by?: string;
   /** The role. */
   role: StaffRole;
@@ -2677,7 +2677,7 @@ export interface StaffMember {
 /** The role of a member of the staff. */
 export type StaffRole = 'moderator' | 'admin' | 'none';
 
-/** Whether a user is online. */
+/** Whether a user is `online` (a device is in use), `idle` (connected, but no device is in use) or `offline`. */
 export type State = 'online' | 'idle' | 'offline';
 
 /** The presence that a user wants others to see. */
@@ -2687,7 +2687,7 @@ export type StateAsked = 'online' | 'idle' | 'invisible';
 export interface Status {
   /** An emoji; absent if there is none. */
   emoji?: string;
-  /** When the status ends; absent: when it is changed. */
+  /** When the status expires. Absent if it stays until it is changed. */
   expires_ms?: number;
   /** A text; absent if there is none. */
   text?: string;
@@ -2697,7 +2697,7 @@ export interface Status {
 export interface StatusAsked {
   /** An emoji, up to 16 characters. */
   emoji?: string;
-  /** When the status ends; absent: when it is changed. */
+  /** When the status expires. Absent if it stays until it is changed. */
   expires_ms?: number;
   /** Instead of `expires_ms`: how long the status lasts from now on, up to ten years. */
   for_ms?: number;
@@ -2728,9 +2728,9 @@ export type StreamData = (Push | StreamConnect | StreamClose);
 
 /** A ticket for an event stream. */
 export interface StreamTicket {
-  /** What opens the stream. */
+  /** The ticket. Pass it as the query parameter `ticket`. */
   ticket: string;
-  /** How long it opens a first stream, in milliseconds. It opens that stream again later. */
+  /** For how many milliseconds it can open a new stream. After that it can still reopen the same stream. */
   valid_ms: number;
 }
 
@@ -2772,11 +2772,11 @@ export interface ThreadReadMark {
   read_seq: number;
   /** The seq of its root. */
   thread: number;
-  /** Unread replies that stand only in this thread. */
+  /** Unread replies that appear only in this thread. */
   unread: number;
 }
 
-/** The connection goes on with the new token. */
+/** The connection continues with the new token. */
 export interface TokenRenewed {
   /** How long it is valid, in milliseconds; absent: as long as the session exists. */
   token_ms?: number;
@@ -2808,7 +2808,7 @@ export interface TunablesReport {
 export interface TunedSettings {
   /** The newest 100 changes, newest first. */
   changes: Array<SettingChange>;
-  /** What `tune` cannot change. Nodes of older releases leave it out. */
+  /** Settings from the configuration of the responding node, which `tune` cannot change. Nodes of older releases leave it out. */
   configured?: ConfiguredSettings;
   /** The settings. */
   tunables: Array<Tunable>;
@@ -2828,7 +2828,7 @@ export interface Unread {
   threads?: number;
   /** Unread messages from other people. */
   unread: number;
-  /** How many of `unread` stand only in threads; absent: none. */
+  /** How many of `unread` appear only in threads. Absent if there are none. */
   unread_in_threads?: number;
 }
 
@@ -2842,13 +2842,13 @@ export interface UploadedFile {
   file: string;
   /** The height in pixels. */
   height?: number;
-  /** A picture or video that may still say where it was taken: ask the sender before it is sent. */
+  /** Whether it is a picture or video that may still contain the location where it was taken. If so, ask the user before you send it. */
   may_have_location?: boolean;
-  /** Its type, found by its content. */
+  /** Its MIME type, detected from its content. */
   mime: string;
   /** Its name. */
   name: string;
-  /** What it is sent as. */
+  /** The `content.type` with which to send it. */
   type: SentAs;
   /** The width in pixels. */
   width?: number;
@@ -2865,15 +2865,15 @@ export interface Version {
 
 /** What a card about a web page shows. All texts are on one line. */
 export interface WebPageCard {
-  /** Where every node serves a small copy of the page's picture, without a token, for a day at least. */
+  /** The path of a small copy of the page's picture. Every node serves it without a token, for one or two days. */
   picture?: string;
   /** The page's host. */
   site: string;
-  /** What the page says it is about; may be empty. */
+  /** The page's description; may be empty. */
   text: string;
   /** The page's title. */
   title: string;
-  /** The page's address, after redirects. */
+  /** The page's URL after redirects. The card should link to it, because a site can redirect the node to another page than its visitors. */
   url: string;
 }
 
@@ -2911,7 +2911,7 @@ export interface WebhookInfo {
   why?: string;
 }
 
-/** Whether events reach the address of a webhook. */
+/** Whether events reach a webhook's address: they do (`working`), the last request failed and is retried (`failing`), or nothing is sent until the webhook is resumed (`off`). */
 export type WebhookState = 'working' | 'failing' | 'off';
 
 /** The webhooks of a room. */
@@ -2938,7 +2938,7 @@ export interface Operations {
     };
     answer: Contact;
   };
-  /** An account with its sessions, for the staff. */
+  /** Returns an account with its sessions. */
   account: {
     request: {
       /** The user. */
@@ -2946,7 +2946,7 @@ export interface Operations {
     };
     answer: AccountWithSessions;
   };
-  /** The accounts of the cluster, for the staff. */
+  /** Lists the accounts of the cluster, ordered by user id, or by name with `search`. */
   accounts: {
     request: {
       /** Accounts on the page, 1 to 200; 50 if absent. */
@@ -2958,7 +2958,7 @@ export interface Operations {
     };
     answer: Accounts;
   };
-  /** The rooms of the cluster but direct ones, for the staff. */
+  /** Lists all groups and open rooms of the cluster, newest first. */
   all_rooms: {
     request: {
       /** Rooms on the page, 1 to 100; 50 if absent. */
@@ -2970,21 +2970,21 @@ export interface Operations {
     };
     answer: AllRooms;
   };
-  /** Adds a part to a message that was sent with `live`. */
+  /** Adds a part to a live message. */
   append: {
     request: {
       /** The room. */
       room: string;
       /** The seq of the message. */
       seq: number;
-      /** The UTF-8 bytes of the whole text before this part. */
+      /** The length of the whole text before this part, in UTF-8 bytes. */
       offset: number;
-      /** The part. An empty one says that the sender is still there. */
+      /** The part. An empty part keeps the message open. */
       text: string;
     };
     answer: Appended;
   };
-  /** Gives a user a role in the staff, or takes it away. */
+  /** Gives a user a staff role. The role `none` dismisses the user from the staff. */
   appoint: {
     request: {
       /** The user. */
@@ -2994,7 +2994,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Archives a room: it becomes read-only. */
+  /** Archives a room, which makes it read-only. */
   archive: {
     request: {
       /** The room. */
@@ -3002,7 +3002,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Archives any room but a direct one, for the staff. */
+  /** Archives any group or open room. The room's admins can unarchive it. */
   archive_any_room: {
     request: {
       /** The room. */
@@ -3010,7 +3010,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Asks the sender of a live message to stop. */
+  /** Asks the sender of a live message to stop writing. */
   ask_to_stop: {
     request: {
       /** The room. */
@@ -3020,7 +3020,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** The audit log: what the staff and the moderators of rooms did. */
+  /** Returns a page of the audit log, newest first. */
   audit: {
     request: {
       /** Entries on the page, 1 to 200; 50 if absent. */
@@ -3030,21 +3030,21 @@ export interface Operations {
     };
     answer: Audit;
   };
-  /** Bans a user from a room. */
+  /** Bans a user from a room, whether or not the user is a member. */
   ban: {
     request: {
       /** The room. */
       room: string;
-      /** How long the ban lasts; without an end if absent. */
+      /** How long the ban lasts. If absent, it is permanent. */
       for_ms?: number;
-      /** The reason, for people. */
+      /** The reason, shown to people. */
       reason?: string;
       /** The user. */
       user: string;
     };
     answer: Empty;
   };
-  /** The users who are banned from a room. */
+  /** Lists the users who are banned from a room. */
   bans: {
     request: {
       /** Bans on the page, 1 to 200; 100 if absent. A page may have fewer although there is a next one. */
@@ -3064,7 +3064,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** The users whom the caller blocks. */
+  /** Lists the users whom the caller has blocked, ordered by user id. */
   blocks: {
     request: {
       /** Users on the page, 1 to 200; 100 if absent. */
@@ -3074,7 +3074,7 @@ export interface Operations {
     };
     answer: Blocks;
   };
-  /** The tokens of a bot of the caller. */
+  /** Lists the tokens of one of the caller's bots, without their secrets. */
   bot_tokens: {
     request: {
       /** The bot. */
@@ -3082,12 +3082,12 @@ export interface Operations {
     };
     answer: BotTokens;
   };
-  /** The caller's bots. */
+  /** Lists the caller's bots, oldest first. */
   bots: {
     request: Record<string, never>;
     answer: Bots;
   };
-  /** Changes the password. Ends all other sessions, and the tokens of bots that they made. */
+  /** Changes the caller's password and ends all other sessions. */
   change_password: {
     request: {
       /** The new password, 8 to 256 bytes. */
@@ -3097,7 +3097,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** The commands of a room's bots. */
+  /** Lists the commands of the bots in a room. */
   commands: {
     request: {
       /** The room. */
@@ -3105,7 +3105,7 @@ export interface Operations {
     };
     answer: RoomCommands;
   };
-  /** The caller's contacts, and the contact requests that wait. */
+  /** Lists the caller's contacts and pending contact requests, ordered by user id. */
   contacts: {
     request: {
       /** Users on the page, 1 to 200; 100 if absent. */
@@ -3125,14 +3125,14 @@ export interface Operations {
     };
     answer: Profile;
   };
-  /** Gives a bot of the caller a token. */
+  /** Creates a token for one of the caller's bots. */
   create_bot_token: {
     request: {
       /** The bot. */
       bot: string;
-      /** A name for the token, for people. */
+      /** A name by which people recognise the token. */
       name?: string;
-      /** What it may do. */
+      /** Its scopes. */
       scopes: Array<Scope>;
     };
     answer: NewBotToken;
@@ -3142,19 +3142,19 @@ export interface Operations {
     request: {
       /** The room. */
       room: string;
-      /** How long the link is valid; without an end if absent. */
+      /** How long the link is valid. If absent, until it is revoked. */
       for_ms?: number;
-      /** Whether it is also an invitation to sign up. Only for admins of the staff, where people need one. */
+      /** Whether it is also a sign-up invitation. Only for staff admins, and only if `auth.sign_up` is `invited`. */
       sign_up?: boolean;
       /** How many users may join through it; any number if absent. */
       uses_max?: number;
     };
     answer: LinkInfo;
   };
-  /** Creates a room, or finds the direct room of two users. */
+  /** Creates a room, or returns the existing direct room of two users. */
   create_room: {
     request: {
-      /** The kind of the room. */
+      /** `direct` is a room of the caller and `with`. Users join a `group` by invitation. Anybody may join an `open` room. */
       kind: RoomKind;
       /** Users to invite, up to 99. */
       members?: Array<string>;
@@ -3167,21 +3167,21 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Creates a webhook of a room: a URL at which programs post messages, and on request an address to which the room's events are posted. */
+  /** Creates a webhook for a room. */
   create_webhook: {
     request: {
       /** The room. */
       room: string;
       /** An https address to which the room's events are posted. */
       address?: string;
-      /** The bot of the same program: its own events are not posted to it. */
+      /** A bot that belongs to the same program. Its events are not posted to `address`. */
       bot?: string;
       /** The name shown with its messages. */
       name: string;
     };
     answer: NewWebhook;
   };
-  /** Declines an invitation. */
+  /** Declines an invitation. Unlike `leave`, it never removes a member who has joined. */
   decline: {
     request: {
       /** The room. */
@@ -3197,7 +3197,7 @@ export interface Operations {
     };
     answer: Contact;
   };
-  /** The rooms that everybody is brought into, for the staff. */
+  /** Lists the default rooms, which every user joins automatically. */
   default_rooms: {
     request: Record<string, never>;
     answer: DefaultRooms;
@@ -3215,12 +3215,12 @@ export interface Operations {
   /** Deletes the caller's account permanently. */
   delete_account: {
     request: {
-      /** The password, once more. Accounts without a password need none. */
+      /** The caller's password, as confirmation. Not needed if the account has no password. */
       password?: string;
     };
     answer: Empty;
   };
-  /** Deletes any room but a direct one, for admins. */
+  /** Deletes any group or open room. */
   delete_any_room: {
     request: {
       /** The room. */
@@ -3228,7 +3228,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Deletes a bot of the caller. */
+  /** Deletes one of the caller's bots. Its messages stay. */
   delete_bot: {
     request: {
       /** The bot. */
@@ -3236,12 +3236,12 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Deletes the webhook of the calling bot, or of the product. */
+  /** Deletes the account-wide webhook of the calling bot or of the product. */
   delete_my_webhook: {
     request: Record<string, never>;
     answer: Empty;
   };
-  /** Deletes the message that a report is about, for the staff. */
+  /** Deletes the message that a report is about. */
   delete_reported: {
     request: {
       /** The report. */
@@ -3267,14 +3267,14 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Edits a message of the caller. */
+  /** Edits one of the caller's messages. */
   edit: {
     request: {
       /** The room. */
       room: string;
       /** The seq of the message. */
       seq: number;
-      /** The client's own id for this edit: a retry with the same id never overwrites a newer edit. */
+      /** An id that the client chooses for this edit, unique as for `send`. A retry with the same id never overwrites a newer edit. */
       cid?: string;
       /** The new data of an opaque message, base64. */
       data?: string;
@@ -3284,7 +3284,7 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** The earlier versions of an edited message, for moderators. */
+  /** Lists the earlier versions of an edited message, oldest first. */
   edits: {
     request: {
       /** The room. */
@@ -3304,7 +3304,7 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** Ends a session of another user, for the staff. */
+  /** Ends one session of another user, which logs that device out. */
   end_session: {
     request: {
       /** The session. */
@@ -3314,7 +3314,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Addresses at which a browser can show uploaded files of a room without a token. */
+  /** Returns signed paths at which a browser can load a room's files without a token. */
   file_addresses: {
     request: {
       /** The room. */
@@ -3324,7 +3324,7 @@ export interface Operations {
     };
     answer: FileAddresses;
   };
-  /** Finds users whose id or name begins with a text. */
+  /** Finds users by the beginning of their id or display name. */
   find_users: {
     request: {
       /** Users on the page, 1 to 50; 20 if absent. */
@@ -3336,7 +3336,7 @@ export interface Operations {
     };
     answer: People;
   };
-  /** Ends a live message. The answer means that its whole text is on stable storage. */
+  /** Adds the last part to a live message, and stores its whole text durably. */
   finish: {
     request: {
       /** The room. */
@@ -3346,27 +3346,27 @@ export interface Operations {
       /** Up to 10 buttons below the message, from bots and server keys. */
       buttons?: Array<Button>;
       custom?: Custom;
-      /** The UTF-8 bytes of the whole text before the last part. */
+      /** The length of the whole text before the last part, in UTF-8 bytes. */
       offset: number;
       /** The last part. */
       text?: string;
     };
     answer: Sent;
   };
-  /** While there is no admin: the command that makes the caller the first. */
+  /** While the cluster has no admin, returns the command that an operator runs to make the caller one. */
   first_admin: {
     request: Record<string, never>;
     answer: FirstAdmin;
   };
-  /** Says which room the caller's device shows while somebody uses it. */
+  /** Reports which room the user is looking at on this device. */
   focus: {
     request: {
-      /** The room; absent: none. */
+      /** The room. Absent if the device shows none. */
       room?: string;
     };
     answer: Empty;
   };
-  /** Forwards a message from another room. */
+  /** Forwards a text or media message from a room that the caller has joined. */
   forward: {
     request: {
       /** The room to send to. */
@@ -3382,14 +3382,14 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** A page of a room's log. */
+  /** Returns a page of a room's events, oldest first. */
   history: {
     request: {
-      /** Events after this seq. */
+      /** Return events after this seq, excluding it. */
       after?: number;
-      /** Events on both sides of this seq. */
+      /** Return events centred on this seq. */
       around?: number;
-      /** Events before this seq. */
+      /** Return events before this seq, excluding it. Use only one of `before`, `after` and `around`. */
       before?: number;
       /** Events on the page, 1 to 200; 50 if absent. */
       limit?: number;
@@ -3398,17 +3398,17 @@ export interface Operations {
     };
     answer: Page;
   };
-  /** What concerned the caller, newest first. */
+  /** Lists the entries of the caller's inbox, newest first. */
   inbox: {
     request: {
-      /** Entries on the page, 1 to 100. */
+      /** Entries on the page, 1 to 100; 50 if absent. */
       limit?: number;
-      /** `next` of the page before. */
+      /** `next` of the previous page. */
       next?: string;
     };
     answer: Inbox;
   };
-  /** A room and its members, for the staff. */
+  /** Returns a group or open room with a page of its members, ordered by user id. */
   inspect_room: {
     request: {
       /** Members on the page, 1 to 200; 100 if absent. */
@@ -3420,12 +3420,12 @@ export interface Operations {
     };
     answer: InspectedRoom;
   };
-  /** The invitations that the caller has not answered. */
+  /** Lists the caller's pending invitations to rooms, newest first. */
   invitations: {
     request: Record<string, never>;
     answer: Invitations;
   };
-  /** Invites a user. */
+  /** Invites a user to a room. */
   invite: {
     request: {
       /** The room. */
@@ -3435,7 +3435,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Makes an invitation to sign up, for admins. */
+  /** Creates a sign-up invitation. */
   invite_to_sign_up: {
     request: {
       /** How long the invitation is valid; until it is revoked if absent. */
@@ -3461,7 +3461,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Removes a user from a room. */
+  /** Removes a member from a room, together with that member's bots. */
   kick: {
     request: {
       /** The room. */
@@ -3479,7 +3479,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** What an invitation link shows to somebody without an account. */
+  /** Returns what an invitation link shows to somebody without an account. */
   link_card: {
     request: {
       /** The code of the link. */
@@ -3487,7 +3487,7 @@ export interface Operations {
     };
     answer: LinkCard;
   };
-  /** The invitation links to a room. */
+  /** Lists the valid invitation links of a room. */
   links: {
     request: {
       /** The room. */
@@ -3495,7 +3495,7 @@ export interface Operations {
     };
     answer: Links;
   };
-  /** The programs to which a room's events are posted, for all its members. */
+  /** Lists the webhooks that receive a room's events. */
   listeners: {
     request: {
       /** The room. */
@@ -3503,7 +3503,7 @@ export interface Operations {
     };
     answer: RoomListeners;
   };
-  /** The text of a live message so far. */
+  /** Returns the text that a live message has so far. */
   live_text: {
     request: {
       /** The room. */
@@ -3513,7 +3513,7 @@ export interface Operations {
     };
     answer: LiveText;
   };
-  /** Logs in: creates a session with a token of its own. */
+  /** Logs in, which creates a session with its own token. */
   login: {
     request: {
       /** A name for this device. */
@@ -3525,12 +3525,12 @@ export interface Operations {
     };
     answer: LoggedIn;
   };
-  /** Ends the session of the token. */
+  /** Ends the caller's session. */
   logout: {
     request: Record<string, never>;
     answer: Empty;
   };
-  /** Sets how far the caller has read in a room or a thread; moves only forwards. */
+  /** Marks a room or a thread as read up to a message. The read marker only moves forwards. */
   mark_read: {
     request: {
       /** The room. */
@@ -3538,12 +3538,12 @@ export interface Operations {
       scope?: ReadScope;
       /** Everything up to this seq is read. */
       seq: number;
-      /** The root of a thread: only the replies that stand only there are read. Not together with `scope`. */
+      /** The root of a thread. Only the replies that appear in this thread alone are marked as read. Cannot be combined with `scope`. */
       thread?: number;
     };
     answer: ReadMark;
   };
-  /** Sets how far a room's messages have reached the caller's devices; moves only forwards. */
+  /** Reports that a room's messages have reached one of the caller's devices. The marker only moves forwards. */
   mark_received: {
     request: {
       /** The room. */
@@ -3553,7 +3553,7 @@ export interface Operations {
     };
     answer: ReceivedMark;
   };
-  /** Makes a message unread again for the caller, with what follows it. */
+  /** Marks a message, and the messages after it, as unread for the caller. */
   mark_unread: {
     request: {
       /** The room. */
@@ -3563,12 +3563,12 @@ export interface Operations {
     };
     answer: ReadMark;
   };
-  /** The caller's profile. */
+  /** Returns the caller's profile. */
   me: {
     request: Record<string, never>;
     answer: Profile;
   };
-  /** The members of a room. */
+  /** Lists the members of a room, ordered by user id. */
   members: {
     request: {
       /** Members on the page, 1 to 200; 100 if absent. */
@@ -3582,7 +3582,7 @@ export interface Operations {
     };
     answer: Members;
   };
-  /** The messages in all rooms that mention the caller, by name or with everybody. */
+  /** Lists the messages that mention the caller in all joined rooms, newest first. */
   mentions: {
     request: {
       /** Messages on the page, 1 to 100; 50 if absent. */
@@ -3604,42 +3604,42 @@ export interface Operations {
     };
     answer: Report;
   };
-  /** Mutes a member: the member can read but not send. */
+  /** Mutes a member, who can then read but not send. */
   mute: {
     request: {
       /** The room. */
       room: string;
-      /** How long the mute lasts; without an end if absent. */
+      /** How long the mute lasts. If absent, until `unmute`. */
       for_ms?: number;
       /** The member. */
       user: string;
     };
     answer: Empty;
   };
-  /** The webhook of the calling bot, or of the product. */
+  /** Returns the account-wide webhook of the calling bot or of the product. */
   my_webhook: {
     request: Record<string, never>;
     answer: MyWebhook;
   };
-  /** The nodes to which the caller can connect, the best one first. */
+  /** Returns the nodes that the caller can connect to, and the limits for clients. */
   nodes: {
     request: Record<string, never>;
     answer: Nodes;
   };
-  /** The caller's settings for notifications. */
+  /** Returns the caller's notification settings. */
   notification_settings: {
     request: Record<string, never>;
     answer: NotificationSettings;
   };
-  /** Says that an open page showed a notification itself. */
+  /** Reports that this device has shown a notification itself, so that its push service does not deliver it again. */
   notification_shown: {
     request: {
-      /** Its `id`. */
+      /** The `id` of the notification. */
       id: string;
     };
     answer: Empty;
   };
-  /** Open rooms that anybody may join, by title. */
+  /** Lists the open rooms, which anybody may join, ordered by title. */
   open_rooms: {
     request: {
       /** Rooms on the page, 1 to 100; 50 if absent. */
@@ -3651,7 +3651,7 @@ export interface Operations {
     };
     answer: Rooms;
   };
-  /** The people of this server, by display name. */
+  /** Lists the people on this server, ordered by display name. */
   people: {
     request: {
       /** People on the page, 1 to 50; 50 if absent. */
@@ -3673,7 +3673,7 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** The pinned messages of a room. The newest pin is the room's notice. */
+  /** Lists the pinned messages of a room, newest pin first. */
   pins: {
     request: {
       /** Messages on the page, 1 to 50; 50 if absent. */
@@ -3685,7 +3685,7 @@ export interface Operations {
     };
     answer: Pins;
   };
-  /** The votes in an open poll, with their users; of a secret one only the caller's own. */
+  /** Lists the votes in a poll, with the voters. For a secret poll it returns only the caller's own vote. */
   poll_votes: {
     request: {
       /** Votes on the page, 1 to 200; 100 if absent. */
@@ -3699,7 +3699,7 @@ export interface Operations {
     };
     answer: PollVotes;
   };
-  /** The presence of users. */
+  /** Returns the presence of up to 100 users, in the order of the request. */
   presence: {
     request: {
       /** The users, up to 100. */
@@ -3721,7 +3721,7 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** The room to which an invitation link leads. */
+  /** Returns the room that an invitation link leads to, without joining it. */
   preview_link: {
     request: {
       /** The code of the link. */
@@ -3729,12 +3729,12 @@ export interface Operations {
     };
     answer: Preview;
   };
-  /** The caller's privacy settings. */
+  /** Returns the caller's privacy settings. */
   privacy: {
     request: Record<string, never>;
     answer: Privacy;
   };
-  /** A user's profile. */
+  /** Returns a user's profile. */
   profile: {
     request: {
       /** The user. */
@@ -3749,14 +3749,14 @@ export interface Operations {
       room: string;
       /** The seq of the message. */
       seq: number;
-      /** The emoji: 1 to 64 bytes without spaces. It is the same with and without U+FE0F. */
+      /** The emoji: 1 to 64 bytes without spaces (32 until an upgrade from the first release is finished). It is the same with and without U+FE0F. */
       emoji: string;
       /** True, or absent, adds the reaction; false removes it. */
       on?: boolean;
     };
     answer: Sent;
   };
-  /** The reactions to a message, with their users. */
+  /** Lists the reactions to a message, with the users who reacted. */
   reactions: {
     request: {
       /** Only reactions with this emoji. */
@@ -3772,7 +3772,7 @@ export interface Operations {
     };
     answer: Reactions;
   };
-  /** Marks entries of the caller's inbox as read. */
+  /** Marks entries of the caller's inbox as read. It moves no read marker of a room. */
   read_inbox: {
     request: {
       /** The tags of the entries, up to 100; absent: all entries. */
@@ -3780,7 +3780,7 @@ export interface Operations {
     };
     answer: InboxUnread;
   };
-  /** Lets somebody who logs in elsewhere have a new account after an operator deleted theirs, for admins. */
+  /** Allows a single sign-on user to get a new account, after an operator has deleted the old one. */
   readmit: {
     request: {
       /** The user. */
@@ -3788,7 +3788,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** How far the members of a room have read and received. */
+  /** Returns how far each member of a room has read and received its messages. */
   receipts: {
     request: {
       /** The room. */
@@ -3796,7 +3796,7 @@ export interface Operations {
     };
     answer: Receipts;
   };
-  /** Removes a contact, or withdraws a contact request. */
+  /** Removes a contact, or ends a contact request in either direction. */
   remove_contact: {
     request: {
       /** The user. */
@@ -3804,12 +3804,12 @@ export interface Operations {
     };
     answer: Contact;
   };
-  /** Removes the caller's picture. `PUT` of the same path sets one. */
+  /** Removes the caller's profile picture. `PUT` on the same path uploads one. */
   remove_picture: {
     request: Record<string, never>;
     answer: Profile;
   };
-  /** Gives another user a new password, for admins. */
+  /** Gives another user a generated password, and logs all of that user's devices out. */
   renew_password: {
     request: {
       /** The user. */
@@ -3833,7 +3833,7 @@ export interface Operations {
     };
     answer: Reported;
   };
-  /** The reports in one state, for the staff. */
+  /** Lists the reports in one state, oldest first. */
   reports: {
     request: {
       /** Reports on the page, 1 to 100; 20 if absent. */
@@ -3852,7 +3852,7 @@ export interface Operations {
     };
     answer: Contact;
   };
-  /** Lifts the suspension of a user. */
+  /** Lifts a user's suspension. The request is safe to retry. */
   restore: {
     request: {
       /** The user. */
@@ -3860,7 +3860,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Switches a webhook on again, from where it stopped, and makes it the caller's. */
+  /** Turns a webhook on again. */
   resume_webhook: {
     request: {
       /** The room. */
@@ -3878,7 +3878,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Ends a token of a bot of the caller. */
+  /** Revokes a token of one of the caller's bots. */
   revoke_bot_token: {
     request: {
       /** The bot. */
@@ -3888,7 +3888,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Revokes an invitation link to a room. */
+  /** Revokes an invitation link. */
   revoke_link: {
     request: {
       /** The link. */
@@ -3898,7 +3898,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Ends a server key, for admins. */
+  /** Revokes a server key. */
   revoke_server_key: {
     request: {
       /** The id of the key. */
@@ -3906,7 +3906,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Revokes an invitation to sign up, for admins. */
+  /** Revokes a sign-up invitation. */
   revoke_sign_up_invitation: {
     request: {
       /** The invitation. */
@@ -3914,7 +3914,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** A room. */
+  /** Returns a room. */
   room: {
     request: {
       /** The room. */
@@ -3922,7 +3922,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** The caller's rooms, newest activity first. */
+  /** Lists the caller's rooms: pinned rooms first, then the others by their latest activity. */
   rooms: {
     request: {
       /** Rooms on the page, 1 to 100; 50 if absent. */
@@ -3932,7 +3932,7 @@ export interface Operations {
     };
     answer: Rooms;
   };
-  /** Puts a message into the caller's saved ones. */
+  /** Adds a message to the caller's saved messages. */
   save_message: {
     request: {
       /** The room. */
@@ -3942,7 +3942,7 @@ export interface Operations {
     };
     answer: MessageSaved;
   };
-  /** The caller's saved messages, the last saved first. */
+  /** Lists the caller's saved messages, most recently saved first. */
   saved_messages: {
     request: {
       /** Entries on the page, 1 to 100; 50 if absent. */
@@ -3953,7 +3953,7 @@ export interface Operations {
     };
     answer: SavedMessages;
   };
-  /** Finds messages in all rooms that the caller is in. */
+  /** Searches the messages of the rooms that the caller has joined, newest first. */
   search: {
     request: {
       /** Only messages from this time on. */
@@ -3965,7 +3965,7 @@ export interface Operations {
       has?: HasContent;
       /** Messages on the page, 1 to 100; 20 if absent. */
       limit?: number;
-      /** `next` of the page before. */
+      /** `next` of the previous page. */
       next?: string;
       /** Only this room. */
       room?: string;
@@ -3974,7 +3974,7 @@ export interface Operations {
     };
     answer: FoundMessages;
   };
-  /** Sends a message. The answer means that a majority has it on stable storage. */
+  /** Sends a message. */
   send: {
     request: {
       /** The room to send to. */
@@ -3983,23 +3983,23 @@ export interface Operations {
       after?: string;
       /** Up to 10 buttons below the message, from bots. */
       buttons?: Array<Button>;
-      /** The client's own id for this send, unique per user and room. */
+      /** An id that the client chooses for this send, unique per user and room. A retry uses the same id. */
       cid: string;
       content?: Content;
       custom?: Custom;
-      /** Whether the text goes on with `append`, until `finish`. */
+      /** Whether it is a live message, whose text continues with `append` and ends with `finish`. */
       live?: boolean;
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
-      /** The text, 1 to `limits.text_bytes_max` bytes; may be empty beside media or opaque content, or with `live`. */
+      /** The text, 1 to `limits.text_bytes_max` bytes. It may be empty with media or opaque content, or with `live`. */
       text: string;
-      /** The seq of the message whose thread this one belongs to. */
+      /** The seq of the thread's root, if this is a reply in a thread. The root must not be in a thread itself. */
       thread?: number;
     };
     answer: Sent;
   };
-  /** Makes a user a member without an invitation, for server keys. */
+  /** Adds a user to a room without an invitation, or changes a member's role. The request is safe to retry. */
   server_add_member: {
     request: {
       /** The room. */
@@ -4010,12 +4010,12 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** The keys of products' servers, for admins. */
+  /** Lists the server keys, without their secrets. */
   server_keys: {
     request: Record<string, never>;
     answer: ServerKeys;
   };
-  /** Removes a member, for server keys. */
+  /** Removes a member from a room, with the same effects as a kick. The request is safe to retry. */
   server_remove_member: {
     request: {
       /** The room. */
@@ -4025,11 +4025,11 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Makes a room with its members, or finds the one with this key, for server keys. */
+  /** Creates a group that has no owner, or returns the room with this `key`. */
   server_room: {
     request: {
       custom?: Custom;
-      /** The product's own name for the room, 1 to 128 bytes. */
+      /** A key by which the product identifies the room, 1 to 128 bytes. */
       key?: string;
       /** Up to 99 users, who join at once. */
       members?: Array<string>;
@@ -4040,7 +4040,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Sends a message as a member or as the system, for server keys. */
+  /** Sends a message as a member of the room, or as the system. */
   server_send: {
     request: {
       /** The room to send to. */
@@ -4052,21 +4052,21 @@ export interface Operations {
       /** The server's own id for this send, unique per sender and room. */
       cid: string;
       custom?: Custom;
-      /** Whether the text goes on with `append`, until `finish`. */
+      /** Whether it is a live message, whose text continues with `append` and ends with `finish`. */
       live?: boolean;
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
       /** The text, 1 to `limits.text_bytes_max` bytes; may be empty with `live`. */
       text: string;
-      /** The seq of the message whose thread this one belongs to. */
+      /** The seq of the thread's root, if this is a reply in a thread. The root must not be in a thread itself. */
       thread?: number;
-      /** The member who says it; the system if absent. */
+      /** The member as whom the message is sent. If absent, it is sent as the system. */
       user?: string;
     };
     answer: Sent;
   };
-  /** Changes a room's title, topic or data, for server keys. */
+  /** Changes a room's title, topic or custom data. */
   server_set_room: {
     request: {
       /** The room. */
@@ -4079,35 +4079,35 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Creates or updates the user to whom the product's tokens with this subject lead, for server keys. */
+  /** Creates or updates the user who logs in with the product's tokens for this subject. */
   server_user: {
     request: {
       custom?: Custom;
-      /** `iss` in these tokens; may be absent unless the settings name two issuers. */
+      /** `iss` in these tokens. Needed only if two issuers are configured. */
       issuer?: string;
       /** The name shown to other users. */
       name?: string;
       /** The product's own id of the user: `sub` in its tokens. 1 to 255 bytes. */
       subject: string;
-      /** The wish for the user id of a new user. The answer has the id that it got. */
+      /** The preferred user id for a new user. The response has the id that was assigned. */
       user?: string;
     };
     answer: Profile;
   };
-  /** The caller's sessions. */
+  /** Lists the caller's sessions, one for each login. */
   sessions: {
     request: Record<string, never>;
     answer: Sessions;
   };
-  /** Names the commands of the calling bot. */
+  /** Sets the commands of the calling bot, replacing its earlier ones. */
   set_commands: {
     request: {
-      /** Up to 50. They replace all earlier ones. */
+      /** The bot's commands, up to 50. */
       commands: Array<OwnCommand>;
     };
     answer: OwnCommands;
   };
-  /** Marks a room as one that everybody is brought into, or takes the mark away, for admins. */
+  /** Makes a room a default room, or an ordinary room again. */
   set_default_room: {
     request: {
       /** The room. */
@@ -4117,7 +4117,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Changes the caller's preferences for a room: notifications, and the pin in the list. */
+  /** Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list. */
   set_my_room: {
     request: {
       /** The room. */
@@ -4132,7 +4132,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Sets the address to which the events of a bot's rooms are posted; with a server key, of all rooms. */
+  /** Sets the account-wide webhook of the calling bot, or of the product if the caller is a server key. */
   set_my_webhook: {
     request: {
       /** An https address to which events are posted. */
@@ -4140,17 +4140,17 @@ export interface Operations {
     };
     answer: MyWebhook;
   };
-  /** Changes the caller's settings for notifications. */
+  /** Changes the caller's notification settings. */
   set_notification_settings: {
     request: {
-      /** Nothing rings for so long, up to 30 days; 0 ends a pause. Needs the upgrade finished. */
+      /** Pauses notifications on all devices for this long, up to 30 days; 0 ends a pause. The inbox is still updated. Available once the cluster's upgrade is finished. */
       paused_for_ms?: number;
       quiet_hours?: QuietHoursAsked;
       show?: Shows;
     };
     answer: NotificationSettings;
   };
-  /** Changes the presence and status that others see of the caller. */
+  /** Changes the caller's presence state, status, or both. */
   set_presence: {
     request: {
       state?: StateAsked;
@@ -4161,14 +4161,14 @@ export interface Operations {
   /** Changes the caller's privacy settings. */
   set_privacy: {
     request: {
-      /** Whether searches of all users find the caller. Searches among a room's members always do. */
+      /** Whether searches of all users find the caller. `members` of a shared room always does. */
       findable?: boolean;
-      /** Whether other users cannot see how far the caller has read. */
+      /** Whether read receipts are hidden from other users. If so, only the caller's own devices learn what is read from then on, and `mark_read` does not move `received_seq`. */
       private_reading?: boolean;
     };
     answer: Privacy;
   };
-  /** Changes the caller's profile. */
+  /** Changes the caller's display name. */
   set_profile: {
     request: {
       /** The name shown to other users. */
@@ -4176,7 +4176,7 @@ export interface Operations {
     };
     answer: Profile;
   };
-  /** Gives a member a role. */
+  /** Changes a member's role. */
   set_role: {
     request: {
       /** The room. */
@@ -4194,9 +4194,9 @@ export interface Operations {
       /** The room. */
       room: string;
       features?: FeaturesChange;
-      /** Its new picture: an http(s) address, or the name that a media store gave it; an empty text removes it. */
+      /** Its new picture: an http(s) URL, or a name in a media store (`A-Z a-z 0-9 . _ -`), up to 512 bytes. An empty text removes it. */
       picture?: string;
-      /** The highest number of members, up to the node's limit. */
+      /** The maximum number of members, including invited users; up to `limits.room_places_max`. */
       places_max?: number;
       retention?: RetentionChange;
       rights?: RightsChange;
@@ -4209,28 +4209,28 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Creates a user and logs in. */
+  /** Creates an account and logs in. */
   sign_up: {
     request: {
       /** A name for this device. */
       device?: string;
       /** The name shown to other users; the login name if absent. */
       display_name?: string;
-      /** The code of an invitation, where one is needed: see `sign_up_policy`. Or that of a link to a room, which the new user enters. */
+      /** The code of a sign-up invitation, if `sign_up_policy` requires one. Or the code of a room link: the new user then joins that room. */
       invitation?: string;
-      /** 8 to 256 bytes. */
+      /** The password, 8 to 256 bytes. */
       password: string;
-      /** The login name: 2 to 32 of `a-z 0-9 . _ -`, the first a letter or digit. It cannot be changed. */
+      /** The login name: 2 to 32 characters of `a-z 0-9 . _ -`, the first a letter or digit. It cannot be changed. */
       user: string;
     };
     answer: LoggedIn;
   };
-  /** The valid invitations to sign up, for the staff. */
+  /** Lists the valid sign-up invitations, oldest first. */
   sign_up_invitations: {
     request: Record<string, never>;
     answer: SignUpInvitations;
   };
-  /** Who may sign up here, and whether an invitation still admits somebody. */
+  /** Returns who may sign up here, and checks an invitation. */
   sign_up_policy: {
     request: {
       /** The code of an invitation or of a link to a room, to check it. */
@@ -4238,26 +4238,26 @@ export interface Operations {
     };
     answer: SignUpPolicyInfo;
   };
-  /** The staff of the cluster. */
+  /** Lists the staff of the cluster. */
   staff: {
     request: Record<string, never>;
     answer: Staff;
   };
-  /** A ticket that opens an event stream (`GET /v1/stream`) without a token. */
+  /** Creates a ticket that opens an event stream (`GET /v1/stream`) without a token. */
   stream_ticket: {
     request: Record<string, never>;
     answer: StreamTicket;
   };
-  /** Registers the caller's device for notifications. */
+  /** Subscribes this device to notifications. */
   subscribe: {
     request: {
-      /** `webhook`: what the webhook knows the device by. */
+      /** `webhook`: the id by which the operator's webhook knows the device. */
       address?: string;
       /** `web`: the browser's secret. */
       auth?: string;
-      /** `fcm`, `apns` and `webhook`: the receiver closes a notification when it gets `closed`. Needs the upgrade finished. */
+      /** `fcm`, `apns` and `webhook`: whether the receiver closes a notification when it receives `closed`. Available once the cluster's upgrade is finished. */
       closes?: boolean;
-      /** `web`: the address at the push service. */
+      /** `web`: the `endpoint` of the browser's `PushSubscription`. */
       endpoint?: string;
       language?: Language;
       /** `web`: the browser's public key. */
@@ -4274,14 +4274,14 @@ export interface Operations {
     request: {
       /** The user. */
       user: string;
-      /** How long the suspension lasts; without an end if absent. */
+      /** How long the suspension lasts. If absent, until `restore`. */
       for_ms?: number;
       /** The reason, shown to the user. */
       reason?: string;
     };
     answer: Empty;
   };
-  /** The suspended users. */
+  /** Lists the suspended users, ordered by user id. */
   suspensions: {
     request: {
       /** Users on the page, 1 to 200; 100 if absent. */
@@ -4291,7 +4291,7 @@ export interface Operations {
     };
     answer: Suspensions;
   };
-  /** A page of the replies in a thread. */
+  /** Returns a page of the replies in a thread. Paging works as in `history`. */
   thread: {
     request: {
       /** Replies after this seq. */
@@ -4307,7 +4307,7 @@ export interface Operations {
     };
     answer: Page;
   };
-  /** The threads that the caller follows, in all rooms: first those with unread replies. */
+  /** Lists the threads that the caller follows, in up to 100 rooms. */
   threads: {
     request: {
       /** Threads on the page, 1 to 100; 50 if absent. */
@@ -4317,12 +4317,12 @@ export interface Operations {
     };
     answer: FollowedThreads;
   };
-  /** The settings of the running cluster and who changed them, for admins. */
+  /** Returns the settings that can be changed while the cluster runs, and who changed them. */
   tunables: {
     request: Record<string, never>;
     answer: TunedSettings;
   };
-  /** Changes a setting on all nodes, for admins. */
+  /** Changes a setting on all nodes. */
   tune: {
     request: {
       /** The name of the setting, such as `joins.per_s`. */
@@ -4332,7 +4332,7 @@ export interface Operations {
     };
     answer: TunedSettings;
   };
-  /** Says whether the caller is typing in a room. */
+  /** Reports that the caller is typing in a room, or has stopped. */
   typing: {
     request: {
       /** The room. */
@@ -4342,7 +4342,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Takes a room out of the archive. */
+  /** Unarchives a room. */
   unarchive: {
     request: {
       /** The room. */
@@ -4350,7 +4350,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Takes any room out of the archive, for the staff. */
+  /** Unarchives any group or open room. */
   unarchive_any_room: {
     request: {
       /** The room. */
@@ -4358,7 +4358,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Lifts the ban of a user from a room. */
+  /** Lifts a user's ban from a room. */
   unban: {
     request: {
       /** The room. */
@@ -4376,7 +4376,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Ends the mute of a member. */
+  /** Unmutes a member. */
   unmute: {
     request: {
       /** The room. */
@@ -4386,12 +4386,12 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** The number of unread messages and mentions in all rooms together. */
+  /** Returns the caller's unread counts, added up over all joined rooms. */
   unread: {
     request: Record<string, never>;
     answer: Unread;
   };
-  /** Takes a message out of the caller's saved ones. */
+  /** Removes a message from the caller's saved messages. The request is safe to retry. */
   unsave_message: {
     request: {
       /** The room. */
@@ -4401,27 +4401,27 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Ends the notifications of the caller's device. */
+  /** Unsubscribes this device from notifications. */
   unsubscribe: {
     request: Record<string, never>;
     answer: Empty;
   };
-  /** Sets the caller's whole choice in a poll. */
+  /** Sets the caller's vote in a poll. */
   vote: {
     request: {
       /** The room. */
       room: string;
       /** The seq of the poll. */
       seq: number;
-      /** The indexes of the chosen answers, from 0. None takes the vote back. */
+      /** The indexes of the chosen answers, from 0. An empty list withdraws the vote. */
       answers: Array<number>;
     };
     answer: Sent;
   };
-  /** A preview of a web page to which a message links. */
+  /** Returns a preview of a web page that a message links to. */
   web_preview: {
     request: {
-      /** The link as it stands in the message's text, up to 2,048 bytes; also without `https://`. */
+      /** The link exactly as it appears in the message's text, which may be without `https://`; up to 2,048 bytes. */
       link: string;
       /** The room. */
       room: string;
@@ -4430,7 +4430,7 @@ export interface Operations {
     };
     answer: WebPreview;
   };
-  /** The webhooks of a room. */
+  /** Lists the webhooks of a room, without their secrets. */
   webhooks: {
     request: {
       /** The room. */
@@ -4448,7 +4448,7 @@ export interface Pushes {
   event: Event;
   /** The user was invited to a room, or joined one on another device. */
   room_added: Room;
-  /** The user left a room, declined an invitation or was kicked. */
+  /** The user left a room, declined an invitation or was removed. */
   room_removed: PushRoomRemovedData;
   /** A read marker of the user moved, on any device, or the user has begun to follow a thread. */
   read: PushReadData;
@@ -4456,9 +4456,9 @@ export interface Pushes {
   my_room: PushMyRoomData;
   /** The user's inbox changed. */
   inbox: PushInboxData;
-  /** A notification for the user. A page that shows it says so with `notification_shown`. */
+  /** A notification for the user. A client that shows it calls `notification_shown`. */
   notification: Notification;
-  /** The notification with this tag gets these words without a sound, or is `closed`. A page that has done so, or does not show it, says so with `notification_shown`. */
+  /** The notification with this tag is updated silently, or is `closed`. A client that has applied the change, or does not show the notification, calls `notification_shown`. */
   notification_changed: Notification;
   /** A member of a room has read or received more messages, as far as others may see it. */
   receipt: PushReceiptData;
@@ -4474,11 +4474,11 @@ export interface Pushes {
   my_presence: MyPresence;
   /** Somebody is typing in a room, or has stopped. A notice expires by itself after a while. */
   typing: PushTypingData;
-  /** New text of a live message. It may be lost: after a gap, ask `live_text`. */
+  /** New text of a live message. It may be lost: after a gap, call `live_text`. */
   part: PushPartData;
   /** Load shedding in a room changed: the room is so expensive for the node that listeners get fewer pushes for a while, or they get all of them again. */
   shed: PushShedData;
-  /** How far a room's log goes. Clients read the events that were not pushed. */
+  /** The length of a room's log. Clients read the events that were not pushed from `history`. */
   head: PushHeadData;
   /** The number of members of a room, sent shortly after it changed. */
   size: PushSizeData;

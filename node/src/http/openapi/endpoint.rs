@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use serde::Serialize;
-use serde_json::{Value, json};
+use madang_protocol::ErrorKind;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
 
-use super::schema::{binary, named, text, unmarked};
+use super::schema::{binary, named, text, unmarked, with};
 
 /// The name of the bearer token in the document.
 pub(super) const TOKEN: &str = "token";
@@ -13,6 +14,13 @@ pub(super) const JSON: &str = "application/json";
 pub(super) const PROBLEM: &str = "application/problem+json";
 pub(super) const TEXT: &str = "text/plain";
 pub(super) const BYTES: &str = "application/octet-stream";
+
+/// A real request of an operation with all its fields, wherever HTTP has them, and the response.
+#[derive(Deserialize)]
+pub(super) struct ApiExample {
+    request: Map<String, Value>,
+    response: Value,
+}
 
 #[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -24,8 +32,10 @@ pub(super) struct Endpoint {
     pub(super) path: &'static str,
     operation_id: &'static str,
     tags: [&'static str; 1],
-    summary: &'static str,
-    /// None at all is said, too: else a reader cannot tell it from forgotten.
+    summary: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    description: String,
+    /// Written even if it is empty, so that a reader can tell a public route from a forgotten entry.
     security: Vec<Value>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     parameters: Vec<Value>,
@@ -43,7 +53,11 @@ impl Endpoint {
         let endpoint = Self { method, path, operation_id, security, ..Self::default() };
         let names = path.split(['{', '}']).skip(1).step_by(2);
         let endpoint = names.fold(endpoint, |endpoint, name| endpoint.in_path(name, text("")));
-        endpoint.answers("default", "an error of the table in the protocol", [(PROBLEM, named("Problem"))])
+        endpoint.returns(
+            "default",
+            "an error from the protocol's table of errors",
+            [(PROBLEM, named("Problem"))],
+        )
     }
 
     /// What the node posts to other programs.
@@ -51,8 +65,12 @@ impl Endpoint {
         Self { method: "POST", path: name, operation_id: name, ..Self::default() }
     }
 
-    pub(super) fn about(self, chapter: &'static str, summary: &'static str) -> Self {
-        Self { tags: [chapter], summary, ..self }
+    pub(super) fn about(self, chapter: &'static str, summary: &str) -> Self {
+        Self { tags: [tag(chapter)], summary: summary.to_owned(), ..self }
+    }
+
+    pub(super) fn described(self, description: String) -> Self {
+        Self { description, ..self }
     }
 
     pub(super) fn also_by_websocket(self) -> Self {
@@ -96,7 +114,7 @@ impl Endpoint {
         Self { request_body: Some(json!({ "content": content(body) })), ..self }
     }
 
-    pub(super) fn answers<const N: usize>(
+    pub(super) fn returns<const N: usize>(
         mut self,
         status: impl ToString,
         about: &str,
@@ -110,15 +128,52 @@ impl Endpoint {
         self
     }
 
-    /// Generators know bytes only as `application/octet-stream`, so that stands beside `media_type`.
-    pub(super) fn answers_bytes(self, status: u16, about: &str, media_type: &str) -> Self {
-        self.answers(status, about, [(media_type, binary()), (BYTES, binary())])
+    /// Generators know bytes only as `application/octet-stream`, so that is listed beside `media_type`.
+    pub(super) fn returns_bytes(self, status: u16, about: &str, media_type: &str) -> Self {
+        self.returns(status, about, [(media_type, binary()), (BYTES, binary())])
+    }
+
+    /// Errors that it returns with this status. `x-errors` has their names for programs.
+    pub(super) fn fails(mut self, status: impl ToString, about: &str, errors: &[ErrorKind]) -> Self {
+        let names: Vec<_> = errors.iter().map(|kind| kind.name()).collect();
+        let body = content([(PROBLEM, named("Problem"))]);
+        let response = json!({ "description": about, "content": body, "x-errors": names });
+        self.responses.insert(status.to_string(), response);
+        self
+    }
+
+    /// Adds the example to its parameters, its body, and its response with this status.
+    pub(super) fn with_example(mut self, status: u16, example: ApiExample) -> Self {
+        let ApiExample { mut request, response } = example;
+        for parameter in &mut self.parameters {
+            let name = parameter.get("name").and_then(Value::as_str);
+            if let Some(value) = name.and_then(|name| request.remove(name)) {
+                *parameter = with(parameter.take(), "example", value);
+            }
+        }
+        let request = (self.request_body.as_mut(), Value::Object(request));
+        for (body, example) in [request, (self.responses.get_mut(&status.to_string()), response)] {
+            if let Some(json) = body.and_then(|body| body.pointer_mut("/content/application~1json")) {
+                *json = with(json.take(), "example", example);
+            }
+        }
+        self
     }
 
     fn parameter(mut self, place: &str, name: &str, schema: Value) -> Self {
         let (name, required) = unmarked(name);
         self.parameters.push(json!({ "name": name, "in": place, "required": required, "schema": schema }));
         self
+    }
+}
+
+/// The tag of a chapter. Generated clients name their modules after the tags, so a tag stays when its chapter is renamed.
+pub(super) fn tag(chapter: &'static str) -> &'static str {
+    match chapter {
+        "Moderation" => "Keeping rooms",
+        "Staff" => "Safety",
+        "Account-wide webhook" => "One webhook for all rooms",
+        same => same,
     }
 }
 

@@ -14,12 +14,12 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
     let signed = || text("A part of a signed address.");
     let mut endpoints = vec![
         Endpoint::new("POST", "/v1/rooms/{room}/files", "upload_file")
-            .about(FILES, "Uploads a small file to a room. A message then names it in `content.file`.")
+            .about(FILES, "Uploads a small file to a room. A message then refers to it in `content.file`.")
             .query("name?", text("Its name for people."))
             .takes([(BYTES, binary())])
-            .answers(201, "done", [(JSON, named("UploadedFile"))]),
+            .returns(201, "done", [(JSON, named("UploadedFile"))]),
         Endpoint::new("GET", "/v1/rooms/{room}/files/{file}", "download_file")
-            .about(FILES, "A file of a room. `file_addresses` gives addresses that need no token.")
+            .about(FILES, "A file of a room. `file_addresses` returns paths that need no token.")
             .or_without_bearer()
             .query("size?", word("The size of a picture.", &["small", "large", "original"]))
             .query("download?", text("With any value, browsers save the file instead of showing it."))
@@ -29,33 +29,33 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
             .query("sign?", signed())
             .header("Range?", text("A part of it: `bytes=0-999`."))
             .header("If-None-Match?", text("The `ETag` of a copy."))
-            .answers_bytes(200, "the file", "*/*")
-            .answers_bytes(206, "the part", "*/*")
-            .answers(304, "the copy is the file", []),
+            .returns_bytes(200, "the file", "*/*")
+            .returns_bytes(206, "the part", "*/*")
+            .returns(304, "the copy is current", []),
         Endpoint::new("GET", "/v1/web-pictures", "web_picture")
             .about(
                 Operation::WebPreview.chapter(),
-                "A small copy of a web page's picture, at the address that `web_preview` gives.",
+                "A small copy of a web page's picture, at the path that `web_preview` returns.",
             )
             .public()
             .query("url", signed())
             .query("until", signed())
             .query("sign", signed())
-            .answers_bytes(200, "the picture", "image/*"),
+            .returns_bytes(200, "the picture", "image/*"),
         Endpoint::new("PUT", "/v1/me/picture", "set_picture")
             .about(
                 ACCOUNTS,
-                "Shows a picture beside the caller's name: JPEG, PNG, GIF or WebP. A small version is kept.",
+                "Sets the caller's profile picture: JPEG, PNG, GIF or WebP. A small version is kept.",
             )
             .takes([(BYTES, binary())])
-            .answers(200, "done", [(JSON, named("Profile"))]),
+            .returns(200, "done", [(JSON, named("Profile"))]),
         Endpoint::new("GET", "/v1/users/{user}/picture/{picture}", "picture")
             .about(ACCOUNTS, "The picture of a user. Its path is the field `picture` of a profile.")
             .public()
-            .answers_bytes(200, "the picture", "image/*"),
+            .returns_bytes(200, "the picture", "image/*"),
         Endpoint::new("GET", "/v1/me/export", "export")
-            .about(ACCOUNTS, "Everything that the caller is and has said here.")
-            .answers_bytes(200, "one object with `type` and `data` on each line", "application/jsonl"),
+            .about(ACCOUNTS, "Exports the caller's account and messages.")
+            .returns_bytes(200, "one object with `type` and `data` on each line", "application/jsonl"),
     ];
     endpoints.extend(room_pictures());
     endpoints.extend(tus());
@@ -66,13 +66,13 @@ fn room_pictures() -> [Endpoint; 2] {
     const ROOMS: &str = Operation::SetRoom.chapter();
     [
         Endpoint::new("PUT", "/v1/rooms/{room}/picture", "set_room_picture")
-            .about(ROOMS, "Gives a room a picture: JPEG, PNG, GIF or WebP. A small version is kept.")
+            .about(ROOMS, "Sets a room's picture: JPEG, PNG, GIF or WebP. A small version is kept.")
             .takes([(BYTES, binary())])
-            .answers(200, "done", [(JSON, named("Room"))]),
+            .returns(200, "done", [(JSON, named("Room"))]),
         Endpoint::new("GET", "/v1/rooms/{room}/picture/{picture}", "room_picture")
             .about(ROOMS, "The uploaded picture of a room. Its path is the room's `picture_path`.")
             .public()
-            .answers_bytes(200, "the picture", "image/*"),
+            .returns_bytes(200, "the picture", "image/*"),
     ]
 }
 
@@ -81,37 +81,37 @@ fn tus() -> [Endpoint; 6] {
     let version = || word("The version of tus.", &["1.0.0"]);
     let describe = |path, id| {
         Endpoint::new("OPTIONS", path, id)
-            .about(FILES, "What the node can do of tus (https://tus.io), by which large files are uploaded.")
+            .about(FILES, "The features of tus (https://tus.io), the protocol for large uploads, that the node supports.")
             .public()
-            .answers(204, "see `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`", [])
+            .returns(204, "see `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`", [])
     };
     [
         describe(UPLOADS, "describe_uploads"),
         describe(UPLOAD, "describe_upload"),
         Endpoint::new("POST", UPLOADS, "begin_upload")
-            .about(FILES, "Begins an upload by tus.")
+            .about(FILES, "Begins a resumable upload with tus.")
             .header("Tus-Resumable", version())
             .header("Upload-Length", number("The size of the file in bytes."))
             .header("Upload-Metadata?", text("`filename` and `filetype`, each with its value in base64."))
-            .answers(201, "`Location` is the path of the upload", []),
-        Endpoint::new("HEAD", UPLOAD, "upload_offset").about(FILES, "How far an upload is.").answers(
+            .returns(201, "`Location` is the path of the upload", []),
+        Endpoint::new("HEAD", UPLOAD, "upload_offset").about(FILES, "Returns how many bytes of an upload the node has.").returns(
             200,
             "see `Upload-Offset`; once it is complete, `Madang-File` has the `UploadedFile`",
             [],
         ),
         Endpoint::new("PATCH", UPLOAD, "continue_upload")
-            .about(FILES, "Adds the body, of type `application/offset+octet-stream`: use a client of tus.")
+            .about(FILES, "Appends the body, of type `application/offset+octet-stream`, to an upload. Use a tus client.")
             .header("Tus-Resumable", version())
             .header("Upload-Offset", number("How many bytes the upload has."))
             .header("Upload-Checksum?", text("`sha1` or `sha256`, a space, and the body's hash in base64."))
-            .answers(
+            .returns(
                 204,
                 "see `Upload-Offset`; once it is complete, `Madang-File` has the `UploadedFile`",
                 [],
             ),
         Endpoint::new("DELETE", UPLOAD, "remove_upload")
-            .about(FILES, "Gives an upload up.")
+            .about(FILES, "Cancels an upload.")
             .header("Tus-Resumable", version())
-            .answers(204, "done", []),
+            .returns(204, "done", []),
     ]
 }

@@ -2,7 +2,7 @@
 //!
 //! Serde's `flatten` and tagged enums derive `allOf` and `oneOf` inside each other. Generators fail on that, and a part
 //! that refuses unknown fields refuses those of the other parts. Afterwards a schema is one flat object, or a `oneOf` of
-//! named flat objects: `Event` of `EventMessage`, `EventJoined` and so on. None refuses unknown fields, since answers
+//! named flat objects: `Event` of `EventMessage`, `EventJoined` and so on. None refuses unknown fields, since responses
 //! gain fields in later releases.
 
 use serde_json::{Map, Value, json};
@@ -60,7 +60,7 @@ fn merged(one: &Value, other: &Value) -> Value {
     described_as(described_as(both, other), one)
 }
 
-/// Puts each variant into `flat` under a name of its own, and answers the `oneOf` of them.
+/// Puts each variant into `flat` under a name of its own, and returns the `oneOf` of them.
 fn union(name: &str, variants: Vec<Value>, flat: &mut NamedSchemas) -> Value {
     let is_tag = |field: &&String| variants.iter().all(|variant| constant(variant, field).is_some());
     let tag = variants.iter().flat_map(properties).map(|(field, _)| field).find(is_tag).cloned();

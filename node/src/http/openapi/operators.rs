@@ -11,39 +11,39 @@ pub(super) const SECRET: &str = "secret";
 
 pub(super) fn endpoints() -> Vec<Endpoint> {
     let open = |path, id, summary| Endpoint::new("GET", path, id).about(CHAPTER, summary).public();
-    // A cluster without a secret answers on the node's own machine.
+    // A cluster without a secret responds on the node's own machine.
     let guarded = |path, id, summary| open(path, id, summary).needs(SECRET).or_without_bearer();
     let metrics = [(TEXT, text("")), ("application/openmetrics-text", text(""))];
     let changes = json!({ "type": "object", "additionalProperties": number("") });
     vec![
-        open("/livez", "livez", "Whether the process answers.").answers(
+        open("/livez", "livez", "Whether the process responds.").returns(
             200,
             "yes",
             [(JSON, named("Health"))],
         ),
         open("/readyz", "readyz", "Whether to send clients here.")
-            .query("verbose?", text("With any value or none: answer as text, shard by shard."))
+            .query("verbose?", text("With any value or none: respond with text, shard by shard."))
             .query("replicas?", text("With any value or none: for rolling updates, also count the replicas."))
-            .answers(200, "yes", [(JSON, named("Health")), (TEXT, text(""))])
-            .answers(503, "no", [(PROBLEM, named("Problem")), (TEXT, text(""))]),
-        open("/metrics", "metrics", "The metrics, for Prometheus.").answers(200, "done", metrics),
-        open("/v1/openapi.json", "openapi", "This document.").answers(
+            .returns(200, "yes", [(JSON, named("Health")), (TEXT, text(""))])
+            .returns(503, "no", [(PROBLEM, named("Problem")), (TEXT, text(""))]),
+        open("/metrics", "metrics", "The metrics, for Prometheus.").returns(200, "done", metrics),
+        open("/v1/openapi.json", "openapi", "This document.").returns(
             200,
             "done",
             [(JSON, json!({ "type": "object", "additionalProperties": true }))],
         ),
         guarded("/v1/cluster", "cluster", "The cluster as this node sees it, also without a quorum.")
-            .answers(200, "done", [(JSON, named("ClusterReport"))]),
+            .returns(200, "done", [(JSON, named("ClusterReport"))]),
         guarded("/v1/cluster/rooms", "cluster_rooms", "The busiest rooms, hot ones first.")
             .query("limit?", number("How many, 1 to 100; 20 if absent."))
-            .answers(200, "done", [(JSON, named("RoomsReport"))]),
+            .returns(200, "done", [(JSON, named("RoomsReport"))]),
         guarded("/v1/cluster/tunables", "cluster_tunables", "The settings that can change at runtime.")
-            .answers(200, "done", [(JSON, named("TunablesReport"))]),
+            .returns(200, "done", [(JSON, named("TunablesReport"))]),
         Endpoint::new("PATCH", "/v1/cluster/tunables", "tune_cluster")
             .about(CHAPTER, "Gives settings new values by their names, all or none, on all nodes.")
             .needs(SECRET)
             .takes([(JSON, changes)])
-            .answers(200, "done", [(JSON, named("TunablesReport"))]),
+            .returns(200, "done", [(JSON, named("TunablesReport"))]),
     ]
 }
 

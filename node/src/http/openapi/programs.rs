@@ -11,16 +11,16 @@ const WEBHOOKS: &str = Operation::CreateWebhook.chapter();
 pub(super) fn endpoints() -> Vec<Endpoint> {
     vec![
         Endpoint::new("POST", "/v1/hooks/{code}", "post_by_webhook")
-            .about(WEBHOOKS, "Posts a message into a room. `create_webhook` answers the path.")
+            .about(WEBHOOKS, "Posts a message into a room. `create_webhook` returns the path.")
             .public()
             .header("Idempotency-Key?", text("Repeats with the same key post once."))
             .takes([
                 (JSON, named("PostedMessage")),
                 ("application/x-www-form-urlencoded", named("PostedForm")),
             ])
-            .answers(
+            .returns(
                 200,
-                "`ok`: it is on stable storage; `Madang-Left-Out` names what was not read",
+                "`ok`: it is on stable storage; `Madang-Left-Out` lists what was ignored",
                 [(TEXT, text(""))],
             ),
     ]
@@ -32,21 +32,21 @@ pub(super) fn webhooks() -> [Endpoint; 3] {
             .header("webhook-id", text("The same for each repeat."))
             .header("webhook-timestamp", number("When it was signed, in seconds since 1970."))
             .header("webhook-signature", text("By Standard Webhooks (https://www.standardwebhooks.com)."))
-            .answers("2XX", "taken", [])
+            .returns("2XX", "accepted", [])
     };
     [
         signed("room_events")
             .about(WEBHOOKS, "The events of a room, to the `address` of `create_webhook`.")
             .takes([(JSON, named("RoomEventsPost"))])
-            .answers(410, "switches the webhook off", []),
+            .returns(410, "turns the webhook off", []),
         signed("notification")
             .about(Operation::Subscribe.chapter(), "A notification for a device, to `push.webhook_url`.")
             .takes([(JSON, named("NotificationPost"))])
-            .answers(410, "the device does not exist any more", []),
+            .returns(410, "the device does not exist any more", []),
         Endpoint::webhook("content_filter")
             .about(Operation::Report.chapter(), "Asks `safety.hook_url` whether a text may be published.")
             .takes([(JSON, named("FilterQuestion"))])
-            .answers(200, "the decision", [(JSON, named("FilterAnswer"))]),
+            .returns(200, "the decision", [(JSON, named("FilterAnswer"))]),
     ]
 }
 
@@ -67,7 +67,7 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
     let events = [
         ("webhook", text("The id of the webhook.")),
         ("room", text("The room.")),
-        ("events", list("In order, without holes.", named("Event"))),
+        ("events", list("In order, without gaps.", named("Event"))),
     ];
     let question = [
         ("user", text("Who wrote it.")),
@@ -82,16 +82,16 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("PostedForm", partial(object("The same as a form, which may also be `multipart/form-data`.", form))),
         ("RoomEventsPost", post("What a room's webhook posts.", "room.events", "RoomEventsPostData")),
         ("RoomEventsPostData", object("Events of a room.", events)),
-        ("NotificationPost", post("What the push webhook gets.", "notification", "NotificationPostData")),
+        ("NotificationPost", post("What the push webhook receives.", "notification", "NotificationPostData")),
         ("NotificationPostData", notification()),
-        ("FilterQuestion", object("What the content filter's hook is asked.", question)),
-        ("FilterAnswer", partial(object("What the content filter's hook answers.", answer))),
+        ("FilterQuestion", object("The request to the content filter's hook.", question)),
+        ("FilterAnswer", partial(object("The response of the content filter's hook.", answer))),
     ]
 }
 
 fn notification() -> Value {
     let fields = [
-        ("address", text("The device, as `subscribe` has named it.")),
+        ("address", text("The device, as given to `subscribe`.")),
         ("id", text("The same for each repeat.")),
         ("to", text("The user who is notified.")),
         ("tag", text("It replaces an earlier notification with this tag.")),
@@ -105,7 +105,7 @@ fn notification() -> Value {
         ("room?", text("The room.")),
         ("seq?", number("The message.")),
         ("thread?", number("The thread of the message.")),
-        ("silent?", flag("It takes the place of the one with this tag, and should make no sound.")),
+        ("silent?", flag("It replaces the notification with this tag, and should make no sound.")),
         ("closed?", flag("Only for a device that `closes`: show nothing, and close the one with this tag.")),
     ];
     object("A notification for one device.", fields)

@@ -1,4 +1,4 @@
-//! The routes by which a client connects and hears.
+//! The routes by which a client connects and receives pushes.
 
 use madang_protocol::Operation;
 use serde_json::{Value, json};
@@ -12,28 +12,31 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
     let mut endpoints = vec![
         Endpoint::new("GET", "/v1/poll", "poll")
             .about(CONNECTING, "What was pushed since a cursor, as soon as there is something.")
-            .query("cursor?", text("That of the last answer. Without it, one is answered at once."))
+            .query(
+                "cursor?",
+                text("The cursor of the last response. Without it, a cursor is returned at once."),
+            )
             .query("wait_ms?", number("How long to wait for a push, up to 50,000; 25,000 if absent."))
-            .answers(200, "done", [(JSON, named("Polled"))]),
+            .returns(200, "done", [(JSON, named("Polled"))]),
         Endpoint::new("GET", "/v1/stream", "stream")
             .about(CONNECTING, "The pushes as server-sent events.")
             .or_without_bearer()
             .query("ticket?", text("From `stream_ticket`, instead of a token."))
             .query("cursor?", text("Where to begin."))
-            .header("Last-Event-ID?", text("Where the last stream ended; it counts before `cursor`."))
-            .answers(200, "the `data` of each event is a `StreamData`", [("text/event-stream", text(""))]),
+            .header("Last-Event-ID?", text("Where the last stream ended; it takes precedence over `cursor`."))
+            .returns(200, "the `data` of each event is a `StreamData`", [("text/event-stream", text(""))]),
         Endpoint::new("GET", "/v1/ws", "websocket")
             .about(CONNECTING, "Opens a WebSocket (`madang.v1+json`). Its first command is a `Connect`.")
             .public()
-            .answers(
+            .returns(
                 101,
-                "frames have each `Push`, and answers or a `CommandError` with the command's `id`",
+                "frames have each `Push`, and responses or a `CommandError` with the command's `id`",
                 [],
             ),
         Endpoint::new("GET", "/v1/stomp", "stomp")
             .about(CONNECTING, "Opens a WebSocket that speaks STOMP.")
             .public()
-            .answers(101, "done", []),
+            .returns(101, "done", []),
     ];
     endpoints.extend(openid());
     endpoints
@@ -48,19 +51,19 @@ fn openid() -> [Endpoint; 3] {
                 "Sends a browser to the OpenID Connect provider, with a cookie for this login.",
             )
             .public()
-            .answers(302, "to the provider, or after a failure to the chat page", []),
+            .returns(302, "to the provider, or after a failure to the chat page", []),
         Endpoint::new("GET", "/v1/openid/callback", "finish_openid_login")
             .about(CONNECTING, "Where the provider sends the browser back to.")
             .public()
             .query("state?", text("From the provider."))
             .query("code?", text("From the provider."))
             .query("error?", text("From the provider."))
-            .answers(302, "to the chat page", []),
+            .returns(302, "to the chat page", []),
         Endpoint::new("POST", "/v1/openid/session", "openid_session")
             .about(CONNECTING, "Logs in with the cookie of a login that the provider has confirmed.")
             .public()
             .may_take([(JSON, session)])
-            .answers(200, "done", [(JSON, named("LoggedIn"))]),
+            .returns(200, "done", [(JSON, named("LoggedIn"))]),
     ]
 }
 
@@ -76,7 +79,7 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
     let close = [("code", number("The close code of the protocol.")), ("name", text("Its name there."))];
     let data = ["Push", "StreamConnect", "StreamClose"].map(named);
     vec![
-        ("CommandError", object("The `error` that answers a command over WebSocket.", error)),
+        ("CommandError", object("The `error` in the response to a command over WebSocket.", error)),
         ("StreamData", json!({ "description": "The `data` of a server-sent event.", "oneOf": data })),
         ("StreamConnect", object("What was missed has been pushed.", [("connect", named("Connected"))])),
         ("StreamClose", object("The server has ended the session.", [("close", named("StreamCloseData"))])),
