@@ -138,5 +138,7 @@ bench-compare: build ## the scenarios at small sizes, compared with the run befo
 scenarios: build ## the scenarios at full size (SCENARIOS="hot_room" NODES=3); writes docs/benchmarks.md
 	@$(LOADTEST) measure scenarios --nodes $(or $(NODES),1) $(SCENARIOS)
 
-docs: ## regenerate docs/madang.toml from the code
+docs: ## regenerate docs/madang.toml and the API reference in docs/api from the code
+	@deploy/setup.sh node
 	@$(CARGO) run --quiet --locked -p madang-node --bin madang -- config print --defaults > docs/madang.toml
+	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/reference/write.mjs'

@@ -4,7 +4,7 @@
 #   unit      the unit tests of all crates, tidy, and the JavaScript tests without a browser
 #   rust      all Rust tests but those of `release`
 #   browser   the chat page, against its bundle
-#   sdk       the SDK, and clients that are generated from the OpenAPI document
+#   sdk       the SDK, and the clients and the API reference that are generated from the OpenAPI document
 #   release   what needs older releases or other people's programs, or takes long; the load tester and the image
 #
 # All parts run, also after a failure. The run ends with the 20 slowest tests.

@@ -463,7 +463,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Each message is listed once, and messages from users whom the caller has blocked are left out. The
                 /// list has the newest 1,000 mentions by name. Of the mentions of everybody since the caller joined, it
-                /// has the newest 20 from each of the 50 most recently active rooms that have any.
+                /// has the newest 20 from each room.
                 Mentions "mentions" [GET "/v1/me/mentions" 200] (MentionsPage => MentionList)
                     (Session, Read, Commands, Pages(50), Hidden, Service::mentions);
                 /// Marks a room or a thread as read up to a message. The read marker only moves forwards.
@@ -478,7 +478,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `gone`.
                 MarkUnread "mark_unread" [POST "/v1/rooms/{room}/unread" 200] (AtMessage => ReadMark)
                     (Session, Read, Commands, Small, Hidden, Service::mark_unread);
-                /// Lists the threads that the caller follows, in up to 100 rooms.
+                /// Lists the threads that the caller follows, in all rooms.
                 ///
                 /// Threads with unread replies come first. Both groups are ordered by their newest reply.
                 Threads "threads" [GET "/v1/me/threads" 200] (FollowedThreadsPage => FollowedThreads)
@@ -632,7 +632,7 @@ macro_rules! for_each_operation {
                 /// Reports which room the user is looking at on this device.
                 ///
                 /// Send it at most every ten seconds, and only after real input from the user. It is valid for
-                /// `limits.focus_ms`. If the user seems to be looking at a room, notifications from that room are
+                /// `notifications.focus_ms`. If the user seems to be looking at a room, notifications from that room are
                 /// delayed by a minute (`notifications.later_ms`), and are dropped if the user has read the message by
                 /// then.
                 Focus "focus" [POST "/v1/me/focus" 200] (SetFocus => Empty)

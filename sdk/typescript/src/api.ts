@@ -4307,7 +4307,7 @@ export interface Operations {
     };
     answer: Page;
   };
-  /** Lists the threads that the caller follows, in up to 100 rooms. */
+  /** Lists the threads that the caller follows, in all rooms. */
   threads: {
     request: {
       /** Threads on the page, 1 to 100; 50 if absent. */
