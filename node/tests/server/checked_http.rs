@@ -9,7 +9,7 @@ use reqwest::{Body, ClientBuilder, IntoUrl, Method, Response, ResponseBuilderExt
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::document::{check, check_parameter, json_body, named, operation_at, parameters};
+use crate::document::{check, check_error, check_parameter, json_body, named, operation_at, parameters};
 
 #[derive(Clone)]
 pub(crate) struct Http(reqwest::Client);
@@ -128,10 +128,19 @@ impl Asked {
         } else if schema["format"] != "binary" && media_type.ends_with("json") && self.method != Method::HEAD
         {
             let bytes = body.collect().await?.to_bytes();
-            check(&what, schema, &serde_json::from_slice(&bytes).unwrap());
+            let json: Value = serde_json::from_slice(&bytes).unwrap();
+            check(&what, schema, &json);
+            if let Some(operation) = self.operation().filter(|_| media_type == "application/problem+json") {
+                check_error(operation["operationId"].as_str().unwrap(), &json["title"]);
+            }
             body = bytes.into();
         }
         Ok(http::Response::from_parts(head, body).into())
+    }
+
+    fn operation(&self) -> Option<&'static Value> {
+        let method = self.headers.get("x-http-method-override").and_then(|method| method.to_str().ok());
+        operation_at(method.unwrap_or(self.method.as_str()), self.url.path())
     }
 
     /// `None`: the answer has no body, or is a page, or is not that of a node.
@@ -141,8 +150,7 @@ impl Asked {
         if self.headers.contains_key("access-control-request-method") {
             return None;
         }
-        let method = self.headers.get("x-http-method-override").and_then(|method| method.to_str().ok());
-        let Some(operation) = operation_at(method.unwrap_or(self.method.as_str()), path) else {
+        let Some(operation) = self.operation() else {
             let is_api = path.starts_with("/v1/") && !path.starts_with("/v1/docs");
             assert!(is_refused || !is_api, "the OpenAPI document has no route for {what}");
             return (media_type == "application/problem+json").then(|| named("Problem"));

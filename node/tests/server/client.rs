@@ -14,7 +14,7 @@ use tokio_tungstenite::{
     Connector, MaybeTlsStream, WebSocketStream, connect_async, connect_async_tls_with_config,
 };
 
-use crate::document::{check_command, check_frame};
+use crate::document::{check_command, check_error, check_frame};
 use crate::node::{LIMIT, TestNode};
 
 pub(crate) struct Client {
@@ -262,14 +262,18 @@ impl Client {
     }
 }
 
-/// The objects of a frame. They fit the document, and so do the commands that they answer with success.
+/// The objects of a frame. They fit the document, and so do their errors and the commands that have succeeded.
 fn objects(frame: &str, begun: &mut HashMap<u64, (String, Value)>) -> Vec<Value> {
     let objects: Vec<Value> = frame.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     for object in &objects {
         check_frame(object);
-        let command = object["id"].as_u64().and_then(|id| begun.remove(&id));
-        if let Some((operation, fields)) = command.filter(|(operation, _)| object.get(operation).is_some()) {
+        let Some((operation, fields)) = object["id"].as_u64().and_then(|id| begun.remove(&id)) else {
+            continue;
+        };
+        if object.get(&operation).is_some() {
             check_command(&operation, &fields);
+        } else if let Some(error) = object.get("error") {
+            check_error(&operation, &error["name"]);
         }
     }
     objects

@@ -66,6 +66,18 @@ pub(crate) fn check_command(name: &str, command: &Value) {
     check(&what, json_body(operation).unwrap_or(&none), &Value::Object(body));
 }
 
+/// Checks that the row of an operation lists an error that a test has received. Other routes list no errors.
+pub(crate) fn check_error(name: &str, error: &Value) {
+    let Some(operation) = OPERATIONS.get(name).filter(|operation| operation["x-websocket"] == true) else {
+        return;
+    };
+    let lists = fields(&operation["responses"]).filter_map(|(_, response)| response["x-errors"].as_array());
+    assert!(
+        lists.flatten().any(|listed| listed == error),
+        "`{name}` has returned {error}: add it to `Errors:` of its row in the table of operations"
+    );
+}
+
 /// The operation with this method and path.
 pub(crate) fn operation_at(method: &str, path: &str) -> Option<&'static Value> {
     let segments = |path: &'_ str| -> Vec<String> {

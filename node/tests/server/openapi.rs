@@ -12,7 +12,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::checked_http::{Asked, Http};
-use crate::document::{DOCUMENT, check, check_command, check_frame, check_parameter, json_body, parameters};
+use crate::document::{
+    DOCUMENT, check, check_command, check_error, check_frame, check_parameter, json_body, parameters,
+};
 use crate::node::TestNode;
 
 fn picture() -> Value {
@@ -80,6 +82,13 @@ async fn the_check_finds_an_answer_over_http_that_differs_from_the_document() {
         let complaint = complaint(read).await;
         assert!(complaint.contains(said) && complaint.is_empty() == said.is_empty(), "{path}: {complaint}");
     }
+}
+
+#[tokio::test]
+async fn the_check_finds_an_error_that_the_operation_does_not_list() {
+    check_error("join", &json!("banned"));
+    check_error("join", &json!("timeout"));
+    assert!(complaint(async { check_error("join", &json!("gone")) }).await.contains("add it to `Errors:`"));
 }
 
 #[test]
