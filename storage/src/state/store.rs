@@ -140,7 +140,8 @@ impl StateStore {
         self.fencing("write to the state", self.handle.db.write_opt(batch.into_rows(), &options))
     }
 
-    /// Writes everything in memory to synced files. Blocks until done. Errors: as for `write`.
+    /// Writes everything in memory to synced files. Blocks until done, also while many files wait for space to be
+    /// merged. Errors: as for `write`.
     pub fn flush(&self) -> Result<(), StorageError> {
         self.flush_now().inspect_err(|error| self.handle.fence.activate(error))
     }
