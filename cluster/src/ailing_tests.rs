@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use madang_model::GroupId;
+use madang_model::Since;
 use madang_model::id::ShardId;
 use madang_model::row::table;
 use madang_rules::command::{MetaOp, Op};
@@ -93,7 +94,7 @@ async fn limits_that_older_nodes_cannot_read_wait_for_the_end_of_the_upgrade() {
     let retention = RetentionLimits { days: 1, ..RetentionLimits::default() };
     let tunables = Tunables { retention, ..Tunables::default() };
     let newest = MetaRow::clone(&meta.now());
-    meta.replace(MetaRow { machine_version: RetentionLimits::SINCE_FORMAT - 1, ..newest.clone() });
+    meta.replace(MetaRow { machine_version: Since::Retention.format() - 1, ..newest.clone() });
     let refused = cluster.tune(None, tunables.clone()).await.unwrap_err();
     assert!(matches!(&refused, ClusterError::Misfit(why) if why.contains("madang upgrade")), "{refused}");
     cluster.tune(None, Tunables::default()).await.unwrap().unwrap();

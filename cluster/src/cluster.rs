@@ -15,6 +15,7 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_link::{Lane, LinkMeters};
+use madang_model::Since;
 use madang_model::disk_space::DiskSpace;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{MetaOp, Op, Outcome};
@@ -154,10 +155,14 @@ impl Cluster {
     }
 
     /// The newest format in which rows, log entries and messages between nodes may be written: every node
-    /// reads it. It never goes back. Data that the previous release cannot read is written only from format 2
-    /// on.
+    /// reads it. It never goes back.
     pub fn format_version(&self) -> u32 {
         self.parts.router.meta.format_version()
+    }
+
+    /// Whether the cluster has switched to a format that has `feature`.
+    pub fn supports(&self, feature: Since) -> bool {
+        self.parts.router.meta.supports(feature)
     }
 
     /// The format that the cluster writes, and what delays the switch to the newest one.

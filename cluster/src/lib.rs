@@ -77,6 +77,5 @@ pub use replication::identity::Beginning;
 pub use replication::known_leader::Leader;
 pub use replication::known_shards::{GrowingTable, KnownShards};
 pub use replication::metrics::{ClusterMetrics, PROBE_ROOM};
-pub use router::WITHOUT_FULL_NODES_SINCE_FORMAT;
 pub use start::recovery::{RecoveredRows, RecoveredShard, Recovery};
 pub use start::restore::Restore;

@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use madang_rules::command::{AccountOp, Command, MetaOp, Op, Outcome, Refusal, RoomOp};
-use madang_rules::meta::{MetaRow, RetentionLimits, Tunables};
+use madang_rules::meta::{MetaRow, Tunables};
 use madang_rules::ownership::slot_of_op;
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout, timeout_at};
@@ -31,8 +32,6 @@ use crate::replication::known_meta::KnownMeta;
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(25);
 /// The longest time that [`ClusterRouter::settle`] and [`ClusterRouter::tune`] wait. What they wait for is durable anyway.
 const SETTLE_WITHIN: Duration = Duration::from_secs(2);
-/// The first format in which shards go on without the nodes whose disk is full.
-pub const WITHOUT_FULL_NODES_SINCE_FORMAT: u32 = 12;
 
 /// What is needed to reach any group: the groups on this node, the other nodes, META's state and the clock.
 pub(crate) struct ClusterRouter {
@@ -55,7 +54,7 @@ impl ClusterRouter {
     /// Stamps a command with the current time.
     pub(crate) fn stamped(&self, op: Op) -> Command {
         let at_ms = self.clock.stamp_ms();
-        if self.meta.format_version() >= 2 {
+        if self.meta.supports(Since::ClusterTime) {
             Command::by_cluster(at_ms, op)
         } else {
             Command::by_node(at_ms, op)
@@ -83,7 +82,7 @@ impl ClusterRouter {
     /// Until an upgrade is finished no node counts, so one full disk stops its shards: older releases expect every voter to
     /// keep up, and would hand leadership back to a full node.
     fn has_room(&self, node: u64, full: &BTreeSet<u64>) -> bool {
-        self.meta.format_version() >= WITHOUT_FULL_NODES_SINCE_FORMAT
+        self.meta.supports(Since::PausedReplicas)
             && !full.contains(&node)
             && (node == self.identity.node || self.peers.is_linked(node))
     }
@@ -141,14 +140,12 @@ impl ClusterRouter {
     pub(crate) async fn propose_meta(&self, op: MetaOp) -> Result<Outcome, ClusterError> {
         if let MetaOp::Tune { tunables } = &op
             && !tunables.retention.is_default()
-            && self.meta.format_version() < RetentionLimits::SINCE_FORMAT
+            && !self.meta.supports(Since::Retention)
         {
             let why = "retention works once the upgrade of this cluster is finished: see `madang upgrade`";
             return Err(ClusterError::Misfit(why.to_owned()));
         }
-        if matches!(op, MetaOp::WantShards { .. })
-            && self.meta.format_version() < MetaRow::SPLITS_SINCE_FORMAT
-        {
+        if matches!(op, MetaOp::WantShards { .. }) && !self.meta.supports(Since::Splits) {
             let why =
                 "shards can be added once the upgrade of this cluster is finished: see `madang upgrade`";
             return Err(ClusterError::Misfit(why.to_owned()));
@@ -160,7 +157,7 @@ impl ClusterRouter {
     /// node has heard of the change, so that it shows what was answered.
     pub(crate) async fn tune(&self, by: Option<UserId>, tunables: Tunables) -> Result<Outcome, ClusterError> {
         let (mut meta, wanted) = (self.meta.watch(), tunables.clone());
-        let is_kept = self.meta.format_version() >= MetaRow::TUNED_SINCE_FORMAT;
+        let is_kept = self.meta.supports(Since::SettingAuthors);
         let op = if is_kept { MetaOp::TuneBy { by, tunables } } else { MetaOp::Tune { tunables } };
         let outcome = self.propose_meta(op).await?;
         if outcome.is_ok() {

@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use madang_cluster::Cluster;
+use madang_model::Since;
 use madang_rules::meta::{CertificateOrder, ClusterKey, MetaRow, SharedCertificate};
 use tokio_util::sync::CancellationToken;
 
@@ -141,7 +142,7 @@ impl CertificateRenewal {
 
     /// The secret for the next order, and what META notes of it. `None`: the secret is still to come.
     fn next_order(&self, meta: &MetaRow) -> Option<(ClusterKey, Option<CertificateOrder>)> {
-        if meta.format_version() < MetaRow::LIVE_KEY_SINCE_FORMAT {
+        if !meta.supports(Since::LiveKey) {
             return Some((meta.key.clone()?, None));
         }
         let before = meta.certificate.as_ref().and_then(|certificate| certificate.order.as_ref());

@@ -29,6 +29,7 @@ mod tests;
 mod tunable;
 mod tuning;
 
+use madang_model::Since;
 use madang_model::StorageError;
 use madang_model::row::table;
 
@@ -209,7 +210,7 @@ fn switch_format(row: &mut MetaRow, to: u32) -> Result<(), MetaRefusal> {
     if !nodes.is_empty() {
         return Err(MetaRefusal::HeldBack { to, nodes });
     }
-    if row.machine_version < MetaRow::ALIGNED_SINCE_FORMAT && to >= MetaRow::ALIGNED_SINCE_FORMAT {
+    if !Since::AlignedSettings.is_in(row.machine_version) && Since::AlignedSettings.is_in(to) {
         first_tunables::align(&mut row.tunables);
     }
     raise(row, to)

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::{join_all, try_join_all};
+use madang_model::Since;
 use madang_rules::command::{MetaOp, Outcome};
-use madang_rules::meta::MetaRow;
 
 use super::node_backups::NodeBackups;
 use crate::error::ClusterError;
@@ -72,7 +72,7 @@ pub fn too_old_for_backups(node: &str, protocol: Option<u32>) -> ClusterError {
 
 /// Notes in META that a complete backup has just ended.
 pub(crate) async fn note_end(router: &ClusterRouter) -> Result<Outcome, ClusterError> {
-    if router.meta.format_version() < MetaRow::BACKED_UP_SINCE_FORMAT {
+    if !router.meta.supports(Since::BackupTimes) {
         let why = "backups are noted once the upgrade of this cluster is finished: see `madang upgrade`";
         return Err(ClusterError::Misfit(why.to_owned()));
     }

@@ -2,7 +2,8 @@
 //!
 //! It is made of META's live key, which is in no backup, and the cluster's secret, which is in no data folder.
 
-use madang_rules::meta::{ClusterKey, MetaRow};
+use madang_model::Since;
+use madang_rules::meta::ClusterKey;
 
 use super::Cluster;
 
@@ -17,7 +18,7 @@ impl Cluster {
     /// the one that they use.
     pub fn agreed_key(&self) -> Option<ClusterKey> {
         let row = self.parts.router.meta.now();
-        if row.format_version() < MetaRow::LIVE_KEY_SINCE_FORMAT { row.key.clone() } else { self.live_key() }
+        if !row.supports(Since::LiveKey) { row.key.clone() } else { self.live_key() }
     }
 
     /// Whether signatures count that were made without the live key: clients keep them for a while.

@@ -8,6 +8,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
+use madang_model::Since;
 use madang_rules::meta::{META_KEY, MetaRow};
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
@@ -115,7 +116,7 @@ async fn look(
     group: u16,
     meta_from: &mut Option<u64>,
 ) -> Result<Option<SumsComparison>, ClusterError> {
-    if router.meta.format_version() < MetaRow::DAMAGE_SINCE_FORMAT {
+    if !router.meta.supports(Since::DamageReports) {
         return Ok(None);
     }
     let Some(replica) = router.groups.get(group)?.voter() else { return Ok(None) };
@@ -126,7 +127,7 @@ async fn look(
     let state = replica.group.state();
     if group == 0 && meta_from.is_none() {
         let format = state.load::<MetaRow>(META_KEY)?.map_or(0, |row| row.format_version());
-        if format < MetaRow::ALIGNED_SINCE_FORMAT {
+        if !Since::AlignedSettings.is_in(format) {
             return Ok(None);
         }
         *meta_from = state.write_sums().into_keys().next_back();

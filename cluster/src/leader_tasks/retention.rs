@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId};
 use madang_model::row::{DefaultRetention, EventRow, ExpiredLog, Retention, RoomRetention, RoomRow};
 use madang_rules::command::{Command, Op, Reply, SweepOp};
-use madang_rules::meta::RetentionLimits;
 use madang_rules::room::expiry::{EVENTS_PER_STEP, has_expired, is_due};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -39,7 +39,7 @@ pub(crate) async fn run(router: Weak<ClusterRouter>, stop: CancellationToken) {
             () = tokio::time::sleep(LOOK_EVERY) => {}
         }
         let Some(router) = router.upgrade() else { return };
-        if router.meta.format_version() < RetentionLimits::SINCE_FORMAT || time(&router).is_none() {
+        if !router.meta.supports(Since::Retention) || time(&router).is_none() {
             continue;
         }
         for shard in router.groups.slots().all() {

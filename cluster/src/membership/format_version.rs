@@ -8,6 +8,7 @@ use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use madang_link::PROTOCOL_VERSION;
+use madang_model::Since;
 use madang_model::StorageError;
 use madang_rules::command::MetaOp;
 use madang_rules::meta::{ClusterKey, MetaRow};
@@ -50,10 +51,10 @@ fn missing_key(row: &MetaRow) -> Option<MetaOp> {
     /// Clients keep signed addresses of files for so long.
     const OLDER_SIGNATURES_MS: u64 = 2 * 3_600_000;
     let (format, key) = (row.format_version(), ClusterKey::new(rand::random()));
-    if row.key.is_none() && format >= MetaRow::KEY_SINCE_FORMAT {
+    if row.key.is_none() && Since::ClusterKey.is_in(format) {
         return Some(MetaOp::SetKey { key });
     }
-    let is_missing = row.live_key.is_none() && format >= MetaRow::LIVE_KEY_SINCE_FORMAT;
+    let is_missing = row.live_key.is_none() && Since::LiveKey.is_in(format);
     // After a restore all sessions have ended, and the older key is in the backup.
     let older_for_ms = if row.origin.is_some() { 0 } else { OLDER_SIGNATURES_MS };
     is_missing.then_some(MetaOp::SetLiveKey { key, older_for_ms })
@@ -98,7 +99,7 @@ pub(crate) fn view_here(membership: &Membership) -> FormatView {
 /// directory.
 pub(crate) async fn require(router: &ClusterRouter, format: u32) -> Result<(), ClusterError> {
     router.peers.links().need_version(format);
-    if format >= MetaRow::DAMAGE_SINCE_FORMAT {
+    if Since::DamageReports.is_in(format) {
         router.groups.report_damage();
     }
     if format < 2 {

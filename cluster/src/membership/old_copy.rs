@@ -11,6 +11,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::join_all;
 use madang_link::PeerLinks;
+use madang_model::Since;
 use madang_model::StorageError;
 use madang_model::folder_stamp::FolderStamp;
 use madang_rules::command::{MetaRefusal, Refusal};
@@ -44,7 +45,7 @@ pub(crate) async fn run(membership: Weak<Membership>, stop: CancellationToken) {
             if has_stamp {
                 tokio::time::sleep(RENEW_EVERY).await;
             } else {
-                let _ = meta.wait_for(|row| row.format_version() >= FolderStamp::SINCE_FORMAT).await;
+                let _ = meta.wait_for(|row| row.supports(Since::FolderStamps)).await;
             }
         };
         tokio::select! {
@@ -68,7 +69,7 @@ pub(crate) async fn renew(log: &LogStore, format: u32) -> Result<Option<FolderSt
     };
     let before: Option<FolderStamp> = match log.read_meta(STAMP)? {
         Some(bytes) => Some(rmp_serde::from_slice(&bytes).map_err(|error| odd(&error))?),
-        None if format < FolderStamp::SINCE_FORMAT => return Ok(None),
+        None if !Since::FolderStamps.is_in(format) => return Ok(None),
         None => None,
     };
     let stamp = before.unwrap_or(FolderStamp { count: 0, mark: 0 }).next(rand::random());

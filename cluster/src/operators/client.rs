@@ -8,9 +8,10 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_link::{LinkClientOptions, ask};
+use madang_model::Since;
 use madang_model::row::DefaultRetention;
 use madang_rules::command::MetaOp;
-use madang_rules::meta::{MetaRow, NodeState, Tunables};
+use madang_rules::meta::{NodeState, Tunables};
 
 use crate::backup::begin::too_old_for_backups;
 use crate::error::ClusterError;
@@ -159,7 +160,7 @@ impl Operator {
 
     /// Has a new certificate for clients ordered now, if the cluster orders them.
     pub async fn request_certificate(&self) -> Result<(), ClusterError> {
-        if self.format().await?.version < MetaRow::LIVE_KEY_SINCE_FORMAT {
+        if !Since::LiveKey.is_in(self.format().await?.version) {
             let why = "this needs the upgrade to be finished: `madang upgrade` says what it waits for";
             return Err(ClusterError::Misfit(why.to_owned()));
         }

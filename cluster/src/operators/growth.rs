@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::disk_space::{DiskSpace, DiskState};
 use madang_model::id::ShardId;
 use madang_rules::command::{MetaOp, Outcome};
@@ -24,9 +25,7 @@ const HEARD_WITHIN: Duration = Duration::from_secs(2);
 pub(super) async fn want(router: &ClusterRouter, shards: u16) -> Result<Outcome, ClusterError> {
     let row = router.meta.now();
     // For any other number there are no moves, or there is a better cause.
-    if (row.shards + 1..=row.slots().shards_max()).contains(&shards)
-        && row.format_version() >= MetaRow::SPLITS_SINCE_FORMAT
-    {
+    if (row.shards + 1..=row.slots().shards_max()).contains(&shards) && row.supports(Since::Splits) {
         let usage = shard_usage::of_all_nodes(&router.peers, &router.groups).await?;
         check_disks(&router.peers.disks().all(), &incoming_bytes(&row, shards, &usage))?;
     }

@@ -19,6 +19,7 @@ use std::future::pending;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::ShardId;
 use madang_rules::event::{FeedBatch, ShardEvent};
 use parking_lot::Mutex;
@@ -46,10 +47,6 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(100);
 pub(super) const CONFIRM_EVERY: Duration = Duration::from_millis(500);
 /// How often a voter's feed is confirmed here as long as [`super::feed_confirmation`] does it.
 const CONFIRM_ALONE_EVERY: Duration = Duration::from_secs(60);
-/// Nodes of older formats cannot confirm a feed that is pulled from them. Each of their answers counts instead.
-const CONFIRMED_SINCE_FORMAT: u32 = 7;
-/// Nodes of older formats send only whole feeds.
-const TOPICS_SINCE_FORMAT: u32 = 10;
 /// A watcher that has not asked for this long is forgotten.
 const WATCHER_GONE_AFTER: Duration = Duration::from_secs(10);
 
@@ -142,7 +139,7 @@ impl FeedPull {
     ) -> Result<(), ClusterError> {
         let (watch, began) = (self.watch, Instant::now());
         let is_due = handle.feed_complete_at.borrow().is_none_or(|at| began - at >= CONFIRM_EVERY);
-        let wait = match is_due && router.meta.format_version() >= CONFIRMED_SINCE_FORMAT {
+        let wait = match is_due && router.meta.supports(Since::ConfirmedFeeds) {
             true => FeedWait::Current,
             false => FeedWait::News,
         };
@@ -187,7 +184,7 @@ impl FeedPull {
         wait: FeedWait,
     ) -> Result<PulledEvents, ClusterError> {
         let (group, watch, counters) = (handle.id().0, self.watch, &router.groups.resources().counters);
-        let request = if watch != 0 && router.meta.format_version() >= TOPICS_SINCE_FORMAT {
+        let request = if watch != 0 && router.meta.supports(Since::FilteredFeeds) {
             let topics = router.topics.lock().by(router.groups.slots()).tell(shard);
             PeerRequest::FeedByTopic { group, watch, wait, topics }
         } else if wait == FeedWait::Current {
@@ -242,7 +239,7 @@ async fn end_wait_for_new_topics(
     shard: ShardId,
     source: Option<u64>,
 ) -> Infallible {
-    if let Some(source) = source.filter(|_| router.meta.format_version() >= TOPICS_SINCE_FORMAT) {
+    if let Some(source) = source.filter(|_| router.meta.supports(Since::FilteredFeeds)) {
         while !has_new_topics(router, shard) {
             handle.topic_added.notified().await;
         }

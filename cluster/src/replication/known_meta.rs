@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use madang_model::Since;
 use madang_rules::meta::MetaRow;
 use tokio::sync::watch;
 
@@ -24,6 +25,10 @@ impl KnownMeta {
     /// The newest format in which rows, log entries and messages between nodes may be written.
     pub(crate) fn format_version(&self) -> u32 {
         self.0.borrow().format_version()
+    }
+
+    pub(crate) fn supports(&self, feature: Since) -> bool {
+        feature.is_in(self.format_version())
     }
 
     /// Replaces the state if `row` is newer.

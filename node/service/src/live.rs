@@ -25,7 +25,6 @@ use madang_actors::live_parts::LivePartRelay;
 use madang_actors::options::SendRate;
 use madang_cluster::{Cluster, Leader, ServiceId};
 use madang_model::id::{RoomId, UserId};
-use madang_rules::meta::MetaRow;
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -36,8 +35,6 @@ use machine::LiveMachine;
 pub(crate) use wire::{LiveAnswer, LiveAsk, LiveRequest, SentPart};
 use wire::{LiveFailure, LiveOutcome};
 
-/// The first format version with live messages.
-pub(crate) const LIVE_SINCE_FORMAT: u32 = MetaRow::SERVERS_SINCE_FORMAT;
 /// How long a request waits for a leader.
 const LEADER_WAIT: Duration = Duration::from_secs(3);
 /// How often it is tried meanwhile.

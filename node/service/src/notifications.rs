@@ -43,6 +43,7 @@ use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hot_rooms::HotRoomReporter;
 use madang_actors::hub::Hubs;
 use madang_cluster::{Cluster, ClusterError, Freshness, GrowingTable, ServiceId};
+use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
 use madang_supervision::TaskGuard;
@@ -60,11 +61,6 @@ pub use causes::InboxCause;
 pub use metrics::NotificationMetrics;
 pub use push::{PushGateway, PushMessage, PushOutcome, PushText, PushWays};
 pub(crate) use review::is_too_old;
-
-/// The first format version with notifications.
-pub const NOTIFICATIONS_SINCE_FORMAT: u32 = 4;
-/// The first one in which they are taken back, and can be paused.
-pub(crate) const CORRECTIONS_SINCE_FORMAT: u32 = 9;
 
 /// How long things take.
 #[derive(Debug, Clone, Copy)]
@@ -167,7 +163,7 @@ impl Notifications {
         by: &UserId,
     ) {
         let cluster = &self.0.parts.cluster;
-        if cluster.format_version() < NOTIFICATIONS_SINCE_FORMAT {
+        if !cluster.supports(Since::Notifications) {
             return;
         }
         let (to, by, at_ms) = (to.clone(), by.clone(), cluster.now_ms());

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::DefaultRetention;
 use madang_rules::slots::SlotMap;
@@ -93,9 +94,8 @@ impl ShardReaders {
         }
     }
 
-    /// The format that the cluster writes.
-    pub(crate) fn format_version(&self) -> u32 {
-        self.cluster.format_version()
+    pub(crate) fn supports(&self, feature: Since) -> bool {
+        self.cluster.supports(feature)
     }
 
     /// The cluster that is read.

@@ -53,7 +53,6 @@ use crate::notifications::Notifications;
 pub(crate) use crate::readers;
 use crate::search::{ClusterSearch, SearchMetrics};
 use crate::splits;
-use crate::validity::RIGHTS_SINCE_FORMAT;
 use crate::webhooks::WebhookDelivery;
 use accounts::deletion::AccountRemoval;
 use accounts::identities::KnownIdentities;
@@ -75,7 +74,6 @@ pub use messages::changes::Quote;
 pub use messages::polls::OwnVote;
 pub use messages::resume::{MissedEvents, ResumeLimits, Resumed};
 pub use messages::send::PendingCommand;
-pub use products::PRODUCTS_SINCE_FORMAT;
 pub use products::keys::{IssuedServerKey, ServerKeyView};
 pub use readers::Completeness;
 pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
@@ -272,11 +270,6 @@ impl Service {
         F: Future<Output = Result<T, E>>,
     {
         splits::read_across(&self.0.cluster, read).await
-    }
-
-    /// Whether all nodes know the commands of [`RIGHTS_SINCE_FORMAT`].
-    fn writes_rights(&self) -> bool {
-        self.0.cluster.format_version() >= RIGHTS_SINCE_FORMAT
     }
 
     /// Readers that show everything acknowledged before this call.

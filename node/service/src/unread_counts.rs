@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use madang_cluster::{CountableMessage, CountedPart, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, MemberRow, MemberState, RoomRow, UnreadCounts};
 use madang_rules::room::{EVERYBODY_MENTIONS_MAX, UNREAD_MENTIONS_MAX};
@@ -15,8 +16,6 @@ use madang_rules::room::{EVERYBODY_MENTIONS_MAX, UNREAD_MENTIONS_MAX};
 use crate::error::ServiceError;
 use crate::readers::ShardReaders;
 
-/// Before this format there are no markers of threads, and only the counters count.
-pub(crate) const MARKERS_SINCE_FORMAT: u32 = 9;
 /// With more events behind the room's marker, or more bytes of them, the counters count.
 const EVENTS_MAX: usize = 1_000;
 const BYTES_MAX: usize = 1024 * 1024;
@@ -40,7 +39,7 @@ impl ShardReaders {
         if row.state == MemberState::Invited {
             return Ok(UnreadCounts { unread: 0, mentions: 0, unread_in_threads: 0, ..counts });
         }
-        if row.has_read_all(head) || self.format_version() < MARKERS_SINCE_FORMAT {
+        if row.has_read_all(head) || !self.supports(Since::ThreadMarkers) {
             return Ok(counts);
         }
         let mut row = row.clone();

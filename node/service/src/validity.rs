@@ -2,13 +2,10 @@
 //! stored, whichever release stored it. `docs/security.md` has the table.
 
 use madang_cluster::{Cluster, ClusterError, Freshness, ShardReader};
+use madang_model::Since;
 use madang_model::id::{SessionId, ShardId, UserId};
 use sha2::{Digest, Sha256};
 
-/// The first format with the commands by which things end with a right, and by which the staff acts on rooms.
-pub(crate) const RIGHTS_SINCE_FORMAT: u32 = 7;
-/// Before this format, other nodes cannot be asked for suspensions in a user's shard.
-const SUSPENSIONS_SINCE_FORMAT: u32 = 4;
 /// The bytes of a mark.
 const MARK_BYTES: usize = 6;
 
@@ -46,7 +43,7 @@ pub(crate) async fn of_account(cluster: &Cluster, user: &UserId) -> Result<Accou
 async fn alone(cluster: &Cluster, user: &UserId) -> Result<(AccountValidity, Option<UserId>), ClusterError> {
     let reader = current(cluster, cluster.slots().of_user(user)).await?;
     let row = reader.user(user).await?;
-    let is_suspended = cluster.format_version() >= SUSPENSIONS_SINCE_FORMAT
+    let is_suspended = cluster.supports(Since::ManagedAccounts)
         && reader.bot_suspensions(user).await?.iter().any(|row| row.until.holds(cluster.now_ms()));
     let validity = match &row {
         _ if is_suspended => AccountValidity::Suspended,

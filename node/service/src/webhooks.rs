@@ -29,9 +29,6 @@ use crate::notifications::PushOutcome;
 
 pub use own::{OwnWebhookGateway, WebhookReplier};
 
-/// The first format version with webhooks.
-pub(crate) const WEBHOOKS_SINCE_FORMAT: u32 = 4;
-
 /// Sends requests to receivers. The node implements it.
 pub trait WebhookGateway: Send + Sync + 'static {
     /// Checks the address of a new receiver. Errors: a sentence for the client.

@@ -16,9 +16,6 @@ pub struct FolderStamp {
 }
 
 impl FolderStamp {
-    /// The first format with stamps.
-    pub const SINCE_FORMAT: u32 = 4;
-
     /// The stamp after this one.
     pub fn next(self, mark: u64) -> Self {
         Self { count: self.count.saturating_add(1), mark }

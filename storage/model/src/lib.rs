@@ -11,6 +11,8 @@ pub mod id;
 pub mod record;
 pub mod reserved_names;
 pub mod row;
+mod since;
 
 pub use error::StorageError;
 pub use group_id::GroupId;
+pub use since::Since;

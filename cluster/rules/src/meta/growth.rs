@@ -20,9 +20,6 @@ pub struct ShardGrowth {
 }
 
 impl MetaRow {
-    /// The first format in which shards are split.
-    pub const SPLITS_SINCE_FORMAT: u32 = 10;
-
     /// Maps rooms and users to shards.
     pub fn slots(&self) -> SlotMap {
         SlotMap::new(self.growth.map_or(self.shards, |growth| growth.first)).with_shards(self.shards)

@@ -14,9 +14,6 @@ pub struct LiveKey {
 }
 
 impl MetaRow {
-    /// The first format in which META has a [`LiveKey`], and notes how a certificate was ordered.
-    pub const LIVE_KEY_SINCE_FORMAT: u32 = 6;
-
     /// The row as a backup has it.
     #[must_use]
     pub fn without_live_key(self) -> Self {

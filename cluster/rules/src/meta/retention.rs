@@ -18,9 +18,6 @@ pub struct RetentionLimits {
 }
 
 impl RetentionLimits {
-    /// The first format with retention.
-    pub const SINCE_FORMAT: u32 = 4;
-
     /// What holds in rooms, each with its own limits.
     pub fn in_rooms(&self) -> DefaultRetention {
         let limits = Retention { days: u64::from(self.days), messages: self.messages };

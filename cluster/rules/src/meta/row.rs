@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use madang_model::Since;
 use madang_model::folder_stamp::{FolderStamp, is_old_copy};
 use madang_model::id::ShardId;
 use madang_model::row::Row;
@@ -44,7 +45,7 @@ pub struct MetaRow {
     pub placed_by: BTreeMap<u16, BTreeMap<u64, u64>>,
     /// The settings that can be tuned at runtime.
     pub tunables: Tunables,
-    /// The secret that all nodes share; `None`: none has been proposed yet. See [`MetaRow::KEY_SINCE_FORMAT`].
+    /// The secret that all nodes share; `None`: none has been proposed yet.
     #[serde(default)]
     pub key: Option<ClusterKey>,
     /// The certificate for clients, if the cluster orders it itself. Only with a [`key`](Self::key).
@@ -197,24 +198,16 @@ impl Default for Tunables {
 }
 
 impl MetaRow {
-    /// The first format with [`MetaRow::key`].
-    pub const KEY_SINCE_FORMAT: u32 = 4;
-    /// The first format with [`MetaRow::tuned`].
-    pub const TUNED_SINCE_FORMAT: u32 = 4;
-    /// The first format in which nodes report damaged rows.
-    pub const DAMAGE_SINCE_FORMAT: u32 = 5;
-    /// The first format with [`MetaRow::backed_up_ms`].
-    pub const BACKED_UP_SINCE_FORMAT: u32 = 6;
-    /// The switch to this format makes the row equal on replicas whose releases had other defaults.
-    pub const ALIGNED_SINCE_FORMAT: u32 = 6;
-    /// The first format with server keys, custom data, buttons, commands, own webhooks and live messages.
-    pub const SERVERS_SINCE_FORMAT: u32 = 11;
-
     /// The newest format in which rows, log entries and messages may be written: every node reads it. It
     /// never goes back.
     pub fn format_version(&self) -> u32 {
         // 0 means that this node has not received META's state yet.
         self.machine_version.max(1)
+    }
+
+    /// Whether the cluster has switched to a format that has `feature`.
+    pub fn supports(&self, feature: Since) -> bool {
+        feature.is_in(self.format_version())
     }
 
     /// The nodes that cannot read `format`. A node reads all formats up to its protocol version.

@@ -7,6 +7,7 @@ use std::process::Command;
 
 use madang_link::PROTOCOL_VERSION;
 use madang_model::GroupId;
+use madang_model::Since;
 use madang_model::row::{Row, table};
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::ownership::slot_of_row;
@@ -24,8 +25,6 @@ use super::types::GroupEntry;
 /// The groups of each frozen folder.
 const META: [u16; 1] = [0];
 const SHARDS: [u16; 2] = [1, 2];
-/// From this format on the folders have a third shard, which was split off. Its log begins with rows, and is not replayed.
-const SPLIT_SINCE_FORMAT: u32 = 10;
 
 type Rows = BTreeMap<RowKey, Vec<u8>>;
 
@@ -60,7 +59,7 @@ fn replayed(format: u32, group: GroupId, entries: &[GroupEntry]) -> Rows {
         let writes = rows.into_writes();
         base.write(writes);
     }
-    if group != GroupId::META && format >= SPLIT_SINCE_FORMAT {
+    if group != GroupId::META && Since::Splits.is_in(format) {
         // The rows of the other slots are the child's.
         let slots = SlotMap::new(2).with_shards(3);
         let is_own = |slot| slots.of_slot(slot).0 + 1 == group.0;

@@ -1,12 +1,12 @@
 //! Which files the rows of a shard name: those of rooms, and the pictures of users and rooms.
 
 use madang_cluster::ShardReader;
+use madang_model::Since;
 use madang_model::id::{FileId, RoomId, UserId};
 use madang_model::row::StoredFile;
 use madang_rules::slots::SlotMap;
 
 use super::FilesError;
-use super::pictures::{PICTURES_SINCE_FORMAT, ROOM_PICTURES_SINCE_FORMAT};
 
 /// Rows that are read at once.
 const ROWS_AT_ONCE: usize = 1_000;
@@ -48,7 +48,7 @@ impl NamedFiles {
                 let rows = self.reader.files(*after, limit).await?;
                 self.place = match rows.last() {
                     Some((room, file, _)) => Place::Rooms(Some((*room, *file))),
-                    None if self.format_version >= PICTURES_SINCE_FORMAT => Place::Users(None),
+                    None if Since::UserPictures.is_in(self.format_version) => Place::Users(None),
                     None => Place::End,
                 };
                 Ok(Some(rows.iter().flat_map(|(_, _, row)| row.details.stored().copied()).collect()))
@@ -57,7 +57,7 @@ impl NamedFiles {
                 let rows = self.reader.pictures(after.clone(), limit).await?;
                 self.place = match rows.last() {
                     Some((user, _)) => Place::Users(Some(user.clone())),
-                    None if self.format_version >= ROOM_PICTURES_SINCE_FORMAT => Place::RoomPictures(None),
+                    None if Since::RoomPictures.is_in(self.format_version) => Place::RoomPictures(None),
                     None => Place::End,
                 };
                 Ok(Some(rows.into_iter().map(|(_, row)| row.stored).collect()))

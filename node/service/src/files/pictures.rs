@@ -15,11 +15,6 @@ use super::{ClusterFiles, FilesError, UploadWriter};
 const HEIC: &str = "this is a HEIC picture, which most browsers do not show: send it as JPEG";
 const NO_PICTURE: &str = "this cannot be shown: send a JPEG, PNG, GIF or WebP of up to 64 megapixels";
 
-/// From which format on users have pictures.
-pub(super) const PICTURES_SINCE_FORMAT: u32 = 4;
-/// From which format on pictures can be uploaded for rooms.
-pub(crate) const ROOM_PICTURES_SINCE_FORMAT: u32 = 9;
-
 impl ClusterFiles {
     /// Begins to take in a picture on this node alone.
     pub async fn begin_picture(&self, picture: FileId, bytes: u64) -> Result<UploadWriter, FilesError> {

@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
 use madang_cluster::{ClusterError, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{LiveOp, Op, RoomOp};
 
+use super::LiveShared;
 use super::holder::live_content;
 use super::machine::LiveDue;
 use super::wire::{LiveAsk, LiveRequest};
-use super::{LIVE_SINCE_FORMAT, LiveShared};
 
 /// How often the open messages are looked at.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -37,7 +38,7 @@ pub(super) async fn run(shared: Weak<LiveShared>, shard: ShardId) {
         changes.next_look(LOOK_EVERY, has_work).await;
         let Some(shared) = shared.upgrade() else { return };
         has_work = shared.cluster.leads(shard)
-            && shared.cluster.format_version() >= LIVE_SINCE_FORMAT
+            && shared.cluster.supports(Since::LiveMessages)
             && shared.look(shard).await.unwrap_or_else(|error| {
                 tracing::debug!(%shard, %error, "live messages are closed later");
                 true

@@ -9,18 +9,19 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::{ClusterError, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{EventBody, NotificationReason};
 use madang_rules::command::{MarkerMove, Op};
 use madang_rules::event::RoomEvent;
 use tokio::time::{Instant, timeout};
 
+use super::NotificationsShared;
 use super::concerned::{self, EndedFor, ToEverybody};
 use super::gathered::{GatheredEvents, RoomReads};
 use super::skipped_homes::NotifiedHomes;
 use super::wire::NotificationRequest::{Review, Take};
 use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
-use super::{NOTIFICATIONS_SINCE_FORMAT, NotificationsShared};
 use crate::shard_follower::{MissedPages, ShardFollower};
 use crate::splits::is_being_split;
 
@@ -61,7 +62,7 @@ impl NotificationsShared {
     /// Whether this node calls the people of a shard.
     pub(super) fn leads(&self, shard: ShardId) -> bool {
         let cluster = &self.parts.cluster;
-        cluster.leads(shard) && cluster.format_version() >= NOTIFICATIONS_SINCE_FORMAT
+        cluster.leads(shard) && cluster.supports(Since::Notifications)
     }
 
     /// Follows the shard as long as this node leads it.

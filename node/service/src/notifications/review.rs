@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::{Cluster, ClusterError};
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
     DeliveredNotification, InboxEntry, InboxRow, NotificationReason as Reason,
@@ -13,9 +14,9 @@ use madang_model::row::{
 };
 use madang_rules::command::{InboxCorrection, NotificationOp};
 
+use super::NotificationsShared;
 use super::causes::{Causes, InboxCause, SharedReaders};
 use super::wire::UserReview;
-use super::{CORRECTIONS_SINCE_FORMAT, NotificationsShared};
 use crate::validity::current;
 
 /// How long an entry stays in an inbox.
@@ -182,7 +183,7 @@ impl NotificationsShared {
 
     /// Whether all nodes know corrections and updates.
     pub(super) fn corrects(&self) -> bool {
-        self.parts.cluster.format_version() >= CORRECTIONS_SINCE_FORMAT
+        self.parts.cluster.supports(Since::WithdrawnNotifications)
     }
 }
 

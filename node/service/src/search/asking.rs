@@ -6,6 +6,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use madang_actors::wire;
 use madang_cluster::ServiceId;
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_search::MENTIONED_MAX;
 use tokio::time::timeout;
@@ -16,8 +17,6 @@ use crate::splits;
 
 /// How long a node may take to answer.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
-/// Older nodes do not read a search with [`WordOptions`].
-const OPTIONS_SINCE_FORMAT: u32 = 8;
 
 /// What was found.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -128,7 +127,7 @@ impl SearchShared {
         if node == self.cluster.node_id() {
             return self.answer(search).await.ok();
         }
-        if self.cluster.format_version() < OPTIONS_SINCE_FORMAT {
+        if !self.cluster.supports(Since::SearchOptions) {
             search.options = WordOptions::default();
         }
         let request = self.cluster.request(node, ServiceId::SEARCH, wire::write(&search).ok()?);

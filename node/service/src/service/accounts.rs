@@ -13,24 +13,14 @@ pub(crate) mod session_check;
 pub(crate) mod sessions;
 pub(crate) mod stream_tickets;
 
+use madang_model::Since;
+
 use super::{Service, ServiceError};
 
-/// The first format with what operators manage: suspensions of listed accounts.
-pub(super) const ACCOUNTS_SINCE_FORMAT: u32 = 4;
-/// The first format in which accounts keep when their issuer's tokens were issued, and identities get a second account.
-pub(super) const ISSUE_TIMES_SINCE_FORMAT: u32 = 8;
-/// The first format with default rooms, and with links to rooms that are also invitations to sign up.
-pub(super) const NEWCOMERS_SINCE_FORMAT: u32 = 9;
-
 impl Service {
-    /// Refuses while some nodes run a release that does not know these operations.
-    pub(super) fn check_accounts_format(&self) -> Result<(), ServiceError> {
-        self.check_format(ACCOUNTS_SINCE_FORMAT)
-    }
-
-    /// The same for operations that a later format brings.
-    pub(super) fn check_format(&self, since: u32) -> Result<(), ServiceError> {
-        if self.0.cluster.format_version() < since {
+    /// Refuses while some nodes run a release that does not know `feature`.
+    pub(super) fn check_format(&self, feature: Since) -> Result<(), ServiceError> {
+        if !self.0.cluster.supports(feature) {
             let why = "this works once the upgrade of this cluster is finished";
             return Err(ServiceError::Unavailable(why.to_owned()));
         }

@@ -10,6 +10,7 @@ mod handler;
 mod present;
 mod wire;
 
+use madang_model::Since;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomOp};
@@ -24,13 +25,10 @@ pub use wire::{
     PresentMessage, TakenNames,
 };
 
-/// The first format in which imports bring reactions, direct rooms and later members.
-const IMPORTS_SINCE_FORMAT: u32 = 8;
-
 impl Service {
     /// Refuses for good what needs the newest format, so that the command line does not try again.
     fn check_import_format(&self) -> Result<(), ServiceError> {
-        self.check_format(IMPORTS_SINCE_FORMAT).map_err(|_| ServiceError::BadRequest {
+        self.check_format(Since::FullImports).map_err(|_| ServiceError::BadRequest {
             what: "an import needs the upgrade of this cluster finished: `madang upgrade --finish`"
                 .to_owned(),
         })

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::{LinkId, UserId};
 use madang_model::row::{BotScope, OwnWebhookRow, SigningSecret};
 use madang_protocol::accounts::Empty;
 use madang_protocol::webhooks::{MyWebhook, SetMyWebhook};
 use madang_rules::command::{Op, OwnWebhookOp, Refusal};
-use madang_rules::meta::MetaRow;
 use madang_supervision::TaskGuard;
 
 use super::accounts::sessions::WRONG_TOKEN;
@@ -63,7 +63,7 @@ impl Service {
 
     /// Gives back the place of a deleted bot's webhook at once, so that a user has no more places than bots.
     pub(in crate::service) async fn end_webhook_of_deleted(&self, bot: &UserId) {
-        if self.0.cluster.format_version() >= MetaRow::SERVERS_SINCE_FORMAT
+        if self.0.cluster.supports(Since::Products)
             && let Err(error) = current_webhook(&self.0.cluster, bot).await
         {
             tracing::debug!(%error, %bot, "the webhook of a deleted bot gives its place back later");
@@ -77,7 +77,7 @@ impl Service {
                 "only bots and server keys have a webhook of their own: make a bot, or a webhook of a room";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
-        self.check_format(MetaRow::SERVERS_SINCE_FORMAT)?;
+        self.check_format(Since::Products)?;
         if !caller.user.is_server() {
             return caller.check_scope(BotScope::Read).map(|()| None);
         }

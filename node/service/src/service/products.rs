@@ -6,8 +6,3 @@ pub(crate) mod keys;
 pub(crate) mod rooms;
 mod send;
 mod users;
-
-use madang_rules::meta::MetaRow;
-
-/// The first format with server keys, custom data, buttons, commands and live messages.
-pub const PRODUCTS_SINCE_FORMAT: u32 = MetaRow::SERVERS_SINCE_FORMAT;

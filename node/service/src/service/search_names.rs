@@ -4,6 +4,7 @@
 //! This happens here and not in the replicated state machine, because Unicode tables change from build to
 //! build, and every replica must get the same bytes. `reindex.rs` updates what an older build has stored.
 
+use madang_model::Since;
 use madang_text::unicode;
 
 /// A name can be found from the beginning of each of its first words, up to this many.
@@ -23,7 +24,7 @@ pub(super) enum Folding {
 impl Folding {
     /// The normalization in a cluster with this format version.
     pub(super) fn of(format: u32) -> Self {
-        if format >= 2 { Self::Caseless } else { Self::Small }
+        if Since::NormalizedTexts.is_in(format) { Self::Caseless } else { Self::Small }
     }
 
     /// The normalized text, with single spaces.

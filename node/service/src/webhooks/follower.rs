@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, WebhookPosition};
+use madang_model::Since;
 use madang_model::id::{LinkId, RoomId, ShardId};
 use madang_rules::event::{FeedBatch, ShardEvent};
 use madang_supervision::TaskGuard;
@@ -13,8 +14,8 @@ use tokio::sync::broadcast::Receiver;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, timeout_at};
 
+use super::WebhooksShared;
 use super::receiver::WebhookReceiver;
-use super::{WEBHOOKS_SINCE_FORMAT, WebhooksShared};
 
 /// How often the list of receivers is read, unless it is empty and the shard quiet.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -63,7 +64,7 @@ pub(super) async fn run(shared: Weak<WebhooksShared>, shard: ShardId) {
 
 impl WebhooksShared {
     pub(super) fn leads(&self, shard: ShardId) -> bool {
-        self.cluster.leads(shard) && self.cluster.format_version() >= WEBHOOKS_SINCE_FORMAT
+        self.cluster.leads(shard) && self.cluster.supports(Since::Webhooks)
     }
 
     /// Starts tasks for new receivers, and ends those whose receivers were deleted.

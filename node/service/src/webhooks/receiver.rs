@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use madang_cluster::{ClusterError, LogPage, ShardReader, WebhookPosition};
+use madang_model::Since;
 use madang_model::id::{LinkId, RoomId, ShardId, UserId};
 use madang_model::row::{AutomaticAuthor, EventBody, MemberState, ReceiverState, RoomLife, WebhookTargetRow};
 use madang_rules::command::{DeliveredUpTo, Op, RoomOp, WebhookOp};
@@ -12,7 +13,7 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{RequestFailure, WebhookRequest, WebhooksShared};
-use crate::validity::{self, AccountValidity, RIGHTS_SINCE_FORMAT};
+use crate::validity::{self, AccountValidity};
 
 /// The most events of one request.
 pub(super) const EVENTS_MAX: usize = 100;
@@ -206,7 +207,7 @@ impl WebhookReceiver {
         to: DeliveredUpTo,
     ) -> Result<(), ClusterError> {
         let webhook = self.webhook;
-        let op = match shared.cluster.format_version() >= RIGHTS_SINCE_FORMAT {
+        let op = match shared.cluster.supports(Since::EndingRights) {
             true => WebhookOp::Advance { webhook, from, to },
             false => WebhookOp::Deliver { webhook, from, to },
         };

@@ -10,9 +10,9 @@ use indicatif::HumanBytes;
 use madang_cluster::{
     BackupCut, BackupPart, Operator, meta_row, stored_files, too_old_for_backups, unpack_part,
 };
+use madang_model::Since;
 use madang_model::id::ShardId;
 use madang_model::row::{FileHash, StoredFile, table};
-use madang_rules::meta::MetaRow;
 use madang_service::files::read_stored;
 
 use super::catalog::{BackupCatalog, begun_note, damaged_note};
@@ -134,7 +134,7 @@ impl RunningBackup<'_> {
         let replaced = catalog.damaged().filter(|object| objects.contains_key(object));
         self.forget(replaced.map(|object| damaged_note(&object)).chain([begun_note(name)])).await;
         if self.manifest.missing.is_empty()
-            && self.manifest.format >= MetaRow::BACKED_UP_SINCE_FORMAT
+            && Since::BackupTimes.is_in(self.manifest.format)
             && let Err(error) = patiently(async || self.node.note_backup().await).await
         {
             note(&format!("the backup is complete, but `madang status` may not show it: {error}\n"));

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use madang_cluster::{
-    ClusterHealth, DiskSpace, FormatView, GroupView, Overview, WITHOUT_FULL_NODES_SINCE_FORMAT,
-};
+use madang_cluster::{ClusterHealth, DiskSpace, FormatView, GroupView, Overview};
+use madang_model::Since;
 use madang_protocol::rooms::role::RoomKind;
 
 use super::tables::nodes;
@@ -56,7 +55,7 @@ pub(super) fn format(format: &FormatView) -> String {
             join_ids(nodes)
         ),
     };
-    let full_disks = if *version < WITHOUT_FULL_NODES_SINCE_FORMAT {
+    let full_disks = if !Since::PausedReplicas.is_in(*version) {
         "Until it has switched, one full disk stops the messages of all shards on that node.\n"
     } else {
         ""

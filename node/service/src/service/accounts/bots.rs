@@ -1,5 +1,6 @@
 //! Bots: accounts without a password, which a user owns and gives tokens.
 
+use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes, SuspendedRow};
 use madang_protocol::accounts::{Empty, Profile, SessionInfo};
@@ -23,7 +24,7 @@ impl Service {
     /// Creates a bot of the caller. A repeat changes nothing.
     pub async fn create_bot(&self, caller: &Caller, request: CreateBot) -> Result<Profile, ServiceError> {
         let CreateBot { bot, display_name } = request;
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         // The settings make whoever has such a name an admin.
         if self.0.options.admins.contains(&bot) {
             return Err(Refusal::UserExists.into());
@@ -55,7 +56,7 @@ impl Service {
 
     /// The caller's bots, oldest first.
     pub async fn bots(&self, caller: &Caller, _: Empty) -> Result<Bots, ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let readers = self.readers();
         let mut bots = Vec::new();
         for bot in readers.of_user(&caller.user).await?.bots(&caller.user).await? {
@@ -128,7 +129,7 @@ impl Service {
     }
 
     async fn end_ways_in(&self, user: &UserId, keep: &[SessionId]) -> Result<(), ServiceError> {
-        if self.check_accounts_format().is_err() {
+        if self.check_format(Since::ManagedAccounts).is_err() {
             return Ok(());
         }
         for bot in self.bots_of(user).await? {
@@ -145,7 +146,7 @@ impl Service {
 
     /// The bots of a user.
     pub(in crate::service) async fn bots_of(&self, user: &UserId) -> Result<Vec<UserId>, ServiceError> {
-        if self.check_accounts_format().is_err() {
+        if self.check_format(Since::ManagedAccounts).is_err() {
             return Ok(Vec::new());
         }
         let listed = validity::current(&self.0.cluster, self.0.cluster.slots().of_user(user))
@@ -234,7 +235,7 @@ impl Service {
 
     /// Refuses whoever does not own the bot, as if there were none.
     async fn check_owns(&self, caller: &Caller, bot: &UserId) -> Result<(), ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let row = self.readers().of_user(bot).await?.user(bot).await?;
         match row.filter(|row| row.bot_owner() == Some(&caller.user)) {
             Some(_) => Ok(()),

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use madang_cluster::{Cluster, ClusterError, ShardChanges, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{Role, RoomLife, RoomRow};
 use madang_protocol::accounts::DeleteAccount;
@@ -18,7 +19,6 @@ use tokio::time::sleep;
 
 use crate::auth::Checked;
 use crate::notifications::Notifications;
-use crate::service::accounts::ACCOUNTS_SINCE_FORMAT;
 use crate::service::accounts::sessions::password_of;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
@@ -38,7 +38,7 @@ impl Service {
     /// password, even if the account was once given one.
     pub async fn delete_account(&self, caller: &Caller, request: DeleteAccount) -> Result<(), ServiceError> {
         let password = request.password.as_ref().map_or("", Secret::expose);
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
         let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
         let hash = row.password_hash.clone();
@@ -58,7 +58,7 @@ impl Service {
         user: &UserId,
         by: UserId,
     ) -> Result<(), ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         self.change_user(user, AccountOp::Delete { checked: None, by: Some(by) }).await
     }
 }
@@ -86,7 +86,7 @@ async fn run(cluster: Cluster, notifications: Notifications) {
     let mut without: BTreeMap<ShardId, ShardChanges> = BTreeMap::new();
     loop {
         sleep(TURN).await;
-        if cluster.format_version() < ACCOUNTS_SINCE_FORMAT {
+        if !cluster.supports(Since::ManagedAccounts) {
             continue;
         }
         without.retain(|_, changes| !changes.has_any());

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::{IdentityId, SessionId, UserId};
 use madang_model::row::{IdentityRow, SessionRow, UserRow};
 use madang_protocol::accounts::LoggedIn;
@@ -13,8 +14,8 @@ use madang_rules::command::{AccountOp, Op, Refusal};
 use moka::sync::Cache;
 use sha2::{Digest, Sha256};
 
+use super::identity_names;
 use super::readmission::{TOKEN_OF_DELETED, deleted_ms};
-use super::{ISSUE_TIMES_SINCE_FORMAT, identity_names};
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
@@ -108,7 +109,7 @@ impl Service {
     pub async fn authenticate_device(&self, token: &DeviceToken) -> Result<Caller, ServiceError> {
         let (identity, session, known) = (&token.identity, token.session(), &self.0.identities);
         let caller = |user| Caller { user, session, scopes: None, token_until_ms: Some(token.until_ms) };
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         if let Some(refusal) = known.refused.get(&(session, token.issued_ms)) {
             return Err(refusal);
         }
@@ -159,8 +160,8 @@ impl Service {
         identity: &VouchedIdentity,
         wanted: &WantedSession,
     ) -> Result<UserId, ServiceError> {
-        self.check_accounts_format()?;
-        let keeps_time = self.check_format(ISSUE_TIMES_SINCE_FORMAT).is_ok();
+        self.check_format(Since::ManagedAccounts)?;
+        let keeps_time = self.0.cluster.supports(Since::IssueTimes);
         let open = AccountOp::OpenIdentitySession {
             identity: identity.id,
             session: wanted.session,
@@ -224,7 +225,7 @@ impl Service {
         if needs_issuer && !row.sessions.is_empty() {
             return Ok(true);
         }
-        if self.check_format(ISSUE_TIMES_SINCE_FORMAT).is_err() {
+        if !self.0.cluster.supports(Since::IssueTimes) {
             return Ok(false);
         }
         let link = self.readers().of_user(user).await?.account_identity(user).await?;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::{LinkCode, LinkSecret, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, RoomLink, StaffRole};
@@ -26,7 +27,7 @@ impl Service {
         let policy = self.options().sign_up;
         match (policy, ticket) {
             (SignUpBy::Invited, Some(SignUpCode::Invitation(secret))) => {
-                self.check_accounts_format()?;
+                self.check_format(Since::ManagedAccounts)?;
                 admitting(&self.staff_reader().await?.sign_up_links().await?, &secret, self.now_ms())?;
                 self.check_maker(&secret).await?;
             }
@@ -61,7 +62,7 @@ impl Service {
         lasting: Option<Duration>,
         uses_max: Option<u32>,
     ) -> Result<RoomLink, ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let secret = LinkSecret(rand::random());
         let for_ms = lasting.map(|time| u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
         let invite = StaffOp::Invite { secret, for_ms, uses_max };
@@ -94,7 +95,7 @@ impl Service {
     }
 
     pub(in crate::service) async fn valid_invitations(&self) -> Result<Vec<RoomLink>, ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let now_ms = self.now_ms();
         let row = self.staff_reader().await?.sign_up_links().await?;
         let mut valid = Vec::new();
@@ -131,7 +132,7 @@ impl Service {
         caller: &Caller,
         request: RevokeSignUpInvitation,
     ) -> Result<(), ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         self.change_staff(caller, StaffOp::RevokeInvitation(request.link)).await
     }
 
@@ -155,7 +156,7 @@ impl Service {
                 ));
             }
             (SignUpBy::Invited, Some(_)) => {
-                self.check_accounts_format()?;
+                self.check_format(Since::ManagedAccounts)?;
                 ticket
             }
         };

@@ -1,12 +1,12 @@
 //! The pictures that users show to others. Whoever knows the id of a picture may see it: only users learn it.
 
 use madang_cluster::ShardReader;
+use madang_model::Since;
 use madang_model::id::{FileId, RoomId, ShardId, UserId};
 use madang_model::row::PictureRow;
 use madang_protocol::accounts::{Empty, Profile};
 use madang_rules::command::AccountOp;
 
-use crate::files::pictures::ROOM_PICTURES_SINCE_FORMAT;
 use crate::files::{FileReader, UploadWriter};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
@@ -18,7 +18,7 @@ impl Service {
     /// Begins to take in a picture of a user or a room. It gets a new id.
     pub async fn begin_picture(&self, bytes: u64) -> Result<(FileId, UploadWriter), ServiceError> {
         self.check_files_are_on()?;
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         if bytes > PICTURE_BYTES_MAX {
             return Err(ServiceError::TooLarge { what: "the picture", limit: PICTURE_BYTES_MAX });
         }
@@ -41,7 +41,7 @@ impl Service {
 
     /// Shows no picture any more.
     pub async fn remove_picture(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         self.change_user(&caller.user, AccountOp::SetPicture(None)).await?;
         self.me(caller, Empty {}).await
     }
@@ -54,10 +54,10 @@ impl Service {
     ) -> Result<Option<(PictureRow, FileReader)>, ServiceError> {
         let (cluster, slots) = (&self.0.cluster, self.0.cluster.slots());
         let shard = match owner {
-            PictureOwner::User(user) => self.check_accounts_format().map(|()| slots.of_user(user)),
-            PictureOwner::Room(room) => {
-                self.check_format(ROOM_PICTURES_SINCE_FORMAT).map(|()| slots.of_room(room))
+            PictureOwner::User(user) => {
+                self.check_format(Since::ManagedAccounts).map(|()| slots.of_user(user))
             }
+            PictureOwner::Room(room) => self.check_format(Since::RoomPictures).map(|()| slots.of_room(room)),
         }?;
         let mut found = owner.picture(&cluster.reader_now(shard)?, id).await?;
         if found.is_none() {

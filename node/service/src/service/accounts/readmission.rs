@@ -5,11 +5,11 @@
 //! by the same command, and is never removed. It stays in the shard that had the account then.
 
 use madang_cluster::ShardReader;
+use madang_model::Since;
 use madang_model::id::{IdentityId, UserId};
 use madang_model::row::{AccountIdentityRow, AccountState, AuditAction, UserRow};
 use madang_rules::command::AccountOp;
 
-use super::ISSUE_TIMES_SINCE_FORMAT;
 use crate::service::{Service, ServiceError};
 use crate::splits::lineage;
 use crate::validity::current;
@@ -34,7 +34,7 @@ impl Service {
         identity: &IdentityId,
         (user, deleted_ms): (&UserId, u64),
     ) -> Result<Option<u64>, ServiceError> {
-        if self.check_format(ISSUE_TIMES_SINCE_FORMAT).is_err() {
+        if !self.0.cluster.supports(Since::IssueTimes) {
             // An account without a time stands for one in a shard that was lost.
             return if deleted_ms == 0 { Ok(None) } else { Err(DELETED) };
         }
@@ -51,7 +51,7 @@ impl Service {
 
     /// Lets somebody have a new account whose account an operator deleted. Can be repeated.
     pub(in crate::service) async fn readmit_as(&self, user: &UserId, by: UserId) -> Result<(), ServiceError> {
-        self.check_format(ISSUE_TIMES_SINCE_FORMAT)?;
+        self.check_format(Since::IssueTimes)?;
         let needless = |why: &str| Err(ServiceError::BadRequest { what: format!("{user} {why}") });
         let reader = self.current_reader(user).await?;
         let row = reader.user(user).await?.ok_or_else(|| ServiceError::NoUser(user.clone()))?;

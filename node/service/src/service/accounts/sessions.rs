@@ -1,5 +1,6 @@
 //! Accounts and sessions: sign-up, log-in and log-out, passwords, profiles, tokens.
 
+use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AccountState, SessionRow, UserRow};
 use madang_protocol::accounts::invitations::SignUpCode;
@@ -137,7 +138,11 @@ impl Service {
 
     /// The form in which new passwords are hashed.
     pub(in crate::service) fn password_form(&self) -> PasswordForm {
-        if self.0.cluster.format_version() >= 2 { PasswordForm::Opaque } else { PasswordForm::Typed }
+        if self.0.cluster.supports(Since::NormalizedTexts) {
+            PasswordForm::Opaque
+        } else {
+            PasswordForm::Typed
+        }
     }
 
     /// The user and session of a token. Usually takes one local read.

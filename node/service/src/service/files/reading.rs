@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{BotScope, FileRow, FileState, MemberState, SessionRow, StoredFile};
 use madang_protocol::files::{FileAddresses, GetFileAddresses};
@@ -25,7 +26,9 @@ impl Service {
         let readers = self.readers();
         let reader = readers.of_room(&room).await?;
         let row = match reader.file(&room, &file).await? {
-            None if self.writes_rights() => reader.file(&evidence_room(&room), &file).await?,
+            None if self.0.cluster.supports(Since::EndingRights) => {
+                reader.file(&evidence_room(&room), &file).await?
+            }
             row => row,
         };
         let Some(row) = row else { return Err(Refusal::NoFile.into()) };

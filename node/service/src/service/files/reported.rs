@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use madang_cluster::{Cluster, ClusterError};
+use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::{FileState, ReportRow, ReportState, ReportTarget, Switch};
 use madang_rules::command::{Op, SweepOp};
@@ -12,7 +13,7 @@ use madang_rules::room::evidence_room;
 use madang_supervision::TaskGuard;
 use tokio::time::sleep;
 
-use crate::validity::{RIGHTS_SINCE_FORMAT, current};
+use crate::validity::current;
 
 /// The shortest and the longest time between two rounds.
 const PAUSE_MIN: Duration = Duration::from_millis(200);
@@ -39,7 +40,7 @@ async fn run(cluster: Cluster, kept: Duration) {
     let mut before = Vec::new();
     loop {
         sleep((kept / 4).clamp(PAUSE_MIN, PAUSE_MAX)).await;
-        if cluster.format_version() < RIGHTS_SINCE_FORMAT {
+        if !cluster.supports(Since::EndingRights) {
             continue;
         }
         if let Err(error) = let_go(&cluster, &before, kept).await {

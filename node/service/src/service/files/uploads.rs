@@ -1,5 +1,6 @@
 //! Uploads: who may begin them, how large they may be, and what becomes of them.
 
+use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_rules::command::{FileOp, RoomOp};
 
@@ -7,10 +8,6 @@ use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadProgress, Uplo
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
 
-/// From which format on the cluster stores files.
-const FILES_SINCE_FORMAT: u32 = 3;
-/// From which format on the nodes keep the metadata of an upload.
-const METADATA_SINCE_FORMAT: u32 = 8;
 /// The most bytes of a file's name or type; more is cut or refused.
 const NAME_BYTES_MAX: usize = 1_024;
 
@@ -61,7 +58,7 @@ impl Service {
         for text in [&mut name, &mut declared_type] {
             text.truncate(text.floor_char_boundary(NAME_BYTES_MAX));
         }
-        if self.0.cluster.format_version() < METADATA_SINCE_FORMAT {
+        if !self.0.cluster.supports(Since::UploadMetadata) {
             metadata.clear();
         }
         let file = FileId(fresh_id(self.now_ms()));
@@ -125,7 +122,7 @@ impl Service {
         if self.0.options.files.file_bytes_max == 0 {
             return Err(madang_rules::command::Refusal::SwitchedOff.into());
         }
-        if self.0.cluster.format_version() < FILES_SINCE_FORMAT {
+        if !self.0.cluster.supports(Since::Files) {
             let why = "files can be uploaded once the upgrade of this cluster is finished";
             return Err(ServiceError::Unavailable(why.to_owned()));
         }

@@ -1,6 +1,7 @@
 //! Which account somebody in an export has, or gets.
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_model::Since;
 use madang_model::id::{IdentityId, UserId};
 use madang_rules::command::{Authority, Refusal};
 use sha2::{Digest, Sha256};
@@ -92,7 +93,7 @@ impl Service {
         people: Vec<ImportedPerson>,
         taken: TakenNames,
     ) -> Result<ImportAnswer, ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let found = self.find_accounts(&people).await?;
         if taken == TakenNames::Ask {
             let names = found.iter().filter_map(|found| match found {

@@ -1,17 +1,18 @@
 //! Presses of the buttons on a message.
 
+use madang_model::Since;
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::buttons::PressButton;
 use madang_rules::command::{MessageOp, Refusal};
 
 use crate::service::caller::Caller;
-use crate::service::{PRODUCTS_SINCE_FORMAT, Service, ServiceError};
+use crate::service::{Service, ServiceError};
 
 impl Service {
     /// Presses a button, once for each `cid`. It is an event of the room's log, by which the bot hears of it.
     pub async fn press(&self, caller: &Caller, request: PressButton) -> Result<Sent, ServiceError> {
         let PressButton { room, seq, cid, button } = request;
-        self.check_format(PRODUCTS_SINCE_FORMAT)?;
+        self.check_format(Since::Products)?;
         if caller.scopes.is_some() {
             let why = "only people press buttons";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use madang_model::Since;
 use madang_model::row::{BotScope, Button, EventBody, LiveEnd, LiveState};
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::annotations::AtMessage;
@@ -12,7 +13,7 @@ use madang_rules::command::{LiveOp, Refusal, RoomOp};
 use madang_rules::event::RoomEvent;
 
 use super::send::sent_response;
-use crate::live::{LIVE_SINCE_FORMAT, LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, live_content};
+use crate::live::{LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, live_content};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, json_size};
 
@@ -72,14 +73,14 @@ impl Service {
 
     /// Asks the sender of a live message to finish it. Any member may.
     pub async fn ask_to_stop(&self, caller: &Caller, at: AtMessage) -> Result<(), ServiceError> {
-        self.check_format(LIVE_SINCE_FORMAT)?;
+        self.check_format(Since::LiveMessages)?;
         self.readers().joined(&caller.user, &at.room).await?;
         self.request_from_leader(at, LiveAsk::Stop).await.map(drop)
     }
 
     /// The text of a live message so far, or its whole text if it has ended.
     pub async fn live_text(&self, caller: &Caller, at: AtMessage) -> Result<TextSoFar, ServiceError> {
-        self.check_format(LIVE_SINCE_FORMAT)?;
+        self.check_format(Since::LiveMessages)?;
         let mut event = self.live_event(caller, at).await?;
         if live_content(&event)?.1.is_being_written() {
             match self.request_from_leader(at, LiveAsk::Shown).await {
@@ -132,7 +133,7 @@ impl Service {
     }
 
     fn sent_part(&self, caller: &Caller, offset: u64, text: String) -> Result<SentPart, ServiceError> {
-        self.check_format(LIVE_SINCE_FORMAT)?;
+        self.check_format(Since::LiveMessages)?;
         caller.check_scope(BotScope::Send)?;
         self.check_text("field `text`", text.len())?;
         Ok(SentPart { writer: caller.user.clone(), offset, text, bytes_max: self.text_bytes_max() })

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use madang_cluster::DirectoryEntry;
+use madang_model::Since;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{EventBody, RoomLife};
 use madang_protocol::messages::Event;
@@ -23,7 +24,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<(Vec<Event>, Option<String>), ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let (mut after, from) = match page_cursor::parse::<DirectoryEntry>(next)? {
             Some((cid, room)) => (Cid::parse(&cid).ok(), Some(room)),
             None => (None, None),

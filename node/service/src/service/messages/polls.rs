@@ -2,6 +2,7 @@
 //!
 //! Invariant: of a secret poll nobody is shown a vote but the voter. Only this file reads the votes of others.
 
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Ballot, BotScope, ChosenAnswers, Content, EventBody, Poll, RoomLife};
 use madang_protocol::Operation;
@@ -15,8 +16,6 @@ use super::own::ROOMS_AT_ONCE;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, page_cursor};
 
-/// Nodes of older formats know no polls.
-pub(super) const POLLS_SINCE_FORMAT: u32 = 9;
 /// Polls of one room that a page of a user's own votes looks at.
 const POLLS_AT_ONCE: usize = 50;
 
@@ -35,13 +34,13 @@ impl Service {
     /// Sets the caller's whole choice in a poll; an empty one takes the vote back.
     pub async fn vote(&self, caller: &Caller, request: CastVote) -> Result<Sent, ServiceError> {
         let CastVote { room, seq, answers } = request;
-        self.check_format(POLLS_SINCE_FORMAT)?;
+        self.check_format(Since::Polls)?;
         self.change_message(caller, room, MessageOp::Vote { target: seq, answers }).await
     }
 
     /// Ends a poll. A bot's token that may not moderate ends only the bot's own.
     pub async fn end_poll(&self, caller: &Caller, at: AtMessage) -> Result<Sent, ServiceError> {
-        self.check_format(POLLS_SINCE_FORMAT)?;
+        self.check_format(Since::Polls)?;
         self.check_own_or_scope(caller, at, BotScope::Rooms).await?;
         self.change_message(caller, at.room, MessageOp::EndPoll { target: at.seq }).await
     }
@@ -54,7 +53,7 @@ impl Service {
     ) -> Result<PollVotes, ServiceError> {
         let at = AtMessage { room: request.room, seq: request.seq };
         let limit = Operation::PollVotes.page_items(request.limit);
-        self.check_format(POLLS_SINCE_FORMAT)?;
+        self.check_format(Since::Polls)?;
         let after = page_cursor::parse::<UserId>(request.next.as_deref())?;
         let readers = self.readers();
         readers.joined(&caller.user, &at.room).await?;
@@ -82,7 +81,7 @@ impl Service {
         after: Option<AtMessage>,
     ) -> Result<(Vec<OwnVote>, Option<AtMessage>), ServiceError> {
         let (readers, mut votes) = (self.readers(), Vec::new());
-        if self.0.cluster.format_version() < POLLS_SINCE_FORMAT {
+        if !self.0.cluster.supports(Since::Polls) {
             return Ok((votes, None));
         }
         let rooms = readers.rooms_ever(&caller.user, after.map(|after| after.room)).await?;

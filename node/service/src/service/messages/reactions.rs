@@ -4,6 +4,7 @@
 //! Older rows may have an emoji as it was typed, and keep it. A new reaction uses the spelling that the
 //! message already has, and clients see one reaction for all spellings.
 
+use madang_model::Since;
 use madang_model::id::{EMOJI_BYTES_MAX, EMOJI_BYTES_MAX_OF_FORMAT_1, Emoji, UserId};
 use madang_model::row::{EventBody, Switch};
 use madang_protocol::Operation;
@@ -108,7 +109,7 @@ impl Service {
 
     /// The longest emoji that all nodes can read.
     fn emoji_bytes_max(&self) -> usize {
-        if self.0.cluster.format_version() >= 2 { EMOJI_BYTES_MAX } else { EMOJI_BYTES_MAX_OF_FORMAT_1 }
+        if self.0.cluster.supports(Since::LongEmojis) { EMOJI_BYTES_MAX } else { EMOJI_BYTES_MAX_OF_FORMAT_1 }
     }
 }
 

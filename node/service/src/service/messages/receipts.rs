@@ -1,6 +1,7 @@
 //! Moves read markers, and shows the read and delivery receipts of a room.
 
 use madang_cluster::Freshness;
+use madang_model::Since;
 use madang_model::id::RoomId;
 use madang_model::row::{Feature, MemberState, ReadPrivacy, UnreadCounts};
 use madang_protocol::messages::annotations::AtMessage;
@@ -11,7 +12,6 @@ use madang_rules::command::{MarkerMove, Refusal, Reply, RoomOp};
 use madang_rules::room::RECEIPTS_MEMBERS_MAX;
 
 use super::send::unexpected;
-use super::unread::MARKERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError};
@@ -37,7 +37,7 @@ impl Service {
         room: RoomId,
         moved: MarkerMove,
     ) -> Result<UnreadCounts, ServiceError> {
-        let is_older = self.0.cluster.format_version() < MARKERS_SINCE_FORMAT;
+        let is_older = !self.0.cluster.supports(Since::ThreadMarkers);
         let op = match (moved, self.reading(caller).await?) {
             // Nobody follows a thread yet.
             (MarkerMove::All(seq) | MarkerMove::Room(seq), reading) if is_older => match reading {
@@ -45,7 +45,7 @@ impl Service {
                 ReadPrivacy::Private => RoomOp::MarkReadPrivately(seq),
             },
             (_, reading) => {
-                self.check_format(MARKERS_SINCE_FORMAT)?;
+                self.check_format(Since::ThreadMarkers)?;
                 RoomOp::Mark(moved, reading)
             }
         };

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, SavedEntry, Switch};
 use madang_protocol::Operation;
@@ -19,8 +20,6 @@ use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, json_size, responses};
 
-/// The first format with saved messages.
-const SAVED_SINCE_FORMAT: u32 = 9;
 /// Messages that are read at the same time.
 const READS_AT_ONCE: usize = 16;
 const FULL: &str = "the list of saved messages is full: it has places for 500. Take one out first";
@@ -33,7 +32,7 @@ impl Service {
         caller: &Caller,
         AtMessage { room, seq }: AtMessage,
     ) -> Result<MessageSaved, ServiceError> {
-        self.check_format(SAVED_SINCE_FORMAT)?;
+        self.check_format(Since::SavedMessages)?;
         let (readers, user) = (self.readers(), &caller.user);
         readers.living_message(user, &room, seq).await?;
         let entries = readers.of_user(user).await?.saved(user).await?.entries;
@@ -58,7 +57,7 @@ impl Service {
     /// Takes a message out of the caller's saved ones, whatever has become of it.
     pub async fn unsave_message(&self, caller: &Caller, request: AtMessage) -> Result<(), ServiceError> {
         let AtMessage { room, seq } = request;
-        self.check_format(SAVED_SINCE_FORMAT)?;
+        self.check_format(Since::SavedMessages)?;
         self.change_user(&caller.user, AccountOp::SetSaved { room, seq, to: Switch::Off }).await
     }
 
@@ -77,7 +76,7 @@ impl Service {
             ServiceError::BadRequest { what: "field `next`: give that of the page before".to_owned() }
         })?;
         let (readers, user) = (&self.readers(), &caller.user);
-        let mut older = match self.0.cluster.format_version() >= SAVED_SINCE_FORMAT {
+        let mut older = match self.0.cluster.supports(Since::SavedMessages) {
             true => readers.of_user(user).await?.saved(user).await?.entries,
             false => Vec::new(),
         };

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use madang_actors::rooms::OrderedCommand;
 use madang_cluster::{EventPage, LogPage};
+use madang_model::Since;
 use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra, InThread, LiveState};
 use madang_protocol::messages::{History, Page, Sent};
@@ -12,14 +13,9 @@ use madang_protocol::{Operation, messages as json};
 use madang_rules::command::{Refusal, Repeat, Reply, RoomOp, StandsIn};
 
 use super::history_page;
-use super::polls::POLLS_SINCE_FORMAT;
-use super::unread::MARKERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{PRODUCTS_SINCE_FORMAT, Service, ServiceError};
-
-/// Before this format all messages count as standing in the room.
-const THREADS_COUNTED_SINCE_FORMAT: u32 = 4;
+use crate::service::{Service, ServiceError};
 
 /// A message to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -105,7 +101,7 @@ impl Service {
         let extra = &message.extra;
         self.check_text("field `text`", message.text.len())?;
         if extra.custom.is_some() || !extra.buttons.is_empty() || extra.live.is_some() {
-            self.check_format(PRODUCTS_SINCE_FORMAT)?;
+            self.check_format(Since::Products)?;
         }
         if !extra.buttons.is_empty() && caller.scopes.is_none() {
             let why = "only bots and servers send `buttons`";
@@ -118,7 +114,7 @@ impl Service {
                 return Err(ServiceError::BadRequest { what });
             }
             Content::Opaque { data, .. } => self.check_text("field `content.data`", data.len())?,
-            Content::Poll(_) => self.check_format(POLLS_SINCE_FORMAT)?,
+            Content::Poll(_) => self.check_format(Since::Polls)?,
             Content::Text | Content::System if message.text.is_empty() => {
                 let what = "field `text`: a message has at least one byte".to_owned();
                 return Err(ServiceError::BadRequest { what });
@@ -146,10 +142,14 @@ impl Service {
         message: NewMessage,
     ) -> PendingCommand {
         let NewMessage { cid, text, extra, after } = message;
-        let stands_in = match self.0.cluster.format_version() {
-            MARKERS_SINCE_FORMAT.. if extra.thread.is_some() || !extra.reads_room() => StandsIn::ByContent,
-            THREADS_COUNTED_SINCE_FORMAT.. => StandsIn::of(&extra),
-            _ => StandsIn::Room,
+        let stands_in = if (extra.thread.is_some() || !extra.reads_room())
+            && self.0.cluster.supports(Since::ThreadMarkers)
+        {
+            StandsIn::ByContent
+        } else if self.0.cluster.supports(Since::ThreadCounts) {
+            StandsIn::of(&extra)
+        } else {
+            StandsIn::Room
         };
         let op = RoomOp::Send { cid, text, after, extra: extra.boxed(), stands_in };
         PendingCommand(self.0.rooms.submit_in_order(room, user, op))

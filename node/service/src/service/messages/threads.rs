@@ -4,13 +4,14 @@ use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::DirectoryEntry;
+use madang_model::Since;
 use madang_model::id::RoomId;
 use madang_model::row::ThreadCounts;
 use madang_protocol::Operation;
 use madang_protocol::messages::reading::{FollowedThread, FollowedThreads, FollowedThreadsPage};
 use madang_rules::event::RoomEvent;
 
-use super::unread::{CountedRoom, MARKERS_SINCE_FORMAT, READS_AT_ONCE};
+use super::unread::{CountedRoom, READS_AT_ONCE};
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
@@ -31,7 +32,7 @@ impl Service {
         request: FollowedThreadsPage,
     ) -> Result<FollowedThreads, ServiceError> {
         let limit = Operation::Threads.page_items(request.limit);
-        self.check_format(MARKERS_SINCE_FORMAT)?;
+        self.check_format(Since::ThreadMarkers)?;
         let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
         let readers = &self.readers();
         let rooms = readers.counted_rooms(&caller.user, |row| !row.markers.threads.is_empty()).await?;

@@ -10,7 +10,6 @@ use tokio::task::coop;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError};
-pub(crate) use crate::unread_counts::MARKERS_SINCE_FORMAT;
 
 /// Rooms that are read at the same time.
 pub(super) const READS_AT_ONCE: usize = 32;

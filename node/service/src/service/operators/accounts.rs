@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Name;
+use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, UserRow};
@@ -17,7 +18,6 @@ use super::wire::{
     AccountAnswer, AccountDetails, AccountDevice, AccountPage, AccountRefusal, AccountSummary,
     AccountSuspension,
 };
-use crate::service::accounts::ISSUE_TIMES_SINCE_FORMAT;
 use crate::service::people::search::NameIndex;
 use crate::service::readers::ShardReaders;
 use crate::service::{Completeness, Expiry, Service, ServiceError, fresh_id, page_cursor};
@@ -43,7 +43,7 @@ impl Service {
         limit: usize,
         next: Option<&str>,
     ) -> Result<(AccountPage, Completeness), ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let limit = limit.clamp(1, PAGE_MAX);
         let (search, after) = (self.folding().fold(search), page_cursor::parse::<Name>(next)?);
         let read = || async {
@@ -97,7 +97,7 @@ impl Service {
         user: &UserId,
         current: Option<SessionId>,
     ) -> Result<(AccountSummary, u32, Vec<SessionInfo>), ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let row = self.account_row(user).await?;
         let rooms = self.readers().of_user(user).await?.user_rooms(user).await?;
         let rooms = count(rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined)).count());
@@ -125,7 +125,7 @@ impl Service {
         }
         let password = random_password();
         let new_hash = self.0.passwords.hash(&password, self.password_form()).await?;
-        if self.check_accounts_format().is_ok() {
+        if self.0.cluster.supports(Since::ManagedAccounts) {
             self.with_new_password(user, None, AccountOp::GivePassword { new_hash, by }).await?;
             return Ok(password);
         }
@@ -215,7 +215,7 @@ impl Service {
         let mut suspended: HashMap<UserId, SuspensionRow> =
             suspended.filter(|(_, row)| row.until.holds(now_ms)).collect();
         // A command line of an earlier release cannot read the field.
-        let is_told = self.check_format(ISSUE_TIMES_SINCE_FORMAT).is_ok();
+        let is_told = self.0.cluster.supports(Since::IssueTimes);
         let rows = rows.into_iter().map(|(user, row)| async move {
             let logs_in_elsewhere = is_told && self.logs_in_elsewhere(&user, &row).await?;
             Ok::<_, ServiceError>((user, row, logs_in_elsewhere))

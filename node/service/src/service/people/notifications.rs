@@ -1,6 +1,7 @@
 //! How the caller is called: devices, settings, and the inbox.
 
 use madang_cluster::Freshness;
+use madang_model::Since;
 use madang_model::id::UserId;
 use madang_model::row::{
     InboxEntry, NotificationReason, NotificationSubject, PushAddress, PushDevice, PushLanguage, QuietHours,
@@ -14,10 +15,7 @@ use madang_protocol::people::notifications::{
 };
 use madang_rules::command::{AccountOp, NotificationOp, QuietHoursChange, ReadNotifications};
 
-use crate::notifications::{
-    CORRECTIONS_SINCE_FORMAT, InboxCause, NOTIFICATIONS_SINCE_FORMAT, NotificationMetrics, Notifications,
-    addresses, is_too_old,
-};
+use crate::notifications::{InboxCause, NotificationMetrics, Notifications, addresses, is_too_old};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
@@ -48,7 +46,7 @@ impl Service {
         };
         let closes = request.closes == Some(true);
         if closes {
-            self.check_format(CORRECTIONS_SINCE_FORMAT)?;
+            self.check_format(Since::WithdrawnNotifications)?;
         }
         self.0.notifications.gateway().check(&address).map_err(|what| ServiceError::BadRequest { what })?;
         let device = PushDevice { session: caller.session, address: address.clone(), language, closes };
@@ -108,7 +106,7 @@ impl Service {
             }
         };
         if let Some(for_ms) = request.paused_for_ms {
-            self.check_format(CORRECTIONS_SINCE_FORMAT)?;
+            self.check_format(Since::WithdrawnNotifications)?;
             self.notify(&caller.user, NotificationOp::Pause(for_ms)).await?;
         }
         if show.is_some() || quiet_hours.is_some() {
@@ -191,7 +189,7 @@ impl Service {
 
     /// Submits a command on a user's notifications.
     pub(crate) async fn notify(&self, user: &UserId, op: NotificationOp) -> Result<(), ServiceError> {
-        if self.0.cluster.format_version() < NOTIFICATIONS_SINCE_FORMAT {
+        if !self.0.cluster.supports(Since::Notifications) {
             let why = "notifications begin when the upgrade of the cluster is finished".to_owned();
             return Err(ServiceError::Unavailable(why));
         }

@@ -1,5 +1,6 @@
 //! Server keys: sessions of the account `_server`, with scopes. Only operators make them; admins can end them too.
 
+use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes, SessionRow};
 use madang_protocol::accounts::Empty;
@@ -8,7 +9,6 @@ use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 use madang_text::unicode;
 use serde::{Deserialize, Serialize};
 
-use super::PRODUCTS_SINCE_FORMAT;
 use crate::auth::SessionToken;
 use crate::service::accounts::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
@@ -82,7 +82,7 @@ impl Service {
         scopes: BotScopes,
         by: UserId,
     ) -> Result<IssuedServerKey, ServiceError> {
-        self.check_format(PRODUCTS_SINCE_FORMAT)?;
+        self.check_format(Since::Products)?;
         if !unicode::is_visible(&name)
             || name.chars().count() > NAME_CHARS_MAX
             || name.contains(char::is_control)
@@ -103,7 +103,7 @@ impl Service {
 
     /// The server keys, oldest first.
     pub(in crate::service) async fn all_keys(&self) -> Result<Vec<ServerKeyView>, ServiceError> {
-        if self.check_format(PRODUCTS_SINCE_FORMAT).is_err() {
+        if !self.0.cluster.supports(Since::Products) {
             return Ok(Vec::new());
         }
         let (server, readers) = (UserId::of_server(), self.readers());
@@ -121,7 +121,7 @@ impl Service {
         session: SessionId,
         by: UserId,
     ) -> Result<(), ServiceError> {
-        self.check_format(PRODUCTS_SINCE_FORMAT)?;
+        self.check_format(Since::Products)?;
         self.key(session).await?;
         let revoke = ServerAccountOp::RevokeKey { session, by };
         self.change_user(&UserId::of_server(), AccountOp::Server(revoke)).await

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberRow, MemberState, Until};
 use madang_rules::command::{BotEntry, ModerationOp, Refusal, RoomOp};
@@ -48,7 +49,7 @@ impl Service {
             BotEntry::Invite(user) => self.readers().profile(user).await?.bot_owner,
             BotEntry::Join | BotEntry::Link(_) => self.owner_of_caller(caller).await?,
         };
-        let Some(owner) = owner.filter(|_| self.writes_rights()) else {
+        let Some(owner) = owner.filter(|_| self.0.cluster.supports(Since::EndingRights)) else {
             return self.change_room(room, &caller.user, entry.of_person()).await;
         };
         self.change_room(room, &caller.user, RoomOp::BotEnters { owner, entry }).await.map_err(|error| {

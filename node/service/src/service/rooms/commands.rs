@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::BotCommand;
 use madang_protocol::bots::commands::{OfferedCommand, OfferedCommands, OwnCommand, OwnCommands};
@@ -11,10 +12,8 @@ use madang_rules::command::{AccountOp, BotOp, Refusal};
 use super::member_pages::{MEMBERS_AT_ONCE, MemberPages};
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
-use crate::service::{PRODUCTS_SINCE_FORMAT, Service, ServiceError, json_size};
+use crate::service::{Service, ServiceError, json_size};
 
-/// Nodes of older formats cannot list the bots that have commands.
-const BOT_LISTS_SINCE_FORMAT: u32 = 12;
 /// The most bots that one shard is asked for. If it has more, the members are read instead.
 const BOTS_OF_SHARD_MAX: usize = 10_000;
 
@@ -25,7 +24,7 @@ impl Service {
         caller: &Caller,
         request: OwnCommands,
     ) -> Result<OwnCommands, ServiceError> {
-        self.check_format(PRODUCTS_SINCE_FORMAT)?;
+        self.check_format(Since::Products)?;
         if caller.scopes.is_none() || caller.is_server() {
             let why = "only a bot has commands: use the bot's token";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
@@ -41,7 +40,7 @@ impl Service {
         let InRoom { room } = request;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
-        if self.check_format(PRODUCTS_SINCE_FORMAT).is_err() {
+        if !self.0.cluster.supports(Since::Products) {
             return Ok(OfferedCommands { commands: Vec::new(), more: false });
         }
         let (reader, slots) = (readers.of_room(&room).await?, self.0.cluster.slots());
@@ -80,7 +79,7 @@ impl ShardReaders {
     /// All bots of the cluster that have commands; `None`: it is about as cheap to read so many members of a room.
     async fn bots_if_fewer_than(&self, members: usize) -> Result<Option<Vec<UserId>>, ServiceError> {
         let shards = self.shards().count();
-        if members <= MEMBERS_AT_ONCE.max(shards) || self.format_version() < BOT_LISTS_SINCE_FORMAT {
+        if members <= MEMBERS_AT_ONCE.max(shards) || !self.supports(Since::BotLists) {
             return Ok(None);
         }
         let limit = (members / shards).min(BOTS_OF_SHARD_MAX);

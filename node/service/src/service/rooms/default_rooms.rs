@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_cluster::Cluster;
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{DefaultRoomMark, MemberState, RoomKind, RoomLife, Switch};
 use madang_protocol::accounts::Empty;
@@ -21,7 +22,6 @@ use madang_rules::staff::default_rooms::DEFAULT_ROOMS_MAX;
 use madang_supervision::TaskGuard;
 use tokio::time::{Instant, sleep};
 
-use crate::service::accounts::NEWCOMERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, ServiceShared};
 use crate::validity::{self, AccountValidity};
@@ -39,7 +39,7 @@ impl Service {
     /// The default rooms, in the order in which they were marked. Only for the staff.
     pub async fn default_rooms(&self, caller: &Caller, _: Empty) -> Result<DefaultRooms, ServiceError> {
         self.check_staff(caller).await?;
-        self.check_format(NEWCOMERS_SINCE_FORMAT)?;
+        self.check_format(Since::DefaultRooms)?;
         let mut rooms = Vec::new();
         for mark in self.default_room_marks().await? {
             rooms.extend(self.default_room(&mark).await?);
@@ -54,7 +54,7 @@ impl Service {
         SetDefaultRoom { room, on }: SetDefaultRoom,
     ) -> Result<(), ServiceError> {
         self.check_admin(caller).await?;
-        self.check_format(NEWCOMERS_SINCE_FORMAT)?;
+        self.check_format(Since::DefaultRooms)?;
         if on {
             let (room_row, me) = self.readers().visible_room(&caller.user, &room).await?;
             if room_row.kind == RoomKind::Direct {
@@ -98,7 +98,7 @@ impl Service {
     }
 
     async fn default_room_marks(&self) -> Result<Vec<DefaultRoomMark>, ServiceError> {
-        if self.check_format(NEWCOMERS_SINCE_FORMAT).is_err() {
+        if !self.0.cluster.supports(Since::DefaultRooms) {
             return Ok(Vec::new());
         }
         Ok(self.staff_reader().await?.default_rooms().await?.rooms)

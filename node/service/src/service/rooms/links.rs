@@ -3,6 +3,7 @@
 //! Where signing up takes an invitation, an admin of the staff can make a link that is one. That is decided when it is
 //! made, so no link that is around gains the power by a promotion or by another setting.
 
+use madang_model::Since;
 use madang_model::id::{LinkCode, LinkSecret, RoomId, UserId};
 use madang_model::row::{AccountState, MemberState, Right, RoomLife, RoomLink, RoomRow};
 use madang_protocol::accounts::invitations::SignUpBy;
@@ -18,7 +19,6 @@ use madang_rules::room::rights;
 use madang_rules::room::rights::RoomAction;
 
 use super::moderation::Expiry;
-use crate::service::accounts::NEWCOMERS_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 use crate::validity::{self, AccountValidity};
@@ -48,7 +48,7 @@ impl Service {
             let what = "field `sign_up`: links sign up only where auth.sign_up is `invited`".to_owned();
             return Err(ServiceError::BadRequest { what });
         }
-        self.check_admin(caller).await.and(self.check_format(NEWCOMERS_SINCE_FORMAT))
+        self.check_admin(caller).await.and(self.check_format(Since::DefaultRooms))
     }
 
     /// Whether the link is an invitation to sign up now.

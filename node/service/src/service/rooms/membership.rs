@@ -1,5 +1,6 @@
 //! Creating rooms, joining and leaving, invitations, and roles.
 
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{MemberState, Right, RoomKind};
 use madang_protocol::fields::{Title, Topic};
@@ -11,9 +12,6 @@ use madang_rules::room::rights::RoomAction;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, fresh_id, responses};
-
-/// The first format with chats with oneself.
-const SELF_CHATS_SINCE_FORMAT: u32 = 9;
 
 impl Service {
     /// Creates a room, or returns the existing direct room of the pair.
@@ -67,7 +65,7 @@ impl Service {
 
     /// The caller's chat with themselves. Its id follows from the user's, so all who ask get the same one.
     async fn self_chat(&self, caller: &Caller) -> Result<Room, ServiceError> {
-        self.check_format(SELF_CHATS_SINCE_FORMAT)?;
+        self.check_format(Since::SelfChats)?;
         let room = direct_room(&caller.user, &caller.user);
         self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
         self.change_room(room, &caller.user, RoomOp::CreateSelfChat).await?;

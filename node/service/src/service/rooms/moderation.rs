@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::Cluster;
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{BanRow, RoomChange, Until};
 use madang_protocol::Operation;
@@ -12,7 +13,6 @@ use madang_protocol::rooms::moderation::{Ban, BanInfo, Bans, BansPage, Mute, Set
 use madang_protocol::rooms::{InRoom, Room, UserInRoom};
 use madang_protocol::rows::until_ms;
 use madang_rules::command::{ModerationOp, Refusal, RoomOp};
-use madang_rules::meta::RetentionLimits;
 use madang_rules::room::rights;
 use madang_rules::room::rights::RoomAction;
 use tokio::task::coop;
@@ -50,7 +50,7 @@ impl Expiry {
     pub(crate) fn end(self, cluster: &Cluster) -> (Until, Option<u64>) {
         let Self::For(time) = self else { return (Until::FOREVER, None) };
         let for_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
-        if cluster.format_version() >= 2 {
+        if cluster.supports(Since::ClusterTime) {
             (Until::FOREVER, Some(for_ms))
         } else {
             (Until(cluster.now_ms().saturating_add(for_ms)), None)
@@ -82,7 +82,7 @@ impl Service {
             return Err(ServiceError::TooLarge { what: "field `places_max`", limit: ceiling });
         }
         if change.retention.is_some() {
-            self.check_format(RetentionLimits::SINCE_FORMAT)?;
+            self.check_format(Since::Retention)?;
         }
         let sort_title =
             change.title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();

@@ -1,19 +1,19 @@
 //! Pictures that are uploaded for rooms. They are taken in and read like those of users.
 
+use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_model::row::Right;
 use madang_protocol::rooms::Room;
 use madang_rules::command::{ModerationOp, RoomOp};
 use madang_rules::room::rights::RoomAction;
 
-use crate::files::pictures::ROOM_PICTURES_SINCE_FORMAT;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
 impl Service {
     /// Refuses, before any byte is taken in, whoever may not describe the room. The room decides again at the end.
     pub async fn check_room_picture(&self, caller: &Caller, room: RoomId) -> Result<(), ServiceError> {
-        self.check_format(ROOM_PICTURES_SINCE_FORMAT)?;
+        self.check_format(Since::RoomPictures)?;
         self.readers().allowed(&caller.user, &room, RoomAction::Use(Right::Describe)).await
     }
 

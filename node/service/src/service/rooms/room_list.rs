@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::{StreamExt, stream};
 use madang_actors::views::RoomView;
 use madang_cluster::{Cluster, Freshness, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, UserRoomRow};
 use madang_protocol::Operation;
@@ -19,13 +20,6 @@ use crate::service::page_cursor::RoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::list_order::READS_AT_ONCE;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
-
-/// The first format in which a cursor has the time of the list's order. Nodes that know only format 1 refuse
-/// such a cursor.
-const DATED_SINCE_FORMAT: u32 = 2;
-
-/// The first format in which other nodes say which rooms a user has left.
-const LEFT_SINCE_FORMAT: u32 = 7;
 
 impl Service {
     /// The caller's rooms: first the pinned ones, latest pin first, then the others, latest activity first.
@@ -47,7 +41,7 @@ impl Service {
         }
         let last = end.checked_sub(1).and_then(|last| order.keys.get(last));
         let next = last.filter(|_| order.keys.len() > end).map(|behind| {
-            let dated = self.0.cluster.format_version() >= DATED_SINCE_FORMAT;
+            let dated = self.0.cluster.supports(Since::DatedRoomLists);
             if dated {
                 orders.keep(&readers, user, &order);
             }
@@ -156,9 +150,7 @@ impl UserRoomList {
     async fn left_of(&self, slots: SlotMap, joined: &[(RoomId, u64)]) -> (Vec<RoomId>, bool) {
         let mut by_shard: BTreeMap<ShardId, Vec<(RoomId, u64)>> = BTreeMap::new();
         joined.iter().for_each(|entry| by_shard.entry(slots.of_room(&entry.0)).or_default().push(*entry));
-        by_shard.retain(|shard, _| {
-            self.cluster.format_version() >= LEFT_SINCE_FORMAT || self.cluster.votes(*shard)
-        });
+        by_shard.retain(|shard, _| self.cluster.supports(Since::LeftRooms) || self.cluster.votes(*shard));
         let requests = by_shard.into_iter().map(|(shard, rooms)| async move {
             self.cluster.reader_now(shard)?.rooms_left(&self.caller.user, rooms).await
         });

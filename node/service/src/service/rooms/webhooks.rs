@@ -2,6 +2,7 @@
 
 use futures_util::future::join_all;
 use madang_cluster::ShardReader;
+use madang_model::Since;
 use madang_model::id::{Cid, LinkCode, LinkId, LinkSecret, RoomId, SessionId, UserId};
 use madang_model::row::{
     BotScope, MemberState, Mentions, ReceiverState, RoomWebhook, SigningSecret, WebhooksRow,
@@ -22,7 +23,7 @@ use crate::service::messages::send::sent_response;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, responses};
 use crate::validity::{self, AccountValidity};
-use crate::webhooks::{WEBHOOKS_SINCE_FORMAT, WebhookMetrics};
+use crate::webhooks::WebhookMetrics;
 
 /// A message that a program posts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,7 +52,7 @@ impl Service {
         request: CreateWebhook,
     ) -> Result<NewWebhook, ServiceError> {
         let (room, name) = (request.room, request.name.into_string());
-        self.check_webhooks_format()?;
+        self.check_format(Since::Webhooks)?;
         if let Some(address) = &request.address {
             // It hears all that is said in the room.
             caller.check_scope(BotScope::Read)?;
@@ -70,7 +71,9 @@ impl Service {
         });
         let signing = target.as_ref().map(|target| target.secret);
         let op = match target {
-            Some(target) if self.writes_rights() => WebhookOp::Listen { webhook, name, target },
+            Some(target) if self.0.cluster.supports(Since::EndingRights) => {
+                WebhookOp::Listen { webhook, name, target }
+            }
             target => WebhookOp::Add { webhook, name, target },
         };
         self.change_webhook(caller, room, op).await?;
@@ -85,7 +88,7 @@ impl Service {
 
     /// The webhooks of a room, oldest first.
     pub async fn webhooks(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<Webhooks, ServiceError> {
-        self.check_webhooks_format()?;
+        self.check_format(Since::Webhooks)?;
         let readers = self.readers();
         readers.allowed(&caller.user, &room, RoomAction::ManageWebhooks).await?;
         let reader = readers.of_room(&room).await?;
@@ -122,7 +125,7 @@ impl Service {
     /// The webhooks to which the room's events are posted, oldest first. For all members.
     pub async fn listeners(&self, caller: &Caller, request: InRoom) -> Result<RoomListeners, ServiceError> {
         let InRoom { room } = request;
-        self.check_webhooks_format()?;
+        self.check_format(Since::Webhooks)?;
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let reader = readers.of_room(&room).await?;
@@ -145,7 +148,7 @@ impl Service {
     /// Has a webhook go on where it stopped. It is the caller's from now on.
     pub async fn resume_webhook(&self, caller: &Caller, request: OfWebhook) -> Result<(), ServiceError> {
         let OfWebhook { room, webhook } = request;
-        if self.writes_rights() {
+        if self.0.cluster.supports(Since::EndingRights) {
             return self.change_webhook(caller, room, WebhookOp::TakeOver(webhook)).await;
         }
         // Nobody can take it over yet, so it would go off again.
@@ -154,7 +157,7 @@ impl Service {
             let (cluster, maker) = (&self.0.cluster, known.by);
             let member_row = cluster.reader_of_room(&room).await?.member(&room, &maker).await?;
             if member_row.is_none() || validity::of_account(cluster, &maker).await? != AccountValidity::Good {
-                self.check_format(validity::RIGHTS_SINCE_FORMAT)?;
+                self.check_format(Since::EndingRights)?;
             }
         }
         self.change_webhook(caller, room, WebhookOp::Resume(webhook)).await
@@ -167,7 +170,7 @@ impl Service {
 
     /// The webhook with this code. Usually takes one local read. Errors: there is none (any more).
     pub async fn webhook_of(&self, code: &LinkCode) -> Result<LinkId, ServiceError> {
-        self.check_webhooks_format()?;
+        self.check_format(Since::Webhooks)?;
         let (shard, webhook) = (self.0.cluster.slots().of_room(&code.room), link_id(&code.secret));
         let is_among = |row: WebhooksRow| row.webhooks.iter().any(|known| known.id == webhook);
         // The webhook may be so new that only its shard's leader has it.
@@ -182,7 +185,7 @@ impl Service {
         code: &LinkCode,
         message: WebhookMessage,
     ) -> Result<Sent, ServiceError> {
-        self.check_webhooks_format()?;
+        self.check_format(Since::Webhooks)?;
         let WebhookMessage { text, name, mentions, key } = message;
         let webhook = link_id(&code.secret);
         let reader = validity::current(&self.0.cluster, self.0.cluster.slots().of_room(&code.room)).await?;
@@ -232,7 +235,7 @@ impl Service {
         room: RoomId,
         makers: &[UserId],
     ) -> Result<(), ServiceError> {
-        if !self.writes_rights() {
+        if !self.0.cluster.supports(Since::EndingRights) {
             return Ok(());
         }
         let webhooks = self.readers().of_room(&room).await?.webhooks(&room).await?.webhooks;
@@ -292,12 +295,8 @@ impl Service {
     }
 
     async fn change_webhook(&self, caller: &Caller, room: RoomId, op: WebhookOp) -> Result<(), ServiceError> {
-        self.check_webhooks_format()?;
+        self.check_format(Since::Webhooks)?;
         self.change_room(room, &caller.user, RoomOp::Webhook(op)).await
-    }
-
-    fn check_webhooks_format(&self) -> Result<(), ServiceError> {
-        self.check_format(WEBHOOKS_SINCE_FORMAT)
     }
 }
 

@@ -1,5 +1,6 @@
 //! Accounts, as the staff sees and changes them. Staff members are dismissed before somebody acts on their account.
 
+use madang_model::Since;
 use madang_model::id::UserId;
 use madang_protocol::Operation;
 use madang_protocol::people::OfUser;
@@ -44,7 +45,7 @@ impl Service {
     /// Ends a session of another user. Only for the staff.
     pub async fn end_session(&self, caller: &Caller, request: EndSession) -> Result<(), ServiceError> {
         let (user, session) = (&request.user, request.session);
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         self.check_staff(caller).await?;
         self.check_not_staff(user).await?;
         if self.readers().of_user(user).await?.session(user, &session).await?.is_none() {
@@ -60,7 +61,7 @@ impl Service {
         caller: &Caller,
         OfUser { user }: OfUser,
     ) -> Result<RenewedPassword, ServiceError> {
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         self.check_admin(caller).await?;
         self.check_not_staff(&user).await?;
         Ok(RenewedPassword { password: self.renew_password_as(&user, caller.user.clone()).await? })

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use madang_cluster::{AuditPosition, LogPage, ReportPosition};
+use madang_model::Since;
 use madang_model::id::{ReportId, RoomId, ShardId, UserId};
 use madang_model::row::{
     AuditRow, Content, EventBody, Extra, MediaPlace, MemberState, NotificationReason, NotificationSubject,
@@ -57,7 +58,7 @@ impl Service {
         let op = StaffOp::Report { report, target, reason, note, context };
         let is_new = self.staff_reader().await?.report(&report).await?.is_none();
         self.change_staff(caller, op).await?;
-        if is_new && self.writes_rights() {
+        if is_new && self.0.cluster.supports(Since::EndingRights) {
             self.tell_staff(caller).await;
         }
         Ok(Reported { report })

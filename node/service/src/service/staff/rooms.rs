@@ -6,6 +6,7 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::SharedRooms;
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Role, RoomKind, RoomLife, RoomRow};
 use madang_protocol::Operation;
@@ -20,7 +21,6 @@ use crate::service::page_cursor::SharedRoomsCursor;
 use crate::service::readers::ShardReaders;
 use crate::service::rooms::member_pages::MemberPages;
 use crate::service::{Service, ServiceError, page_cursor};
-use crate::validity::RIGHTS_SINCE_FORMAT;
 
 /// Rooms that each shard is asked for at least. It reads some times as many, where most rooms are direct ones.
 const OF_EACH_MIN: usize = 50;
@@ -34,7 +34,7 @@ impl Service {
     /// follow. Only for the staff.
     pub async fn all_rooms(&self, caller: &Caller, request: FindAllRooms) -> Result<AllRooms, ServiceError> {
         let limit = Operation::AllRooms.page_items(request.limit);
-        self.check_accounts_format()?;
+        self.check_format(Since::ManagedAccounts)?;
         let now_ms = self.now_ms();
         let place = page_cursor::parse::<SharedRoomsCursor>(request.next.as_deref())?;
         self.check_staff(caller).await?;
@@ -101,7 +101,7 @@ impl Service {
             StaffRoomOp::Delete => self.check_admin(caller).await?,
             _ => self.check_staff(caller).await?,
         }
-        self.check_format(RIGHTS_SINCE_FORMAT)?;
+        self.check_format(Since::EndingRights)?;
         match self.change_room(room, &caller.user, RoomOp::ByStaff(op)).await {
             // The staff does not learn who talks with whom.
             Err(ServiceError::Refused(Refusal::DirectRoom)) => Err(Refusal::NoRoom.into()),

@@ -1,5 +1,6 @@
 //! Suspends users and restores them. Only for the staff.
 
+use madang_model::Since;
 use madang_model::id::UserId;
 use madang_model::row::SuspensionRow;
 use madang_protocol::Operation;
@@ -43,7 +44,7 @@ impl Service {
     /// Errors: the staff's shard has a suspension that the user's shard lacks. It gets there as soon as it can.
     async fn check_suspension_has_arrived(&self, user: &UserId) -> Result<(), ServiceError> {
         // Older nodes cannot be asked.
-        if self.check_accounts_format().is_err() {
+        if self.check_format(Since::ManagedAccounts).is_err() {
             return Ok(());
         }
         let decided = self.staff_reader().await?.suspensions_of(vec![user.clone()]).await?;

@@ -10,10 +10,10 @@ use std::time::Duration;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use madang_cluster::{ClusterError, ShardReader};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::MemberState;
 use madang_rules::event::ShardEvent;
-use madang_rules::meta::MetaRow;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -60,7 +60,7 @@ struct OwnWebhookFollower<'f> {
 impl OwnWebhookFollower<'_> {
     fn leads(&self) -> bool {
         let cluster = self.shared.cluster();
-        cluster.leads(self.shard) && cluster.format_version() >= MetaRow::SERVERS_SINCE_FORMAT
+        cluster.leads(self.shard) && cluster.supports(Since::Products)
     }
 
     /// Fills the backlog as long as this node leads.

@@ -1,0 +1,96 @@
+//! Which format brings what. A node uses a feature only when its cluster has switched to that format, because older
+//! releases fail on commands, rows and requests that they do not know.
+
+macro_rules! features {
+    ($($format:literal: $($(#[$doc:meta])* $feature:ident),+;)+) => {
+        /// A feature that a format after the first has brought.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum Since {
+            $($($(#[$doc])* $feature,)+)+
+        }
+
+        impl Since {
+            /// The first format with this feature.
+            pub const fn format(self) -> u32 {
+                match self {
+                    $($(Self::$feature)|+ => $format,)+
+                }
+            }
+        }
+    };
+}
+
+features! {
+    2:
+        /// Commands carry durations and the cluster's time.
+        ClusterTime,
+        /// Names and passwords are normalized.
+        NormalizedTexts,
+        LongEmojis,
+        /// The cursor of a list of rooms has the time of the list's order.
+        DatedRoomLists;
+    3: Files;
+    4:
+        Notifications,
+        Webhooks,
+        UserPictures,
+        /// Sign-up by invitation, deletion of accounts, bots, and requests for a user's suspension.
+        ManagedAccounts,
+        /// Replies in threads are counted apart from the messages of the room.
+        ThreadCounts,
+        Retention,
+        FolderStamps,
+        ClusterKey,
+        /// META records who has changed a setting.
+        SettingAuthors;
+    5:
+        /// Nodes report corrupt rows.
+        DamageReports;
+    6:
+        /// META has a key that backups leave out, and notes how a certificate was ordered.
+        LiveKey,
+        BackupTimes,
+        /// The switch to this format makes META's settings equal on replicas whose releases had other defaults.
+        AlignedSettings;
+    7:
+        /// What a user has created ends with the right behind it, and the staff acts on rooms.
+        EndingRights,
+        /// Other nodes say which rooms a user has left.
+        LeftRooms,
+        ConfirmedFeeds;
+    8:
+        /// Imports bring reactions, direct rooms and later members.
+        FullImports,
+        /// Accounts keep when their issuer's tokens were issued, and an identity can get a second account.
+        IssueTimes,
+        UploadMetadata,
+        SearchOptions;
+    9:
+        /// Read markers for threads, and marking as unread.
+        ThreadMarkers,
+        /// Notifications are withdrawn, and can be paused.
+        WithdrawnNotifications,
+        Polls,
+        SavedMessages,
+        SelfChats,
+        RoomPictures,
+        /// Default rooms, and links to rooms that are also invitations to sign up.
+        DefaultRooms;
+    10: Splits, FilteredFeeds;
+    11:
+        /// Server keys, custom data, buttons, commands and account-wide webhooks.
+        Products,
+        LiveMessages;
+    12:
+        /// Shards continue without the nodes whose disk is full.
+        PausedReplicas,
+        /// One query lists the bots of a shard that have commands.
+        BotLists;
+}
+
+impl Since {
+    /// Whether a cluster that writes `format` has this feature.
+    pub const fn is_in(self, format: u32) -> bool {
+        format >= self.format()
+    }
+}
