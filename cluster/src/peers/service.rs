@@ -34,7 +34,7 @@ impl ServiceId {
     /// Imports from other programs, for operators.
     pub const IMPORTS: Self = Self(130);
     /// Whether a node that leaves may go.
-    pub const FAREWELL: Self = Self(40);
+    pub const HANDOFF: Self = Self(40);
     /// Closes the connections of sessions that have ended.
     pub const SESSION_ENDS: Self = Self(149);
     /// Notifications.

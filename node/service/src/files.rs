@@ -153,7 +153,7 @@ impl ClusterFiles {
             counters: FileCounters::default(),
         });
         cluster.serve(ServiceId::FILES, Arc::new(peer_requests::FilesForPeers(Arc::downgrade(&shared))));
-        cluster.serve(ServiceId::FAREWELL, Arc::new(handoff::FileHandoff(Arc::downgrade(&shared))));
+        cluster.serve(ServiceId::HANDOFF, Arc::new(handoff::FileHandoff(Arc::downgrade(&shared))));
         let for_backups = for_backups::FilesForBackups(Arc::downgrade(&shared));
         cluster.serve(ServiceId::STORED_FILES, Arc::new(for_backups));
         let files = Arc::downgrade(&shared);

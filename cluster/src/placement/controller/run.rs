@@ -37,7 +37,7 @@ const HOLDINGS_VALID_FOR: Duration = Duration::from_secs(5);
 /// After it has computed the shortfalls, the controller waits so many times as long until it does so again.
 const SHORTFALLS_PAUSE_TIMES: u32 = 20;
 /// How long a node that leaves may take to ask the others what they lack.
-const FAREWELL_WITHIN: Duration = Duration::from_secs(10);
+const HANDOFF_WITHIN: Duration = Duration::from_secs(10);
 /// What it answers if it may go.
 const MAY_GO: &[u8] = &[1];
 
@@ -187,7 +187,7 @@ async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut Cont
 async fn may_go(router: &ClusterRouter, node: u64, version: u64) -> bool {
     let question = Bytes::copy_from_slice(&version.to_be_bytes());
     let links = router.peers.links();
-    match links.request(node, Lane::Bulk, ServiceId::FAREWELL.0, question, FAREWELL_WITHIN).await {
+    match links.request(node, Lane::Bulk, ServiceId::HANDOFF.0, question, HANDOFF_WITHIN).await {
         Ok(answer) => answer.as_ref() == MAY_GO,
         // The release before has no such service.
         Err(error) => matches!(error, LinkError::Remote { .. }),

@@ -23,7 +23,7 @@ section! {
         /// `https://example.org` and `*.example.org` mean the same.
         link_hosts: Vec<String> = Vec::new(), ValueShape::List("hosts"), Restart;
         /// The URL (http or https) of a moderation hook, which must approve each message, name, title, topic and
-        /// status. See docs/operations.md#safety. Empty: no hook.
+        /// status. See docs/api/staff.md#content-filter. Empty: no hook.
         hook_url: String = String::new(), ValueShape::Text("address"), Restart;
         /// How long the moderation hook may take to respond.
         hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart;
