@@ -500,7 +500,7 @@ export interface Contacts {
   stale?: boolean;
 }
 
-/** The content of a message that is more than text. */
+/** What a message contains besides its text, such as a file or a poll. */
 export type Content = (ContentImage | ContentVoice | ContentFile | ContentSystem | ContentOpaque | ContentPoll);
 
 /** Any file. */

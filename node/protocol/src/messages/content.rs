@@ -22,7 +22,7 @@ const NAME_CHARS_MAX: usize = 255;
 const MIME_BYTES_MAX: usize = 127;
 const SCHEME_BYTES_MAX: usize = 64;
 
-/// The content of a message that is more than text.
+/// What a message contains besides its text, such as a file or a poll.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "type", rename_all = "snake_case", deny_unknown_fields)]
 pub enum Content {
