@@ -357,7 +357,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members with the right `send`.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `slow_mode`; `archived`; `cid_conflict`;
-                /// `out_of_order`; `conflict` if the original is a live message that has not ended.
+                /// `out_of_order`; `conflict` if the original is a live message that has not ended; `content_refused`.
                 Forward "forward" [POST "/v1/rooms/{room}/forwards" 201] (Forward => Sent)
                     (Ordered, Send + Read, Commands, Small, Hidden, sending::forward);
                 /// Edits one of the caller's messages.
