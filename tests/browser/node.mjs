@@ -17,6 +17,8 @@ const WHOLE_LIMIT_MS = 60_000;
 const CHEAP_PASSWORDS = ['auth.argon2_memory_kib=8', 'auth.argon2_iterations=1'];
 /** A page reads only for so long after the last input, and the people of tests sit still however slow a step is. */
 const PATIENT = ['notifications.focus_ms=3600000'];
+/** Rooms and their members are in different shards, and each of three nodes leads some. */
+const SEVERAL_SHARDS = 'raft.shards=8';
 /** Tests prepare thousands of messages. */
 const TEST_SETTINGS = ['limits.sends_per_second=100000', 'limits.sends_burst=100000', ...CHEAP_PASSWORDS, ...PATIENT];
 /** What a test needs that kills or freezes its node. */
@@ -36,7 +38,7 @@ export async function startNode({ settings = [] } = {}) {
   if (process.env.MADANG_URL) return runningNode(process.env.MADANG_URL);
   const bin = binary();
   const dir = await mkdtemp(path.join(tmpdir(), 'madang-browser-'));
-  const more = [...TEST_SETTINGS, ...settings].flatMap((pair) => ['--set', pair]);
+  const more = [SEVERAL_SHARDS, ...TEST_SETTINGS, ...settings].flatMap((pair) => ['--set', pair]);
   const [listen] = await freeAddresses(1);
   let running = await spawnNode(bin, dir, listen, more);
   return {
@@ -89,7 +91,7 @@ export async function startNodes(count, { settings = [] } = {}) {
       peers[index],
       '--seeds',
       peers.join(','),
-      ...[...CHEAP_PASSWORDS, ...PATIENT, ...settings].flatMap((pair) => ['--set', pair]),
+      ...[SEVERAL_SHARDS, ...CHEAP_PASSWORDS, ...PATIENT, ...settings].flatMap((pair) => ['--set', pair]),
     ]);
   const started = peers.map((_, index) => start(index));
   const outcomes = await Promise.allSettled(started);

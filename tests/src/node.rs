@@ -122,9 +122,10 @@ impl Node {
     }
 }
 
-/// How the binary under test is started on `data_dir`, with a new log among those of the running test.
+/// How the binary under test is started on `data_dir`, with a new log among those of the running test. It has
+/// several shards, so that rooms and their members are in different ones.
 pub fn launch(data_dir: &Path) -> Launch {
-    Launch::new(&binary(), data_dir, &logs::next_name("node"))
+    Launch::new(&binary(), data_dir, &logs::next_name("node")).with([("MADANG_RAFT__SHARDS", "8")])
 }
 
 /// The binary under test: beside the test's own, or where `MADANG_BIN` says.

@@ -59,7 +59,7 @@ pub async fn run(
     args: &FailoverArgs,
     setting: &DrillSetting,
 ) -> anyhow::Result<DrillReport<FailoverFigures>> {
-    let mut cluster = setting.start(NODES, &[]).await?;
+    let mut cluster = setting.start(NODES, &super::setting::EIGHT_SHARDS).await?;
     let mut orders = Orders::new(cluster.nodes(NODES)?);
     orders.gathering = Some(0);
     let crowd = DrillCrowd::gather(&args.crowd, &setting.run_id, orders).await?;

@@ -80,7 +80,7 @@ struct GrowStep {
 }
 
 pub async fn run(args: &GrowArgs, setting: &DrillSetting) -> anyhow::Result<DrillReport<GrowFigures>> {
-    let mut cluster = setting.prepare(NODES, &[])?;
+    let mut cluster = setting.prepare(NODES, &super::setting::EIGHT_SHARDS)?;
     cluster.start_first(1).await?;
     let crowd = DrillCrowd::gather(&args.crowd, &setting.run_id, Orders::new(cluster.nodes(1)?)).await?;
     crowd.talk();

@@ -7,6 +7,9 @@ use clap::Args;
 use crate::accounts::fresh_run_id;
 use crate::local::{KeepFiles, LOAD_SETTINGS, LocalCluster, server_binary};
 
+/// For drills in which every node must lead shards, and their number must stay.
+pub(super) const EIGHT_SHARDS: [(&str, &str); 1] = [("MADANG_RAFT__SHARDS", "8")];
+
 #[derive(Debug, Args)]
 pub struct DrillSetting {
     /// The server's binary; the default is `MADANG_BIN`, or the one beside this program
