@@ -15,8 +15,11 @@ pub const ENTRY_BYTES: usize = 1 << 20;
 /// The options of the cluster layer.
 #[derive(Debug, Clone)]
 pub struct ClusterOptions {
-    /// The number of shards of a cluster that this node forms. An existing cluster keeps its number.
+    /// The number of shards of a cluster that this node forms; 0: that cluster chooses it, and splits shards by itself. An
+    /// existing cluster keeps its number, or goes on choosing it.
     pub shards: u16,
+    /// When a cluster that chooses its number of shards splits them.
+    pub splits: SplitOptions,
     /// The most commands that may wait in front of one shard. More are refused as overloaded.
     pub queue_commands_max: usize,
     /// The most commands in one raft entry.
@@ -55,6 +58,23 @@ pub struct ClusterOptions {
     pub peers: PeerOptions,
     /// Breaks a guarantee on purpose, for the test that must notice it.
     pub fault_switch: FaultSwitch,
+}
+
+/// When a cluster that chooses its number of shards splits them. The values of META's leader count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SplitOptions {
+    /// For how long more shards must be needed without a break, in milliseconds.
+    pub after_ms: u64,
+    /// A shard with so many events a second is busy; 0: none is.
+    pub events_per_second: u64,
+    /// The cores of this node. The other nodes are taken to have as many.
+    pub cores: usize,
+}
+
+impl Default for SplitOptions {
+    fn default() -> Self {
+        Self { after_ms: 600_000, events_per_second: 20_000, cores: 1 }
+    }
 }
 
 /// How the rows on the disk are checked.
@@ -154,6 +174,7 @@ impl Default for ClusterOptions {
     fn default() -> Self {
         Self {
             shards: 8,
+            splits: SplitOptions::default(),
             queue_commands_max: 16_384,
             batch_commands_max: 512,
             batch_bytes_max: 256 * 1024,

@@ -6,3 +6,4 @@ pub(crate) mod full_disks;
 pub(crate) mod leftovers;
 pub mod ring;
 pub(crate) mod split;
+pub(crate) mod split_room;

@@ -38,7 +38,7 @@ pub use section::{
 };
 pub use setting::{Applies, Prominence, Section, SettingInfo, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};
-pub use warnings::{setting_warnings, unused_shards};
+pub use warnings::{automatic_despite, setting_warnings, unused_shards};
 
 #[cfg(test)]
 mod tests;

@@ -105,6 +105,8 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::RequestCertificate => row.certificate_requests = row.certificate_requests.wrapping_add(1),
         MetaOp::SetCertificate { certificate } => set_certificate(&mut row, certificate)?,
         MetaOp::WantShards { shards } => growth::want(&mut row, *shards)?,
+        MetaOp::AutomateShards => row.has_automatic_shards |= row.growth.is_none(),
+        MetaOp::GrowShards { shards } => growth::grow(&mut row, *shards)?,
         MetaOp::BeginSplit { child, was } => growth::begin_split(&mut row, *child, was)?,
         MetaOp::EndSplit { child } => growth::end_split(&mut row, *child),
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
@@ -145,6 +147,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         certificate_requests: 0,
         growth: None,
         predecessors: Vec::new(),
+        has_automatic_shards: false,
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -175,6 +178,7 @@ pub fn restored(
         origin,
         growth,
         predecessors,
+        has_automatic_shards: before.has_automatic_shards,
         ..row
     })
 }

@@ -81,6 +81,7 @@ mod tests {
             certificate_requests: 0,
             growth: None,
             predecessors: Vec::new(),
+            has_automatic_shards: false,
         }
     }
 

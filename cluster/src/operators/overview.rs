@@ -67,6 +67,7 @@ pub(crate) async fn overview(parts: &NodeParts) -> Overview {
         tunables: row.tunables.clone(),
         health: Some(health),
         growth: row.growth,
+        automatic_shards: cluster.automatic_shards(&router.peers.disks().all()),
     }
 }
 

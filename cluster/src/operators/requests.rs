@@ -103,6 +103,7 @@ fn is_from_node(request: &OperatorRequest) -> bool {
 /// The overview without the fields that the program which sent `request` cannot read.
 fn for_older_program(mut overview: Overview, request: &OperatorRequest) -> OperatorAnswer {
     use OperatorRequest::{OverviewWithGrowth, OverviewWithHealth};
+    overview.automatic_shards = None;
     overview.growth.take_if(|_| *request != OverviewWithGrowth);
     overview.health.take_if(|_| *request == OperatorRequest::Overview);
     if let Some(health) = &mut overview.health {

@@ -29,9 +29,21 @@ pub struct Overview {
     /// `None`: the node or the program that asks is of an older release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<ClusterHealth>,
-    /// `None`: no operator has asked for more shards. Only together with `health`.
+    /// `None`: nobody has asked for more shards. Only together with `health`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub growth: Option<ShardGrowth>,
+    /// `None`: only an operator changes the number of shards. Only in the encoding with names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub automatic_shards: Option<AutomaticShards>,
+}
+
+/// The state of a cluster that chooses its number of shards.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AutomaticShards {
+    /// The number that its nodes need, or the present one if that is enough.
+    pub needed_shards: u16,
+    /// Why it would not decide on more shards now, in words.
+    pub held_back_by: Option<String>,
 }
 
 /// One node.
@@ -105,7 +117,7 @@ impl Overview {
         let nodes = self.nodes.iter().filter(|node| node.state == up && node.weight > 0).count();
         let (slots, is_growing) = (self.slots(), self.splitting().is_some());
         let shards = slots.shards();
-        if is_growing || nodes <= usize::from(shards) {
+        if is_growing || self.automatic_shards.is_some() || nodes <= usize::from(shards) {
             return None;
         }
         let mut advised = slots.first_shards();

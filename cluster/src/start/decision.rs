@@ -27,6 +27,13 @@ pub(crate) struct StartingNode {
     pub(crate) seeds: Vec<String>,
 }
 
+impl StartingNode {
+    /// The number of nodes that its seeds name.
+    pub(crate) fn listed_nodes(&self) -> usize {
+        addresses(&self.seeds).len()
+    }
+}
+
 /// The result of asking a seed who it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Probe {

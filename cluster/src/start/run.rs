@@ -31,6 +31,7 @@ use crate::peers::raft_transport::LinkTransport;
 use crate::peers::service::Services;
 use crate::peers::settings::PeerLimits;
 use crate::peers::wanted_topics::WantedTopics;
+use crate::placement::controller::first_shards;
 use crate::remote_reads::read_barrier::CurrentReads;
 use crate::remote_reads::remote_feed::RemoteFeeds;
 use crate::replication::group_handle::{GroupResources, Replica};
@@ -204,7 +205,8 @@ async fn form(membership: &Membership) -> Result<(), ClusterError> {
     let live_key = MetaOp::SetLiveKey { key: ClusterKey::new(rand::random()), older_for_ms: 0 };
     let defaults = MetaOp::Tune { tunables: Tunables::default() };
     let newest = MetaOp::SwitchFormat { to: PROTOCOL_VERSION };
-    for op in [op, newest, MetaOp::SetKey { key }, live_key, defaults] {
+    let automatic = (router.groups.options().shards == 0).then_some(MetaOp::AutomateShards);
+    for op in [op, newest].into_iter().chain(automatic).chain([MetaOp::SetKey { key }, live_key, defaults]) {
         if let Err(refusal) = router.propose_meta(op).await? {
             return Err(ClusterError::Misfit(format!("the cluster cannot be formed: {refusal}")));
         }
@@ -234,6 +236,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         certificate_requests: 0,
         growth: None,
         predecessors: Vec::new(),
+        has_automatic_shards: false,
     }
 }
 
@@ -262,7 +265,10 @@ async fn find_place(
         match decide(&asker, &probes) {
             Decision::FormAlone | Decision::FormAsFirst => {
                 let cluster_id = rand::random();
-                let shards = SlotMap::new(options.shards).shards();
+                let shards = match options.shards {
+                    0 => first_shards(asker.listed_nodes(), peers.replication),
+                    named => SlotMap::new(named).shards(),
+                };
                 let identity = Identity { node: 1, cluster_id, incarnation, shards };
                 identity.save(log).await?;
                 return Ok(FoundPlace { identity, beginning: Beginning::Formed, row: None, known: None });

@@ -68,9 +68,9 @@ pub struct Loaded {
 }
 
 impl Loaded {
-    /// The value of `raft.shards`, if somebody has set it.
+    /// The value of `raft.shards`, if somebody has named a number.
     pub fn shards_set(&self) -> Option<u16> {
-        self.origins.contains_key("raft.shards").then_some(self.config.raft.shards)
+        Some(self.config.raft.shards).filter(|shards| *shards > 0)
     }
 
     /// The file and the number of settings from other sources, as text.

@@ -301,12 +301,19 @@ section! {
 section! {
     /// Replication. Rooms and users are spread over shards, and each shard is a raft group.
     Raft = "raft" {
-        /// The initial number of shards of a new cluster. `madang shards` adds more to a running cluster. Each shard is
-        /// led by one node. For the same load, more shards use more CPU time.
-        shards: u16 = 8, number("shards", 1, 1024), Restart, Common;
+        /// The number of shards of a new cluster. With 0, the cluster begins with as few as its nodes need, and splits
+        /// them by itself when nodes join or a shard stays busy. Any other number stays until `madang shards` raises it.
+        /// Each shard is led by one node. For the same load, more shards use more CPU time.
+        shards: u16 = 0, number("shards", 0, 1024), Restart, Common;
         /// The number of replicas of each shard, if the cluster has that many nodes. It cannot be changed after the
         /// cluster has formed.
         replication: u8 = 3, number("nodes", 1, 7), Restart, Common;
+        /// How long a cluster must need more shards, without a break, before it splits them by itself. Shards are never
+        /// merged, so this should be longer than it takes you to add a node and tell the one that it replaces to leave.
+        split_after_ms: u64 = 600_000, number("milliseconds", 1_000, 604_800_000), Restart;
+        /// A shard with this many events a second counts as filling a core. If one stays that busy and the nodes have more
+        /// cores than there are shards, a cluster that splits by itself doubles its shards. 0: load causes no splits.
+        split_events_per_second: u64 = 20_000, number("events per second", 0, 10_000_000), Restart;
         /// The maximum number of commands that are batched into one raft entry.
         batch_commands_max: usize = 512, number("commands", 1, 65_536), Restart;
         /// How many raft entries of one shard may be proposed but not yet committed.

@@ -55,6 +55,16 @@ pub fn unused_shards(set: Option<u16>, slots: SlotMap) -> Option<String> {
     })
 }
 
+/// Says that `raft.shards` has no effect, if it is `set` on a node of a cluster that chooses its number of shards.
+pub fn automatic_despite(set: Option<u16>) -> Option<String> {
+    set.map(|set| {
+        format!(
+            "raft.shards = {set} is not used, since the node that formed this cluster named no number: the cluster \
+             splits its shards by itself, until you name a number with `madang shards`"
+        )
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use madang_actors::hub::HubOptions;
 use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, TypingOptions};
-use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions};
+use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions, SplitOptions};
 use madang_link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
@@ -104,6 +104,11 @@ pub(super) fn cluster(config: &Config, secret: Option<&SecretText>) -> Result<Cl
     Ok(ClusterOptions {
         peers: peers(config, secret)?,
         shards: raft.shards,
+        splits: SplitOptions {
+            after_ms: raft.split_after_ms,
+            events_per_second: raft.split_events_per_second,
+            cores: std::thread::available_parallelism().map_or(1, std::num::NonZero::get),
+        },
         text_bytes_max: config.limits.text_bytes_max,
         batch_commands_max: raft.batch_commands_max,
         entries_in_flight_max: raft.entries_in_flight,

@@ -103,7 +103,13 @@ async fn run_node(
     serve: &Serve,
     signals: &mut ProcessSignals,
 ) -> anyhow::Result<()> {
-    if let Some(caution) = crate::config::unused_shards(serve.shards_set, node.cluster().slots()) {
+    let has_automatic_shards = node.cluster().meta().borrow().has_automatic_shards;
+    let unused = if has_automatic_shards {
+        crate::config::automatic_despite(serve.shards_set)
+    } else {
+        crate::config::unused_shards(serve.shards_set, node.cluster().slots())
+    };
+    if let Some(caution) = unused {
         tracing::warn!("{caution}");
     }
     let mut ready = node.readiness().subscribe();

@@ -108,6 +108,23 @@ fn shards_are_listed_and_split_and_a_number_that_cannot_be_reached_is_refused_wi
 }
 
 #[test]
+fn without_a_setting_a_node_has_one_shard_and_chooses_their_number_until_one_is_named() {
+    let with_defaults = |folder: &std::path::Path, line: &[&str]| {
+        let words = line.iter().copied().filter(|word| !["--set", "raft.shards=2"].contains(word));
+        crate::program::madang(folder, &words.collect::<Vec<_>>())
+    };
+    let node = Serving::start_with(with_defaults, &[], std::process::Stdio::null());
+    let ask = |line: &str| run(&[line.split(' ').collect(), vec!["--node", node.peer()]].concat()).out;
+    let automatic =
+        || serde_json::from_str::<Value>(&ask("status --json")).unwrap()["automatic_shards"].take();
+    let text = ask("status --exit-when-healthy --timeout 60s");
+    assert!(text.contains("shards  1; ") && text.contains("splits  automatic, when nodes join"), "{text}");
+    assert_eq!(automatic()["needed_shards"], 1);
+    assert!(ask("shards 1 --timeout 60s").contains("the cluster has 1 shards"));
+    assert_eq!(automatic(), Value::Null);
+}
+
+#[test]
 fn the_program_and_the_status_name_the_version_and_its_newest_format() {
     let (version, format) = (env!("CARGO_PKG_VERSION"), madang_link::PROTOCOL_VERSION);
     assert_eq!(run(&["version"]).out, format!("madang {version}\nnewest data format: {format}\n"));

@@ -208,7 +208,7 @@ async fn settings_that_are_wrong_end_the_node_with_2_and_are_named() {
     let rows = [
         ("MADANG_HTTP__LISTN", "127.0.0.1:0", "http.listen"),
         ("MADANG_RAFT__SHARDS", "many", "raft.shards"),
-        ("MADANG_RAFT__SHARDS", "0", "raft.shards"),
+        ("MADANG_RAFT__SHARDS", "1025", "raft.shards"),
         ("MADANG_LOG__FORMAT", "xml", "log.format"),
     ];
     for (variable, value, named) in rows {

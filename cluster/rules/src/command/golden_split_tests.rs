@@ -15,6 +15,8 @@ fn commands_that_split_shards_keep_their_bytes() {
     check(MetaOp::WantShards { shards: 32 }, "81a232359120");
     check(MetaOp::BeginSplit { child: 8, was: vec![1, 2] }, "81a232369208920102");
     check(MetaOp::EndSplit { child: 8 }, "81a232379108");
+    check(MetaOp::AutomateShards, "a23238");
+    check(MetaOp::GrowShards { shards: 32 }, "81a232399120");
     check(Refusal::OtherShard, "a3313530");
     check(MetaRefusal::FewerShards { now: 8 }, "81a231379108");
     let held = Some(HeldSlots { shards: 9, slots: SlotRange { from: 0, to: 64 } });

@@ -144,6 +144,17 @@ pub enum MetaOp {
         /// The number of the new shard.
         child: u16,
     },
+    /// Let a new cluster choose its number of shards, until an operator names one with [`MetaOp::WantShards`]. From
+    /// format 12 on.
+    #[serde(rename = "28")]
+    AutomateShards,
+    /// Like [`MetaOp::WantShards`], but the cluster's own choice. It changes nothing once an operator has named a number,
+    /// or if as many are wanted already. From format 12 on.
+    #[serde(rename = "29")]
+    GrowShards {
+        /// The number.
+        shards: u16,
+    },
 }
 
 /// What a node reports about itself.

@@ -13,7 +13,7 @@ use crate::split::SplitOp;
 pub struct ShardGrowth {
     /// The number with which the cluster began.
     pub first: u16,
-    /// The number that an operator has asked for.
+    /// The number that an operator or META's leader has asked for.
     pub wanted: u16,
     /// Whether the newest shard is still being split off.
     pub is_splitting: bool,
@@ -56,6 +56,15 @@ pub(super) fn want(row: &mut MetaRow, shards: u16) -> Result<(), MetaRefusal> {
     check("the number of shards", shards.into(), row.shards.into(), slots.shards_max().into())?;
     let is_splitting = row.split().is_some();
     row.growth = Some(ShardGrowth { first: slots.first_shards(), wanted: shards, is_splitting });
+    row.has_automatic_shards = false;
+    Ok(())
+}
+
+pub(super) fn grow(row: &mut MetaRow, shards: u16) -> Result<(), MetaRefusal> {
+    if row.has_automatic_shards && shards > row.wanted_shards() {
+        want(row, shards)?;
+        row.has_automatic_shards = true;
+    }
     Ok(())
 }
 

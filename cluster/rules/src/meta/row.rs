@@ -66,12 +66,15 @@ pub struct MetaRow {
     /// How often operators have asked for a new certificate. From format 6 on.
     #[serde(default)]
     pub certificate_requests: u64,
-    /// `None`: no operator has asked for more shards. From format 10 on.
+    /// `None`: nobody has asked for more shards. From format 10 on.
     #[serde(default)]
     pub growth: Option<ShardGrowth>,
     /// The newest clusters in the line of restores that led to this one, oldest first. From format 12 on.
     #[serde(default)]
     pub predecessors: Vec<ClusterOrigin>,
+    /// Whether META's leader chooses the number of shards. From format 12 on.
+    #[serde(default)]
+    pub has_automatic_shards: bool,
 }
 
 serialize_row! { MetaRow {
@@ -86,6 +89,7 @@ serialize_row! { MetaRow {
     certificate_requests if *certificate_requests != 0,
     growth if growth.is_some(),
     predecessors if !predecessors.is_empty(),
+    has_automatic_shards if *has_automatic_shards,
 } }
 
 /// Writes the id of the cluster as one binary value.

@@ -19,12 +19,13 @@ use super::damaged_nodes::{leading_nothing, renewal, spent_renewals};
 use super::give_up::applied_row;
 use super::majority::ClusterState;
 use super::plan::{PlacementStep, plan};
+use super::shard_count::{ShardDemand, SplitSample};
 use super::splits;
 use crate::error::ClusterError;
-use crate::peers::group_statuses;
 use crate::peers::holdings::{self, NodeHoldings};
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::peers::service::ServiceId;
+use crate::peers::{group_statuses, shard_usage};
 use crate::replication::raft::MembershipChange;
 use crate::router::ClusterRouter;
 
@@ -70,6 +71,7 @@ struct ControllerMemory {
     holdings: BTreeMap<u64, NodeHoldings>,
     holdings_until: Option<Instant>,
     shortfalls_until: Option<Instant>,
+    demand: ShardDemand,
 }
 
 /// Runs rounds until the cluster stops.
@@ -127,6 +129,22 @@ async fn measure(cluster: &ClusterState, state: &ControllerState, memory: &mut C
     memory.shortfalls_until = Some(Instant::now() + began.elapsed() * SHORTFALLS_PAUSE_TIMES);
 }
 
+/// Asks META for more shards if the cluster chooses their number, and has needed more for long enough.
+async fn grow(router: &ClusterRouter, cluster: &ClusterState, demand: &mut ShardDemand) {
+    let options = router.groups.options().splits;
+    if !cluster.meta.has_automatic_shards || !demand.is_due(Instant::now(), options) {
+        return;
+    }
+    let usage = shard_usage::of_all_nodes(&router.peers, &router.groups).await.unwrap_or_default();
+    let events = usage.into_iter().map(|(shard, usage)| (shard, usage.events)).collect();
+    let sample = SplitSample { at: Instant::now(), events };
+    let Some(shards) = demand.on_look(cluster, &router.peers.disks().all(), sample, options) else { return };
+    tracing::info!(shards, nodes = cluster.reachable.len(), "the cluster needs more shards");
+    if let Err(error) = decide(router, MetaOp::GrowShards { shards }).await {
+        tracing::debug!(%error, "more shards wait");
+    }
+}
+
 /// One round: reads the cluster's state, plans, and carries out the steps. Answers whether there were any.
 async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut ControllerMemory) -> bool {
     let cluster = gather(router, memory).await;
@@ -179,6 +197,7 @@ async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut Cont
         }
     }
     measure(&cluster, state, memory).await;
+    grow(router, &cluster, &mut memory.demand).await;
     busy
 }
 

@@ -40,6 +40,7 @@ pub(super) fn three_nodes() -> Overview {
         tunables: Tunables::default(),
         health: None,
         growth: None,
+        automatic_shards: None,
     }
 }
 

@@ -23,8 +23,8 @@ const COUNTED_FOR: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ShardsArgs {
-    /// Split shards until there are this many. This cannot be undone. Give the current number to cancel the remaining
-    /// splits
+    /// Split shards until there are this many. This cannot be undone, and the cluster no longer splits by itself. Give
+    /// the current number to cancel the remaining splits
     #[arg(value_name = "NUMBER")]
     shards: Option<u16>,
 

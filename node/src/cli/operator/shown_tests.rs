@@ -1,7 +1,8 @@
 //! Tests that compare the operators' output with the expected text.
 
 use madang_cluster::{
-    ClusterHealth, DiskSpace, DiskState, FileCopying, FormatView, GroupView, Overview, StorageHealth,
+    AutomaticShards, ClusterHealth, DiskSpace, DiskState, FileCopying, FormatView, GroupView, Overview,
+    StorageHealth,
 };
 use madang_rules::meta::{ShardGrowth, Tunables};
 
@@ -49,6 +50,24 @@ fn more_shards_are_advised_while_a_node_can_lead_none_and_then_their_splits_are_
     overview.growth = Some(ShardGrowth { first: 2, wanted: 8, is_splitting: false });
     let text = status_text::status(&overview);
     assert!(text.ends_with("Not well:\n  - wait: shards are being split: 2 of 8 are there\n"), "{text}");
+}
+
+#[test]
+fn a_cluster_that_splits_by_itself_says_what_comes_next_and_advises_nothing() {
+    let check = |needed_shards: u16, held_back_by: Option<&str>, wanted: u16, line: &str| {
+        let mut overview = example::three_nodes();
+        let held_back_by = held_back_by.map(str::to_owned);
+        overview.automatic_shards = Some(AutomaticShards { needed_shards, held_back_by });
+        overview.growth = Some(ShardGrowth { first: 1, wanted, is_splitting: false });
+        let text = status_text::status(&overview);
+        assert!(text.contains(&format!("\nsplits  automatic, {line}\n")), "{text}");
+        assert!(overview.warnings().is_empty());
+    };
+    check(2, None, 2, "when nodes join or a shard stays busy");
+    let waiting = "to 8 shards once these nodes have been up for raft.split_after_ms";
+    check(8, None, 2, waiting);
+    check(8, Some("node 3 is not up"), 2, &format!("{waiting}; held back: node 3 is not up"));
+    check(8, Some("node 3 is not up"), 8, "to 8 shards now");
 }
 
 #[test]

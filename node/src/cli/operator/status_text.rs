@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use madang_cluster::{ClusterHealth, DiskSpace, FormatView, GroupView, Overview};
+use madang_cluster::{AutomaticShards, ClusterHealth, DiskSpace, FormatView, GroupView, Overview};
 use madang_model::Since;
 use madang_protocol::rooms::role::RoomKind;
 
@@ -23,7 +23,9 @@ pub(super) fn status(overview: &Overview) -> String {
     text.push('\n');
     let lines = [("shards", shards(overview)), ("moving", moving(overview)), ("lag", lag(overview))];
     let health = overview.health.iter().flat_map(|health| health_lines(overview, health));
-    for (name, value) in lines.into_iter().chain(health) {
+    let automatic =
+        overview.automatic_shards.as_ref().map(|automatic| ("splits", splits(overview, automatic)));
+    for (name, value) in lines.into_iter().chain(automatic).chain(health) {
         // Writing to a string does not fail.
         let _ = writeln!(text, "{name:7} {value}");
     }
@@ -80,6 +82,22 @@ fn shards(overview: &Overview) -> String {
     let all = shards.len();
     let part = |n: usize| if n == all { "all".to_owned() } else { n.to_string() };
     format!("{all}; with a leader: {}; where they should be: {}", part(led), part(settled))
+}
+
+/// What a cluster that chooses its number of shards will do next.
+fn splits(overview: &Overview, automatic: &AutomaticShards) -> String {
+    let AutomaticShards { needed_shards, held_back_by } = automatic;
+    let shards = overview.slots().shards();
+    let wanted = overview.growth.map_or(shards, |growth| growth.wanted);
+    let next = if wanted > shards {
+        format!("to {wanted} shards now")
+    } else if *needed_shards > shards {
+        format!("to {needed_shards} shards once these nodes have been up for raft.split_after_ms")
+    } else {
+        "when nodes join or a shard stays busy".to_owned()
+    };
+    let obstacle = held_back_by.as_ref().filter(|_| wanted <= shards);
+    format!("automatic, {next}{}", obstacle.map(|why| format!("; held back: {why}")).unwrap_or_default())
 }
 
 /// The groups whose voters are about to change.

@@ -38,6 +38,7 @@ impl ClusterSource for OneNode {
             tunables: Tunables::default(),
             health: None,
             growth: None,
+            automatic_shards: None,
         };
         Box::pin(ready(overview))
     }

@@ -68,3 +68,23 @@ fn the_growth_keeps_its_bytes() {
     );
     assert_eq!(MetaRow::decode(&bytes).unwrap(), meta.row());
 }
+
+#[test]
+fn a_cluster_chooses_its_number_of_shards_until_an_operator_names_one() {
+    let mut meta = Meta::formed();
+    meta.unchanged(MetaOp::GrowShards { shards: 8 });
+    meta.run(MetaOp::AutomateShards).unwrap();
+    meta.run(MetaOp::GrowShards { shards: 16 }).unwrap();
+    meta.unchanged(MetaOp::GrowShards { shards: 8 });
+    assert_eq!(meta.refused(MetaOp::WantShards { shards: 3 }), MetaRefusal::FewerShards { now: 4 });
+    assert_eq!((meta.row().wanted_shards(), meta.row().has_automatic_shards), (16, true));
+    assert!(restored(&meta.row(), ([9; 16], 12), new_node(1), 1).unwrap().has_automatic_shards);
+    let bytes = meta.row().encode().unwrap();
+    assert!(bytes.starts_with(&[0xdc, 0, 20]) && bytes.ends_with(&[0x93, 4, 16, 0xc2, 0x90, 0xc3]));
+    assert_eq!(MetaRow::decode(&bytes).unwrap(), meta.row());
+
+    meta.run(MetaOp::WantShards { shards: 4 }).unwrap();
+    meta.unchanged(MetaOp::GrowShards { shards: 16 });
+    meta.unchanged(MetaOp::AutomateShards);
+    assert_eq!((meta.row().wanted_shards(), meta.row().has_automatic_shards), (4, false));
+}

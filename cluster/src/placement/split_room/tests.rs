@@ -9,8 +9,7 @@ fn a_node_needs_room_only_for_what_it_does_not_hold_yet() {
     let second = row.nodes[&1].clone();
     row.nodes.insert(2, second);
     row.next_node = 3;
-    let usage = [(0, ShardUsage { bytes: 40 << 20, events: 0 })].into();
-    let incoming = incoming_bytes(&row, 4, &usage);
+    let incoming = incoming_bytes(&row, 4, &[(0, 40 << 20)].into());
     assert_eq!(incoming, BTreeMap::from([(2, 40 << 20)]));
     let check = |node: u64, free_mib: u64, state: DiskState| {
         let disk = DiskSpace { free_bytes: free_mib << 20, total_bytes: 1 << 30, state };
