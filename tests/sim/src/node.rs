@@ -186,6 +186,8 @@ impl Overrides for PlanOverrides {
 
     fn cluster(&self, options: &mut ClusterOptions) {
         options.fault_switch = self.0.plan.fault_switch;
+        // The cores of the real machine must not decide.
+        options.splits.cores = 2;
         let Some(limits) = &self.0.plan.limits else { return };
         options.queue_commands_max = limits.queue_commands_max;
         // Its few shards stand for many in two of three seeds.

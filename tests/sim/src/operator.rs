@@ -154,6 +154,9 @@ impl SimOperator {
     /// Answers what is still wrong.
     async fn tidy_up(&mut self, overview: &Overview) -> Vec<String> {
         let mut found = ailments(overview);
+        let automatic = overview.automatic_shards.as_ref();
+        let lacking = automatic.filter(|automatic| automatic.needed_shards > overview.slots().shards());
+        found.extend(lacking.map(|automatic| format!("the cluster has too few shards: {automatic:?}")));
         for node in overview.nodes.iter().filter(|node| node.state == NodeState::Draining.to_string()) {
             let _ = self.contact().set_state(node.node, NodeState::Up).await;
         }
@@ -179,6 +182,7 @@ impl SimOperator {
         if meta.wanted_shards() < shards && unanswered.is_some_and(|fewer| fewer < shards) {
             answered(self.contact().want_shards(shards).await);
         }
+        let shards = if self.world.plan.has_automatic_shards() { meta.shards } else { shards };
         let is_done = meta.shards == shards && known == shards && !meta.is_growing();
         let growth = meta.growth;
         (!is_done).then(|| {

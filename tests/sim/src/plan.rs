@@ -17,6 +17,9 @@ pub(crate) const MACHINES_MAX: u8 = 7;
 /// The most nodes of a cluster.
 pub(crate) const NODES_MAX: u8 = 64;
 const SHARDS: &str = "raft.shards";
+const REPLICATION: &str = "raft.replication";
+/// Seeds up to this one always name a number of shards. The kept seeds are among them.
+const NAMED_SHARDS_UNTIL_SEED: u64 = 10_000;
 
 pub(crate) struct Plan {
     pub(crate) seed: u64,
@@ -136,15 +139,42 @@ impl Plan {
         Self { nodes, spares: self.spares.min(NODES_MAX - nodes), splits, ..self }
     }
 
+    /// The same, but a third of the higher seeds begin with one shard, and leave the splits to the cluster. They begin
+    /// with as many nodes as one shard is for, and the others join when people begin to chat.
+    pub(crate) fn with_automatic_shards_by_seed(mut self) -> Self {
+        if self.seed <= NAMED_SHARDS_UNTIL_SEED || self.seed % 5 >= 2 || self.has_outage {
+            return self;
+        }
+        let first = self.nodes.min(self.number::<u8>(REPLICATION)).min(3);
+        let later = self.nodes - first;
+        let joins = (0..later).map(|_| (100, OperatorStep::Join));
+        let steps = joins.chain(self.steps.iter().copied()).collect();
+        // In half of them the chat is enough to keep a shard busy.
+        let busy_from = if self.seed.is_multiple_of(2) { "5" } else { "0" };
+        self.settings.retain(|(key, _)| *key != SHARDS);
+        let automatic = [("raft.split_after_ms", "1000"), ("raft.split_events_per_second", busy_from)];
+        self.settings.extend(automatic.map(|(key, value)| (key, value.to_owned())));
+        Self { nodes: first, spares: self.spares + later, steps, splits: Vec::new(), ..self }
+    }
+
+    /// Whether no setting names a number of shards.
+    pub(crate) fn has_automatic_shards(&self) -> bool {
+        self.settings.iter().all(|(key, _)| *key != SHARDS)
+    }
+
     /// How many times larger the cluster is than seeds choose. So much more it has to split and to move.
     pub(crate) fn times_larger(&self) -> u32 {
-        self.nodes.div_ceil(MACHINES_MAX).into()
+        if self.has_automatic_shards() { 2 } else { self.nodes.div_ceil(MACHINES_MAX).into() }
     }
 
     /// The number of shards with which the cluster begins.
     pub(crate) fn first_shards(&self) -> u16 {
-        let setting = self.settings.iter().find(|(key, _)| *key == SHARDS);
-        setting.and_then(|(_, shards)| shards.parse().ok()).expect("a number of shards")
+        if self.has_automatic_shards() { 1 } else { self.number(SHARDS) }
+    }
+
+    fn number<T: std::str::FromStr>(&self, name: &str) -> T {
+        let setting = self.settings.iter().find(|(key, _)| *key == name);
+        setting.and_then(|(_, value)| value.parse().ok()).expect("a setting with a number")
     }
 
     /// Begins the names of its users.
@@ -156,7 +186,7 @@ impl Plan {
 fn settings(dice: &mut Dice) -> Vec<(&'static str, String)> {
     let choices: [(&str, &[u64]); 8] = [
         (SHARDS, &[1, 2, 2, 3, 3, 4, 8]),
-        ("raft.replication", &[1, 2, 3, 3, 3, 3, 3, 3, 5]),
+        (REPLICATION, &[1, 2, 3, 3, 3, 3, 3, 3, 5]),
         ("raft.checkpoint_ms", &[1_000, 3_000, 60_000]),
         ("raft.batch_commands_max", &[1, 512, 512]),
         ("raft.entries_in_flight", &[1, 2, 2]),

@@ -64,6 +64,12 @@ impl ScriptSetup {
         self.set("raft.shards", shards)
     }
 
+    /// Names no number of shards, as the default settings do.
+    pub(crate) fn automatic_shards(mut self) -> Self {
+        self.plan.settings.retain(|(key, _)| *key != "raft.shards");
+        self
+    }
+
     /// Machines on which [`SimCluster::add_node`] can start further nodes.
     pub(crate) fn spares(self, spares: u8) -> Self {
         Self { plan: Plan { spares, ..self.plan }, ..self }

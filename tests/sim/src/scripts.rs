@@ -13,6 +13,7 @@ macro_rules! scripts {
     };
 }
 
+mod automatic_shards;
 mod careful_retention;
 mod clock;
 mod cursors;
@@ -30,6 +31,7 @@ mod ring;
 mod splits;
 
 const FILES: &[&[NamedScript]] = &[
+    automatic_shards::SCRIPTS,
     careful_retention::SCRIPTS,
     clock::SCRIPTS,
     cursors::SCRIPTS,

@@ -146,7 +146,8 @@ pub(crate) fn run(run: SeedRun) -> ! {
     madang_cluster::name_program("the simulator");
     let (mut plan, steps) = match run.script.map(|position| scripts::at(position).1()) {
         Some(script) => (Plan { seed: run.seed, ..script.plan }, Some(script.steps)),
-        None => (Plan::of(run.seed), None),
+        None if run.nodes.is_some() => (Plan::of(run.seed), None),
+        None => (Plan::of(run.seed).with_automatic_shards_by_seed(), None),
     };
     if let Some(nodes) = run.nodes {
         plan = plan.with_nodes(nodes);

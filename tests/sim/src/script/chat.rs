@@ -91,7 +91,8 @@ impl SimCluster {
     /// Ends a chat, and compares all that its clients received with the logs on the nodes that run.
     pub(crate) async fn assert_nothing_lost(self, chat: Workload) {
         let (host, rooms) = (chat.host.clone(), chat.rooms.clone());
-        let settled = chat.settle(secs(30)).await;
+        let mut settled = chat.settle(secs(30)).await;
+        settled.record.first_shards = Some(self.slots().first_shards());
         settled.assert_complete();
         let verdict = checker::check(&settled.record, &read_back(&self.urls(), &host, &rooms).await);
         assert!(verdict.is_clean(), "{verdict}");
