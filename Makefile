@@ -112,7 +112,7 @@ replay: logs-named build ## play chat logs against a node of its own and compare
 replay-ring: logs-named build ## the same against three nodes, each killed and started again meanwhile (MADANG_KILL_EVERY=5)
 	@$(LOADTEST) replay --own-nodes 3 --kill-every $(or $(MADANG_KILL_EVERY),5) --log "$(LOG)" $(ARGS)
 
-replay-grow: logs-named build ## the same while 3 nodes and 8 shards become 9 and 32 (ARGS="--kill-every 10")
+replay-grow: logs-named build ## the same while 3 nodes become 9, and their shards 32 (ARGS="--kill-every 10")
 	@$(LOADTEST) replay --own-nodes 3 --grow-to-nodes 9 --grow-to-shards 32 --log "$(LOG)" $(ARGS)
 
 bench: build ## measure one node, and three against one (ARGS="sends idle" for some); writes docs/benchmarks.md

@@ -40,8 +40,9 @@ pub(super) struct ReplayArgs {
     /// last one is back, and no such error
     #[arg(long, value_name = "S", requires = "own_nodes", value_parser = clap::value_parser!(u64).range(1..=3_600))]
     kill_every: Option<u64>,
-    /// Let more nodes join the own ones from the first line on, until there are so many. The rooms are read back when the
-    /// cluster has grown
+    /// Let more nodes join the own ones from the first line on, until there are so many: first up to three, then the
+    /// others. The rooms are read back when the cluster has grown. Without --grow-to-shards it splits its shards by itself,
+    /// after 5 s instead of its default wait
     #[arg(long, value_name = "N", requires = "own_nodes", value_parser = clap::value_parser!(u16).range(1..=64))]
     grow_to_nodes: Option<u16>,
     /// Split the shards of the own nodes meanwhile, with `madang shards`, until there are so many
@@ -63,7 +64,11 @@ impl ReplayArgs {
         let first = self.common.own.count().unwrap_or(0);
         let last = self.grow_to_nodes.map_or(first, usize::from);
         ensure!(last >= first, "--grow-to-nodes must be at least {first}, as --own-nodes");
-        let mut cluster = self.common.start_own_with_spare(&REPLAY_SETTINGS, last - first).await?;
+        let mut settings = REPLAY_SETTINGS.to_vec();
+        if last > first && self.grow_to_shards.is_none() {
+            settings.push(("MADANG_RAFT__SPLIT_AFTER_MS", "5000"));
+        }
+        let mut cluster = self.common.start_own_with_spare(&settings, last - first).await?;
         let outcome = self.play(cluster.as_mut(), knobs).await;
         if let Some(cluster) = &mut cluster
             && !matches!(outcome, Ok(RunOutcome::Clean))

@@ -282,6 +282,12 @@ impl LocalCluster {
         }
     }
 
+    /// Whether the cluster still has to split or hand over shards by itself, so that each node leads one. Also true while
+    /// the first node does not answer.
+    pub async fn awaits_shards(&self) -> bool {
+        !self.status(0).await.is_ok_and(|status| !status.awaits_shards())
+    }
+
     /// The shards that a node leads, and how many there are.
     pub async fn led_by(&self, index: usize) -> anyhow::Result<(BTreeSet<u16>, u16)> {
         let status = self.status(index).await?;

@@ -14,6 +14,8 @@ const META: &str = "meta";
 pub(super) struct ClusterStatus {
     nodes: Vec<NodeStatus>,
     groups: Vec<ShownGroup>,
+    /// Present if the cluster splits its shards by itself.
+    automatic_shards: Option<serde_json::Value>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -48,6 +50,12 @@ impl ClusterStatus {
             group.leader.is_none() || !all || moving
         })?;
         Some(format!("group {} is not settled", moving.group))
+    }
+
+    /// Whether the cluster still has to split or hand over shards by itself, so that each node leads one.
+    pub(super) fn awaits_shards(&self) -> bool {
+        let has_idle_node = self.nodes.iter().any(|node| self.led_by(node.node).is_empty());
+        self.automatic_shards.is_some() && self.nodes.len() > REPLICAS && has_idle_node
     }
 
     /// The id of the node that others reach there.

@@ -1,5 +1,5 @@
-//! Lets a cluster grow while a replay runs: nodes join, then `madang shards` splits the shards. Nodes may be killed
-//! meanwhile.
+//! Lets a cluster grow while a replay runs: nodes join, then the cluster or `madang shards` splits the shards. Nodes may
+//! be killed meanwhile.
 
 use std::cell::Cell;
 use std::sync::atomic::Ordering;
@@ -21,10 +21,13 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 const FAILURES_A_KILL: usize = 10;
 const ASK_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
+/// A smaller cluster first grows to so many nodes, and is healthy before more join.
+const FIRST_STEP_NODES: usize = 3;
+
 /// How a cluster is to grow. All its nodes that do not run yet join it.
 #[derive(Debug, Clone, Copy)]
 pub struct ReplayGrowth {
-    /// The shards that it is to have; `None`: as many as it has.
+    /// The shards that it is to have; `None`: no command is given, and it has as many as it chooses.
     pub shards: Option<u16>,
     /// One node after the other is killed, each so long after the last one is back.
     pub kill_every: Option<Duration>,
@@ -78,8 +81,13 @@ async fn grow(cluster: &mut LocalCluster, growth: ReplayGrowth) -> anyhow::Resul
     let (begun, first_nodes, nodes) = (Instant::now(), cluster.pids().len(), cluster.len());
     let (_, first_shards) = cluster.led_by(0).await?;
     let wanted = growth.shards.unwrap_or(first_shards);
-    cluster.join(first_nodes..nodes)?;
-    for node in first_nodes..nodes {
+    let step = FIRST_STEP_NODES.clamp(first_nodes, nodes);
+    if step > first_nodes {
+        cluster.join(first_nodes..step)?;
+        cluster.wait_well(step).await?;
+    }
+    cluster.join(step..nodes)?;
+    for node in step..nodes {
         cluster.wait_ready(node).await?;
     }
     let command = cluster.command(0, &["shards", &wanted.to_string()])?;
@@ -100,7 +108,10 @@ async fn grow(cluster: &mut LocalCluster, growth: ReplayGrowth) -> anyhow::Resul
     };
     let settle = async {
         let mut calm_since = Instant::now();
-        while !is_split.get() || cluster.lack(nodes).await?.is_some() {
+        while !is_split.get()
+            || (growth.shards.is_none() && cluster.awaits_shards().await)
+            || cluster.lack(nodes).await?.is_some()
+        {
             if growth.kill_every.is_some_and(|every| calm_since.elapsed() >= every) {
                 let node = kills.replace(kills.get() + 1) % nodes;
                 cluster.kill_and_start(node)?;
@@ -116,7 +127,8 @@ async fn grow(cluster: &mut LocalCluster, growth: ReplayGrowth) -> anyhow::Resul
     tokio::try_join!(split, settle)?;
     let took_ms = u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX);
     let (_, shards) = cluster.led_by(0).await?;
-    ensure!(shards == wanted, "the cluster is well with {shards} shards, and {wanted} were asked for");
+    let is_as_asked = growth.shards.is_none() || shards == wanted;
+    ensure!(is_as_asked, "the cluster is well with {shards} shards, and {wanted} were asked for");
     Ok(GrownCluster {
         nodes: [first_nodes, nodes],
         shards: [first_shards, shards],

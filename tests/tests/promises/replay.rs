@@ -97,6 +97,21 @@ async fn a_replay_reads_back_line_by_line_while_nodes_join_and_die_and_shards_ar
     assert_eq!((grown.nodes, grown.shards), ([3, 4], [2, 5]));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replay_reads_back_line_by_line_while_one_node_becomes_four_with_no_command() {
+    let logs = logs(LINES / 5);
+    let settings = [REPLAY_SETTINGS.as_slice(), &[("MADANG_RAFT__SPLIT_AFTER_MS", "1000")]].concat();
+    let mut cluster = LocalCluster::prepare_with(&binary(), 4, KeepFiles::No, &settings).unwrap();
+    cluster.start_first(1).await.unwrap();
+    let options =
+        ReplayOptions { speed: GROWTH_SPEED, ..replay_of(logs.path(), cluster.nodes(1).unwrap(), "alone") };
+    let growth = ReplayGrowth { shards: None, kill_every: None };
+    let report = replay::run_growing(&options, &mut cluster, growth).await.unwrap();
+    assert_eq!((report.differences, report.given_up, report.resets), (0, 0, 0), "{report:?}");
+    let grown = report.growth.unwrap();
+    assert_eq!((grown.nodes, grown.shards), ([1, 4], [1, 8]));
+}
+
 fn replay_of(logs: &Path, nodes: NodeUrls, run_id: &str) -> ReplayOptions {
     let url = nodes.first().to_owned();
     ReplayOptions {
