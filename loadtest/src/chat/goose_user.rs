@@ -30,12 +30,12 @@ pub(super) fn scenario(hall: &Arc<ChatHall>) -> Scenario {
 
 async fn enter(goose: &mut GooseUser, hall: Arc<ChatHall>) -> TransactionResult {
     let user = hall.entered.fetch_add(1, Ordering::Relaxed);
-    let Some((role, session, last_seq)) = hall.role(user) else { return Ok(()) };
+    let Some((role, session, last_seqs)) = hall.role(user) else { return Ok(()) };
     let started = Instant::now();
     let connected = hall.connect(user, session).await;
     let sample = Sample::of("connect", started, connected.as_ref().err());
     let member = match connected {
-        Ok((connection, feed)) => Some(ChatMember::new(role, connection, feed, last_seq)),
+        Ok((connection, feed)) => Some(ChatMember::new(role, connection, feed, &last_seqs)),
         Err(error) => {
             let mut totals = hall.totals.lock().unwrap_or_else(PoisonError::into_inner);
             totals.disconnects += 1;
@@ -73,22 +73,21 @@ async fn live(goose: &mut GooseUser, hall: Arc<ChatHall>) -> TransactionResult {
     for sample in std::mem::take(&mut member.samples) {
         record(goose, &sample).await?;
     }
-    let Some(last_acked) = hall.last_acked_of(place.user) else { return Ok(()) };
     let over = lived.is_err() || member.has_spoken(&times);
     if over && !place.told.swap(true, Ordering::Relaxed) {
-        last_acked.fetch_max(member.last_acked, Ordering::AcqRel);
+        member.share_acked(hall.last_acked_of(place.user));
         hall.silent.fetch_add(1, Ordering::AcqRel);
     }
     let all_silent = hall.silent.load(Ordering::Acquire) >= hall.options.plan.users;
-    let last = last_acked.load(Ordering::Acquire);
+    let last = hall.last_acked_now(place.user);
     let patience_over = Instant::now() >= times.end + hall.options.drain;
-    if (all_silent && member.has_heard(last)) || patience_over || lived.is_err() {
+    if (all_silent && member.has_heard(&last)) || patience_over || lived.is_err() {
         if let Err(error) = lived {
             member.totals.disconnects += 1;
             member.totals.failure.get_or_insert_with(|| error.to_string());
         }
         if let Some(member) = slot.take() {
-            hall.totals.lock().unwrap_or_else(PoisonError::into_inner).add(member.close(last));
+            hall.totals.lock().unwrap_or_else(PoisonError::into_inner).add(member.close(&last));
         }
         finish(goose);
     }

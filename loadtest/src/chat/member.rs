@@ -1,14 +1,16 @@
 //! One member of a chat while it runs: sends when a message is due, receives, and checks deliveries.
 
+use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
 
 use super::delivery_check::{Faults, Ledger};
 use super::payload::Payload;
-use super::plan::{Load, due};
+use super::plan::{Load, Plan, due};
 use crate::client::{
     ClientConnection, ClientError, ClientEventKind, PushFeed, SendAck, SendMessage, ServerPush,
 };
@@ -74,10 +76,11 @@ impl Totals {
 pub(super) struct ChatRole {
     pub(super) user: usize,
     pub(super) run_id: Arc<str>,
-    pub(super) room: String,
+    /// The ids of the user's rooms. All lists of positions are in this order.
+    pub(super) rooms: Vec<String>,
     /// Number among the senders.
     pub(super) sender: Option<usize>,
-    pub(super) senders: usize,
+    pub(super) plan: Plan,
     pub(super) load: Load,
     pub(super) text_bytes: usize,
     pub(super) command_timeout: Duration,
@@ -90,20 +93,27 @@ pub(super) struct ChatRole {
 type SendAnswer = (u64, Instant, Instant, Result<(SendAck, Instant), ClientError>);
 type UnderWay = FuturesUnordered<Pin<Box<dyn Future<Output = SendAnswer> + Send>>>;
 
+/// What a member knows of one of its rooms.
+struct MemberRoom {
+    ledger: Ledger,
+    /// Newest acknowledged position.
+    last_acked: u64,
+}
+
 /// One user while the chat runs.
 pub(super) struct ChatMember {
     role: ChatRole,
     connection: ClientConnection,
     feed: PushFeed,
-    ledger: Ledger,
+    rooms: Vec<MemberRoom>,
+    /// The index in `rooms`, by room id.
+    room_indexes: HashMap<String, usize>,
     under_way: UnderWay,
     /// Number of the next message.
     pub(super) next: u64,
     /// No send before this, after a failure.
     not_before: Instant,
     deliveries: u64,
-    /// Newest acknowledged position.
-    pub(super) last_acked: u64,
     pub(super) totals: Totals,
     /// What goose shall hear of.
     pub(super) samples: Vec<Sample>,
@@ -114,18 +124,19 @@ impl ChatMember {
         role: ChatRole,
         connection: ClientConnection,
         feed: PushFeed,
-        room_starts_after: u64,
+        rooms_start_after: &[u64],
     ) -> Self {
+        let room = |start: &u64| MemberRoom { ledger: Ledger::after(*start), last_acked: 0 };
         Self {
             not_before: role.epoch,
+            room_indexes: role.rooms.iter().cloned().zip(0..).collect(),
             role,
             connection,
             feed,
-            ledger: Ledger::after(room_starts_after),
+            rooms: rooms_start_after.iter().map(room).collect(),
             under_way: FuturesUnordered::new(),
             next: 0,
             deliveries: 0,
-            last_acked: 0,
             totals: Totals::default(),
             samples: Vec::new(),
         }
@@ -136,14 +147,23 @@ impl ChatMember {
         self.under_way.is_empty() && (self.role.sender.is_none() || Instant::now() >= times.end)
     }
 
-    /// Whether everything up to this position was heard.
-    pub(super) fn has_heard(&self, last: u64) -> bool {
-        self.ledger.is_complete(last)
+    /// Whether everything up to these positions was heard.
+    pub(super) fn has_heard(&self, last: &[u64]) -> bool {
+        self.rooms.iter().zip(last).all(|(room, last)| room.ledger.is_complete(*last))
+    }
+
+    /// Raises the positions that all members of the rooms share to the newest that this one has acks for.
+    pub(super) fn share_acked(&self, last_acked: &[AtomicU64]) {
+        for (room, shared) in self.rooms.iter().zip(last_acked) {
+            shared.fetch_max(room.last_acked, Ordering::AcqRel);
+        }
     }
 
     /// Closes the books.
-    pub(super) fn close(mut self, last: u64) -> Totals {
-        self.totals.faults = self.ledger.faults(last);
+    pub(super) fn close(mut self, last: &[u64]) -> Totals {
+        for (room, last) in self.rooms.iter().zip(last) {
+            self.totals.faults.add(room.ledger.faults(*last));
+        }
         self.totals
     }
 
@@ -185,10 +205,10 @@ impl ChatMember {
         Ok(())
     }
 
-    /// Hears everything up to this position.
+    /// Hears everything up to these positions.
     ///
     /// Errors: why the connection ended.
-    pub(super) async fn hear_through(&mut self, times: &ChatTimes, last: u64) -> Result<(), ClientError> {
+    pub(super) async fn hear_through(&mut self, times: &ChatTimes, last: &[u64]) -> Result<(), ClientError> {
         self.hear_what_waits(times)?;
         while !self.has_heard(last) {
             match self.feed.next().await {
@@ -211,7 +231,7 @@ impl ChatMember {
         let sender = self.role.sender?;
         let at = match self.role.load {
             Load::Open { rate } => {
-                let after_start = due(rate, self.role.senders, sender, self.next);
+                let after_start = due(rate, self.role.plan.senders, sender, self.next);
                 times.start.checked_add(after_start)?
             }
             Load::Closed { .. } => times.start.max(self.not_before),
@@ -231,7 +251,9 @@ impl ChatMember {
         let number = self.next;
         let cid = format!("{}-{}-{number}", self.role.run_id, self.role.user);
         self.next += 1;
-        let message = SendMessage { room: &self.role.room, cid: &cid, text: &text, after: None };
+        let room = self.role.rooms.get(self.role.plan.room_index(self.role.user, number));
+        let room = room.ok_or_else(|| ClientError::Local(format!("user {} has no room", self.role.user)))?;
+        let message = SendMessage { room, cid: &cid, text: &text, after: None };
         let pending = self.connection.begin_send(message).await?;
         let limit = self.role.command_timeout;
         self.under_way
@@ -242,8 +264,10 @@ impl ChatMember {
     fn answered(&mut self, times: &ChatTimes, (number, started, intended, answer): SendAnswer) {
         match answer {
             Ok((ack, at)) => {
-                self.last_acked = self.last_acked.max(ack.seq);
-                self.ledger.own_acked(number, ack.seq);
+                if let Some(room) = self.rooms.get_mut(self.role.plan.room_index(self.role.user, number)) {
+                    room.last_acked = room.last_acked.max(ack.seq);
+                    room.ledger.own_acked(number, ack.seq);
+                }
                 if times.counts(at) {
                     self.totals.acked += 1;
                 }
@@ -272,18 +296,17 @@ impl ChatMember {
 
     fn hear(&mut self, times: &ChatTimes, at: Instant, push: ServerPush) {
         let ServerPush::Event(event) = push else { return };
-        if event.room != self.role.room {
-            return;
-        }
-        self.ledger.hear(event.seq);
+        let room = self.room_indexes.get(&event.room).and_then(|index| self.rooms.get_mut(*index));
+        let Some(MemberRoom { ledger, .. }) = room else { return };
+        ledger.hear(event.seq);
         let ClientEventKind::Message { text, .. } = &event.kind else { return };
         let Some(payload) = Payload::read(text) else {
-            self.ledger.hear_changed();
+            ledger.hear_changed();
             return;
         };
-        self.ledger.hear_message(payload.user, payload.number);
+        ledger.hear_message(payload.user, payload.number);
         if payload.user == self.role.user {
-            self.ledger.own_heard(payload.number, event.seq);
+            ledger.own_heard(payload.number, event.seq);
         }
         let took = payload.took(self.role.epoch, at);
         self.deliveries += 1;

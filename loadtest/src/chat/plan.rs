@@ -1,5 +1,7 @@
 //! Who is in which room, who sends, and when. Pure.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::ops::Range;
 use std::time::Duration;
 
 /// How much is sent.
@@ -26,34 +28,49 @@ pub struct Plan {
     pub room_size: usize,
     /// How many of the users send.
     pub senders: usize,
+    /// Rooms of each user. All of them have the same members.
+    pub rooms_each: usize,
 }
 
 impl Plan {
-    /// A plan that makes sense: at least one user, rooms of at least one, no more senders than users.
+    /// A plan that makes sense: at least one user, rooms of at least one, no more senders than users. Each user
+    /// is in one room.
     pub fn new(users: usize, room_size: usize, senders: Option<usize>) -> Self {
         let users = users.max(1);
         let senders = senders.unwrap_or(users).clamp(1, users);
-        Self { users, room_size: room_size.clamp(1, users), senders }
+        Self { users, room_size: room_size.clamp(1, users), senders, rooms_each: 1 }
     }
 
     /// Number of rooms.
     pub fn rooms(&self) -> usize {
-        self.users.div_ceil(self.room_size)
+        self.users.div_ceil(self.room_size) * self.rooms_each
     }
 
-    /// The room of a user.
+    /// The first room of a user.
     pub fn room_of(&self, user: usize) -> usize {
-        user / self.room_size
+        user / self.room_size * self.rooms_each
+    }
+
+    /// All rooms of a user.
+    pub fn rooms_of(&self, user: usize) -> Range<usize> {
+        self.room_of(user)..self.room_of(user) + self.rooms_each
+    }
+
+    /// The room that a user's message goes to, as an index into the user's rooms. The choice looks random, because
+    /// taking the rooms in order would be the worst case of every cache.
+    pub fn room_index(&self, user: usize, message: u64) -> usize {
+        let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one((user, message));
+        usize::try_from(hash % self.rooms_each as u64).unwrap_or(0)
     }
 
     /// The members of a room.
-    pub fn members_of(&self, room: usize) -> std::ops::Range<usize> {
-        let first = room * self.room_size;
+    pub fn members_of(&self, room: usize) -> Range<usize> {
+        let first = room / self.rooms_each * self.room_size;
         first.min(self.users)..(first + self.room_size).min(self.users)
     }
 
     /// The members of each room.
-    pub fn groups(&self) -> Vec<std::ops::Range<usize>> {
+    pub fn groups(&self) -> Vec<Range<usize>> {
         (0..self.rooms()).map(|room| self.members_of(room)).collect()
     }
 
@@ -87,6 +104,19 @@ mod tests {
                 }
             }
             assert!(seen.iter().all(|count| *count == 1), "{plan:?}");
+        }
+    }
+
+    #[test]
+    fn a_user_with_many_rooms_is_a_member_of_each_and_sends_to_all() {
+        let plan = Plan { rooms_each: 4, ..Plan::new(5, 2, None) };
+        assert_eq!(plan.rooms(), 12);
+        for user in 0..plan.users {
+            let joined: Vec<_> = (0..12).filter(|room| plan.members_of(*room).contains(&user)).collect();
+            assert_eq!(joined, plan.rooms_of(user).collect::<Vec<_>>());
+            let mut sent = [0; 4];
+            (0..400).for_each(|message| sent[plan.room_index(user, message)] += 1);
+            assert!(sent.iter().all(|count| *count > 50), "{sent:?}");
         }
     }
 

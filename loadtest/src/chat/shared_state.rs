@@ -102,27 +102,34 @@ impl ChatHall {
         *self.used.lock().unwrap_or_else(PoisonError::into_inner) = after.since(before);
     }
 
-    pub(super) fn role(&self, user: usize) -> Option<(ChatRole, &Session, u64)> {
+    /// A user's role and session, and where the logs of its rooms ended before the chat.
+    pub(super) fn role(&self, user: usize) -> Option<(ChatRole, &Session, Vec<u64>)> {
         let plan = self.options.plan;
         let session = self.sessions.get(user)?;
-        let room = self.rooms.get(plan.room_of(user))?;
+        let rooms = self.rooms.get(plan.rooms_of(user))?;
         let role = ChatRole {
             user,
             run_id: self.options.run_id.as_str().into(),
-            room: room.room.clone(),
+            rooms: rooms.iter().map(|room| room.room.clone()).collect(),
             sender: plan.sender_number(user),
-            senders: plan.senders,
+            plan,
             load: self.options.load,
             text_bytes: self.options.text_bytes,
             command_timeout: self.options.command_timeout,
             hear_every: self.options.hear_every,
             epoch: self.epoch,
         };
-        Some((role, session, room.last_seq))
+        Some((role, session, rooms.iter().map(|room| room.last_seq).collect()))
     }
 
-    pub(super) fn last_acked_of(&self, user: usize) -> Option<&AtomicU64> {
-        self.last_acked.get(self.options.plan.room_of(user))
+    /// The newest acknowledged position of each of a user's rooms.
+    pub(super) fn last_acked_of(&self, user: usize) -> &[AtomicU64] {
+        self.last_acked.get(self.options.plan.rooms_of(user)).unwrap_or_default()
+    }
+
+    /// Their values at this moment.
+    pub(super) fn last_acked_now(&self, user: usize) -> Vec<u64> {
+        self.last_acked_of(user).iter().map(|last| last.load(Ordering::Acquire)).collect()
     }
 
     pub(super) fn report(&self) -> anyhow::Result<ChatReport> {

@@ -1,6 +1,5 @@
 //! A chat whose users come and go by goose's test plan or controller. Each answers for what is said while it is there.
 
-use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -81,19 +80,20 @@ impl SteeredUser for SteeredMember {
             return Err(ClientError::Local(format!("nobody has the number {}", self.user)));
         };
         let (connection, feed) = self.hall.connect(self.user, session).await?;
-        let last_seq = connection.room(&role.room, role.command_timeout).await?.last_seq;
+        let mut last_seqs = Vec::new();
+        for room in &role.rooms {
+            last_seqs.push(connection.room(room, role.command_timeout).await?.last_seq);
+        }
         // Goose does the waiting, so no send has a time at which it is due.
         let role = ChatRole { load: Load::Closed { in_flight: 1 }, ..role };
-        self.member.insert(ChatMember::new(role, connection, feed, last_seq)).next = self.next;
+        self.member.insert(ChatMember::new(role, connection, feed, &last_seqs)).next = self.next;
         Ok(())
     }
 
     async fn act(&mut self, (): ()) -> anyhow::Result<()> {
         let Some(member) = &mut self.member else { return Ok(()) };
         let sent = member.send_and_wait(&self.times).await;
-        if let Some(last_acked) = self.hall.last_acked_of(self.user) {
-            last_acked.fetch_max(member.last_acked, Ordering::AcqRel);
-        }
+        member.share_acked(self.hall.last_acked_of(self.user));
         if sent.is_err() {
             self.leave().await?;
         }
@@ -102,12 +102,12 @@ impl SteeredUser for SteeredMember {
 
     async fn leave(&mut self) -> anyhow::Result<()> {
         let Some(mut member) = self.member.take() else { return Ok(()) };
-        let last = self.hall.last_acked_of(self.user).map_or(0, |last| last.load(Ordering::Acquire));
-        let hearing = member.hear_through(&self.times, last);
+        let last = self.hall.last_acked_now(self.user);
+        let hearing = member.hear_through(&self.times, &last);
         // What has not come by then is counted as missing.
         let heard = tokio::time::timeout(self.hall.options.drain, hearing).await.unwrap_or(Ok(()));
         (self.next, self.rows) = (member.next, std::mem::take(&mut member.samples));
-        let totals = Totals { disconnects: u64::from(heard.is_err()), ..member.close(last) };
+        let totals = Totals { disconnects: u64::from(heard.is_err()), ..member.close(&last) };
         self.first.totals.lock().unwrap_or_else(PoisonError::into_inner).add(totals);
         Ok(heard?)
     }

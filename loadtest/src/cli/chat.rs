@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::bail;
 use clap::Args;
+use clap::builder::RangedU64ValueParser;
 
 use super::common::CommonArgs;
 use crate::chat;
@@ -22,6 +23,10 @@ pub(super) struct ChatArgs {
     /// Members of a room
     #[arg(long, default_value_t = 10, value_name = "M")]
     room_size: usize,
+    /// Rooms of each user, all with the same members; each message goes to one of them at random
+    #[arg(long, default_value_t = 1, value_name = "N", conflicts_with_all = Steering::FLAGS,
+        value_parser = RangedU64ValueParser::<usize>::new().range(1..=10_000))]
+    rooms_each: usize,
     /// How many of the users send; all unless given
     #[arg(long, value_name = "N", conflicts_with_all = Steering::FLAGS)]
     senders: Option<usize>,
@@ -75,9 +80,10 @@ impl ChatArgs {
         // They end with it.
         let own = args.common.start_own(&LOAD_SETTINGS).await?;
         args.server_pid.extend(own.iter().flat_map(LocalCluster::pids));
+        let plan = Plan::new(args.steering.peak().unwrap_or(args.users), args.room_size, args.senders);
         let options = ChatOptions {
             nodes: args.common.url.clone(),
-            plan: Plan::new(args.steering.peak().unwrap_or(args.users), args.room_size, args.senders),
+            plan: Plan { rooms_each: args.rooms_each, ..plan },
             room_kind: ClientRoomKind::Open,
             load,
             text_bytes: args.text_bytes,

@@ -11,8 +11,8 @@ pub(super) const TEXT_BYTES: usize = 200;
 const WARM_UP: Duration = Duration::from_secs(2);
 /// Everybody sends the next message when the last one is acknowledged.
 const ONE_IN_FLIGHT: &[Load] = &[Load::Closed { in_flight: 1 }];
-const PAIRS: Plan = Plan { users: 200, room_size: 2, senders: 200 };
-const HOT_ROOM: Plan = Plan { users: 5_000, room_size: 5_000, senders: 20 };
+const PAIRS: Plan = Plan { users: 200, room_size: 2, senders: 200, rooms_each: 1 };
+const HOT_ROOM: Plan = Plan { users: 5_000, room_size: 5_000, senders: 20, rooms_each: 1 };
 
 /// What NATS does with a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub(super) static LOADS: [PeerLoad; 7] = [
         name: "rooms-ring",
         row: "three nodes, 1,000 messages a second in rooms of 10",
         nodes: 3,
-        plan: Plan { users: 1_000, room_size: 10, senders: 1_000 },
+        plan: Plan { users: 1_000, room_size: 10, senders: 1_000, rooms_each: 1 },
         paces: &[Load::Open { rate: 1_000.0 }],
         nats: Some(NatsMode::Stored),
         figures: &[AckCpu, AckP99, DeliveryP99],
@@ -60,7 +60,7 @@ pub(super) static LOADS: [PeerLoad; 7] = [
         row: "three nodes, a lone message",
         nodes: 3,
         // Many rooms, so that it does not matter which node leads one of them.
-        plan: Plan { users: 60, room_size: 2, senders: 60 },
+        plan: Plan { users: 60, room_size: 2, senders: 60, rooms_each: 1 },
         paces: &[Load::Open { rate: 30.0 }],
         nats: Some(NatsMode::Stored),
         figures: &[AckP50, DeliveryP50],
@@ -78,7 +78,7 @@ pub(super) static LOADS: [PeerLoad; 7] = [
         name: "deliveries",
         row: "2,000 × 1 in rooms of 10",
         nodes: 1,
-        plan: Plan { users: 2_000, room_size: 10, senders: 2_000 },
+        plan: Plan { users: 2_000, room_size: 10, senders: 2_000, rooms_each: 1 },
         paces: ONE_IN_FLIGHT,
         nats: Some(NatsMode::Relayed),
         figures: &[Deliveries, DeliveryCpu, DeliveryP99],

@@ -64,7 +64,7 @@ async fn finish(cluster: &mut LocalCluster, messages: u64) -> anyhow::Result<Dur
 }
 
 fn words(run: PeerRun, cluster: &LocalCluster) -> anyhow::Result<Vec<String>> {
-    let Plan { users, room_size, senders } = run.load.plan;
+    let Plan { users, room_size, senders, rooms_each } = run.load.plan;
     let pace = match run.pace {
         Load::Open { rate } => format!("--rate {rate}"),
         Load::Closed { in_flight } => format!("--closed-loop --in-flight {in_flight}"),
@@ -72,8 +72,9 @@ fn words(run: PeerRun, cluster: &LocalCluster) -> anyhow::Result<Vec<String>> {
     let urls: Vec<String> = cluster.nodes(cluster.len())?.iter().map(str::to_owned).collect();
     let pids: Vec<String> = cluster.pids().iter().map(|pid| format!("--server-pid {pid}")).collect();
     let words = format!(
-        "chat --users {users} --room-size {room_size} --senders {senders} {pace} --text-bytes {TEXT_BYTES} \
-         --warm-up {} --duration {} --hear-rows-every 1000 --sign-ups 16 --ramp 2000 --url {} {}",
+        "chat --users {users} --room-size {room_size} --rooms-each {rooms_each} --senders {senders} {pace} \
+         --text-bytes {TEXT_BYTES} --warm-up {} --duration {} --hear-rows-every 1000 --sign-ups 16 --ramp 2000 \
+         --url {} {}",
         run.warm_up().as_secs(),
         run.lasts.as_secs(),
         urls.join(","),
