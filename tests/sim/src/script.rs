@@ -75,6 +75,11 @@ impl ScriptSetup {
         Self { plan: Plan { spares, ..self.plan }, ..self }
     }
 
+    /// Steps, latencies and syncs of at most a millisecond, as in a data centre. Waiting then costs more real time.
+    pub(crate) fn fast_machines(self) -> Self {
+        Self { plan: Plan { step_ms: 1, latency_ms_max: 1, disk_ms_max: 1, ..self.plan }, ..self }
+    }
+
     /// What happens before the nodes start, such as settings for one node, or a clock that is wrong from the beginning.
     pub(crate) fn before_start(self, prepare: fn(SimCluster)) -> Self {
         Self { prepare, ..self }

@@ -14,6 +14,7 @@ macro_rules! scripts {
 }
 
 mod automatic_shards;
+mod batching;
 mod careful_retention;
 mod clock;
 mod cursors;
@@ -32,6 +33,7 @@ mod splits;
 
 const FILES: &[&[NamedScript]] = &[
     automatic_shards::SCRIPTS,
+    batching::SCRIPTS,
     careful_retention::SCRIPTS,
     clock::SCRIPTS,
     cursors::SCRIPTS,

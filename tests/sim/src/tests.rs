@@ -7,6 +7,7 @@ use libtest_mimic::{Arguments, Failed, Trial};
 
 use crate::campaign::{hand_over, run_seed};
 use crate::scripts;
+use crate::timeline::MEASURED;
 use crate::world::SeedRun;
 
 const KEPT_SEEDS: &str = include_str!("../seeds.txt");
@@ -28,7 +29,8 @@ struct TestArguments {
 
 /// Lists or runs the tests, as the arguments say.
 pub(crate) fn run() -> ExitCode {
-    let (TestArguments { mut usual, mut more_filters }, mut trials) = (TestArguments::parse(), all());
+    let TestArguments { mut usual, mut more_filters } = TestArguments::parse();
+    let mut trials = all(&usual);
     if !more_filters.is_empty() {
         more_filters.extend(usual.filter.take());
         trials.retain(|trial| more_filters.iter().any(|filter| trial.name().contains(filter)));
@@ -36,14 +38,15 @@ pub(crate) fn run() -> ExitCode {
     libtest_mimic::run(&usual, trials).exit_code()
 }
 
-fn all() -> Vec<Trial> {
+fn all(arguments: &Arguments) -> Vec<Trial> {
+    let then: fn(String) = if arguments.nocapture { print_measured } else { drop };
     let (everyday, further) = KEPT_SEEDS.split_once("\n\n").expect("two lists of seeds");
     let kept = kept_seeds(everyday, "").chain(kept_seeds(further, "further_seeds::"));
     let scripts = scripts::all().enumerate().map(|(position, (name, _))| {
         (name.to_owned(), SeedRun { seed: SCRIPT_SEED, script: Some(position), ..SeedRun::default() })
     });
     let mut trials: Vec<Trial> =
-        scripts.chain(kept).map(|(name, run)| Trial::test(name, move || passes(run))).collect();
+        scripts.chain(kept).map(|(name, run)| Trial::test(name, move || passes(run).map(then))).collect();
     trials.push(Trial::test("a_seed_gives_the_same_timeline_in_another_process", replays));
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
@@ -59,12 +62,19 @@ fn kept_seeds(list: &str, module: &str) -> impl Iterator<Item = (String, SeedRun
     })
 }
 
-fn passes(run: SeedRun) -> Result<(), Failed> {
+/// Returns the timeline.
+fn passes(run: SeedRun) -> Result<String, Failed> {
     let (outcome, timeline) = run_seed(run);
     if outcome.problems.is_empty() && (outcome.acks > 0 || run.script.is_some()) {
-        Ok(())
+        Ok(timeline)
     } else {
         Err(hand_over(run, &outcome, &timeline).into())
+    }
+}
+
+fn print_measured(timeline: String) {
+    for (_, figures) in timeline.lines().filter_map(|line| line.split_once(MEASURED)) {
+        println!("{figures}");
     }
 }
 

@@ -23,6 +23,8 @@ const LOGGED_PATHS: [(&str, &str); 2] = [
     ("snapshot installed", "a snapshot of another node is installed"),
     ("messages expired", "the beginnings of rooms have expired"),
 ];
+/// Marks the lines that a test prints with `--nocapture`.
+pub(crate) const MEASURED: &str = "MEASURED: ";
 
 static TIMELINE: LazyLock<Mutex<Timeline>> = LazyLock::new(Mutex::default);
 
@@ -58,6 +60,11 @@ pub(crate) fn note(line: fmt::Arguments<'_>) {
     };
     let line = format!("{who:8} {line}");
     TIMELINE.lock().lines.push((now, line));
+}
+
+/// A script has measured something.
+pub(crate) fn note_measured(figures: fmt::Arguments<'_>) {
+    note(format_args!("{MEASURED}{figures}"));
 }
 
 /// The run has failed.

@@ -1,0 +1,177 @@
+//! Promise: under load, messages share raft entries, syncs, messages between nodes and writes to sockets, and a lone
+//! message waits for no others. These counts decide the CPU time of an ack, and unlike times they are not noisy.
+
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use madang_loadtest::client::{ClientConnection, ClientEventKind, PushFeed, SendMessage, ServerPush};
+use madang_tests::people::LIMIT;
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::script::{Script, SimCluster, millis, secs};
+use crate::timeline::note_measured;
+
+scripts![
+    messages_under_load_share_their_costs_in_one_shard,
+    messages_under_load_share_their_costs_in_eight_shards,
+    a_lone_message_waits_for_no_batch
+];
+
+/// The bounds: the least number of commands in an entry, and the most of everything else.
+const ONE_SHARD: Counts = Counts { commands: 4.0, syncs: 1.0, peer_messages: 3.0, socket_writes: 3.1 };
+const EIGHT_SHARDS: Counts = Counts { commands: 1.5, syncs: 2.0, peer_messages: 6.0, socket_writes: 3.1 };
+
+/// Each has one message under way, in a room of two.
+const SENDERS: usize = 48;
+/// Messages of each sender before the count begins: room owners start, and the nodes find that they are busy.
+const WARM_UP_MESSAGES: usize = 4;
+const COUNTED_MESSAGES: usize = 12;
+
+/// The longest wait for a batch that can be set.
+const GATHER_MS: u64 = 100;
+/// Enough for six hops and a sync.
+const LONE_ACK_MAX: Duration = millis(30);
+
+/// Sums over all nodes.
+#[derive(Debug, Clone, Copy)]
+struct Counts {
+    /// Commands in a raft entry.
+    commands: f64,
+    /// Syncs of the log for each ack.
+    syncs: f64,
+    /// Requests, responses and other messages between nodes for each ack, on both lanes.
+    peer_messages: f64,
+    /// Writes to the sockets of clients for each ack. Without batching there are three: the ack and two events.
+    socket_writes: f64,
+}
+
+/// One of the two members of a room.
+struct Sender {
+    connection: ClientConnection,
+    feed: PushFeed,
+    room: String,
+    user: String,
+    sent: usize,
+}
+
+fn messages_under_load_share_their_costs_in_one_shard() -> Script {
+    count_under_load(1, ONE_SHARD)
+}
+
+fn messages_under_load_share_their_costs_in_eight_shards() -> Script {
+    count_under_load(8, EIGHT_SHARDS)
+}
+
+fn a_lone_message_waits_for_no_batch() -> Script {
+    Script::nodes(3).shards(1).fast_machines().set("raft.gather_ms", GATHER_MS).run(async |cluster| {
+        let mut senders = senders(cluster, 6).await;
+        // The leader has been busy, and must notice that this is over.
+        closed_loop(&mut senders, COUNTED_MESSAGES).await;
+        let mut waits = Vec::new();
+        for sender in &mut senders {
+            sleep(millis(3 * GATHER_MS)).await;
+            let began = Instant::now();
+            sender.send().await;
+            waits.push(began.elapsed());
+        }
+        note_measured(format_args!("acks of lone messages, two through each node: {waits:?}"));
+        assert!(waits.iter().all(|wait| *wait <= LONE_ACK_MAX), "{waits:?}, but at most {LONE_ACK_MAX:?}");
+    })
+}
+
+fn count_under_load(shards: u16, bounds: Counts) -> Script {
+    Script::nodes(3).shards(shards).fast_machines().run(async move |cluster| {
+        let mut senders = senders(cluster, SENDERS).await;
+        closed_loop(&mut senders, WARM_UP_MESSAGES).await;
+        let before = totals(cluster);
+        closed_loop(&mut senders, COUNTED_MESSAGES).await;
+        let after = totals(cluster);
+        let [commands, entries, syncs, raft_messages, bulk_messages, socket_writes]: [f64; 6] =
+            std::array::from_fn(|index| after[index] - before[index]);
+        let acks = (SENDERS * COUNTED_MESSAGES) as f64;
+        let counts = Counts {
+            commands: commands / entries,
+            syncs: syncs / acks,
+            peer_messages: (raft_messages + bulk_messages) / acks,
+            socket_writes: socket_writes / acks,
+        };
+        note_measured(format_args!("shards: {shards}, {counts:.2?}"));
+        let is_counted = [entries, syncs, raft_messages, socket_writes].iter().all(|count| *count > 0.0);
+        assert!(is_counted, "a metric does not count: {counts:.2?}");
+        assert!(counts.are_within(bounds), "{counts:.2?}, but the bounds are {bounds:.2?}");
+    })
+}
+
+impl Counts {
+    fn are_within(self, bounds: Self) -> bool {
+        self.commands >= bounds.commands
+            && self.syncs <= bounds.syncs
+            && self.peer_messages <= bounds.peer_messages
+            && self.socket_writes <= bounds.socket_writes
+    }
+}
+
+impl Sender {
+    async fn send(&mut self) {
+        self.sent += 1;
+        let cid = format!("{}-{}", self.user, self.sent);
+        let message = SendMessage { room: &self.room, cid: &cid, text: "hello", after: None };
+        self.connection.send(message, LIMIT).await.expect("an ack");
+    }
+
+    async fn receive_message(&mut self) {
+        loop {
+            let (_, push) = timeout(LIMIT, self.feed.next()).await.expect("a push").expect("a connection");
+            if let ServerPush::Event(event) = push
+                && matches!(event.kind, ClientEventKind::Message { .. })
+            {
+                return;
+            }
+        }
+    }
+}
+
+/// So many senders, spread evenly over the nodes. The two members of a room are at different nodes.
+async fn senders(cluster: SimCluster, count: usize) -> Vec<Sender> {
+    let (people, urls) = (cluster.crowd(count).await, cluster.urls());
+    let opening = people.chunks(2).map(|pair| async move { cluster.room_of(&[&pair[0], &pair[1]]).await });
+    let rooms = join_all(opening).await;
+    let connecting = people.iter().enumerate().map(|(number, person)| {
+        let (url, room) = (urls[number % urls.len()].clone(), rooms[number / 2].clone());
+        async move {
+            let (connection, feed) = person.listen(&url).await;
+            Sender { connection, feed, room, user: person.user.clone(), sent: 0 }
+        }
+    });
+    let senders = join_all(connecting).await;
+    // Joins and connections cause commands of their own.
+    sleep(secs(1)).await;
+    senders
+}
+
+/// Each sender sends so many messages, one after the other, and receives all messages of its room.
+async fn closed_loop(senders: &mut [Sender], messages: usize) {
+    join_all(senders.iter_mut().map(|sender| async move {
+        for _ in 0..messages {
+            sender.send().await;
+        }
+        for _ in 0..2 * messages {
+            sender.receive_message().await;
+        }
+    }))
+    .await;
+}
+
+/// The counters, summed over all nodes. They are read directly, because a request would write to a socket.
+fn totals(cluster: SimCluster) -> [f64; 6] {
+    let nodes: Vec<_> = cluster.running().iter().map(|it| it.node().expect("a node").metrics()).collect();
+    [
+        "commands_total",
+        "raft_proposed_entries_total",
+        "log_sync_duration_seconds_count",
+        "link_raft_messages_total",
+        "link_bulk_messages_total",
+        "socket_writes_total",
+    ]
+    .map(|name| nodes.iter().map(|metrics| metrics.get(name).expect(name)).sum::<f64>())
+}
