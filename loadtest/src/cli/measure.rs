@@ -152,6 +152,7 @@ mod tests {
             "x measure curves --small recovery",
             "x measure peers --seconds 3",
             "x measure peers --before old/madang --without-nats --turns 1 acks-ring hot",
+            "x measure peers --madang new/madang --without-page --turns 9 acks-ring-8-shards acks-ring-many-rooms",
             "x measure stages sends-ring",
             "x measure drills failover rolling -- --kills 2 --keep",
             "x measure drills -- --sockets 10",

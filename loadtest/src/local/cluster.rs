@@ -53,8 +53,17 @@ impl LocalCluster {
         files: KeepFiles,
         settings: &[(&str, &str)],
     ) -> anyhow::Result<Self> {
+        Self::prepare_at(madang, free_addresses(nodes)?, files, settings)
+    }
+
+    /// The same with one node at each of these addresses.
+    pub(crate) fn prepare_at(
+        madang: &Path,
+        addresses: Vec<LocalAddress>,
+        files: KeepFiles,
+        settings: &[(&str, &str)],
+    ) -> anyhow::Result<Self> {
         let home = tempfile::Builder::new().prefix("madang-cluster-").tempdir()?;
-        let addresses = free_addresses(nodes)?;
         let node = |(number, address): (usize, &LocalAddress)| {
             let files = home.path().join(format!("node-{number}"));
             let launch = Launch::new(madang, &files.join("data"), &files).at(address);

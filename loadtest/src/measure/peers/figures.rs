@@ -53,14 +53,16 @@ pub(super) struct PeerTurns {
     pub(super) today: Vec<PeerTurn>,
     pub(super) before: Vec<PeerTurn>,
     pub(super) nats: Vec<PeerTurn>,
+    pub(super) nats_synced: Vec<PeerTurn>,
 }
 
 const FAULTY: &str = "deliveries or connections went wrong";
+pub(super) const NATS_SYNCED: &str = "NATS synced";
 
 impl PeerTurns {
     /// Medians, and today's divided by each of the others.
     pub(super) fn table(&self, figures: &[PeerFigure]) -> String {
-        let others = [("before", &self.before), ("NATS", &self.nats)];
+        let others = [("before", &self.before), ("NATS", &self.nats), (NATS_SYNCED, &self.nats_synced)];
         let others = || others.iter().filter(|(_, turns)| !turns.is_empty());
         let mut head = vec![String::new(), "today".to_owned()];
         head.extend(others().flat_map(|(who, _)| [(*who).to_owned(), format!("today / {who}")]));
@@ -86,10 +88,12 @@ impl PeerTurns {
     pub(super) fn row_text(&self, figures: &[PeerFigure]) -> String {
         let told = |figure: &PeerFigure| {
             let today = format!("{} {}", figure.name(), figure.shown(figure.median(&self.today)));
-            if self.nats.is_empty() {
-                return today;
-            }
-            format!("{today} (NATS {})", figure.shown(figure.median(&self.nats)))
+            let others: Vec<String> = [("NATS", &self.nats), (NATS_SYNCED, &self.nats_synced)]
+                .iter()
+                .filter(|(_, turns)| !turns.is_empty())
+                .map(|(who, turns)| format!("{who} {}", figure.shown(figure.median(turns))))
+                .collect();
+            if others.is_empty() { today } else { format!("{today} ({})", others.join(", ")) }
         };
         let fault = self.today.iter().any(|turn| turn.is_faulty).then(|| FAULTY.to_owned());
         figures.iter().map(told).chain(fault).collect::<Vec<_>>().join(", ")
@@ -191,6 +195,7 @@ mod tests {
             today: vec![turn(1_000, 900), turn(200, 20), turn(800, 160)],
             before: vec![turn(100, 30), turn(300, 150)],
             nats: vec![turn(1_600, 80)],
+            nats_synced: Vec::new(),
         }
     }
 
@@ -212,6 +217,14 @@ mod tests {
     fn the_page_tells_of_today_and_of_nats_but_of_no_earlier_commit() {
         let wanted = "acks 400/s (NATS 800/s), CPU of a delivery 20.0 µs (NATS 5.00 µs)";
         assert_eq!(turns().row_text(&[Acks, DeliveryCpu]), wanted);
+    }
+
+    #[test]
+    fn nats_that_syncs_is_shown_beside_nats_that_does_not() {
+        let turns = PeerTurns { before: Vec::new(), nats_synced: vec![turn(400, 80)], ..turns() };
+        let head = "today NATS today / NATS NATS synced today / NATS synced";
+        assert_eq!(cells(&turns.table(&[Acks])), [head, "acks 400/s 800/s 0.50 200/s 2.00"]);
+        assert_eq!(turns.row_text(&[Acks]), "acks 400/s (NATS 800/s, NATS synced 200/s)");
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! The loads on NATS: servers of their own, and clients that do what those of madang do.
 //!
-//! Members subscribe to their room's subject, which is the cheapest way: they get a message before it is stored.
+//! Members subscribe to the subjects of their rooms with one wildcard, which is the cheapest way: they get a message
+//! before it is stored.
 
 use std::path::Path;
 use std::pin::pin;
@@ -17,9 +18,9 @@ use super::figures::{PeerTurn, idle_cores};
 use super::loads::{NatsMode, PeerRun, TEXT_BYTES};
 use crate::chat::{Load, Payload, due};
 use crate::latency::Latencies;
-use crate::local::{LocalAddress, free_addresses};
+use crate::local::LocalAddress;
 use crate::process::{cpu_time, ended_children_cpu_time};
-use crate::program::Program;
+use crate::program::{self, Program};
 
 const STARTS_WITHIN: Duration = Duration::from_secs(30);
 /// Servers without a leader do not answer.
@@ -27,11 +28,13 @@ const ASK_WITHIN: Duration = Duration::from_secs(1);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Until all servers know who listens.
 const LISTENING_AFTER: Duration = Duration::from_secs(1);
+const NOT_INSTALLED: &str = "it comes with Debian's package nats-server; --without-nats measures without it";
 
 /// One user of a load.
 struct NatsMember {
     client: Client,
     user: usize,
+    /// Begins the subjects of its rooms.
     subject: String,
     run: PeerRun,
     mode: NatsMode,
@@ -39,20 +42,31 @@ struct NatsMember {
     talks: Instant,
 }
 
+/// Whether the installed server knows `sync_interval`, which came with its version 2.10.
+pub(super) async fn can_sync() -> anyhow::Result<bool> {
+    let folder = tempfile::tempdir()?;
+    let mut command = server_command(NatsMode::Synced, folder.path())?;
+    Ok(program::run(command.arg("-t")).await.context(NOT_INSTALLED)?.success())
+}
+
 /// Starts servers with empty folders, and puts the load on them.
-pub(super) async fn measure(run: PeerRun, mode: NatsMode) -> anyhow::Result<PeerTurn> {
-    let (folder, addresses) = (tempfile::tempdir()?, free_addresses(run.load.nodes)?);
-    let servers = addresses.iter().map(|address| start(address, &addresses, folder.path()));
+pub(super) async fn measure(
+    run: PeerRun,
+    mode: NatsMode,
+    addresses: &[LocalAddress],
+) -> anyhow::Result<PeerTurn> {
+    let folder = tempfile::tempdir()?;
+    let servers = addresses.iter().map(|address| start(address, addresses, mode, folder.path()));
     let servers = servers.collect::<anyhow::Result<Vec<Program>>>()?;
-    for address in &addresses {
+    for address in addresses {
         wait_for_stream(address, addresses.len()).await?;
     }
     let mut clients = Vec::new();
     for (user, address) in (0..run.load.plan.users).zip(addresses.iter().cycle()) {
         let client = async_nats::connect(address.http.to_string()).await?;
-        let prefix = if mode == NatsMode::Stored { "room" } else { "talk" };
+        let prefix = if mode == NatsMode::Relayed { "talk" } else { "room" };
         let subject = format!("{prefix}.{}", run.load.plan.room_of(user));
-        clients.push((user, client.subscribe(subject.clone()).await?, client, subject));
+        clients.push((user, client.subscribe(format!("{subject}.*")).await?, client, subject));
     }
     let talks = Instant::now() + LISTENING_AFTER;
     let mut members = JoinSet::new();
@@ -89,9 +103,29 @@ pub(super) async fn measure(run: PeerRun, mode: NatsMode) -> anyhow::Result<Peer
     })
 }
 
-fn start(address: &LocalAddress, all: &[LocalAddress], folder: &Path) -> anyhow::Result<Program> {
-    let (ip, port) = (address.http.ip().to_string(), address.http.port().to_string());
+/// `nats-server`, with a file in this folder for the settings that have no flag.
+fn server_command(mode: NatsMode, folder: &Path) -> anyhow::Result<Command> {
     let mut command = Command::new("nats-server");
+    command.stdout(Stdio::null()).stderr(Stdio::null());
+    if mode == NatsMode::Synced {
+        let file = folder.join("synced.conf");
+        // A server that has just been started may be reading it.
+        if !file.exists() {
+            std::fs::write(&file, "jetstream { sync_interval: always }\n")?;
+        }
+        command.arg("--config").arg(file);
+    }
+    Ok(command)
+}
+
+fn start(
+    address: &LocalAddress,
+    all: &[LocalAddress],
+    mode: NatsMode,
+    folder: &Path,
+) -> anyhow::Result<Program> {
+    let (ip, port) = (address.http.ip().to_string(), address.http.port().to_string());
+    let mut command = server_command(mode, folder)?;
     command.args(["--addr", &ip, "--port", &port, "--jetstream", "--store_dir"]).arg(folder.join(&ip));
     if all.len() > 1 {
         let route = |address: &LocalAddress| format!("nats://{}", address.peer);
@@ -99,8 +133,7 @@ fn start(address: &LocalAddress, all: &[LocalAddress], folder: &Path) -> anyhow:
         command.args(["--server_name", &ip.replace('.', "-"), "--cluster_name", "peers"]);
         command.args(["--cluster", &route(address), "--routes", &routes.join(",")]);
     }
-    Program::start(command.stdout(Stdio::null()).stderr(Stdio::null()))
-        .context("it comes with Debian's package nats-server; --without-nats measures without it")
+    Program::start(&mut command).context(NOT_INSTALLED)
 }
 
 /// Until this server answers that there is a stream which keeps all rooms on the disk. Making it twice does no harm.
@@ -129,7 +162,7 @@ impl NatsMember {
     /// Sends and listens. Answers how long acks and deliveries took.
     async fn live(self, heard: Subscriber) -> anyhow::Result<(Latencies, Latencies)> {
         let (stored, (own, deliveries)) = tokio::try_join!(self.send(), self.listen(heard))?;
-        Ok((if self.mode == NatsMode::Stored { stored } else { own }, deliveries))
+        Ok((if self.mode == NatsMode::Relayed { own } else { stored }, deliveries))
     }
 
     /// Sends when a message is due, or when the last one is in the stream.
@@ -147,13 +180,13 @@ impl NatsMember {
                 break;
             }
             if self.mode == NatsMode::Relayed {
-                self.client.publish(self.subject.clone(), self.text(number).into()).await?;
+                self.client.publish(self.subject_of(number), self.text(number).into()).await?;
                 if self.answers_itself() {
                     break;
                 }
                 continue;
             }
-            let ack = self.client.request(self.subject.clone(), self.text(number).into()).await?;
+            let ack = self.client.request(self.subject_of(number), self.text(number).into()).await?;
             ensure!(contains(&ack.payload, b"\"seq\""), "refused: {:?}", ack.payload);
             if self.counts(sent) {
                 acks.record(sent.elapsed());
@@ -181,7 +214,8 @@ impl NatsMember {
                 }
             }
             if is_own && self.answers_itself() {
-                self.client.publish(self.subject.clone(), self.text(payload.number + 1).into()).await?;
+                let next = payload.number + 1;
+                self.client.publish(self.subject_of(next), self.text(next).into()).await?;
             }
         }
     }
@@ -189,6 +223,10 @@ impl NatsMember {
     /// Without a stream there is no ack: in a closed loop, hearing the own message stands for it.
     fn answers_itself(&self) -> bool {
         self.mode == NatsMode::Relayed && matches!(self.run.pace, Load::Closed { .. })
+    }
+
+    fn subject_of(&self, number: u64) -> String {
+        format!("{}.{}", self.subject, self.run.load.plan.room_index(self.user, number))
     }
 
     fn text(&self, number: u64) -> String {

@@ -10,10 +10,13 @@ use serde::Deserialize;
 use super::figures::{PeerTurn, PeerWaits, idle_cores};
 use super::loads::{PeerRun, TEXT_BYTES};
 use crate::chat::{Load, Plan};
-use crate::local::{KeepFiles, LocalCluster};
+use crate::local::{KeepFiles, LocalAddress, LocalCluster};
 use crate::process::ended_children_cpu_time;
 use crate::program::{self, loadtest};
 use crate::search::wait_indexed;
+
+/// Five seconds after its start a node does some work once, which is no cost of the messages.
+const SETTLED_AFTER: Duration = Duration::from_secs(6);
 
 /// What is read of a chat's report.
 #[derive(Deserialize)]
@@ -27,8 +30,15 @@ struct PeerChat {
 }
 
 /// Starts nodes of this program with empty folders, and puts the load on them.
-pub(super) async fn measure(run: PeerRun, madang: &Path) -> anyhow::Result<PeerTurn> {
-    let mut cluster = LocalCluster::form(madang, run.load.nodes, KeepFiles::No).await?;
+pub(super) async fn measure(
+    run: PeerRun,
+    madang: &Path,
+    addresses: &[LocalAddress],
+) -> anyhow::Result<PeerTurn> {
+    let mut cluster =
+        LocalCluster::prepare_at(madang, addresses.to_vec(), KeepFiles::No, &run.load.node_settings())?;
+    cluster.start_all().await?;
+    tokio::time::sleep(SETTLED_AFTER).await;
     let folder = tempfile::tempdir()?;
     let (report, log) = (folder.path().join("chat.json"), folder.path().join("chat.log"));
     let mut command = loadtest(&words(run, &cluster)?)?;
