@@ -1,7 +1,7 @@
 //! The state of every shard of a node, in one RocksDB instance without a write-ahead log.
 //!
-//! `apply` writes the changes of an entry, and the position it has applied, as one atomic [`StateBatch`].
-//! After a crash the instance holds a prefix of those batches, and the raft log replays the rest. So the log
+//! `apply` writes the changes of an entry, and the position it has applied, as one atomic write, which waits in memory
+//! for a moment (`waiting`). After a crash the instance holds a prefix of those writes, and the raft log replays the rest. So the log
 //! may be purged only up to a position read with [`StateStore::get_durable`].
 //!
 //! Invariants: one column family, so that a flush can't make half a batch durable; one writer a shard, so
@@ -9,7 +9,7 @@
 //!
 //! Not here: the meaning of rows (see `row`), retention, merging.
 //!
-//! Reading order: `options`, `key`, `batch`, `scan`, `damage`, `disk_check`, `store`, `room_log`.
+//! Reading order: `options`, `key`, `batch`, `scan`, `waiting`, `damage`, `disk_check`, `store`, `room_log`.
 
 mod options;
 
@@ -17,6 +17,7 @@ mod key;
 
 mod batch;
 mod scan;
+mod waiting;
 
 mod damage;
 mod disk_check;
@@ -39,3 +40,4 @@ pub use options::StateOptions;
 pub use room_log::{RoomPage, RoomPageLimit, room_log_key};
 pub use scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 pub use store::{StateStore, StateView};
+pub use waiting::RowChange;

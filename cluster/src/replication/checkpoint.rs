@@ -19,7 +19,7 @@ use tokio_util::sync::CancellationToken;
 use super::groups::Groups;
 use crate::error::ClusterError;
 
-/// How often to check whether a checkpoint is due.
+/// How often the rows that wait in memory are written, and how often to check whether a checkpoint is due.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Old entries are purged once in so many intervals between checkpoints. So each stays for at least that long, unless
 /// others push it out or the disk is full, and at most twice as long.
@@ -39,6 +39,11 @@ pub(crate) async fn run(groups: Weak<Groups>, stop: CancellationToken) {
             () = tokio::time::sleep(LOOK_EVERY) => {}
         }
         let Some(groups) = groups.upgrade() else { return };
+        if groups.state().has_waiting() {
+            let state = groups.state().clone();
+            // After a failure the store has either stopped the node, or keeps the rows until the disk has space.
+            let _ = madang_system::blocking(move || state.write_waiting()).await;
+        }
         // A look after the checkpoint, when the groups have purged their logs.
         if let Some(cleaning) = cleaning.take() {
             clean(groups.log().clone(), cleaning).await;

@@ -43,7 +43,6 @@ mod quiescence;
 #[cfg(test)]
 mod quiescence_tests;
 mod restored;
-mod row_cache;
 mod row_layout;
 mod running_transfers;
 mod runtime;

@@ -12,9 +12,8 @@ const ESCAPED_ZERO: [u8; 2] = [0x00, 0xff];
 /// These two bytes end a text. They sort before anything that can continue it.
 const TEXT_END: [u8; 2] = [0x00, 0x01];
 
-/// The length of what all rows of a room in one table begin with: the number of the shard, the generation, the table and
-/// the room's id.
-pub(super) const ROOM_PREFIX_BYTES: usize = 2 + 4 + 1 + 16;
+/// The length of what all rows of a table begin with: the number of the shard, the generation and the table.
+pub(super) const TABLE_PREFIX_BYTES: usize = 2 + 4 + 1;
 
 /// Builds a key part by part. An unfinished key is a prefix of all keys that continue it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -12,10 +12,17 @@ pub struct StateOptions {
     pub disk: DataDisk,
     /// Size of one memtable; also roughly how much a restart replays from the log.
     pub memtable_bytes: usize,
+    /// Rows that wait in memory must be written to the memtable once they take more than this.
+    pub waiting_bytes_max: usize,
 }
 
 impl Default for StateOptions {
     fn default() -> Self {
-        Self { memory: SharedMemory::default(), disk: DataDisk::default(), memtable_bytes: 32 << 20 }
+        Self {
+            memory: SharedMemory::default(),
+            disk: DataDisk::default(),
+            memtable_bytes: 32 << 20,
+            waiting_bytes_max: 4 << 20,
+        }
     }
 }

@@ -1,11 +1,13 @@
 //! Bounded scans over a range of keys.
 
+use std::cmp::Ordering;
 use std::ops::ControlFlow;
 
 use madang_model::{StorageError, record};
 use rocksdb::{DBRawIterator, ReadOptions};
 
 use super::key::prefix_end;
+use super::waiting::RowChange;
 use crate::rocks::failure;
 
 /// Keys from `from` up to but not including `to`; an empty `to` means up to the last key.
@@ -31,6 +33,16 @@ pub enum Direction {
     Ascending,
     /// From the last key of the range.
     Descending,
+}
+
+impl Direction {
+    /// `Less` if a scan meets `one` before `other`.
+    pub(super) fn order(self, one: &[u8], other: &[u8]) -> Ordering {
+        match self {
+            Self::Ascending => one.cmp(other),
+            Self::Descending => other.cmp(one),
+        }
+    }
 }
 
 /// When a scan stops. It visits at least one row if there is one.
@@ -85,9 +97,10 @@ pub(super) fn bounded(range: &KeyRange) -> ReadOptions {
     options
 }
 
-/// Scans `rows`, which must have been created with the options of [`bounded`] and the same range.
+/// Scans `rows` with the `waiting` changes on top. The iterator must have the options of [`bounded`]. The changes must be
+/// in the order of the scan, and chosen by `filter` already.
 pub(super) fn walk(
-    rows: &mut DBRawIterator<'_>,
+    (rows, waiting): (&mut DBRawIterator<'_>, &[RowChange]),
     direction: Direction,
     limit: ScanLimit,
     filter: &KeyFilter<'_>,
@@ -98,35 +111,55 @@ pub(super) fn walk(
         Direction::Descending => rows.seek_to_last(),
     }
     let (mut items, mut bytes) = (0_usize, 0_usize);
-    while let Some((key, value)) = rows.item() {
-        match (filter(key), direction) {
-            (KeyChoice::Visit, _) => {}
-            (KeyChoice::SkipPrefix(bytes), Direction::Ascending) => {
-                let end = prefix_end(key.get(..bytes).unwrap_or(key));
-                if end.is_empty() {
-                    break;
-                }
-                rows.seek(end);
-                continue;
-            }
-            (KeyChoice::Skip | KeyChoice::SkipPrefix(_), _) => {
-                step(rows, direction);
-                continue;
-            }
-        }
-        let payload = record::open(value, &|| format!("row under {key:02x?}"))?;
+    let mut take = |key: &[u8], payload: &[u8]| {
         bytes = bytes.saturating_add(payload.len());
         if items > 0 && (items >= limit.items || bytes > limit.bytes) {
-            return Ok(ScanEnd::Limit);
+            return Some(ScanEnd::Limit);
         }
         items += 1;
-        if visit(key, payload).is_break() {
-            return Ok(ScanEnd::Stopped);
+        visit(key, payload).is_break().then_some(ScanEnd::Stopped)
+    };
+    let mut waiting = waiting.iter().peekable();
+    loop {
+        skip(rows, direction, filter)?;
+        let stored = rows.item();
+        let is_next = |key: &[u8]| stored.is_none_or(|(stored, _)| direction.order(key, stored).is_le());
+        let (end, passes_stored) = match (waiting.next_if(|(key, _)| is_next(key)), stored) {
+            (Some((key, payload)), _) => (
+                payload.as_ref().and_then(|payload| take(key, payload)),
+                stored.is_some_and(|(stored, _)| stored == key.as_slice()),
+            ),
+            (None, Some((key, value))) => {
+                (take(key, record::open(value, &|| format!("row under {key:02x?}"))?), true)
+            }
+            (None, None) => return Ok(ScanEnd::Exhausted),
+        };
+        if let Some(end) = end {
+            return Ok(end);
         }
-        step(rows, direction);
+        if passes_stored {
+            step(rows, direction);
+        }
     }
-    rows.status().map_err(|error| failure("scan the state", &error))?;
-    Ok(ScanEnd::Exhausted)
+}
+
+/// Moves on to the next row that `filter` chooses, or to the end.
+fn skip(
+    rows: &mut DBRawIterator<'_>,
+    direction: Direction,
+    filter: &KeyFilter<'_>,
+) -> Result<(), StorageError> {
+    while let Some(key) = rows.key() {
+        let end = match (filter(key), direction) {
+            (KeyChoice::Visit, _) => return Ok(()),
+            (KeyChoice::SkipPrefix(bytes), Direction::Ascending) => {
+                prefix_end(key.get(..bytes).unwrap_or(key))
+            }
+            (KeyChoice::Skip | KeyChoice::SkipPrefix(_), _) => Vec::new(),
+        };
+        if end.is_empty() { step(rows, direction) } else { rows.seek(end) }
+    }
+    rows.status().map_err(|error| failure("scan the state", &error))
 }
 
 fn step(rows: &mut DBRawIterator<'_>, direction: Direction) {

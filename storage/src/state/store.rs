@@ -4,14 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use madang_model::{StorageError, record};
+use parking_lot::{Mutex, RwLock};
 use rocksdb::{DB, FlushOptions, ReadOptions, ReadTier, Snapshot, WriteOptions};
 
 use super::batch::StateBatch;
 use super::damage::{CONDEMNED, DAMAGED, Damage};
 use super::disk_check::{DiskCheck, LinkFolder};
-use super::key::ROOM_PREFIX_BYTES;
+use super::key::TABLE_PREFIX_BYTES;
 use super::options::StateOptions;
 use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
+use super::waiting::{RowChange, WaitingRows};
 use crate::fence::Fence;
 use crate::rocks;
 use crate::rocks::{failure, passes_with_space};
@@ -48,9 +50,65 @@ struct StateHandle {
     damage: Damage,
     condemned: Damage,
     disk: DataDisk,
+    waiting: RwLock<WaitingRows>,
+    waiting_bytes_max: usize,
+    /// Held while RocksDB is written, so that it gets the changes in their order.
+    writing: Mutex<()>,
+}
+
+impl Drop for StateHandle {
+    fn drop(&mut self) {
+        // Saves the next start a replay. If it fails, the raft log has the rows.
+        let _ = self.write_waiting_and(None);
+    }
 }
 
 impl StateHandle {
+    fn new(db: DB, damage: Damage, condemned: Damage, options: &StateOptions) -> Self {
+        let disk = options.disk.clone();
+        let waiting_bytes_max = options.waiting_bytes_max.min(disk.memtable_bytes(options.memtable_bytes));
+        let (fence, waiting, writing) = Default::default();
+        Self { db, fence, damage, condemned, disk, waiting, waiting_bytes_max, writing }
+    }
+
+    /// Writes the waiting rows as one batch, and then `next`.
+    fn write_waiting_and(&self, next: Option<StateBatch>) -> Result<(), StorageError> {
+        self.fence.check()?;
+        let _writing = self.writing.lock();
+        let changes = self.waiting.write().begin_write();
+        if !changes.is_empty() {
+            let mut batch = StateBatch::new();
+            for (key, payload) in changes.iter() {
+                match payload {
+                    Some(payload) => batch.put(key, payload),
+                    None => batch.delete(key),
+                }
+            }
+            self.write_batch(batch)?;
+            self.waiting.write().end_write();
+        }
+        next.map_or(Ok(()), |batch| self.write_batch(batch))
+    }
+
+    fn write_batch(&self, batch: StateBatch) -> Result<(), StorageError> {
+        let mut options = WriteOptions::default();
+        options.disable_wal(true);
+        self.fencing("write to the state", self.db.write_opt(batch.into_rows(), &options))
+    }
+
+    fn fencing(&self, what: &str, result: Result<(), rocksdb::Error>) -> Result<(), StorageError> {
+        result.map_err(|error| {
+            let error = failure(what, &error);
+            self.damage.note(&self.db, &error);
+            if passes_with_space(&error) {
+                self.disk.make_room_for_recovery();
+            } else {
+                self.fence.activate(&error);
+            }
+            error
+        })
+    }
+
     /// Records damage that a read or a write has found.
     fn noting<T>(&self, result: Result<T, StorageError>) -> Result<T, StorageError> {
         result.inspect_err(|error| self.damage.note(&self.db, error))
@@ -61,9 +119,8 @@ impl StateStore {
     /// Opens the state in `path` and creates it if the folder has no files of one. Errors: `Locked`, `Corrupt` naming the file,
     /// `Unsupported`, `Full`, `Io`.
     pub fn open(path: &Path, options: &StateOptions) -> Result<Self, StorageError> {
-        let disk = options.disk.clone();
         let mut rocks_options =
-            rocks::base_options(&options.memory, disk.memtable_bytes(options.memtable_bytes));
+            rocks::base_options(&options.memory, options.disk.memtable_bytes(options.memtable_bytes));
         // Every send looks up its own record, which does not exist yet. Without a filter each such lookup
         // walks the memtable's skip list, the largest single cost of a send.
         rocks_options.set_memtable_whole_key_filtering(true);
@@ -71,7 +128,7 @@ impl StateStore {
         rocks_options.add_compact_on_deletion_collector_factory(0, 0, DELETIONS_COMPACTED);
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
         rocks_options.set_disable_auto_compactions(damage.found().is_some());
-        let rocks_options = rocks::remember_places(rocks_options, ROOM_PREFIX_BYTES)?;
+        let rocks_options = rocks::remember_places(rocks_options, TABLE_PREFIX_BYTES)?;
         let db = rocks::open(path, &rocks_options)?;
         // What an interrupted check left keeps files on the disk that are not needed any more.
         drop(LinkFolder::within(path)?);
@@ -80,7 +137,7 @@ impl StateStore {
             Err(error @ StorageError::Corrupt { .. }) => damage.note(&db, &error),
             checked => checked?,
         }
-        let handle = StateHandle { db, fence: Fence::default(), damage, condemned, disk };
+        let handle = StateHandle::new(db, damage, condemned, options);
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
     }
 
@@ -92,8 +149,7 @@ impl StateStore {
             .map_err(|error| failure("set options of RocksDB", &error))?;
         let db = rocks::open_read_only(path, &rocks_options)?;
         let (damage, condemned) = (Damage::recall(path, DAMAGED), Damage::recall(path, CONDEMNED));
-        let handle =
-            StateHandle { db, fence: Fence::default(), damage, condemned, disk: options.disk.clone() };
+        let handle = StateHandle::new(db, damage, condemned, options);
         Ok(Self { handle: Arc::new(handle), tier: ReadTier::All })
     }
 
@@ -105,7 +161,8 @@ impl StateStore {
 
     /// The payload under `key`. Errors: `Corrupt`, `Io`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
-        self.get_with(key, &self.reading(ReadOptions::default()))
+        let waiting = self.handle.waiting.read().get(key);
+        waiting.map_or_else(|| self.get_with(key, &self.reading(ReadOptions::default())), Ok)
     }
 
     /// The payload under `key` as a power cut at this moment would leave it.
@@ -121,8 +178,44 @@ impl StateStore {
             // RocksDB reads the disk for many keys in any case.
             return keys.iter().map(|key| self.get(key)).collect();
         }
-        let rows = self.handle.db.multi_get(keys).into_iter().zip(keys);
-        self.handle.noting(rows.map(|(row, key)| payload_of(row.map_err(read_failure)?, key)).collect())
+        let (waiting, snapshot) = {
+            let waiting = self.handle.waiting.read();
+            (keys.iter().map(|key| waiting.get(key)).collect::<Vec<_>>(), self.handle.db.snapshot())
+        };
+        let rows = snapshot.multi_get(keys).into_iter().zip(keys).zip(waiting);
+        let rows = rows.map(|((row, key), waiting)| {
+            waiting.map_or_else(|| payload_of(row.map_err(read_failure)?, key), Ok)
+        });
+        self.handle.noting(rows.collect())
+    }
+
+    /// Applies the changes at once, all or none; all readers see them. They wait in memory until [`Self::write_waiting`], a
+    /// flush or another write. The caller keeps them bounded by [`Self::has_enough_waiting`]. Errors: `Fenced`.
+    pub fn write_later(&self, changes: impl IntoIterator<Item = RowChange>) -> Result<(), StorageError> {
+        self.handle.fence.check()?;
+        self.handle.waiting.write().add(changes);
+        Ok(())
+    }
+
+    /// Whether any changes wait in memory.
+    pub fn has_waiting(&self) -> bool {
+        self.handle.waiting.read().bytes() > 0
+    }
+
+    /// Whether the waiting changes must be written before more are added.
+    pub fn has_enough_waiting(&self) -> bool {
+        self.handle.waiting.read().bytes() > self.handle.waiting_bytes_max
+    }
+
+    /// Writes the waiting changes to RocksDB. Errors: as for [`Self::try_write`]; they go on waiting then.
+    pub fn write_waiting(&self) -> Result<(), StorageError> {
+        self.handle.write_waiting_and(None)
+    }
+
+    /// Leaves the waiting changes as a write that is under way has them.
+    #[cfg(test)]
+    pub(super) fn begin_write_and_stop(&self) {
+        self.handle.waiting.write().begin_write();
     }
 
     /// Applies the batch at once; all readers see it. It is durable only after a flush. Errors: `Full`, `Io`
@@ -134,21 +227,21 @@ impl StateStore {
     /// The same for a caller that can wait: an error that [`passes_with_space`] does not fence the store. Nothing of
     /// the batch was written then.
     pub fn try_write(&self, batch: StateBatch) -> Result<(), StorageError> {
-        self.handle.fence.check()?;
-        let mut options = WriteOptions::default();
-        options.disable_wal(true);
-        self.fencing("write to the state", self.handle.db.write_opt(batch.into_rows(), &options))
+        self.handle.write_waiting_and(Some(batch))
     }
 
     /// Writes everything in memory to synced files. Blocks until done, also while many files wait for space to be
     /// merged. Errors: as for `write`.
     pub fn flush(&self) -> Result<(), StorageError> {
-        self.flush_now().inspect_err(|error| self.handle.fence.activate(error))
+        self.write_waiting()
+            .and_then(|()| self.flush_now())
+            .inspect_err(|error| self.handle.fence.activate(error))
     }
 
     /// The same for a caller that can do without: if the disk has no room, the rows stay in memory and the store goes
     /// on.
     pub fn try_flush(&self) -> Result<(), StorageError> {
+        self.write_waiting()?;
         self.disk().check_room_for_flush(self.db())?;
         self.flush_now()
     }
@@ -179,8 +272,13 @@ impl StateStore {
         filter: &KeyFilter<'_>,
         visit: &mut RowVisitor<'_>,
     ) -> Result<ScanEnd, StorageError> {
-        let mut rows = self.handle.db.raw_iterator_opt(self.reading(scan::bounded(range)));
-        self.handle.noting(scan::walk(&mut rows, direction, limit, filter, visit))
+        let (mut rows, waiting) = {
+            // The iterator takes its snapshot while no waiting row can come or go.
+            let waiting = self.handle.waiting.read();
+            let rows = self.handle.db.raw_iterator_opt(self.reading(scan::bounded(range)));
+            (rows, waiting.for_scan(range, direction, limit.items.max(1), filter))
+        };
+        self.handle.noting(scan::walk((&mut rows, &waiting), direction, limit, filter, visit))
     }
 
     /// About how many bytes the rows of `range` take in the files on the disk. Rows that are only in memory do not count.
@@ -191,12 +289,16 @@ impl StateStore {
     /// A snapshot of the state, for exports of several ranges that must be consistent. While it exists,
     /// RocksDB can't remove old versions of rows.
     pub fn view(&self) -> StateView<'_> {
-        StateView { handle: &self.handle, snapshot: self.handle.db.snapshot() }
+        let waiting = self.handle.waiting.read();
+        StateView { handle: &self.handle, snapshot: self.handle.db.snapshot(), waiting: waiting.clone() }
     }
 
     /// Begins to read all rows from the disk. Flushes first, and so blocks until the disk is done. Errors:
     /// `Corrupt`, if a file is damaged; `Io`.
     pub fn check(&self) -> Result<DiskCheck, StorageError> {
+        if self.has_waiting() {
+            self.write_waiting()?;
+        }
         self.disk().check_room_for_flush(self.db())?;
         self.handle.noting(DiskCheck::begin(self))
     }
@@ -246,23 +348,9 @@ impl StateStore {
     }
 
     fn flush_now(&self) -> Result<(), StorageError> {
-        self.handle.fence.check()?;
         let mut options = FlushOptions::default();
         options.set_wait(true);
-        self.fencing("flush the state", self.handle.db.flush_opt(&options))
-    }
-
-    fn fencing(&self, what: &str, result: Result<(), rocksdb::Error>) -> Result<(), StorageError> {
-        result.map_err(|error| {
-            let error = failure(what, &error);
-            self.handle.damage.note(&self.handle.db, &error);
-            if passes_with_space(&error) {
-                self.handle.disk.make_room_for_recovery();
-            } else {
-                self.handle.fence.activate(&error);
-            }
-            error
-        })
+        self.handle.fencing("flush the state", self.handle.db.flush_opt(&options))
     }
 }
 
@@ -270,11 +358,15 @@ impl StateStore {
 pub struct StateView<'a> {
     handle: &'a StateHandle,
     snapshot: Snapshot<'a>,
+    waiting: WaitingRows,
 }
 
 impl StateView<'_> {
     /// The payload under `key`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
+        if let Some(waiting) = self.waiting.get(key) {
+            return Ok(waiting);
+        }
         let row = self.snapshot.get_pinned(key).map_err(read_failure);
         self.handle.noting(row.and_then(|row| payload_of(row, key)))
     }
@@ -300,7 +392,8 @@ impl StateView<'_> {
         visit: &mut RowVisitor<'_>,
     ) -> Result<ScanEnd, StorageError> {
         let mut rows = self.snapshot.raw_iterator_opt(scan::bounded(range));
-        self.handle.noting(scan::walk(&mut rows, direction, limit, filter, visit))
+        let waiting = self.waiting.for_scan(range, direction, limit.items.max(1), filter);
+        self.handle.noting(scan::walk((&mut rows, &waiting), direction, limit, filter, visit))
     }
 }
 

@@ -181,6 +181,8 @@ impl Overrides for PlanOverrides {
         if let Some(limits) = &self.0.plan.limits {
             log.queue_items_max = limits.log_queue_items_max;
             log.tail_bytes_max = limits.log_tail_bytes_max;
+            // Rows leave the memory after nearly every entry, after some, or once a second.
+            state.waiting_bytes_max = 1 << (8 + 4 * (self.0.plan.seed % 4));
         }
     }
 

@@ -63,7 +63,7 @@ fn a_reader_sees_rows_that_are_written_after_it_has_cached_them_and_fails_when_t
     let write = |number, last_seq| {
         let row = RoomRow { last_seq, ..RoomRow::new(RoomKind::Group, String::new(), String::new(), 0) };
         let writes = [(table::ROOM.row_key(&room(number)), Some(row.encode().unwrap()))].into();
-        state.write(&writes, &Applied::new(None, Default::default()), &Default::default(), &[]).unwrap();
+        state.write(writes, &Applied::new(None, Default::default()), &Default::default(), &[]).unwrap();
     };
     [(0, 5), (2, 6), (3, 7)].into_iter().for_each(|(number, seq)| write(number, seq));
     assert_eq!(seqs(), [5, 0, 6, 7, 0]);

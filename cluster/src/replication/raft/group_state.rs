@@ -152,11 +152,10 @@ impl GroupState {
         Ok(([&[table::id::SHARD], APPLIED_KEY].concat().into(), applied.encode()?.into()))
     }
 
-    /// Writes a batch of rows together with the new applied position. May be repeated after an error that passes with
-    /// space.
+    /// Writes a batch of rows together with the new applied position. They wait in the store's memory at first.
     pub(crate) fn write(
         &self,
-        writes: &BTreeMap<RowKey, Option<Vec<u8>>>,
+        writes: BTreeMap<RowKey, Option<Vec<u8>>>,
         applied: &Applied,
         counters: &ShardCounters,
         splits: &[AppliedSplit],
@@ -165,7 +164,7 @@ impl GroupState {
         if self.is_removed.load(Ordering::SeqCst) {
             return Err(StorageError::Closed);
         }
-        let (mut batch, mut layout) = (StateBatch::default(), self.layout());
+        let (mut changes, mut layout) = (Vec::new(), self.layout());
         for (op, rows) in splits {
             let prefix = layout.prefix_of(table::id::ROOM);
             let seed = ShardSeed {
@@ -173,25 +172,20 @@ impl GroupState {
                 shared: SharedRows { prefix, slots: op.given },
                 rows: rows.clone(),
             };
-            batch.put(&seed.key(), &seed.encode()?);
+            changes.push((seed.key(), Some(seed.encode()?)));
             layout.shared = Some(SharedRows { prefix, slots: op.kept });
             let (key, pointer) = layout.pointer()?;
-            batch.put(&key, &pointer);
+            changes.push((key, Some(pointer)));
         }
-        for ((table, key), value) in writes {
-            let key = layout.prefix_of(*table).key(*table, key);
-            match value {
-                Some(value) => batch.put(&key, value),
-                None => batch.delete(&key),
-            }
-        }
-        batch.put(&self.key(table::id::SHARD, COUNTERS_KEY), &counters.encode()?);
-        batch.put(&self.key(table::id::SHARD, APPLIED_KEY), &applied.encode()?);
+        changes.push((self.key(table::id::SHARD, COUNTERS_KEY), Some(counters.encode()?)));
+        changes.push((self.key(table::id::SHARD, APPLIED_KEY), Some(applied.encode()?)));
         let rooms = writes.keys().filter(|(table, _)| *table == table::id::ROOM);
         self.activity
             .lock()
             .begin_write(rooms.filter_map(|(_, key)| key.as_slice().try_into().ok().map(RoomId)));
-        let written = self.store.try_write(batch);
+        let rows =
+            writes.into_iter().map(|((table, key), row)| (layout.prefix_of(table).key(table, &key), row));
+        let written = self.store.write_later(rows.chain(changes));
         self.activity.lock().end_write();
         if written.is_ok() && !splits.is_empty() {
             *self.layout.write() = layout;

@@ -143,6 +143,6 @@ async fn a_replica_that_was_removed_writes_nothing() {
     let state = Arc::clone(&node.parent.state);
     let applied = state.applied().unwrap().unwrap();
     state.remove_all().unwrap();
-    assert!(state.write(&Default::default(), &applied, &Default::default(), &[]).is_err());
+    assert!(state.write(Default::default(), &applied, &Default::default(), &[]).is_err());
     assert_eq!(GroupState::open(node.store.clone(), PARENT).unwrap().applied().unwrap(), None);
 }

@@ -7,6 +7,7 @@
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
@@ -18,6 +19,7 @@ use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::rows::{Base, RowSet};
 use madang_rules::split::SplitOp;
 use madang_rules::{meta, shard};
+use madang_storage::passes_with_space;
 use openraft::entry::RaftPayload;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::vote::RaftLeaderId;
@@ -26,18 +28,18 @@ use openraft::{EntryPayload, OptionalSend};
 use super::applied::{AppliedPosition, AppliedWatch};
 use super::feed_source::FeedSource;
 use super::group_state::{Applied, AppliedSplit, GroupState};
-use super::row_cache::CachedRows;
 use super::snapshot::{ExportBuilder, SnapshotRows};
 use super::types::{LogId, Outcomes, SnapshotMeta, StoredMembership, TypeConfig};
 use crate::replication::known_shards::KnownShards;
 
 /// Rows are written when they reach this many bytes, also in the middle of a long replay.
 const WRITE_BYTES_MAX: usize = 1 << 20;
+/// How long rows wait for which the disk had no space.
+const WRITE_AGAIN_AFTER: Duration = Duration::from_millis(100);
 
 /// One group's state machine.
 pub(crate) struct GroupMachine {
     state: Arc<GroupState>,
-    rows: Arc<CachedRows>,
     feed_source: FeedSource,
     shown: AppliedWatch,
     applied: Option<LogId>,
@@ -78,10 +80,8 @@ impl GroupMachine {
         let counters = state.load(COUNTERS_KEY)?.unwrap_or_default();
         tell_splits(&shards, &counters);
         state.sums.lock().restart(applied.as_ref().map_or(0, |log_id| log_id.index + 1));
-        let rows = Arc::new(CachedRows::new(Arc::clone(&state)));
         let machine = Self {
             state,
-            rows,
             feed_source: voice,
             shown,
             applied,
@@ -139,11 +139,30 @@ impl GroupMachine {
         Ok(first.chain([applied]).collect())
     }
 
+    /// Has the store write the rows that wait in memory, if they are enough. Waits while the disk has no space.
+    async fn make_room(&self) -> Result<(), StorageError> {
+        while self.state.store().has_enough_waiting() {
+            let store = self.state.store().clone();
+            match madang_system::blocking(move || store.write_waiting()).await {
+                Ok(Err(error)) if passes_with_space(&error) => tokio::time::sleep(WRITE_AGAIN_AFTER).await,
+                Ok(written) => return written,
+                Err(_) => return Err(StorageError::Closed),
+            }
+        }
+        Ok(())
+    }
+
     /// Writes the rows, sends the answers, then publishes the events. The order matters: nothing may be
     /// reported before it is in the state.
     async fn write(&self, rows: RowSet<'_>, waiting: &mut PendingWrite) -> Result<(), StorageError> {
+        self.make_room().await?;
         let applied = Applied::new(self.applied, self.membership.clone());
-        self.rows.write(rows, &applied, &self.counters, &std::mem::take(&mut waiting.splits)).await?;
+        self.state.write(
+            rows.into_writes(),
+            &applied,
+            &self.counters,
+            &std::mem::take(&mut waiting.splits),
+        )?;
         self.show();
         for (responder, outcomes) in waiting.answers.drain(..) {
             responder.send(outcomes);
@@ -174,7 +193,7 @@ impl RaftStateMachine<TypeConfig> for GroupMachine {
     where
         Strm: Stream<Item = Result<EntryResponder<TypeConfig>, io::Error>> + Unpin + OptionalSend,
     {
-        let known = Arc::clone(&self.rows);
+        let known = Arc::clone(&self.state);
         let base: &dyn Base = known.as_ref();
         let mut rows = RowSet::new(base).with(self.fault);
         let mut waiting = PendingWrite::default();
