@@ -35,6 +35,8 @@ pub(super) struct Connections {
     admission: ConnectionAdmission,
     handshake_rate: Mutex<Admission>,
     put_off: AtomicU64,
+    /// Writes to the sockets of WebSocket connections.
+    socket_writes: Arc<AtomicU64>,
     waiting: AtomicUsize,
     began: Instant,
     refusing: AtomicBool,
@@ -82,6 +84,7 @@ impl Connections {
             admission,
             handshake_rate: Mutex::default(),
             put_off: AtomicU64::new(0),
+            socket_writes: Arc::default(),
             waiting: AtomicUsize::new(0),
             began: Instant::now(),
             refusing: AtomicBool::new(false),
@@ -103,6 +106,10 @@ impl Connections {
     /// The number of handshakes that wait for their turn now, and of clients that were told to try again.
     pub(super) fn put_off(&self) -> (usize, u64) {
         (self.waiting.load(Ordering::Relaxed), self.put_off.load(Ordering::Relaxed))
+    }
+
+    pub(super) fn socket_writes(&self) -> u64 {
+        self.socket_writes.load(Ordering::Relaxed)
     }
 
     pub(super) fn open_max(&self) -> usize {
@@ -239,6 +246,11 @@ impl Worker {
     /// The worker of this thread. `None`: it has none, or the node has stopped.
     pub(super) fn current() -> Option<Rc<Self>> {
         CURRENT.with_borrow(Weak::upgrade)
+    }
+
+    /// The node's counter of writes to sockets.
+    pub(super) fn socket_writes(&self) -> Arc<AtomicU64> {
+        Arc::clone(&self.connections.socket_writes)
     }
 
     /// Counts a new connection, and returns how long it waits for its turn.

@@ -171,6 +171,11 @@ impl EdgeHandle {
         self.connections.put_off()
     }
 
+    /// How often bytes were written to the socket of a WebSocket connection.
+    pub fn socket_writes(&self) -> u64 {
+        self.connections.socket_writes()
+    }
+
     /// The maximum number of WebSocket connections.
     pub fn connections_max(&self) -> usize {
         self.connections.open_max()

@@ -104,7 +104,7 @@ impl Upgrader {
     ) {
         let outbound = link.outbound().clone();
         let guard = Guard::new(self.config.frame_bytes_max, protocol);
-        let wire = Rc::new(WebSocketIo::new(connection, outbound, early, guard));
+        let wire = Rc::new(WebSocketIo::new(connection, outbound, early, guard, self.worker.socket_writes()));
         let direct: Weak<WebSocketIo> = Rc::downgrade(&wire);
         wire.outbound().write_to(direct);
         let frames = Frames::new(wire.clone(), self.config.frame_bytes_max);

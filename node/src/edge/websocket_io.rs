@@ -4,6 +4,8 @@
 use std::cell::{Cell, RefCell};
 use std::io::{self, IoSlice};
 use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Poll, ready};
 
 use bytes::Bytes;
@@ -27,6 +29,8 @@ pub(super) struct WebSocketIo {
     inbound: RefCell<Inbound>,
     outbound: Outbound,
     peer_closed: Cell<bool>,
+    /// Counts the writes of all connections.
+    writes: Arc<AtomicU64>,
 }
 
 struct Inbound {
@@ -56,13 +60,20 @@ pub(super) enum Flushed {
 
 impl WebSocketIo {
     /// `early` is what the peer sent right after its handshake.
-    pub(super) fn new(connection: Connection, outbound: Outbound, early: &[u8], guard: Guard) -> Self {
+    pub(super) fn new(
+        connection: Connection,
+        outbound: Outbound,
+        early: &[u8],
+        guard: Guard,
+        writes: Arc<AtomicU64>,
+    ) -> Self {
         let inbound = Inbound { guard, rest: Bytes::copy_from_slice(early) };
         Self {
             connection: RefCell::new(connection),
             inbound: RefCell::new(inbound),
             outbound,
             peer_closed: Cell::new(false),
+            writes,
         }
     }
 
@@ -133,7 +144,7 @@ impl WebSocketIo {
                         Poll::Pending => Flushed::Partly,
                     });
                 }
-                Some(Ok(_)) => {}
+                Some(Ok(_)) => self.count_write(),
                 Some(Err(None)) => return Ok(Flushed::Partly),
                 Some(Err(Some(error))) => return Err(error),
             }
@@ -156,6 +167,10 @@ impl WebSocketIo {
         let _ = self.connection.borrow().socket().and_then(|socket| socket.set_zero_linger());
     }
 
+    fn count_write(&self) {
+        self.writes.fetch_add(1, Ordering::Relaxed);
+    }
+
     fn poll_read(&self, cx: &mut Context<'_>) -> Poll<io::Result<Bytes>> {
         SCRATCH.with_borrow_mut(|scratch| {
             let mut buffer = ReadBuf::new(scratch);
@@ -169,7 +184,7 @@ impl WebSocketIo {
 impl Direct for WebSocketIo {
     fn try_write(&self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
         match self.connection.try_borrow().as_deref() {
-            Ok(Connection::Plain(socket)) => socket.try_write(slices),
+            Ok(Connection::Plain(socket)) => socket.try_write(slices).inspect(|_| self.count_write()),
             _ => Err(io::ErrorKind::WouldBlock.into()),
         }
     }

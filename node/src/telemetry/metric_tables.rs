@@ -332,6 +332,7 @@ struct EdgeMetrics {
     refused: u64,
     waiting: u64,
     put_off: u64,
+    socket_writes: u64,
 }
 
 impl EdgeMetrics {
@@ -344,6 +345,7 @@ impl EdgeMetrics {
             refused,
             waiting: number(waiting),
             put_off,
+            socket_writes: edge.socket_writes(),
         }
     }
 }
@@ -358,6 +360,11 @@ const EDGE: &[MetricRow<EdgeMetrics>] = &[
     ),
     gauge("handshakes_waiting", "WebSocket handshakes that wait for their turn", |door| door.waiting),
     counter("handshakes_put_off", "WebSocket handshakes refused, with a time to retry", |door| door.put_off),
+    counter(
+        "socket_writes",
+        "Writes to the sockets of WebSocket clients, each of one or more frames",
+        |door| door.socket_writes,
+    ),
 ];
 
 const LINES: &[MetricRow<u64>] = &[counter(
