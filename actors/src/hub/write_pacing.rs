@@ -13,7 +13,7 @@ use madang_system::ThreadLoad;
 
 use super::mailbox::DeliveryPace;
 
-/// The length of a tick. Ticks run only while a room waits for one.
+/// The length of a tick. Ticks run only while a room waits for one, or writes are deferred.
 pub(super) const TICK: Duration = Duration::from_millis(5);
 const TICKS_PER_S: u64 = 200;
 /// On a busy thread gathered frames wait for this many ticks, on an idle one for one.

@@ -10,8 +10,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use madang_actors::hub::{Hubs, LocalHub, SessionKey};
-use madang_actors::outbound::{Close, CoarseTime};
+use bytes::Bytes;
+use madang_actors::hub::{Hubs, LocalHub, SendInFlight, SessionKey};
+use madang_actors::outbound::{Close, CoarseTime, frame};
 use madang_actors::presence::PresenceHandle;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::operation::AnswerSize;
@@ -212,6 +213,7 @@ impl SessionShared {
         echo: Option<ExpectedOutput>,
     ) {
         let live = Rc::clone(self);
+        let send = echo.filter(ExpectedOutput::has_event).and_then(|_| self.send_began());
         self.link.spawn(async move {
             let outcome = answer.await;
             if let Ok(Response::Join(room) | Response::JoinLink(room) | Response::CreateRoom(room)) = &outcome
@@ -223,7 +225,13 @@ impl SessionShared {
                 live.wait_until_read().await;
             }
             live.machine.borrow_mut().on_answered();
-            live.reply(Some(id), outcome.as_ref());
+            if let Some(send) = send {
+                if let Some(reply) = live.encode_reply(Some(id), outcome.as_ref()) {
+                    send.respond(live.link.outbound(), reply, echo.and_then(|echo| echo.event(&outcome)));
+                }
+            } else {
+                live.reply(Some(id), outcome.as_ref());
+            }
             match (then, &outcome) {
                 (AfterAnswer::Continue, _) => {}
                 (AfterAnswer::AllClosed, _) => live.link.outbound().release_close(),
@@ -272,15 +280,27 @@ impl SessionShared {
         Some(act(&self.parts.hubs.local(), key))
     }
 
+    /// Tells the hub of a send, so that it can write the reply together with the event.
+    fn send_began(&self) -> Option<SendInFlight> {
+        let key = self.place.borrow().as_ref().map(|place| place.key)?;
+        self.parts.hubs.send_began(key)
+    }
+
     fn reply(&self, id: Option<u64>, outcome: Result<&Response, &ApiError>) {
+        if let Some(reply) = self.encode_reply(id, outcome) {
+            // The link handles a peer that is too slow or gone.
+            let _ = self.link.push(reply);
+        }
+    }
+
+    /// `None`: that has failed, and the connection is closed.
+    fn encode_reply(&self, id: Option<u64>, outcome: Result<&Response, &ApiError>) -> Option<Bytes> {
         match (WebSocketReply { id, outcome }).to_json() {
-            Ok(json) => {
-                // The link handles a peer that is too slow or gone.
-                let _ = self.link.text(&json);
-            }
+            Ok(json) => Some(frame::text(json.as_bytes())),
             Err(error) => {
                 tracing::error!(%error, "a reply cannot be written");
                 self.link.close(Close::INTERNAL);
+                None
             }
         }
     }

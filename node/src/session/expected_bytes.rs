@@ -56,15 +56,26 @@ impl ExpectedOutput {
         Self { room, bytes, waits }
     }
 
+    /// Whether the command's event is pushed to its own client too.
+    pub(super) fn has_event(&self) -> bool {
+        self.room.is_some()
+    }
+
+    /// The room and seq of the event that belongs to this response.
+    pub(super) fn event(self, answer: &Result<Response, ApiError>) -> Option<(RoomId, u64)> {
+        match answer {
+            Ok(Response::Send(sent) | Response::Forward(sent) | Response::Edit(sent)) => {
+                Some((self.room?, sent.seq))
+            }
+            _ => None,
+        }
+    }
+
     /// Waits until the event that belongs to this response was pushed on this thread.
     pub(super) async fn wait_until_pushed(self, answer: &Result<Response, ApiError>, hubs: &Hubs) {
-        let (Some(room), Ok(Response::Send(sent) | Response::Forward(sent) | Response::Edit(sent))) =
-            (self.room, answer)
-        else {
-            return;
-        };
+        let Some((room, seq)) = self.event(answer) else { return };
         for _ in 0..LOOKS_MAX {
-            if self.bytes < LONG_BYTES || hubs.local().is_through(room, sent.seq) {
+            if self.bytes < LONG_BYTES || hubs.local().is_through(room, seq) {
                 return;
             }
             tokio::time::sleep(LOOKS_EVERY).await;
