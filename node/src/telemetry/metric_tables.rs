@@ -1,6 +1,8 @@
 //! The tables of metrics of all parts, one table per subject. Names must not change, because dashboards use
 //! them. There are no labels for rooms and users, because there are too many.
 
+mod edge;
+
 use std::sync::{Arc, OnceLock, Weak};
 
 use madang_actors::{ActorMeter, ActorMetrics};
@@ -16,6 +18,7 @@ use madang_service::webhooks::WebhookMetrics;
 use madang_storage::{DataDisk, LogMetrics, LogStore, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 
+use self::edge::{EDGE, EdgeMetrics};
 use super::collector::{MetricRow, MetricSource, MetricTable, Spread};
 use super::log::lines_dropped;
 use crate::edge::{EdgeHandle, Tls, TlsMeters};
@@ -322,49 +325,6 @@ const ACTORS: &[MetricRow<ActorMetrics>] = &[
         actors.heal_reads
     }),
     counter("actor_restarts", "Actors and tasks that failed and were replaced", |actors| actors.restarts),
-];
-
-/// The counters of the edge.
-#[derive(Debug, Clone, Copy, Default)]
-struct EdgeMetrics {
-    connections: u64,
-    visitors: u64,
-    refused: u64,
-    waiting: u64,
-    put_off: u64,
-    socket_writes: u64,
-}
-
-impl EdgeMetrics {
-    fn of(edge: &EdgeHandle) -> Self {
-        let (waiting, put_off) = edge.deferred_handshakes();
-        let (visitors, refused) = edge.http_sockets();
-        Self {
-            connections: number(edge.connections()),
-            visitors: number(visitors),
-            refused,
-            waiting: number(waiting),
-            put_off,
-            socket_writes: edge.socket_writes(),
-        }
-    }
-}
-
-const EDGE: &[MetricRow<EdgeMetrics>] = &[
-    gauge("connections", "Open WebSocket connections, and those that wait to be", |door| door.connections),
-    gauge("http_connections", "Open connections of clients that are no WebSockets", |door| door.visitors),
-    counter(
-        "connections_refused",
-        "Connections closed at once, since clients had as many open as they may",
-        |door| door.refused,
-    ),
-    gauge("handshakes_waiting", "WebSocket handshakes that wait for their turn", |door| door.waiting),
-    counter("handshakes_put_off", "WebSocket handshakes refused, with a time to retry", |door| door.put_off),
-    counter(
-        "socket_writes",
-        "Writes to the sockets of WebSocket clients, each of one or more frames",
-        |door| door.socket_writes,
-    ),
 ];
 
 const LINES: &[MetricRow<u64>] = &[counter(

@@ -1,0 +1,48 @@
+//! The metrics of the clients' connections.
+
+use super::{counter, gauge, number};
+use crate::edge::EdgeHandle;
+use crate::telemetry::collector::MetricRow;
+
+/// The counters of the edge.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct EdgeMetrics {
+    connections: u64,
+    visitors: u64,
+    refused: u64,
+    waiting: u64,
+    put_off: u64,
+    socket_writes: u64,
+}
+
+impl EdgeMetrics {
+    pub(super) fn of(edge: &EdgeHandle) -> Self {
+        let (waiting, put_off) = edge.deferred_handshakes();
+        let (visitors, refused) = edge.http_sockets();
+        Self {
+            connections: number(edge.connections()),
+            visitors: number(visitors),
+            refused,
+            waiting: number(waiting),
+            put_off,
+            socket_writes: edge.socket_writes(),
+        }
+    }
+}
+
+pub(super) const EDGE: &[MetricRow<EdgeMetrics>] = &[
+    gauge("connections", "Open WebSocket connections, and those that wait to be", |door| door.connections),
+    gauge("http_connections", "Open connections of clients that are no WebSockets", |door| door.visitors),
+    counter(
+        "connections_refused",
+        "Connections closed at once, since clients had as many open as they may",
+        |door| door.refused,
+    ),
+    gauge("handshakes_waiting", "WebSocket handshakes that wait for their turn", |door| door.waiting),
+    counter("handshakes_put_off", "WebSocket handshakes refused, with a time to retry", |door| door.put_off),
+    counter(
+        "socket_writes",
+        "Writes to the sockets of WebSocket clients, each of one or more frames",
+        |door| door.socket_writes,
+    ),
+];
