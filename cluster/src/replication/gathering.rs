@@ -5,7 +5,8 @@
 //! or when no more are expected: clients that each wait for their answer are not kept waiting once they are all back.
 //!
 //! A node gathers only while that pays. A command on a quiet node, or of a single client that waits for each answer,
-//! does not wait.
+//! does not wait. With a single shard a turn is one entry, which is cheap enough to be proposed more often. So such a node
+//! waits the whole time only while commands come fast.
 
 use std::time::Duration;
 
@@ -18,6 +19,10 @@ const CREDIT_NEEDED: u32 = 32;
 const CREDIT_MAX: u32 = 128;
 /// The credit that it costs if a command has waited alone.
 const IN_VAIN: u32 = 16;
+/// A short turn waits for this part of the whole time.
+const SHORT_TURNS_PER_WAIT: u32 = 4;
+/// With a single shard, turns are short below this many commands in the whole time.
+const COMMANDS_FOR_LONG_TURNS: u32 = 32;
 /// After so long without a command all credit is gone.
 const QUIET: Duration = Duration::from_millis(100);
 
@@ -40,6 +45,10 @@ pub(super) enum TurnStep {
 #[derive(Debug, Default)]
 pub(super) struct Gathering {
     wait_max: Duration,
+    /// How long the newest turn waits at most.
+    wait: Duration,
+    /// How many commands the last turn would have gathered in `wait_max`.
+    pace: u32,
     next: Turn,
     /// When the next turn begins at the latest, and how many commands wait for it; `None`: none.
     waiting: Option<(Instant, usize)>,
@@ -58,8 +67,8 @@ impl Gathering {
         Self { wait_max, ..Self::default() }
     }
 
-    /// A command is submitted.
-    pub(super) fn submitted(&mut self, now: Instant) -> TurnStep {
+    /// A command is submitted, in a cluster with so many shards.
+    pub(super) fn submitted(&mut self, now: Instant, shards: u16) -> TurnStep {
         if self.last_at.replace(now).is_none_or(|last| now >= last + QUIET) {
             self.credit = 0;
         }
@@ -69,7 +78,11 @@ impl Gathering {
             // There are more senders than were known, perhaps many more.
             self.expected = 2 * self.under_way;
         }
-        let (until, before) = self.waiting.unwrap_or((now + self.wait_max, 0));
+        if self.waiting.is_none() {
+            let is_short = shards == 1 && self.pace < COMMANDS_FOR_LONG_TURNS;
+            self.wait = if is_short { self.wait_max / SHORT_TURNS_PER_WAIT } else { self.wait_max };
+        }
+        let (until, before) = self.waiting.unwrap_or((now + self.wait, 0));
         if self.credit >= CREDIT_NEEDED && now < until && before + 1 < self.expected.min(COMMANDS_ENOUGH) {
             self.waiting = Some((until, before + 1));
             return TurnStep::Waits(self.next);
@@ -95,7 +108,7 @@ impl Gathering {
             self.credit = self.credit.saturating_sub(IN_VAIN);
         }
         // The second half of the time has brought nothing, so these are all senders.
-        if self.last_at.is_some_and(|last| last + self.wait_max / 2 < until) {
+        if self.last_at.is_some_and(|last| last + self.wait / 2 < until) {
             self.expected = self.under_way;
         }
         self.begin();
@@ -103,6 +116,8 @@ impl Gathering {
     }
 
     fn begin(&mut self) {
+        let commands = self.waiting.map_or(0, |(_, commands)| u32::try_from(commands).unwrap_or(u32::MAX));
+        self.pace = commands.saturating_mul(if self.wait < self.wait_max { SHORT_TURNS_PER_WAIT } else { 1 });
         (self.next, self.waiting) = (Turn(self.next.0 + 1), None);
     }
 }

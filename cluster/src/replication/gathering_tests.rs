@@ -22,6 +22,15 @@ enum Happens {
 /// Submits commands at these microseconds; each answer leads to another command, until there were `total`. Returns for
 /// each turn how long its commands have waited.
 fn turns(wait_us: u64, first: impl IntoIterator<Item = u64>, total: usize) -> Vec<Vec<u64>> {
+    turns_of_shards(8, wait_us, first, total)
+}
+
+fn turns_of_shards(
+    shards: u16,
+    wait_us: u64,
+    first: impl IntoIterator<Item = u64>,
+    total: usize,
+) -> Vec<Vec<u64>> {
     let (zero, mut gathering) = (Instant::now(), Gathering::new(Duration::from_micros(wait_us)));
     let mut due: BTreeSet<_> =
         first.into_iter().zip(0..).map(|(us, id)| (us, Happens::Command, id)).collect();
@@ -48,7 +57,7 @@ fn turns(wait_us: u64, first: impl IntoIterator<Item = u64>, total: usize) -> Ve
             (_, Some((us, Happens::Command, id))) => {
                 due.pop_first();
                 waiting.push((us, id));
-                let step = gathering.submitted(zero + Duration::from_micros(us));
+                let step = gathering.submitted(zero + Duration::from_micros(us), shards);
                 if let TurnStep::Waits(turn) = step {
                     open = Some(turn);
                     continue;
@@ -65,6 +74,16 @@ fn turns(wait_us: u64, first: impl IntoIterator<Item = u64>, total: usize) -> Ve
 
 fn each(us: u64, count: u64) -> impl Iterator<Item = u64> {
     (0..count).map(move |number| number * us)
+}
+
+#[test]
+fn a_single_shard_waits_the_whole_time_only_while_commands_come_fast() {
+    let longest_wait = |shards, every_us| {
+        turns_of_shards(shards, WAIT_US, each(every_us, 2_000), 0).into_iter().flatten().max().unwrap()
+    };
+    assert_eq!(longest_wait(8, 1_000), WAIT_US);
+    assert_eq!(longest_wait(1, 1_000), WAIT_US / 4);
+    assert_eq!(longest_wait(1, 200), WAIT_US);
 }
 
 #[test]

@@ -8,11 +8,13 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
 use super::gathering::{Gathering, Turn, TurnStep};
+use super::known_shards::KnownShards;
 
 /// The turns of one node.
 pub(crate) struct Turns {
     gathering: Mutex<Gathering>,
     begun: Notify,
+    shards: KnownShards,
 }
 
 /// Counts a command as under way until it is dropped.
@@ -23,13 +25,14 @@ pub(super) struct TurnTicket {
 
 impl Turns {
     /// No command waits longer than `wait_max` for its turn.
-    pub(crate) fn new(wait_max: Duration) -> Self {
-        Self { gathering: Mutex::new(Gathering::new(wait_max)), begun: Notify::new() }
+    pub(crate) fn new(wait_max: Duration, shards: KnownShards) -> Self {
+        Self { gathering: Mutex::new(Gathering::new(wait_max)), begun: Notify::new(), shards }
     }
 
     /// Takes a submitted command.
     pub(super) fn enter(self: &Arc<Self>) -> TurnTicket {
-        let step = self.gathering.lock().submitted(Instant::now());
+        let shards = self.shards.now().shards();
+        let step = self.gathering.lock().submitted(Instant::now(), shards);
         let turn = match step {
             TurnStep::AtOnce => None,
             TurnStep::Waits(turn) => Some(turn),
@@ -46,7 +49,7 @@ impl TurnTicket {
     /// Waits until the command's turn has begun.
     pub(super) async fn turn(&self) {
         let Some(turn) = self.turn else { return };
-        let Turns { gathering, begun } = &*self.turns;
+        let Turns { gathering, begun, .. } = &*self.turns;
         let notified = begun.notified();
         let Some(at) = gathering.lock().begins_at(turn) else { return };
         if timeout_at(at, notified).await.is_err() && gathering.lock().time_is_up(turn) {

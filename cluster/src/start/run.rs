@@ -114,7 +114,7 @@ fn assemble(
         log,
         state,
         transport: Arc::clone(&transport) as _,
-        turns: Arc::new(Turns::new(Duration::from_millis(options.gather_ms))),
+        turns: Arc::new(Turns::new(Duration::from_millis(options.gather_ms), shards.clone())),
         options,
         shards,
         counters: Arc::default(),
