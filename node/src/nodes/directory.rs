@@ -6,9 +6,8 @@ use std::fmt;
 use madang_cluster::{Cluster, Leader};
 use madang_model::id::{ShardId, UserId};
 use madang_rules::meta::NodeState;
-use rand::seq::IndexedRandom;
 
-use super::rank::{Candidate, rank};
+use super::rank::{Candidate, rank, spread};
 use crate::client::WebOrigin;
 use crate::edge::Origins;
 
@@ -43,6 +42,9 @@ impl Directory {
         if serving.iter().all(|candidate| candidate.node == me) {
             return Vec::new();
         }
+        if self.lacks_homes(&serving) {
+            return spread(serving, user);
+        }
         rank(serving, self.home(self.home_shard(user)))
     }
 
@@ -52,11 +54,10 @@ impl Directory {
         let (me, mut serving) = (self.cluster.node_id(), self.serving());
         serving.retain(|candidate| candidate.node != me);
         // A node that is cut off knows neither homes nor loads, and would send all to the same node.
-        let first = match self.chosen {
-            Some(_) => serving.choose(&mut rand::rng()).map(|candidate| candidate.node),
-            None => shard.and_then(|shard| self.home(shard)),
-        };
-        rank(serving, first)
+        if self.chosen.is_some() || self.lacks_homes(&serving) {
+            return spread(serving, rand::random::<u64>());
+        }
+        rank(serving, shard.and_then(|shard| self.home(shard)))
     }
 
     /// The addresses of all nodes that are not removed.
@@ -82,6 +83,11 @@ impl Directory {
         });
         up.map(|(node, row)| Candidate { node, url: url(&row.http), load: loads.get(&node).copied() })
             .collect()
+    }
+
+    /// Whether some of these nodes are nobody's home, and would get no clients if homes came first.
+    fn lacks_homes(&self, serving: &[Candidate]) -> bool {
+        usize::from(self.cluster.slots().shards()) < serving.len()
     }
 
     fn home(&self, shard: ShardId) -> Option<u64> {

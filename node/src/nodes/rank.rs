@@ -1,6 +1,7 @@
 //! The order in which a client should try nodes. Pure.
 
 use std::cmp::Ordering;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
 use madang_cluster::ClientLoad;
 
@@ -26,6 +27,18 @@ pub fn rank(mut candidates: Vec<Candidate>, home: Option<u64>) -> Vec<String> {
         let place = |it: &Candidate| (it.is_full(), Some(it.node) != home);
         place(a).cmp(&place(b)).then_with(|| a.compare_load(b)).then_with(|| a.node.cmp(&b.node))
     });
+    first_urls(candidates)
+}
+
+/// Sorts addresses by a hash of `client`, so that each node comes first for equally many clients. Full nodes come
+/// last. Other loads do not count: they are reported late, so all clients would go to the same node meanwhile.
+pub(super) fn spread(mut candidates: Vec<Candidate>, client: impl Hash) -> Vec<String> {
+    let hasher = BuildHasherDefault::<DefaultHasher>::default();
+    candidates.sort_by_cached_key(|it| (it.is_full(), hasher.hash_one((&client, it.node))));
+    first_urls(candidates)
+}
+
+fn first_urls(candidates: Vec<Candidate>) -> Vec<String> {
     candidates.into_iter().take(TOLD_MAX).map(|candidate| candidate.url).collect()
 }
 
@@ -83,6 +96,17 @@ mod tests {
     fn who_has_not_said_how_busy_it_is_is_not_busy() {
         let new = Candidate { load: None, ..node(2, 0, 0) };
         assert_eq!(order(&[node(1, 1, 100), new], None), "2 1");
+    }
+
+    #[test]
+    fn clients_are_spread_evenly_over_the_nodes_that_are_not_full() {
+        let nodes = [node(1, 0, 100), node(2, 100, 100), node(3, 50, 100), node(4, 99, 100)];
+        let lists: Vec<_> = (0..3_000).map(|client| spread(nodes.to_vec(), client)).collect();
+        assert!(lists.iter().all(|list| list[3] == "http://2"));
+        for url in ["http://1", "http://3", "http://4"] {
+            let first = lists.iter().filter(|list| list[0] == url).count();
+            assert!((850..1_150).contains(&first), "{url} is first for {first}");
+        }
     }
 
     #[test]

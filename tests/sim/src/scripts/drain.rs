@@ -19,6 +19,7 @@ scripts![
     a_node_that_stops_sends_its_clients_to_the_others_a_few_at_a_time,
     a_node_that_an_operator_drains_sends_its_clients_away_and_lets_them_in_again,
     clients_are_told_at_once_where_they_can_go,
+    with_one_shard_clients_are_spread_over_all_nodes,
 ];
 
 fn a_node_that_stops_sends_its_clients_to_the_others_a_few_at_a_time() -> Script {
@@ -67,6 +68,16 @@ fn clients_are_told_at_once_where_they_can_go() -> Script {
 
         cluster.kill(cluster.nodes::<3>()[2]);
         wait_until_sent_to(&people[0], &urls[0], &urls[..2]).await;
+    })
+}
+
+fn with_one_shard_clients_are_spread_over_all_nodes() -> Script {
+    three_nodes().automatic_shards().run(async |cluster| {
+        let (urls, people) = (cluster.urls(), cluster.crowd(CLIENTS).await);
+        wait_until_sent_to(&people[0], &urls[0], &urls).await;
+        let first = people.iter().map(async |person| person.http(&urls[0]).nodes().await.unwrap().remove(0));
+        assert_eq!(set(&join_all(first).await), set(&urls));
+        assert_sent_away(&people, &urls, cluster.stop(cluster.any())).await;
     })
 }
 
