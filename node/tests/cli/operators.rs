@@ -120,8 +120,10 @@ fn without_a_setting_a_node_has_one_shard_and_chooses_their_number_until_one_is_
     let text = ask("status --exit-when-healthy --timeout 60s");
     assert!(text.contains("shards  1; ") && text.contains("splits  automatic, when nodes join"), "{text}");
     assert_eq!(automatic()["needed_shards"], 1);
-    assert!(ask("shards 1 --timeout 60s").contains("the cluster has 1 shards"));
+    let text = ask("shards 1 --timeout 60s");
+    assert!(text.contains("the cluster has 1 shards") && text.contains("splitting is now off"), "{text}");
     assert_eq!(automatic(), Value::Null);
+    assert!(!ask("shards 1 --timeout 60s").contains("splitting is now off"));
 }
 
 #[test]

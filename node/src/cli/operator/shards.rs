@@ -71,8 +71,9 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
     };
     wait(async {
         if let Some(shards) = shards {
+            let overview = contact.overview().await?;
             if confirmation::is_needed(yes)
-                && let Some(cost) = cost(&contact.overview().await?, shards)
+                && let Some(cost) = consequences(&overview, shards)
                 && !confirmation::ask(&cost)?
             {
                 return Ok(CommandEnd::Unhealthy);
@@ -81,6 +82,9 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
             say(&format!(
                 "the cluster will have {shards} shards; it continues even if you interrupt this command\n"
             ))?;
+            if overview.automatic_shards.is_some() {
+                say("automatic splitting is now off for good; use `madang shards N` to add shards\n")?;
+            }
             if !no_wait {
                 let missing =
                     "the cluster continues in the background, and `madang status` shows the progress";
@@ -94,6 +98,15 @@ pub(in crate::cli) fn run(args: ShardsArgs) -> anyhow::Result<CommandEnd> {
         }
         Ok(CommandEnd::Done)
     })
+}
+
+/// What the operator must agree to. `None`: nothing that cannot be undone.
+fn consequences(overview: &Overview, shards: u16) -> Option<String> {
+    let switch = overview.automatic_shards.as_ref().map(|_| {
+        "The cluster splits its shards by itself. Giving a number switches that off, and it cannot be switched on again."
+            .to_owned()
+    });
+    switch.into_iter().chain(cost(overview, shards)).reduce(|switch, cost| format!("{switch}\n{cost}"))
 }
 
 /// What it costs to have so many shards. `None`: the number adds none to those that were asked for, or will be refused.
@@ -208,6 +221,7 @@ fn table(lines: &[ShardLine]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use madang_cluster::AutomaticShards;
     use madang_rules::meta::ShardGrowth;
 
     use super::*;
@@ -235,6 +249,16 @@ mod tests {
         assert_eq!([1, 2, 1_025].map(|shards| cost(&overview, shards)), [None, None, None]);
         overview.growth = Some(ShardGrowth { first: 2, wanted: 8, is_splitting: false });
         assert_eq!([4, 8, 9].map(|shards| cost(&overview, shards).is_some()), [false, false, true]);
+    }
+
+    #[test]
+    fn any_number_needs_confirmation_if_it_ends_automatic_splitting() {
+        let mut overview = example::three_nodes();
+        assert_eq!([2, 4].map(|shards| consequences(&overview, shards)), [None, cost(&overview, 4)]);
+        overview.automatic_shards = Some(AutomaticShards { needed_shards: 2, held_back_by: None });
+        let [same, more] = [2, 4].map(|shards| consequences(&overview, shards).unwrap());
+        assert!(same.contains("switches that off"), "{same}");
+        assert_eq!(more, format!("{same}\n{}", cost(&overview, 4).unwrap()));
     }
 
     #[test]
