@@ -2,6 +2,18 @@
 
 use madang_supervision::RestartBackoff;
 
+/// From so many shards on, each further one adds to what a node may hold.
+const SHARES_MAX: u16 = 8;
+
+/// One shard's part of a limit of the node, in a cluster of so many shards: an equal part, but at least an eighth. So a node
+/// with one shard takes as much as one with eight.
+///
+/// A shard that has taken its part keeps it after splits. All parts together then stay below three times what they
+/// would be after a restart.
+pub fn shard_share(node_limit: usize, shards: u16) -> usize {
+    (node_limit / usize::from(shards.clamp(1, SHARES_MAX))).max(1)
+}
+
 /// The limits and settings of a node's actors.
 #[derive(Debug, Clone)]
 pub struct ActorOptions {
@@ -27,21 +39,22 @@ pub struct ActorOptions {
     pub busy_tail_events_max: usize,
     /// Bytes of cached events of all rooms of the node together.
     pub tails_bytes_max: usize,
-    /// Commands of one shard's rooms that wait for an answer at most.
+    /// Commands of rooms that wait for an answer at most. Each shard has its [`shard_share`]. On the leader they also need a
+    /// place in the shard's queue (`queue_commands_max`), which is the tighter limit with few shards.
     pub shard_commands_max: usize,
     /// The same for commands that other nodes forward to this one.
     pub shard_forwarded_max: usize,
-    /// Commands of one shard that wait for a leader at most; more are refused as overloaded.
+    /// Commands that wait for a leader at most; more are refused as overloaded. Each shard has its [`shard_share`].
     pub leader_queue_max: usize,
     /// How long they wait for a leader.
     pub leader_wait_ms: u64,
-    /// Reads of one shard's rooms that wait for an answer at most.
+    /// Reads of rooms that wait for an answer at most. Each shard has its [`shard_share`].
     pub shard_reads_max: usize,
     /// How long a command waits for the cluster's answer, and a reader for a page.
     pub answer_timeout_ms: u64,
     /// Batches of a shard's feed on their way to one actor at most.
     pub feed_batches_ahead_max: usize,
-    /// Changes of users' room lists that wait to be delivered, for each shard.
+    /// Changes of users' room lists that wait to be delivered. Each shard has its [`shard_share`].
     pub user_news_max: usize,
     /// The first delay before a failed actor is restarted. It doubles with each failure.
     pub restart_wait_ms_min: u64,
@@ -112,14 +125,14 @@ impl Default for ActorOptions {
             tail_events_max: 200,
             busy_tail_events_max: 4_000,
             tails_bytes_max: 64 << 20,
-            shard_commands_max: 8_192,
-            shard_forwarded_max: 8_192,
-            leader_queue_max: 4_096,
+            shard_commands_max: 65_536,
+            shard_forwarded_max: 65_536,
+            leader_queue_max: 32_768,
             leader_wait_ms: 2_000,
-            shard_reads_max: 1_024,
+            shard_reads_max: 8_192,
             answer_timeout_ms: 3_000,
             feed_batches_ahead_max: 32,
-            user_news_max: 4_096,
+            user_news_max: 32_768,
             restart_wait_ms_min: RestartBackoff::WAIT_MS_MIN,
             restart_wait_ms_max: RestartBackoff::WAIT_MS_MAX,
             presence: PresenceOptions::default(),
@@ -142,5 +155,17 @@ impl Default for TypingOptions {
 impl Default for PresenceOptions {
     fn default() -> Self {
         Self { switch: OnOff::On, idle_after_ms: 600_000, grace_ms: 5_000, room_members_max: 200 }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn few_shards_share_what_eight_have_together() {
+        let shares = [1, 2, 3, 8, 9, 1_024].map(|shards| shard_share(1_024, shards));
+        assert_eq!(shares, [1_024, 512, 341, 128, 128, 128]);
+        assert_eq!(shard_share(1, 8), 1);
     }
 }

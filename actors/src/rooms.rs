@@ -18,7 +18,7 @@ use tracing::Instrument;
 use crate::cluster_port::ShardLog;
 use crate::commands_in_flight::{CommandInFlight, CommandsInFlight};
 use crate::error::ActorError;
-use crate::options::ActorOptions;
+use crate::options::{ActorOptions, shard_share};
 use crate::reply::{ReplyTo, within};
 use crate::restartable_ref::RestartableRef;
 use crate::room::{PageReader, PageRequest, ReadPage, RoomMessage, Submit, TypingNote};
@@ -34,10 +34,8 @@ const HANDED_OVER_MS: u64 = 20;
 const CLIENT_CHECK_EVERY: Duration = Duration::from_millis(100);
 /// So long a command is waited for in any case: a client may send one and hang up.
 const CLIENT_GRACE: Duration = Duration::from_millis(500);
-/// Typing notices in progress at the same time in the rooms of one shard.
-const TYPING_MAX: usize = 1_024;
-/// The name and limit in the error for too many typing notices.
-const TYPING: (&str, usize) = ("those who say that they type", TYPING_MAX);
+/// Typing notices in progress at the same time. Each shard has its [`shard_share`].
+const TYPING_MAX: usize = 8_192;
 
 tokio::task_local! {
     static IS_CLIENT_GONE: Box<dyn Fn() -> bool>;
@@ -82,12 +80,27 @@ struct RoomsShared {
 struct ShardLane {
     router: RestartableRef<ShardMessage>,
     leader: watch::Receiver<Leader>,
-    commands: Arc<Semaphore>,
+    commands: LanePermits,
     /// For commands from other nodes.
-    forwarded: Arc<Semaphore>,
-    reads: Arc<Semaphore>,
+    forwarded: LanePermits,
+    reads: LanePermits,
     /// For typing notices.
-    typing: Arc<Semaphore>,
+    typing: LanePermits,
+}
+
+/// The permits for one kind of request in one shard.
+struct LanePermits {
+    /// Their name in the error.
+    what: &'static str,
+    limit: usize,
+    free: Arc<Semaphore>,
+}
+
+impl LanePermits {
+    fn take(&self) -> Result<OwnedSemaphorePermit, ActorError> {
+        let permit = Arc::clone(&self.free).try_acquire_owned();
+        permit.map_err(|_| ActorError::Overloaded { what: self.what, limit: self.limit })
+    }
 }
 
 /// A command whose place among the others of its user in its room is fixed. The answer comes later.
@@ -116,9 +129,9 @@ impl RoomActors {
             shards: KnownShards::new(slots),
             lanes: GrowingTable::default(),
             in_flight: CommandsInFlight::default(),
-            commands_max: options.shard_commands_max.max(1),
-            forwarded_max: options.shard_forwarded_max.max(1),
-            reads_max: options.shard_reads_max.max(1),
+            commands_max: options.shard_commands_max,
+            forwarded_max: options.shard_forwarded_max,
+            reads_max: options.shard_reads_max,
             answer_timeout_ms: options.answer_timeout_ms,
             leader_wait_ms: options.leader_wait_ms,
         }))
@@ -131,14 +144,18 @@ impl RoomActors {
         router: ActorRef<ShardMessage>,
         leader: watch::Receiver<Leader>,
     ) {
-        let permits = |count| Arc::new(Semaphore::new(count));
+        let shards = self.0.shards.now().shards().max(shard.0.saturating_add(1));
+        let permits = |what, node_limit| {
+            let limit = shard_share(node_limit, shards);
+            LanePermits { what, limit, free: Arc::new(Semaphore::new(limit)) }
+        };
         let new = || ShardLane {
             router: RestartableRef::shut(),
             leader,
-            commands: permits(self.0.commands_max),
-            forwarded: permits(self.0.forwarded_max),
-            reads: permits(self.0.reads_max),
-            typing: permits(TYPING_MAX),
+            commands: permits("the shard's commands", self.0.commands_max),
+            forwarded: permits("the shard's forwarded commands", self.0.forwarded_max),
+            reads: permits("the shard's reads", self.0.reads_max),
+            typing: permits("those who say that they type", TYPING_MAX),
         };
         if let Some(lane) = self.0.lanes.get_or(shard.0, new) {
             lane.router.open(router);
@@ -180,7 +197,6 @@ impl RoomActors {
         self.enter(
             self.shard_of(&room),
             |lane| &lane.commands,
-            ("the shard's commands", self.0.commands_max),
             |answer, permit| ShardMessage::Submit {
                 room,
                 submit: Submit { user, op, answer, permit },
@@ -244,11 +260,9 @@ impl RoomActors {
         user: UserId,
         op: RoomOp,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
-        let limit = self.0.forwarded_max;
         self.enter(
             self.shard_for_peer(&room),
             |lane| &lane.forwarded,
-            ("the shard's forwarded commands", limit),
             |answer, permit| ShardMessage::DecideForPeer {
                 room,
                 submit: Submit { user, op, answer, permit },
@@ -267,7 +281,6 @@ impl RoomActors {
         self.enter(
             self.shard_of(&room),
             |lane| &lane.typing,
-            TYPING,
             |answer, permit| ShardMessage::Typing {
                 room,
                 note: TypingNote { user, session, typing, answer, permit },
@@ -286,7 +299,6 @@ impl RoomActors {
         self.enter(
             self.shard_of(&room),
             |lane| &lane.typing,
-            TYPING,
             |answer, permit| ShardMessage::TypingForPeer {
                 room,
                 note: TypingNote { user, session, typing, answer, permit },
@@ -298,8 +310,7 @@ impl RoomActors {
     fn enter(
         &self,
         shard: ShardId,
-        places: impl Fn(&ShardLane) -> &Arc<Semaphore>,
-        (what, limit): (&'static str, usize),
+        places: impl Fn(&ShardLane) -> &LanePermits,
         message: impl FnOnce(ReplyTo<Outcome>, OwnedSemaphorePermit) -> ShardMessage,
     ) -> oneshot::Receiver<Result<Outcome, ActorError>> {
         let (answer, receiver) = ReplyTo::new();
@@ -307,12 +318,12 @@ impl RoomActors {
             answer.send(Err(no_such_shard()));
             return receiver;
         };
-        match places(lane).clone().try_acquire_owned() {
+        match places(lane).take() {
             Ok(permit) => {
                 // Without a router the message is dropped, and the reply in it reports that.
                 lane.router.cast(message(answer, permit));
             }
-            Err(_) => answer.send(Err(ActorError::Overloaded { what, limit })),
+            Err(error) => answer.send(Err(error)),
         }
         receiver
     }
@@ -364,9 +375,7 @@ impl RoomActors {
         wanted: PageRequest,
     ) -> Result<EventPage, ActorError> {
         let lane = self.lane(self.shard_of(&room)).ok_or_else(no_such_shard)?;
-        let Ok(permit) = lane.reads.clone().try_acquire_owned() else {
-            return Err(ActorError::Overloaded { what: "the shard's reads", limit: self.0.reads_max });
-        };
+        let permit = lane.reads.take()?;
         let (answer, receiver) = ReplyTo::new();
         let message = RoomMessage::Read(ReadPage { wanted, reader: PageReader { from, answer, permit } });
         lane.router.cast(ShardMessage::Route { room, message });

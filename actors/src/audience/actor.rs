@@ -32,7 +32,7 @@ use crate::counters::ActorCounters;
 use crate::feed_subscription::{FeedMessage, forward_feed};
 use crate::frame_encoder::FrameEncoder;
 use crate::linked_tasks::LinkedTasks;
-use crate::options::ActorOptions;
+use crate::options::{ActorOptions, shard_share};
 use crate::session_ends::SessionEnds;
 use crate::shed::ShedClass;
 
@@ -44,8 +44,8 @@ const PAGE_BYTES: usize = 256 * 1024;
 const TAILS_AT_ONCE: usize = 1_000;
 /// From this retry delay on a failed read is logged as a warning: right after the start no shard can be read.
 const LASTS_MS: u64 = 2_000;
-/// Concurrent reads for one shard's audience.
-const READS_AT_ONCE: usize = 4;
+/// Concurrent reads for audiences. Each shard has its [`shard_share`].
+const READS_AT_ONCE: usize = 32;
 
 /// The audience of one shard. The node's supervisor starts and restarts it.
 pub(crate) struct Audience;
@@ -92,8 +92,10 @@ impl Actor for Audience {
         let feed = parts.cluster.feed(parts.shard)?;
         let complete_at = Some(parts.cluster.feed_complete_at(parts.shard)?);
         let tasks = LinkedTasks::new(&*parts.cluster, myself.get_cell());
-        let people = UserEventTask::start(&tasks, parts.clone(), Arc::clone(&seats), options.user_news_max);
-        let read_pushes = ReadPushes::start(&tasks, parts.clone(), options.user_news_max);
+        let shards = parts.cluster.slots().shards();
+        let news_max = shard_share(options.user_news_max, shards);
+        let people = UserEventTask::start(&tasks, parts.clone(), Arc::clone(&seats), news_max);
+        let read_pushes = ReadPushes::start(&tasks, parts.clone(), news_max);
         let ends = SessionEnds {
             cluster: Arc::clone(&parts.cluster),
             hubs: parts.hubs.clone(),
@@ -107,7 +109,8 @@ impl Actor for Audience {
             shortcut.takes(&fed) || to.cast(AudienceMessage::Fed(fed)).is_ok()
         });
         let feed = tasks.start("audience's feed", feed);
-        let (reads, reach) = (Arc::new(Semaphore::new(READS_AT_ONCE)), FeedProgress::default());
+        let (reads, reach) =
+            (Arc::new(Semaphore::new(shard_share(READS_AT_ONCE, shards))), FeedProgress::default());
         let (receipts, sizes) = (PendingReceipts::default(), ChangedCounts::default());
         let mut state = AudienceState {
             audience: seats,
@@ -121,7 +124,7 @@ impl Actor for Audience {
             interest: FeedInterest::default(),
             receipts,
             sizes,
-            early: EarlyFrames::default(),
+            early: EarlyFrames::new(shards),
             timer: ProgressTimer::start(&tasks, myself.clone()),
             _feed: feed,
         };

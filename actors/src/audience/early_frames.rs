@@ -5,16 +5,19 @@ use std::collections::{BTreeMap, VecDeque};
 use bytes::Bytes;
 use madang_model::id::RoomId;
 
-/// Bytes that wait in one shard at most; more frames are dropped.
-const BYTES_MAX: usize = 1024 * 1024;
+use crate::options::shard_share;
+
+/// Bytes that wait at most; more frames are dropped. Each shard has its [`shard_share`].
+const BYTES_MAX: usize = 8 * 1024 * 1024;
 /// A frame is dropped at this tick after it came.
 const TICKS_MAX: u64 = 3;
 
 /// The waiting frames of one shard, in their order for each room.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct EarlyFrames {
     rooms: BTreeMap<RoomId, VecDeque<EarlyFrame>>,
     bytes: usize,
+    bytes_max: usize,
     ticks: u64,
 }
 
@@ -26,6 +29,11 @@ struct EarlyFrame {
 }
 
 impl EarlyFrames {
+    /// For one of so many shards.
+    pub(super) fn new(shards: u16) -> Self {
+        Self { rooms: BTreeMap::new(), bytes: 0, bytes_max: shard_share(BYTES_MAX, shards), ticks: 0 }
+    }
+
     /// Whether no frame waits.
     pub(super) fn is_empty(&self) -> bool {
         self.rooms.is_empty()
@@ -38,7 +46,7 @@ impl EarlyFrames {
 
     /// Keeps a frame until the room's event `after_seq` is delivered.
     pub(super) fn add(&mut self, room: RoomId, after_seq: u64, frame: Bytes) {
-        if self.bytes < BYTES_MAX {
+        if self.bytes < self.bytes_max {
             self.bytes += frame.len();
             self.rooms.entry(room).or_default().push_back(EarlyFrame { after_seq, frame, tick: self.ticks });
         }
@@ -76,7 +84,7 @@ mod tests {
 
     #[test]
     fn frames_wait_for_their_event_within_limits_of_time_and_bytes() {
-        let mut early = EarlyFrames::default();
+        let mut early = EarlyFrames::new(1);
         early.add(ROOM, 1, Bytes::from_static(b"a"));
         early.add(ROOM, 2, Bytes::from(vec![0; BYTES_MAX]));
         early.add(ROOM, 2, Bytes::from_static(b"too much"));

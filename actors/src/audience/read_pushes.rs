@@ -9,9 +9,10 @@ use tokio::sync::mpsc;
 
 use super::user_events::UserEventParts;
 use crate::linked_tasks::LinkedTasks;
+use crate::options::shard_share;
 
-/// Rooms that are counted at the same time.
-const COUNTS_AT_ONCE: usize = 32;
+/// Rooms that are counted at the same time. Each shard has its [`shard_share`].
+const COUNTS_AT_ONCE: usize = 256;
 
 /// The handle of the task, which ends when this is dropped.
 pub(super) struct ReadPushes {
@@ -24,10 +25,10 @@ impl ReadPushes {
     /// Starts the task.
     pub(super) fn start(tasks: &LinkedTasks, parts: UserEventParts, waiting_max: usize) -> Self {
         let (waiting, mut heard) = mpsc::channel(waiting_max.max(1));
-        let own = parts.clone();
+        let (own, at_once) = (parts.clone(), shard_share(COUNTS_AT_ONCE, parts.cluster.slots().shards()));
         let task = async move {
             let heard = stream::poll_fn(|context| heard.poll_recv(context));
-            heard.for_each_concurrent(COUNTS_AT_ONCE, |(user, room)| own.count_and_push(user, room)).await;
+            heard.for_each_concurrent(at_once, |(user, room)| own.count_and_push(user, room)).await;
         };
         Self { parts, waiting, _task: tasks.start("read pushes", task) }
     }

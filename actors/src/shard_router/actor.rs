@@ -18,6 +18,7 @@ use super::wire::Response;
 use crate::error::ActorError;
 use crate::feed_subscription::{FeedMessage, forward_feed};
 use crate::linked_tasks::LinkedTasks;
+use crate::options::shard_share;
 use crate::room::{Owner, OwnerArguments, RoomMessage, ShardContext, Submit, TypingNote};
 use crate::shard_router::wire;
 
@@ -64,8 +65,8 @@ impl Actor for ShardRouter {
         let tasks = LinkedTasks::new(&*around.cluster, myself.get_cell());
         let feed = tasks.start("router's feed", feed);
         let mut leader = around.cluster.leader(around.shard)?;
-        let course =
-            CommandRoute::new(*leader.borrow_and_update(), options.leader_queue_max, options.leader_wait_ms);
+        let queue_max = shard_share(options.leader_queue_max, around.cluster.slots().shards());
+        let course = CommandRoute::new(*leader.borrow_and_update(), queue_max, options.leader_wait_ms);
         let to = myself.clone();
         let leader = tasks.start("router's leader", async move {
             while leader.changed().await.is_ok() {
