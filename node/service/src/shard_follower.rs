@@ -30,8 +30,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(25);
 pub(crate) trait GatheredFeed: Default {
     fn add(&mut self, event: &ShardEvent);
 
-    /// For how long after the first batch more are gathered. `None`: there is enough.
-    fn gathers_for(&self) -> Option<Duration>;
+    /// For how long after the first batch more are gathered, in a cluster of so many shards. `None`: there is enough.
+    fn gathers_for(&self, shards: u16) -> Option<Duration>;
 
     /// Returns false if the feed has skipped events.
     fn add_batch(&mut self, batch: &FeedBatch) -> bool {
@@ -49,12 +49,18 @@ pub(crate) trait GatheredFeed: Default {
 pub(crate) struct ShardFollower {
     feed: Receiver<FeedBatch>,
     changes: ShardChanges,
+    /// How many the cluster had when the subscription began.
+    shards: u16,
 }
 
 impl ShardFollower {
     /// Must be called before the logs are read.
     pub(crate) fn subscribe(cluster: &Cluster, shard: ShardId) -> Result<Self, ClusterError> {
-        Ok(Self { feed: cluster.feed(shard)?, changes: cluster.changes(shard)? })
+        Ok(Self {
+            feed: cluster.feed(shard)?,
+            changes: cluster.changes(shard)?,
+            shards: cluster.slots().shards(),
+        })
     }
 
     /// The next events. They are empty if none arrive before the [next look](ShardChanges::next_look), so that the caller
@@ -64,12 +70,13 @@ impl ShardFollower {
         pause: Duration,
         has_work: bool,
     ) -> Option<G> {
-        gather(&mut self.feed, self.changes.next_look(pause, has_work)).await
+        gather(&mut self.feed, self.shards, self.changes.next_look(pause, has_work)).await
     }
 }
 
 async fn gather<G: GatheredFeed>(
     feed: &mut Receiver<FeedBatch>,
+    shards: u16,
     next_look: impl Future<Output = ()>,
 ) -> Option<G> {
     let mut gathered = G::default();
@@ -80,7 +87,7 @@ async fn gather<G: GatheredFeed>(
     };
     let begun = Instant::now();
     while gathered.add_batch(&batch) {
-        let Some(gathers_for) = gathered.gathers_for() else { return Some(gathered) };
+        let Some(gathers_for) = gathered.gathers_for(shards) else { return Some(gathered) };
         let Some(next) = next_before(begun + gathers_for, feed).await else { return Some(gathered) };
         batch = next.ok()?;
     }
@@ -126,7 +133,7 @@ mod tests {
             self.0 += 1;
         }
 
-        fn gathers_for(&self) -> Option<Duration> {
+        fn gathers_for(&self, _shards: u16) -> Option<Duration> {
             (self.0 < 3).then_some(Duration::ZERO)
         }
     }
@@ -139,7 +146,7 @@ mod tests {
             sender.send(FeedBatch { shard: ShardId(0), events: Arc::new(vec![event]) }).unwrap();
         }
         let _open = (!script.ends_with('.')).then_some(sender);
-        gather(&mut feed, next_look).await
+        gather(&mut feed, 1, next_look).await
     }
 
     #[tokio::test]

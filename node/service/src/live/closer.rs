@@ -5,6 +5,7 @@ use std::sync::Weak;
 use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
+use madang_actors::options::shard_share;
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -19,8 +20,8 @@ use super::wire::{LiveAsk, LiveRequest};
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Senders that are read at once: so few are read on the calling thread, and most shards have none.
 const READ_AT_ONCE: usize = 32;
-/// Messages of one shard that are being closed at the same time.
-const CLOSED_AT_ONCE: usize = 64;
+/// Messages that are being closed at the same time. Each shard has its [`shard_share`].
+const CLOSED_AT_ONCE: usize = 512;
 
 /// A message about which something must be done.
 struct DueMessage {
@@ -77,7 +78,8 @@ impl LiveShared {
                 tracing::debug!(%shard, %error, "a live message is closed later");
             }
         };
-        stream::iter(found).for_each_concurrent(CLOSED_AT_ONCE, settle).await;
+        let at_once = shard_share(CLOSED_AT_ONCE, self.cluster.slots().shards());
+        stream::iter(found).for_each_concurrent(at_once, settle).await;
         Ok(has_open)
     }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use madang_actors::options::shard_share;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{Blocked, EventBody, Extra, MemberState, Relation};
 use madang_rules::command::MarkerMove;
@@ -15,9 +16,9 @@ use crate::shard_follower::GatheredFeed;
 
 /// From so many events on, they are gathered for so long …
 const GATHERED_FOR: [(usize, Duration); 3] =
-    [(0, Duration::from_millis(50)), (10, Duration::from_millis(250)), (100, Duration::from_secs(1))];
-/// … or until so many events and read markers are kept.
-const GATHERED_MAX: usize = 1_000;
+    [(0, Duration::from_millis(50)), (80, Duration::from_millis(250)), (800, Duration::from_secs(1))];
+/// … or until so many events and read markers are kept. Of all these numbers, each shard has its [`shard_share`].
+const GATHERED_MAX: usize = 8_000;
 
 /// The newest moves of a user's read markers in a room that are kept.
 const MOVES_MAX: usize = 16;
@@ -67,9 +68,10 @@ impl GatheredFeed for GatheredEvents {
         }
     }
 
-    fn gathers_for(&self) -> Option<Duration> {
-        let step = GATHERED_FOR.iter().rfind(|(from, _)| self.count >= *from)?;
-        (self.events.len() + self.reads.len() + self.users.len() < GATHERED_MAX).then_some(step.1)
+    fn gathers_for(&self, shards: u16) -> Option<Duration> {
+        let step = GATHERED_FOR.iter().rfind(|(from, _)| self.count.max(1) >= shard_share(*from, shards))?;
+        let kept = self.events.len() + self.reads.len() + self.users.len();
+        (kept < shard_share(GATHERED_MAX, shards)).then_some(step.1)
     }
 }
 
@@ -147,9 +149,16 @@ mod tests {
 
     #[test]
     fn a_busy_shard_is_gathered_for_longer_unless_much_has_to_be_kept() {
-        let in_one_room = |count| gathered((1..=count).map(|seq| message(1, seq, seq))).gathers_for();
+        let in_one_room = |count| gathered((1..=count).map(|seq| message(1, seq, seq))).gathers_for(8);
         let waits = [1, 9, 10, 99, 100, 5_000].map(|count| in_one_room(count).unwrap().as_millis());
         assert_eq!(waits, [50, 50, 250, 250, 1_000, 1_000]);
-        assert_eq!(gathered((0..500).map(|room| message(room, 1, room.into()))).gathers_for(), None);
+        assert_eq!(gathered((0..500).map(|room| message(room, 1, room.into()))).gathers_for(8), None);
+    }
+
+    #[test]
+    fn a_single_shard_is_busy_with_as_many_events_as_eight_together() {
+        let in_one_room = |count| gathered((1..=count).map(|seq| message(1, seq, seq))).gathers_for(1);
+        let waits = [0, 79, 80, 799, 800].map(|count| in_one_room(count).unwrap().as_millis());
+        assert_eq!(waits, [50, 50, 250, 250, 1_000]);
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::options::shard_share;
 use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::UserId;
 use madang_model::row::{Blocked, NotificationReason as Reason, RoomNotifications};
@@ -18,8 +19,8 @@ use super::quiet_hours::is_quiet;
 use super::wire::{RoomRead, UserNotice};
 use crate::validity::current;
 
-/// What follows for so many users waits for its turn at the same time.
-const STORED_AT_ONCE: usize = 8;
+/// What follows for so many users waits for its turn at the same time. Each shard has its [`shard_share`].
+const STORED_AT_ONCE: usize = 64;
 /// How long a command keeps the next one waiting. One message can call many people, and all that follows from it at
 /// once would delay the messages of others; but a slow log must not delay calls for long.
 const TURN: Duration = Duration::from_millis(2);
@@ -34,8 +35,9 @@ impl NotificationsShared {
         reads: Vec<RoomRead>,
         notices: Vec<UserNotice>,
     ) -> Result<(), ClusterError> {
+        let at_once = shard_share(STORED_AT_ONCE, self.parts.cluster.slots().shards());
         let read = stream::iter(reads).map(|read| self.take_read(read));
-        read.buffer_unordered(STORED_AT_ONCE).try_collect::<()>().await?;
+        read.buffer_unordered(at_once).try_collect::<()>().await?;
         let callees = self.callees(notices).await?;
         // Only whoever can be called is asked about.
         let looked_at = |(callee, notice): &(CalleeSettings, UserNotice)| {
@@ -52,7 +54,7 @@ impl NotificationsShared {
             (notice, decide(facts, self.options.later))
         });
         let stored = decided.map(|(notice, decision)| self.follow(notice, decision));
-        stream::iter(stored).buffer_unordered(STORED_AT_ONCE).try_collect().await
+        stream::iter(stored).buffer_unordered(at_once).try_collect().await
     }
 
     /// The settings of those whom the notices concern, who all had one shard. Rows that are behind, as after a start,

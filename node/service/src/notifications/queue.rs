@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use madang_actors::options::shard_share;
 use madang_cluster::ClusterError;
 use madang_model::id::{ShardId, UserId};
 use madang_model::row::{NotificationSubject, QueuedPushRow, Switch};
@@ -18,10 +19,10 @@ use super::delivery::{PAUSE_MAX, pause_after};
 
 /// How long until the next look at a queue that is not empty, if nothing wakes it.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(2);
-/// Notifications of one shard that are under way at the same time …
-const AT_ONCE: usize = 128;
-/// … and how many are read to find them: those under way stay in the queue.
-const READ_AT_ONCE: usize = 4 * AT_ONCE;
+/// Notifications that are under way at the same time. Each shard has its [`shard_share`].
+const AT_ONCE: usize = 1_024;
+/// So many times as many are read to find them: those under way stay in the queue.
+const READ_FACTOR: usize = 4;
 /// By so much the clocks of two nodes may differ although both are right.
 const CLOCKS_DIFFER_BY: Duration = Duration::from_secs(5);
 
@@ -53,7 +54,7 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
             Some(done) = running.tasks.join_next() => {
                 running.finish(done.ok());
                 // The queue is read once for many, not for each one that ends.
-                if running.left_some && running.keys.len() <= AT_ONCE / 2 {
+                if running.left_some && running.keys.len() <= now.pushes_at_once() / 2 {
                     look_at = Some(Instant::now());
                 }
             }
@@ -88,6 +89,10 @@ impl Running {
 }
 
 impl NotificationsShared {
+    fn pushes_at_once(&self) -> usize {
+        shard_share(AT_ONCE, self.parts.cluster.slots().shards())
+    }
+
     /// Starts what is due. Returns how soon to look again; `None`: the queue is empty.
     async fn start_due(
         self: &Arc<Self>,
@@ -97,11 +102,12 @@ impl NotificationsShared {
         while let Some(done) = running.tasks.try_join_next() {
             running.finish(done.ok());
         }
-        running.left_some = running.keys.len() >= AT_ONCE;
+        let at_once = self.pushes_at_once();
+        running.left_some = running.keys.len() >= at_once;
         if running.left_some {
             return Ok(Some(LOOK_AGAIN_AFTER));
         }
-        let queue = self.parts.cluster.reader_now(shard)?.push_queue(READ_AT_ONCE).await?;
+        let queue = self.parts.cluster.reader_now(shard)?.push_queue(READ_FACTOR * at_once).await?;
         let was_ahead = !queue.is_empty() && self.parts.cluster.was_clock_ahead(shard)?;
         if !was_ahead {
             running.tried_since = HashSet::new();
@@ -117,7 +123,7 @@ impl NotificationsShared {
                 next = next.min(Some(wait));
                 continue;
             }
-            if running.keys.len() >= AT_ONCE {
+            if running.keys.len() >= at_once {
                 running.left_some = true;
                 break;
             }

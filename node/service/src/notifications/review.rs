@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_actors::options::shard_share;
 use madang_cluster::{Cluster, ClusterError};
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
@@ -21,7 +22,9 @@ use crate::validity::current;
 
 /// How long an entry stays in an inbox.
 const ENTRY_MS_MAX: u64 = 30 * 24 * 3600 * 1_000;
-/// Users who are reviewed at the same time, and entries of one user.
+/// Users who are reviewed at the same time. Each shard has its [`shard_share`].
+const REVIEWED_AT_ONCE: usize = 64;
+/// Entries of one user that are judged at the same time.
 const JUDGED_AT_ONCE: usize = 8;
 
 /// Whether an entry has been in its inbox for too long at `now_ms`.
@@ -87,7 +90,7 @@ impl NotificationsShared {
         }
         let shards = SharedReaders::new(cluster);
         let done = stream::iter(due).map(|asked| self.take_review(asked, shards.clone()));
-        done.buffer_unordered(JUDGED_AT_ONCE).try_collect().await
+        done.buffer_unordered(shard_share(REVIEWED_AT_ONCE, cluster.slots().shards())).try_collect().await
     }
 
     async fn take_review(

@@ -55,7 +55,7 @@ impl GatheredFeed for EventsToIndex {
         }
     }
 
-    fn gathers_for(&self) -> Option<Duration> {
+    fn gathers_for(&self, _shards: u16) -> Option<Duration> {
         (self.0.len() < GATHERED_MAX).then_some(GATHERED_FOR)
     }
 }

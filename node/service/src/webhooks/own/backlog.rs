@@ -5,13 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use madang_actors::options::shard_share;
 use madang_model::id::{RoomId, UserId};
 use tokio::time::Instant;
 
 use crate::webhooks::receiver::{CLUSTER_AGAIN_AFTER, pause_after};
 
-/// The rooms of one shard in which one webhook has a turn at the same time.
-const ROOMS_AT_ONCE: usize = 32;
+/// The rooms in which one webhook has a turn at the same time. Each shard has its [`shard_share`].
+const ROOMS_AT_ONCE: usize = 256;
 
 /// How a turn ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,8 +32,10 @@ pub(super) enum WebhookTurnEnd {
 }
 
 /// At most one entry for each webhook and room.
-#[derive(Default)]
-pub(super) struct WebhookBacklog(BTreeMap<UserId, OwnerBacklog>);
+pub(super) struct WebhookBacklog {
+    owners: BTreeMap<UserId, OwnerBacklog>,
+    rooms_at_once: usize,
+}
 
 #[derive(Default)]
 struct OwnerBacklog {
@@ -60,13 +63,18 @@ enum TurnState {
 }
 
 impl WebhookBacklog {
+    /// For one of so many shards.
+    pub(super) fn new(shards: u16) -> Self {
+        Self { owners: BTreeMap::new(), rooms_at_once: shard_share(ROOMS_AT_ONCE, shards) }
+    }
+
     pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.owners.is_empty()
     }
 
     /// A room has new events. The pause after a failure goes on.
     pub(super) fn wake(&mut self, owner: &UserId, room: RoomId, now: Instant) {
-        let backlog = self.0.entry(owner.clone()).or_default();
+        let backlog = self.owners.entry(owner.clone()).or_default();
         match backlog.rooms.get(&room).copied() {
             None => backlog.put(room, 0, TurnState::Due(now)),
             Some(WaitingRoom { failures, turn }) => match turn {
@@ -79,7 +87,7 @@ impl WebhookBacklog {
 
     /// Ends all pauses of a webhook: it has a new address.
     pub(super) fn hurry(&mut self, owner: &UserId, now: Instant) {
-        if let Some(backlog) = self.0.get_mut(owner) {
+        if let Some(backlog) = self.owners.get_mut(owner) {
             backlog.hurry(now);
         }
     }
@@ -87,8 +95,8 @@ impl WebhookBacklog {
     /// The turns that begin now. Each must be [ended](Self::end).
     pub(super) fn begin(&mut self, now: Instant) -> Vec<(UserId, RoomId)> {
         let mut begun = Vec::new();
-        for (owner, backlog) in &mut self.0 {
-            while let Some((_, room)) = backlog.next().filter(|(at, _)| *at <= now) {
+        for (owner, backlog) in &mut self.owners {
+            while let Some((_, room)) = backlog.next(self.rooms_at_once).filter(|(at, _)| *at <= now) {
                 backlog.put(room, backlog.failures(room), TurnState::Running);
                 begun.push((owner.clone(), room));
             }
@@ -98,11 +106,11 @@ impl WebhookBacklog {
 
     /// When the next turn begins, unless one ends or an event comes before.
     pub(super) fn next_at(&self) -> Option<Instant> {
-        self.0.values().filter_map(OwnerBacklog::next).map(|(at, _)| at).min()
+        self.owners.values().filter_map(|backlog| backlog.next(self.rooms_at_once)).map(|(at, _)| at).min()
     }
 
     pub(super) fn end(&mut self, owner: &UserId, room: RoomId, end: WebhookTurnEnd, now: Instant) {
-        let Some(backlog) = self.0.get_mut(owner) else { return };
+        let Some(backlog) = self.owners.get_mut(owner) else { return };
         let Some(WaitingRoom { failures, turn }) = backlog.rooms.remove(&room) else { return };
         let (more, pause) = (failures.saturating_add(1), pause_after(failures));
         match (end, turn) {
@@ -127,15 +135,15 @@ impl WebhookBacklog {
             }
         }
         if backlog.rooms.is_empty() {
-            self.0.remove(owner);
+            self.owners.remove(owner);
         }
     }
 }
 
 impl OwnerBacklog {
     /// The room whose turn is next, if one more may run.
-    fn next(&self) -> Option<(Instant, RoomId)> {
-        self.due.first().copied().filter(|_| self.rooms.len() < self.due.len() + ROOMS_AT_ONCE)
+    fn next(&self, rooms_at_once: usize) -> Option<(Instant, RoomId)> {
+        self.due.first().copied().filter(|_| self.rooms.len() < self.due.len() + rooms_at_once)
     }
 
     fn failures(&self, room: RoomId) -> u32 {
@@ -177,7 +185,7 @@ mod tests {
 
     #[test]
     fn a_room_has_one_turn_at_a_time_and_one_more_for_an_event_that_came_meanwhile() {
-        let (mut backlog, bot, now) = (WebhookBacklog::default(), user("helper"), Instant::now());
+        let (mut backlog, bot, now) = (WebhookBacklog::new(8), user("helper"), Instant::now());
         backlog.wake(&bot, room(1), now);
         assert_eq!(begun(&mut backlog, now), [1]);
         backlog.wake(&bot, room(1), now);
@@ -190,17 +198,24 @@ mod tests {
 
     #[test]
     fn a_slow_webhook_has_few_turns_at_once_and_holds_up_no_other() {
-        let (mut backlog, slow, now) = (WebhookBacklog::default(), user("slow"), Instant::now());
+        let (mut backlog, slow, now) = (WebhookBacklog::new(8), user("slow"), Instant::now());
         (0..100).for_each(|number| backlog.wake(&slow, room(number), now));
-        assert_eq!((begun(&mut backlog, now).len(), backlog.next_at()), (ROOMS_AT_ONCE, None));
+        assert_eq!((begun(&mut backlog, now).len(), backlog.next_at()), (32, None));
         backlog.wake(&user("other"), room(200), now);
         backlog.end(&slow, room(0), WebhookTurnEnd::Failed(Duration::ZERO), now);
         assert_eq!(begun(&mut backlog, now), [200, 32]);
     }
 
     #[test]
+    fn a_single_shard_has_as_many_turns_at_once_as_eight_together() {
+        let (mut backlog, bot, now) = (WebhookBacklog::new(1), user("helper"), Instant::now());
+        (0..300_u128).for_each(|number| backlog.wake(&bot, RoomId(number.to_be_bytes()), now));
+        assert_eq!(backlog.begin(now).len(), 8 * 32);
+    }
+
+    #[test]
     fn events_end_the_pause_of_a_suspension_and_a_success_those_of_failures() {
-        let (mut backlog, bot, now) = (WebhookBacklog::default(), user("helper"), Instant::now());
+        let (mut backlog, bot, now) = (WebhookBacklog::new(8), user("helper"), Instant::now());
         let ends = [
             WebhookTurnEnd::Failed(Duration::ZERO),
             WebhookTurnEnd::Failed(60 * SECOND),

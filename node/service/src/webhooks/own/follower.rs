@@ -36,8 +36,8 @@ const READ_AT_ONCE: usize = 32;
 pub(super) async fn run(shared: Arc<OwnWebhooksShared>, shard: ShardId) {
     let Ok(mut changes) = shared.cluster().changes(shard) else { return };
     loop {
-        let follower =
-            OwnWebhookFollower { shared: &shared, shard, backlog: Mutex::default(), woken: Notify::new() };
+        let backlog = Mutex::new(WebhookBacklog::new(shared.cluster().slots().shards()));
+        let follower = OwnWebhookFollower { shared: &shared, shard, backlog, woken: Notify::new() };
         if follower.leads() {
             tokio::select! {
                 biased;
@@ -207,7 +207,7 @@ impl GatheredFeed for ChangedRooms {
     }
 
     /// Takes only the batches that are already there, so the first event after a pause is posted at once.
-    fn gathers_for(&self) -> Option<Duration> {
+    fn gathers_for(&self, _shards: u16) -> Option<Duration> {
         Some(Duration::ZERO)
     }
 }
