@@ -18,8 +18,8 @@ scripts![
 ];
 
 /// The bounds: the least number of commands in an entry, and the most of everything else.
-const ONE_SHARD: Counts = Counts { commands: 4.0, syncs: 1.0, peer_messages: 3.0, socket_writes: 3.1 };
-const EIGHT_SHARDS: Counts = Counts { commands: 1.5, syncs: 2.0, peer_messages: 6.0, socket_writes: 3.1 };
+const ONE_SHARD: Counts = Counts { commands: 20.0, syncs: 0.15, peer_messages: 2.0, socket_writes: 1.8 };
+const EIGHT_SHARDS: Counts = Counts { commands: 4.0, syncs: 0.3, peer_messages: 3.0, socket_writes: 1.8 };
 
 /// Each has one message under way, in a room of two.
 const SENDERS: usize = 48;
