@@ -25,8 +25,13 @@ before(async () => {
   await openForBoth([minji], TITLE);
   await fill(scene.host, scene.rooms[0], 40, (n) => `earlier ${n}`);
   await minji.hears('earlier 40');
+  // The bot's first message would bring this line a moment later, which moves all rows below it by a fraction of a pixel.
+  await bot.post(`rooms/${scene.rooms[0]}/read`, { seq: await seqOf('earlier 40') });
+  await minji.rowOf('earlier 40').locator('.receipts').waitFor();
 });
 after(() => scene?.end());
+
+const seqOf = async (text) => Number(await minji.rowOf(text).getAttribute('data-seq'));
 
 /** The bot opens a message, and keeps it open until `finish` or `leave`. */
 async function answer(t, cid, more = {}) {
@@ -82,6 +87,25 @@ test('who scrolls up, even a little, keeps their place', async (t) => {
   await row.getByText('first').waitFor();
   await minji.page.locator('.scroll').evaluate((el) => el.scrollBy(0, -10));
   await minji.page.locator('[data-do=jump]').waitFor();
+  const { y } = await row.boundingBox();
+  await live.append(LINES);
+  await row.getByText('line 24').waitFor();
+  assert.equal((await row.boundingBox()).y, y);
+  await live.finish();
+  await minji.page.locator('[data-do=jump]').click();
+});
+
+test('who has scrolled up a little keeps their place when a message above the view grows', async (t) => {
+  const live = await answer(t, 'above');
+  await live.append('first');
+  const row = live.row(minji);
+  await row.getByText('first').waitFor();
+  await minji.page.locator('.scroll').evaluate((el) => el.scrollBy(0, -10));
+  await minji.page.locator('[data-do=jump]').waitFor();
+  await scene.host.post(`${messages}/${await seqOf('earlier 40')}/reactions`, { emoji: '👍' });
+  await minji.rowOf('earlier 40').locator('.reaction').first().waitFor();
+  await minji.painted();
+  assert.ok(await minji.page.locator('[data-do=jump]').isVisible(), 'the view does not follow the end again');
   const { y } = await row.boundingBox();
   await live.append(LINES);
   await row.getByText('line 24').waitFor();

@@ -5,7 +5,7 @@ const END_PX = 48;
 
 /** `numbered()` returns the elements that have a seq. */
 export function createScrollAnchor(scroll, numbered) {
-  /** Where the end was when the page last scrolled there. */
+  /** Where the end was when the page last scrolled there. It moves with the rows when something above them changes. */
   let endTop = 0;
 
   function toEnd() {
@@ -45,6 +45,7 @@ export function createScrollAnchor(scroll, numbered) {
     const moved = textTop(rows.get(fixed.seq)) - fixed.top;
     // Any assignment ends a swipe that is still rolling.
     if (moved !== 0) scroll.scrollTop += moved;
+    endTop += moved;
   }
 
   return { toEnd, isAtEnd, visibleRows, restorePosition };
