@@ -16,6 +16,7 @@ const DIST = path.join(SOURCES, 'dist');
 /** The SDK is written in TypeScript, which browsers do not run. */
 const SDK = path.join(SOURCES, 'js/sdk.js');
 const SDK_EXPORTS = `export { applyToMessage, applyToRoom, BaseClient, countNotRead, lastInRoom, LiveTexts, MadangError, withOwnVote } from './index.js';
+export { READS } from './api.js';
 export { post, request } from './connection/http.js';
 export { reconnectDelayMs } from './connection/reconnect.js';
 export { Reread } from './connection/reread.js';

@@ -1,11 +1,11 @@
 // While a shard cannot be read, the page works with the other rooms and says what is missing. It recovers by itself.
 
 import assert from 'node:assert/strict';
-import { signedUp } from './api.mjs';
+import { createClient, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { test } from './harness.mjs';
 import { startNodes } from './node.mjs';
-import { personAt } from './person.mjs';
+import { personAt, until } from './person.mjs';
 import { shardOfRoom, shardOfUser } from './shards.mjs';
 
 const SHARDS = 6;
@@ -91,10 +91,22 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
   await known.page.locator('.message').getByText('written meanwhile').waitFor();
 
   await restart();
-  for (const person of [known, fresh]) await listNote(person).waitFor({ state: 'hidden', ...RECOVERY });
+  // The note is also hidden without a connection, and the node ends one that has begun without all rooms.
+  const recovered = 'body:has(.connection-status[data-state=online]) .sidebar .partial-note[hidden]';
+  for (const { page } of [known, fresh]) await page.locator(recovered).waitFor({ state: 'attached', ...RECOVERY });
   await roomNote.waitFor({ state: 'hidden' });
   await known.hears('welcome to the Attic');
   await known.rowOf('written meanwhile').waitFor(RECOVERY);
+  // This list reads all shards. They come back one by one, and for each node at another moment.
+  for (const node of nodes.urls)
+    await until('all shards are back', () =>
+      createClient(node, haru.token)
+        .get('open-rooms')
+        .then(
+          ({ partial }) => !partial,
+          () => false,
+        ),
+    );
   await fresh.page.locator('dialog [data-do=reload]').click();
   await fresh.page.locator('.open-rooms').getByText('Attic').waitFor();
   await fresh.page.locator('dialog .partial-note').waitFor({ state: 'hidden' });

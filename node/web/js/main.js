@@ -125,7 +125,7 @@ function reportSight(isInput) {
 /** These services keep state for one user, so each session gets new ones. */
 function sessionServices() {
   const activity = createActivity(store, call);
-  const sync = createSync(store, call, activity, sees);
+  const sync = createSync(store, call, activity, sees, userCall);
   const addresses = createFileAddresses(call, nodeUrl, files);
   return {
     activity,

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BaseClient } from '../../../node/web/js/sdk.js';
-import { createCall } from '../../../node/web/js/sync/client.js';
-import { fakeSockets } from '../../../sdk/typescript/tests/unit/fake-socket.mjs';
+import { createCall, createUserCall } from '../../../node/web/js/sync/client.js';
+import { fakeSockets, turns } from '../../../sdk/typescript/tests/unit/fake-socket.mjs';
 
 test('whatever ended the connection for good, calls say that there is none', async () => {
   const { FakeSocket, last } = fakeSockets();
@@ -17,4 +17,61 @@ test('whatever ended the connection for good, calls say that there is none', asy
   assert.equal(client.state.error.name, 'refused');
   await assert.rejects(asked, { name: 'offline', temporary: true });
   await assert.rejects(call('me'), { name: 'offline', temporary: true });
+});
+
+/** A client that is online, in simulated time. `comeBack()` lets it connect again after a break. */
+async function online(t) {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const { FakeSocket, last } = fakeSockets();
+  const client = new BaseClient('http://node', { WebSocket: FakeSocket });
+  t.after(() => client.close());
+  client.connect({ user: 'minji', token: 'md1.x' }).catch(() => {});
+  await last().welcome();
+  async function comeBack() {
+    await turns();
+    client.check();
+    await last().welcome();
+    await turns();
+  }
+  return { client, call: createUserCall(client), last, comeBack };
+}
+
+test('a read of the user waits for the connection, and is repeated after a break', async (t) => {
+  const { call, last, comeBack } = await online(t);
+  last().onclose({ code: 4003 });
+  const asked = call('open_rooms');
+  await comeBack();
+  assert.ok('open_rooms' in last().sent.at(-1));
+  last().onclose({ code: 4003 });
+  await comeBack();
+  last().say({ id: last().sent.at(-1).id, open_rooms: { rooms: [] } });
+  assert.deepEqual(await asked, { rooms: [] });
+});
+
+test('a read of the user fails if the connection stays away', async (t) => {
+  const { call, last } = await online(t);
+  last().onclose({ code: 4003 });
+  const asked = call('open_rooms');
+  await turns();
+  t.mock.timers.tick(15_000);
+  await assert.rejects(asked, { name: 'offline' });
+});
+
+test('a read of the user does not go on in the next session', async (t) => {
+  const { client, call, last } = await online(t);
+  last().onclose({ code: 4003 });
+  const refused = assert.rejects(call('open_rooms'), { name: 'offline' });
+  await turns();
+  client.connect({ user: 'haru', token: 'md1.y' }).catch(() => {});
+  await last().welcome({ user: 'haru' });
+  assert.ok(!last().sent.some((sent) => 'open_rooms' in sent));
+  await refused;
+});
+
+test('a change of the user is not repeated, and fails at once without a connection', async (t) => {
+  const { call, last } = await online(t);
+  const asked = call('join', { room: 'yard' });
+  last().onclose({ code: 4003 });
+  await assert.rejects(asked, { name: 'offline' });
+  await assert.rejects(call('join', { room: 'yard' }), { name: 'offline' });
 });

@@ -2,7 +2,7 @@
 
 import { language, token } from '../browser-storage.js';
 import { chooseLanguage, errorText, t, useLanguage } from '../i18n/index.js';
-import { createCall, createClient } from '../sync/client.js';
+import { createClient, createUserCall } from '../sync/client.js';
 import { authView } from '../views/accounts/login.js';
 import { closeDialogs } from '../views/shared/dialog.js';
 import { clearToasts, toast } from '../views/shared/toast.js';
@@ -16,7 +16,7 @@ let view = null;
 let ownToken = null;
 
 const app = {
-  call: createCall(client),
+  call: createUserCall(client),
   store: {
     get state() {
       return state;

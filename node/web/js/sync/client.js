@@ -1,6 +1,6 @@
 // The page's client: that of the SDK, with one connection for all tabs of the browser.
 
-import { BaseClient, MadangError } from '../sdk.js';
+import { BaseClient, MadangError, READS } from '../sdk.js';
 
 const CALL_TIMEOUT_MS = 15_000;
 /** After these the user must log in again. */
@@ -44,19 +44,38 @@ export const createCall =
     }
   };
 
-/** The same for what the user asks for, which nothing would ask again: it waits for a connection that is being made. */
+/**
+ * The same for what the user asks for, which nothing would ask again. A read waits for the connection, and is repeated
+ * after a break. A change waits only for a connection that is being made: the user must learn at once that it failed.
+ */
 export function createUserCall(client) {
   const call = createCall(client);
   return async (operation, fields) => {
-    if (client.state.state === 'connecting') await nextState(client);
-    return call(operation, fields);
+    const untilMs = Date.now() + CALL_TIMEOUT_MS;
+    if (!READS.includes(operation)) {
+      if (client.state.state === 'connecting') await nextState(client, ['online', 'waiting', 'closed'], untilMs);
+      return call(operation, fields);
+    }
+    for (;;) {
+      try {
+        return await call(operation, fields);
+      } catch (error) {
+        if (error.name !== 'offline' || client.state.state === 'closed') throw error;
+        // After `closed` the next connection may be that of another user.
+        if ((await nextState(client, ['online', 'closed'], untilMs)) !== 'online') throw error;
+      }
+    }
   };
 }
 
-const nextState = (client) =>
+/** Resolves with the first of these states that the client enters, or with null at `untilMs`. */
+const nextState = (client, states, untilMs) =>
   new Promise((resolve) => {
-    const stop = client.on('state', () => {
+    const end = (state) => {
       stop();
-      resolve();
-    });
+      clearTimeout(timer);
+      resolve(state);
+    };
+    const stop = client.on('state', ({ state }) => states.includes(state) && end(state));
+    const timer = setTimeout(() => end(null), Math.max(0, untilMs - Date.now()));
   });

@@ -17,8 +17,11 @@ const PEERS_LOADED = 20;
 const RETRY_MS = 1_500;
 const MEMBERSHIP = new Set(['joined', 'left', 'kicked', 'invited', 'role', 'banned', 'muted', 'unmuted']);
 
-/** `sees(part)` tells whether somebody sees the open 'room' or 'thread' now. */
-export function createSync(store, call, activity = NO_ACTIVITY, sees = () => false) {
+/**
+ * `sees(part)` tells whether somebody sees the open 'room' or 'thread' now. `userCall` reads what the next connection
+ * would not read again (sync/client.js).
+ */
+export function createSync(store, call, activity = NO_ACTIVITY, sees = () => false, userCall = call) {
   const filling = new Set();
   const refreshing = new Set();
   /** Whether the state is older than the cursor of the connection. */
@@ -149,7 +152,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   async function loadRooms(first, before) {
     const next = first ? {} : { next: store.state.nextRooms };
-    const answer = await call('rooms', { limit: ROOMS_PAGE, ...next });
+    const answer = await (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next });
     store.dispatch({ type: 'rooms_loaded', first, before, ...answer });
     if (first || answer.stale) rereads.rooms.after(answer);
   }
@@ -184,9 +187,9 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     }
   }
 
-  async function history(room, where) {
+  async function history(room, where, read = call) {
     try {
-      const page = await historyPastVotes(call, { room, limit: PAGE, ...where });
+      const page = await historyPastVotes(read, { room, limit: PAGE, ...where });
       if (page.stale) foundStale(room);
       return page;
     } catch (error) {
@@ -235,7 +238,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   /** Replaces the window by a page around one message. If it stands only in its thread, this returns it instead. */
   async function loadAround(room, seq) {
-    const { events, more } = await history(room, { around: seq });
+    const { events, more } = await history(room, { around: seq }, userCall);
     const message = events.find((event) => event.seq === seq);
     if (message !== undefined && isOnlyInThread(message)) return message;
     store.dispatch({ type: 'page_loaded', room, where: 'around', events, more });
@@ -307,7 +310,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   async function loadMembers(room, more = false) {
     const next = more ? { next: store.state.members.get(room)?.next } : {};
-    const answer = await call('members', { room, limit: MEMBERS_PAGE, ...next });
+    const answer = await (more ? userCall : call)('members', { room, limit: MEMBERS_PAGE, ...next });
     store.dispatch({ type: 'members_loaded', room, first: !more, ...answer });
     if (room === store.state.open && (!more || answer.stale)) rereads.members.after(answer);
   }

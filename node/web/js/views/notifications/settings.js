@@ -66,7 +66,7 @@ const needsInstall = () =>
 
 async function loadAccount(app, el) {
   try {
-    const settings = await app.notifications.loadSettings();
+    const settings = await app.notifications.loadSettings(app.call('notification_settings'));
     const noPush = settings.web_push_key === undefined ? [h('p', { class: 'hint' }, t('notifications.noPush'))] : [];
     el.replaceChildren(
       ...noPush,
