@@ -22,7 +22,7 @@ use tokio::sync::{broadcast, oneshot};
 
 use super::applied::AppliedWatch;
 use super::early_election::EarlyElection;
-use super::entry::{decode, encode};
+use super::entry::{decode, decode_append, encode};
 use super::feed_source::FeedSource;
 use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
@@ -33,7 +33,7 @@ use super::quiescence::Quiescence;
 use super::runtime::supervised;
 use super::snapshot_transfer::Receiving;
 use super::state_machine::GroupMachine;
-use super::types::{Outcomes, TypeConfig};
+use super::types::{EntryBatch, Outcomes, TypeConfig};
 use crate::error::ClusterError;
 use crate::options::RaftOptions;
 use crate::replication::known_shards::KnownShards;
@@ -187,7 +187,7 @@ impl RaftGroup {
     pub(crate) async fn write(&self, batch: CommandBatch) -> Result<WriteAnswer, ClusterError> {
         let _activity = self.activity_of_leader().await;
         let (responder, answer) = ProgressResponder::complete_only();
-        self.raft.client_write_ff(batch, Some(responder)).await.map_err(unavailable)?;
+        self.raft.client_write_ff(EntryBatch::from(batch), Some(responder)).await.map_err(unavailable)?;
         Ok(WriteAnswer { answer })
     }
 
@@ -224,7 +224,7 @@ impl RaftGroup {
         let (_activity, what) = (self.activity(), "a peer's request");
         let answer = match call {
             RaftCall::Append => {
-                let request = decode(what, request).map_err(unavailable)?;
+                let request = decode_append(what, request).map_err(unavailable)?;
                 encode(&self.raft.append_entries(request).await.map_err(unavailable)?)
             }
             RaftCall::Vote => {

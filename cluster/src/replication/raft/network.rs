@@ -24,7 +24,7 @@ use openraft::raft::{
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::entry::{decode, encode};
+use super::entry::{decode, encode, encode_append};
 use super::full_disk::WithheldNodes;
 use super::group_state::GroupState;
 use super::snapshot::SnapshotRows;
@@ -160,7 +160,16 @@ impl RaftPeer {
         request: &Q,
         timeout: Duration,
     ) -> Result<A, Unreachable<TypeConfig>> {
-        let request = encode(request).map_err(|error| Unreachable::new(&error))?;
+        let request = encode(request).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
+        self.call_encoded(call, request, timeout).await
+    }
+
+    async fn call_encoded<A: DeserializeOwned>(
+        &self,
+        call: RaftCall,
+        request: Bytes,
+        timeout: Duration,
+    ) -> Result<A, Unreachable<TypeConfig>> {
         let answer = self.transport.call(self.to, self.group, call, request, timeout).await;
         let answer = answer.map_err(|error| Unreachable::new(&error))?;
         decode("a peer's answer", &answer).map_err(|error: io::Error| Unreachable::new(&error))
@@ -207,7 +216,8 @@ impl RaftNetworkV2<TypeConfig> for RaftPeer {
             self.withheld.check(self.to)?;
         }
         self.announced.note(&rpc);
-        Ok(self.call(RaftCall::Append, &rpc, option.hard_ttl()).await?)
+        let request = encode_append(&rpc).map_err(|error| Unreachable::<TypeConfig>::new(&error))?;
+        Ok(self.call_encoded(RaftCall::Append, request, option.hard_ttl()).await?)
     }
 
     /// One request after the other. What only says how far the log is committed needs no answer once the follower has

@@ -36,7 +36,7 @@ use super::snapshot::SnapshotRows;
 use super::snapshot_transfer::{ABANDONED_AFTER, SnapshotPart, read_parts};
 use super::state_machine::GroupMachine;
 use super::test_network::{GROUP, LIMIT, Node, TestNetwork, open, three, write};
-use super::types::{GroupEntry, LogId, SnapshotMeta};
+use super::types::{EntryBatch, GroupEntry, LogId, SnapshotMeta};
 use crate::options::RaftOptions;
 use crate::replication::known_shards::KnownShards;
 
@@ -74,7 +74,7 @@ impl Replica {
             let at = LogId { leader_id: LeaderId { term: 1, node_id: 1 }, index: self.entries };
             self.entries += 1;
             let batch = CommandBatch { commands: Arc::new(batch.to_vec()) };
-            entries.push(Ok((GroupEntry::new_normal(at, batch), None)));
+            entries.push(Ok((GroupEntry::new_normal(at, EntryBatch::from(batch)), None)));
         }
         self.machine.apply(stream::iter(entries)).await.unwrap();
         let mut told = Vec::new();
