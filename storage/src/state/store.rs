@@ -80,8 +80,8 @@ impl StateHandle {
             let mut batch = StateBatch::new();
             for (key, payload) in changes.iter() {
                 match payload {
-                    Some(payload) => batch.put(key, payload),
-                    None => batch.delete(key),
+                    Some(payload) => batch.put(&key.bytes, payload),
+                    None => batch.delete(&key.bytes),
                 }
             }
             self.write_batch(batch)?;

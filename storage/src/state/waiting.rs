@@ -10,12 +10,37 @@ use std::sync::Arc;
 use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange};
 
 /// The memory that a waiting row takes beside its key and its payload, about.
-const ROW_BYTES: usize = 80;
+const ROW_BYTES: usize = 112;
 
 /// A key with its new payload; `None` deletes the row.
 pub type RowChange = (Vec<u8>, Option<Vec<u8>>);
 
-type Changes = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
+type Changes = BTreeMap<WaitingKey, Option<Vec<u8>>>;
+
+/// A key that sorts as its bytes do. Most comparisons end within `start`, and need not fetch the bytes from memory.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct WaitingKey {
+    /// The first 32 bytes, filled up with zeros. They hold the whole key of a room or of an event.
+    start: (u128, u128),
+    pub(super) bytes: Box<[u8]>,
+}
+
+impl WaitingKey {
+    fn new(bytes: impl Into<Box<[u8]>>) -> Self {
+        let bytes: Box<[u8]> = bytes.into();
+        let start = (leading_number(&bytes), leading_number(bytes.get(16..).unwrap_or_default()));
+        Self { start, bytes }
+    }
+}
+
+/// The first 16 bytes, filled up with zeros.
+fn leading_number(bytes: &[u8]) -> u128 {
+    u128::from_be_bytes(bytes.first_chunk::<16>().copied().unwrap_or_else(|| {
+        let mut filled = [0_u8; 16];
+        filled.iter_mut().zip(bytes).for_each(|(to, from)| *to = *from);
+        filled
+    }))
+}
 
 /// The changes that RocksDB may lack. They are newer than what it has.
 #[derive(Default, Clone)]
@@ -33,7 +58,7 @@ impl WaitingRows {
         for (key, payload) in changes {
             let fixed = key.len() + ROW_BYTES;
             self.newer_bytes += fixed + size(&payload);
-            if let Some(replaced) = self.newer.insert(key, payload) {
+            if let Some(replaced) = self.newer.insert(WaitingKey::new(key), payload) {
                 self.newer_bytes -= fixed + size(&replaced);
             }
         }
@@ -45,7 +70,8 @@ impl WaitingRows {
 
     /// `Some(None)`: the row is deleted. `None`: RocksDB knows.
     pub(super) fn get(&self, key: &[u8]) -> Option<Option<Vec<u8>>> {
-        self.newer.get(key).or_else(|| self.older.get(key)).cloned()
+        let key = WaitingKey::new(key);
+        self.newer.get(&key).or_else(|| self.older.get(&key)).cloned()
     }
 
     /// All changes, to be written as one batch. Readers find them here until [`Self::end_write`].
@@ -73,20 +99,22 @@ impl WaitingRows {
         let end = match range.to.as_slice() {
             [] => Bound::Unbounded,
             to if to <= range.from.as_slice() => return Vec::new(),
-            to => Bound::Excluded(to),
+            to => Bound::Excluded(WaitingKey::new(to)),
         };
-        let mut found = Vec::new();
+        let from = WaitingKey::new(range.from.as_slice());
+        let mut found: Vec<RowChange> = Vec::new();
         for (changes, hidden_by) in [(&self.newer, None), (&*self.older, Some(&self.newer))] {
-            let mut rows = changes.range::<[u8], _>((Bound::Included(range.from.as_slice()), end));
+            let mut rows = changes.range::<WaitingKey, _>((Bound::Included(&from), end.as_ref()));
             // One row more than the scan takes tells it that there are more.
             let mut visited = 0;
             while visited <= items {
                 let next = if direction == Direction::Ascending { rows.next() } else { rows.next_back() };
                 let Some((key, payload)) = next else { break };
-                if filter(key) == KeyChoice::Visit && !hidden_by.is_some_and(|newer| newer.contains_key(key))
+                if filter(&key.bytes) == KeyChoice::Visit
+                    && !hidden_by.is_some_and(|newer| newer.contains_key(key))
                 {
                     visited += usize::from(payload.is_some());
-                    found.push((key.clone(), payload.clone()));
+                    found.push((key.bytes.to_vec(), payload.clone()));
                 }
             }
         }

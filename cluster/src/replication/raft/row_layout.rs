@@ -54,7 +54,11 @@ impl KeyPrefix {
     }
 
     pub(super) fn key(self, table: u8, key: &[u8]) -> Vec<u8> {
-        let mut full = KeyBuilder::new(ShardId(self.shard), self.generation, table).finish();
+        // The bytes of a `KeyBuilder`, without spare capacity: the key may wait in memory as it is.
+        let mut full = Vec::with_capacity(PREFIX_BYTES + 1 + key.len());
+        full.extend_from_slice(&self.shard.to_be_bytes());
+        full.extend_from_slice(&self.generation.to_be_bytes());
+        full.push(table);
         full.extend_from_slice(key);
         full
     }

@@ -40,7 +40,19 @@ fn choose(key: &[u8]) -> KeyChoice {
     }
 }
 
+/// Keys that often agree in their first bytes, and often end in zeros.
+fn similar_key() -> impl Strategy<Value = Vec<u8>> {
+    let byte = prop::sample::select(vec![0_u8, 0, 1, 255]);
+    (prop::sample::select(vec![0_usize, 14, 30]), prop::collection::vec(byte, 0..5))
+        .prop_map(|(zeros, end)| [vec![0_u8; zeros], end].concat())
+}
+
 proptest! {
+    #[test]
+    fn waiting_keys_sort_as_their_bytes(one in similar_key(), other in similar_key()) {
+        prop_assert_eq!(WaitingKey::new(one.as_slice()).cmp(&WaitingKey::new(other.as_slice())), one.cmp(&other));
+    }
+
     #[test]
     fn reads_see_the_same_rows_wherever_they_are(
         (stored, being_written, waiting) in (changes(), changes(), changes()),
