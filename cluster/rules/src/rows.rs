@@ -27,12 +27,21 @@ pub struct RowSet<'a> {
     /// Of all writes since it was taken last.
     digest: u32,
     fault: FaultSwitch,
+    /// Rows are encoded here and then copied, so that each is allocated once and has no spare capacity.
+    buffer: Vec<u8>,
 }
 
 impl<'a> RowSet<'a> {
     /// An empty batch on top of `base`.
     pub fn new(base: &'a dyn Base) -> Self {
-        Self { base, writes: BTreeMap::new(), bytes: 0, digest: 0, fault: FaultSwitch::None }
+        Self {
+            base,
+            writes: BTreeMap::new(),
+            bytes: 0,
+            digest: 0,
+            fault: FaultSwitch::None,
+            buffer: Vec::new(),
+        }
     }
 
     /// Injects a fault; for tests only.
@@ -93,7 +102,9 @@ impl<'a> RowSet<'a> {
         key: K,
         row: &R,
     ) -> Result<(), StorageError> {
-        self.write(table.row_key(key), Some(row.encode()?));
+        row.encode_into(&mut self.buffer)?;
+        let bytes = self.buffer.clone();
+        self.write(table.row_key(key), Some(bytes));
         Ok(())
     }
 

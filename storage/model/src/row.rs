@@ -114,9 +114,16 @@ const ROW_BYTES: usize = 192;
 /// A value stored in one table.
 pub trait Row: Serialize + DeserializeOwned {
     fn encode(&self) -> Result<Vec<u8>, StorageError> {
-        let mut bytes = Vec::with_capacity(ROW_BYTES);
-        rmp_serde::encode::write(&mut bytes, self).map_err(|error| corrupt(type_name::<Self>(), &error))?;
+        let mut bytes = Vec::new();
+        self.encode_into(&mut bytes)?;
         Ok(bytes)
+    }
+
+    /// Replaces the content of `bytes`.
+    fn encode_into(&self, bytes: &mut Vec<u8>) -> Result<(), StorageError> {
+        bytes.clear();
+        bytes.reserve(ROW_BYTES);
+        rmp_serde::encode::write(bytes, self).map_err(|error| corrupt(type_name::<Self>(), &error))
     }
 
     /// Errors: [`StorageError::Corrupt`], with the name of the row's type.
