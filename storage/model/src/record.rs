@@ -17,10 +17,16 @@ pub const RECORD_VERSION: u8 = 1;
 /// Wraps `payload`. Source of the checksum: CRC-32C (Castagnoli), RFC 3720 appendix B.4.
 pub fn encode(version: u8, payload: &[u8]) -> Vec<u8> {
     let mut record = Vec::with_capacity(RECORD_HEADER_BYTES + payload.len());
+    encode_into(&mut record, version, payload);
+    record
+}
+
+/// Like [`encode`], but replaces the content of `record`.
+pub fn encode_into(record: &mut Vec<u8>, version: u8, payload: &[u8]) {
+    record.clear();
     record.push(version);
     record.extend_from_slice(&checksum(version, payload).to_le_bytes());
     record.extend_from_slice(payload);
-    record
 }
 
 /// Unwraps a record into its version and payload. Errors: `Corrupt` if it is too short or its checksum differs.

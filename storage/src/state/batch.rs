@@ -7,6 +7,8 @@ use rocksdb::WriteBatch;
 #[derive(Default)]
 pub struct StateBatch {
     rows: WriteBatch,
+    /// The buffer in which each value is wrapped.
+    record: Vec<u8>,
 }
 
 impl StateBatch {
@@ -15,9 +17,15 @@ impl StateBatch {
         Self::default()
     }
 
+    /// An empty batch that need not grow up to so many bytes.
+    pub(super) fn with_capacity(bytes: usize) -> Self {
+        Self { rows: WriteBatch::with_capacity_bytes(bytes), record: Vec::new() }
+    }
+
     /// Sets the value under `key`.
     pub fn put(&mut self, key: &[u8], payload: &[u8]) {
-        self.rows.put(key, record::encode(RECORD_VERSION, payload));
+        record::encode_into(&mut self.record, RECORD_VERSION, payload);
+        self.rows.put(key, &self.record);
     }
 
     /// Removes the value under `key`, if there is one.

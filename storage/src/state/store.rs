@@ -77,7 +77,8 @@ impl StateHandle {
         let _writing = self.writing.lock();
         let changes = self.waiting.write().begin_write();
         if !changes.is_empty() {
-            let mut batch = StateBatch::new();
+            let bytes = self.waiting.read().bytes();
+            let mut batch = StateBatch::with_capacity(bytes);
             for (key, payload) in changes.iter() {
                 match payload {
                     Some(payload) => batch.put(&key.bytes, payload),
