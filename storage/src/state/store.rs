@@ -54,6 +54,8 @@ struct StateHandle {
     waiting_bytes_max: usize,
     /// Held while RocksDB is written, so that it gets the changes in their order.
     writing: Mutex<()>,
+    /// The options of an ordinary read. Creating them allocates.
+    usual_read: ReadOptions,
 }
 
 impl Drop for StateHandle {
@@ -68,7 +70,8 @@ impl StateHandle {
         let disk = options.disk.clone();
         let waiting_bytes_max = options.waiting_bytes_max.min(disk.memtable_bytes(options.memtable_bytes));
         let (fence, waiting, writing) = Default::default();
-        Self { db, fence, damage, condemned, disk, waiting, waiting_bytes_max, writing }
+        let usual_read = ReadOptions::default();
+        Self { db, fence, damage, condemned, disk, waiting, waiting_bytes_max, writing, usual_read }
     }
 
     /// Writes the waiting rows as one batch, and then `next`.
@@ -163,7 +166,11 @@ impl StateStore {
     /// The payload under `key`. Errors: `Corrupt`, `Io`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
         let waiting = self.handle.waiting.read().get(key);
-        waiting.map_or_else(|| self.get_with(key, &self.reading(ReadOptions::default())), Ok)
+        match waiting {
+            Some(payload) => Ok(payload),
+            None if self.tier == ReadTier::All => self.get_with(key, &self.handle.usual_read),
+            None => self.get_with(key, &self.reading(ReadOptions::default())),
+        }
     }
 
     /// The payload under `key` as a power cut at this moment would leave it.
