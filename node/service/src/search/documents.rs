@@ -65,7 +65,7 @@ pub(crate) fn indexed(event: &RoomEvent) -> Option<IndexedMessage> {
         room: event.room.0,
         seq: event.seq,
         at_ms: event.row.at_ms,
-        user: event.row.user.to_string(),
+        user: event.row.user.as_str().to_owned(),
         text: if beside.is_empty() { text.clone() } else { format!("{text}\n{beside}") },
         mentions: extra.iter().flat_map(|extra| &extra.mentions.users).map(ToString::to_string).collect(),
         has,

@@ -268,7 +268,8 @@ impl SearchShared {
 }
 
 fn removes_range(event: &RoomEvent) -> bool {
-    matches!(step(event), IndexStep::RemoveRange(_))
+    // The step of a message would copy its text.
+    !matches!(event.row.body, EventBody::Message { .. }) && matches!(step(event), IndexStep::RemoveRange(_))
 }
 
 /// What these events mean for the index.
