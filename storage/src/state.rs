@@ -36,7 +36,7 @@ mod store_tests;
 pub use batch::StateBatch;
 pub use disk_check::{CheckProgress, DiskCheck};
 pub use key::{KeyBuilder, KeyReader, prefix_end};
-pub use options::StateOptions;
+pub use options::{ScannedRows, StateOptions};
 pub use room_log::{RoomPage, RoomPageLimit, room_log_key};
 pub use scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 pub use store::{StateStore, StateView};

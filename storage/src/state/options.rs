@@ -3,6 +3,16 @@
 use crate::memory::SharedMemory;
 use crate::space::DataDisk;
 
+/// Which rows a scan of the store finds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ScannedRows {
+    /// All of them.
+    All,
+    /// Not those that wait in memory. This is never a setting: it is a negative control, to prove that the simulator
+    /// detects a read that misses them.
+    WithoutWaiting,
+}
+
 /// Limits of a [`super::StateStore`].
 #[derive(Debug, Clone)]
 pub struct StateOptions {
@@ -14,6 +24,8 @@ pub struct StateOptions {
     pub memtable_bytes: usize,
     /// Rows that wait in memory must be written to the memtable once they take more than this.
     pub waiting_bytes_max: usize,
+    /// Which rows a scan finds.
+    pub scanned_rows: ScannedRows,
 }
 
 impl Default for StateOptions {
@@ -23,6 +35,7 @@ impl Default for StateOptions {
             disk: DataDisk::default(),
             memtable_bytes: 32 << 20,
             waiting_bytes_max: 4 << 20,
+            scanned_rows: ScannedRows::All,
         }
     }
 }

@@ -11,7 +11,7 @@ use super::batch::StateBatch;
 use super::damage::{CONDEMNED, DAMAGED, Damage};
 use super::disk_check::{DiskCheck, LinkFolder};
 use super::key::TABLE_PREFIX_BYTES;
-use super::options::StateOptions;
+use super::options::{ScannedRows, StateOptions};
 use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 use super::waiting::{RowChange, WaitingRows};
 use crate::fence::Fence;
@@ -52,6 +52,7 @@ struct StateHandle {
     disk: DataDisk,
     waiting: RwLock<WaitingRows>,
     waiting_bytes_max: usize,
+    scanned_rows: ScannedRows,
     /// Held while RocksDB is written, so that it gets the changes in their order.
     writing: Mutex<()>,
     /// The options of an ordinary read. Creating them allocates.
@@ -70,8 +71,19 @@ impl StateHandle {
         let disk = options.disk.clone();
         let waiting_bytes_max = options.waiting_bytes_max.min(disk.memtable_bytes(options.memtable_bytes));
         let (fence, waiting, writing) = Default::default();
-        let usual_read = ReadOptions::default();
-        Self { db, fence, damage, condemned, disk, waiting, waiting_bytes_max, writing, usual_read }
+        let (scanned_rows, usual_read) = (options.scanned_rows, ReadOptions::default());
+        Self {
+            db,
+            fence,
+            damage,
+            condemned,
+            disk,
+            waiting,
+            waiting_bytes_max,
+            scanned_rows,
+            writing,
+            usual_read,
+        }
     }
 
     /// Writes the waiting rows as one batch, and then `next`.
@@ -284,7 +296,10 @@ impl StateStore {
             // The iterator takes its snapshot while no waiting row can come or go.
             let waiting = self.handle.waiting.read();
             let rows = self.handle.db.raw_iterator_opt(self.reading(scan::bounded(range)));
-            (rows, waiting.for_scan(range, direction, limit.items.max(1), filter))
+            match self.handle.scanned_rows {
+                ScannedRows::All => (rows, waiting.for_scan(range, direction, limit.items.max(1), filter)),
+                ScannedRows::WithoutWaiting => (rows, Vec::new()),
+            }
         };
         self.handle.noting(scan::walk((&mut rows, &waiting), direction, limit, filter, visit))
     }

@@ -128,6 +128,7 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     command.current_dir(&folder).args(["child", &run.seed.to_string()]);
     command.args(run.ack_before_commit.then_some("--ack-before-commit"));
     command.args(run.without_dedup.then_some("--without-dedup"));
+    command.args(run.without_waiting_rows.then_some("--without-waiting-rows"));
     command.args(run.choices());
     command.args(run.processor.map(|processor| format!("--processor={processor}")));
     // Each node would read the certificate authorities of the system several times, and calls nobody.

@@ -177,6 +177,7 @@ impl Overrides for PlanOverrides {
     fn stores(&self, log: &mut LogOptions, state: &mut StateOptions) {
         // The free space of the real disk differs from run to run.
         (log.disk, state.disk) = (DataDisk::default(), DataDisk::default());
+        state.scanned_rows = self.0.plan.scanned_rows;
         log.run_writer = Some(|writer| drop(spawn_local(write_log(writer))));
         if let Some(limits) = &self.0.plan.limits {
             log.queue_items_max = limits.log_queue_items_max;

@@ -6,6 +6,7 @@
 use std::fmt;
 
 use madang_rules::fault_switch::FaultSwitch;
+use madang_storage::ScannedRows;
 use madang_tests::schedule::Dice;
 use madang_tests::workload::Chat;
 
@@ -48,6 +49,7 @@ pub(crate) struct Plan {
     /// Whether one shard loses its majority for a long time, behind the other faults.
     pub(crate) has_outage: bool,
     pub(crate) fault_switch: FaultSwitch,
+    pub(crate) scanned_rows: ScannedRows,
 }
 
 /// Limits that have no setting.
@@ -109,6 +111,7 @@ impl Plan {
             splits: Vec::new(),
             has_outage,
             fault_switch: FaultSwitch::None,
+            scanned_rows: ScannedRows::All,
         };
         Self { splits: splits(dice, &plan), ..plan }
     }

@@ -50,6 +50,7 @@ fn all(arguments: &Arguments) -> Vec<Trial> {
     trials.push(Trial::test("a_seed_gives_the_same_timeline_in_another_process", replays));
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
+    trials.push(Trial::test("a_scan_that_misses_waiting_rows_is_found", finds_missed_rows));
     trials
 }
 
@@ -110,5 +111,19 @@ fn finds_double_press() -> Result<(), Failed> {
         Ok(())
     } else {
         Err("no seed has found a press twice".into())
+    }
+}
+
+fn finds_missed_rows() -> Result<(), Failed> {
+    // Many reads scan, so the problems vary. A run that hangs proves nothing.
+    let is_found = |seed| {
+        let run = SeedRun { seed, ..SeedRun::default() };
+        let (outcome, _) = run_seed(SeedRun { without_waiting_rows: true, ..run });
+        outcome.problems.iter().any(|problem| !problem.starts_with("no outcome")) && passes(run).is_ok()
+    };
+    if CONTROL_SEEDS.into_iter().any(is_found) {
+        Ok(())
+    } else {
+        Err("no seed has noticed that scans miss the waiting rows".into())
     }
 }

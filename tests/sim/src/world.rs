@@ -7,6 +7,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use madang_rules::fault_switch::FaultSwitch;
 use madang_service::notifications::PushMessage;
+use madang_storage::ScannedRows;
 use madang_tests::schedule::Dice;
 use parking_lot::Mutex;
 use turmoil::Sim;
@@ -42,6 +43,9 @@ pub(crate) struct SeedRun {
     /// Nodes log a repeated send or press again, to show that this is found
     #[arg(long)]
     pub(crate) without_dedup: bool,
+    /// Scans miss the rows that wait in memory, to show that this is found
+    #[arg(long)]
+    pub(crate) without_waiting_rows: bool,
     /// Which processor to use
     #[arg(long)]
     pub(crate) processor: Option<usize>,
@@ -158,6 +162,9 @@ pub(crate) fn run(run: SeedRun) -> ! {
     }
     if run.without_dedup {
         plan.fault_switch = FaultSwitch::WithoutDedup;
+    }
+    if run.without_waiting_rows {
+        plan.scanned_rows = ScannedRows::WithoutWaiting;
     }
     timeline::begin(&plan);
     let world: &'static World = Box::leak(Box::new(World {
