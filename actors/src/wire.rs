@@ -5,6 +5,9 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+/// The initial capacity of a message, enough for most commands: an empty buffer would grow several times.
+const MESSAGE_BYTES: usize = 512;
+
 /// A message could not be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum WireError {
@@ -18,7 +21,9 @@ pub enum WireError {
 
 /// Encodes a message for another node.
 pub fn write<T: Serialize + ?Sized>(message: &T) -> Result<Bytes, WireError> {
-    Ok(rmp_serde::to_vec(message)?.into())
+    let mut bytes: Vec<u8> = Vec::with_capacity(MESSAGE_BYTES);
+    rmp_serde::encode::write(&mut bytes, message)?;
+    Ok(bytes.into())
 }
 
 /// Decodes what [`write`] has encoded.
