@@ -176,7 +176,10 @@ impl ClusterRouter {
             let at = *leader.borrow_and_update();
             let tried = timeout_at(deadline, self.hand_over(handle, at, self.stamped(op.clone()))).await;
             let error = match tried {
-                Ok(Ok(Err(Refusal::OtherShard))) => ClusterError::just_split(),
+                // No shard takes a page whose users a split has divided, so its caller gets the refusal.
+                Ok(Ok(Err(Refusal::OtherShard))) if !matches!(op, Op::Notifications(_)) => {
+                    ClusterError::just_split()
+                }
                 Ok(Ok(outcome)) => return Ok(outcome),
                 Ok(Err(error)) => error,
                 Err(_) => return Err(ClusterError::Timeout { after_ms }),
@@ -290,6 +293,7 @@ fn is_repeatable(op: &Op) -> bool {
         | Op::Reindex(_)
         | Op::NameIdentity { .. }
         | Op::Split(_)
+        | Op::Notifications(_)
         | Op::Noticed(_) => true,
         Op::Room { op, .. } => matches!(
             op,

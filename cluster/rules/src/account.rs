@@ -72,6 +72,20 @@ pub(super) fn decide(
     change(scope, (user, row), op)
 }
 
+/// Applies operations on the notifications of several users, each like a command of its own.
+pub(super) fn decide_page(
+    scope: &mut CommandScope<'_, '_>,
+    page: &[(UserId, NotificationOp)],
+) -> Result<(), CommandStop> {
+    for (user, op) in page {
+        match decide(scope, user, &AccountOp::Notification(op.clone())) {
+            Ok(_) | Err(CommandStop::Refused(_)) => {}
+            Err(failed) => return Err(failed),
+        }
+    }
+    Ok(())
+}
+
 /// Applies an operation to an existing account.
 fn change(
     scope: &mut CommandScope<'_, '_>,

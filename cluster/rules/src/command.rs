@@ -157,6 +157,10 @@ pub enum Op {
     /// Proposed by the shard's leader. From format 4 on.
     #[serde(rename = "80")]
     Noticed(u64),
+    /// Operations on the notifications of several users, applied in this order. One that is refused is left out. If a
+    /// split has given away one of the users, the whole command is refused. From format 12 on.
+    #[serde(rename = "81")]
+    Notifications(Vec<(UserId, NotificationOp)>),
     /// Give an identity a user name, if it still has the one in `instead_of`. Whoever comes later reads the name that
     /// was given. From format 4 on.
     #[serde(rename = "100")]
@@ -299,6 +303,7 @@ impl Op {
             Self::User { op: AccountOp::Server(op), .. } => 256 + op.approx_bytes(),
             Self::User { op: AccountOp::Bot(op), .. } => 256 + op.approx_bytes(),
             Self::User { .. } => 256,
+            Self::Notifications(page) => page.len() * 256,
             Self::Staff { op, .. } => op.approx_bytes(),
             Self::OwnWebhook { op, .. } => op.approx_bytes(),
             _ => 0,

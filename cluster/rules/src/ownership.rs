@@ -63,6 +63,8 @@ pub fn slot_of_op(op: &Op) -> Option<Slot> {
             // Each of its rows is judged alone.
             SweepOp::CorrectTimes { .. } | SweepOp::TimesCorrected => None,
         },
+        // It checks the slot of each of its users.
+        Op::Notifications(_) => None,
         Op::OutboxDone(_) | Op::Noticed(_) | Op::Split(_) | Op::Meta(_) => None,
     }
 }

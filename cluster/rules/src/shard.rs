@@ -11,6 +11,7 @@ use super::{account, effect, notice, own_webhooks, reindex, room, staff, sweep};
 use crate::command::{Command, Op, Outcome, Refusal, Reply, StampedBy};
 use crate::event::ShardEvent;
 use crate::ownership::slot_of_op;
+use crate::slots::Slot;
 use crate::split;
 
 /// Applies one command. Errors: only if the state cannot be read or written; then the shard must stop, and
@@ -22,7 +23,7 @@ pub fn apply(
     command: &Command,
 ) -> Result<Outcome, StorageError> {
     let Command { at_ms, by, .. } = *command;
-    if counters.has_given_away(|| slot_of_op(&command.op)) {
+    if is_given_away(counters, &command.op) {
         return Ok(Err(Refusal::OtherShard));
     }
     if by == StampedBy::Cluster && counters.time.get_or_insert_default().advance(at_ms) == ClockStep::Back {
@@ -33,6 +34,7 @@ pub fn apply(
     let done = match &command.op {
         Op::Room { room, user, op } => room::decide(&mut scope, room, user, op),
         Op::User { user, op } => account::decide(&mut scope, user, op),
+        Op::Notifications(page) => account::decide_page(&mut scope, page).map(|()| None),
         Op::NameIdentity { identity, user, instead_of, tokens_until_ms } => {
             let before = (instead_of.as_ref(), *tokens_until_ms);
             Ok(account::identity::name(&mut scope, identity, user, before)?).map(|()| None)
@@ -59,5 +61,15 @@ pub fn apply(
         Ok(reply) => Ok(Ok(reply.unwrap_or(Reply::Done { outbox: scope.outbox }))),
         Err(CommandStop::Refused(refusal)) => Ok(Err(refusal)),
         Err(CommandStop::Failed(error)) => Err(error),
+    }
+}
+
+/// Whether a split has given the command's rows, or some of them, to another shard.
+fn is_given_away(counters: &ShardCounters, op: &Op) -> bool {
+    match op {
+        Op::Notifications(page) => {
+            page.iter().any(|(user, _)| counters.has_given_away(|| Some(Slot::of_user(user))))
+        }
+        op => counters.has_given_away(|| slot_of_op(op)),
     }
 }

@@ -84,6 +84,8 @@ features! {
     12:
         /// Shards continue without the nodes whose disk is full.
         PausedReplicas,
+        /// Notifications are stored, read and shown in pages.
+        NotificationPages,
         /// One query lists the bots of a shard that have commands.
         BotLists;
 }

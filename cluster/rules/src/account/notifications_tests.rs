@@ -269,3 +269,19 @@ fn of_delivered_notifications_those_that_have_ended_are_forgotten_first() {
     let kept: Vec<u64> = callee.inbox().delivered.iter().map(|shown| shown.entry.seq).collect();
     assert_eq!((kept.len(), &kept[..7]), (DELIVERED_MAX, &[1, 2, 3, 4, 5, 6, 8][..]));
 }
+
+#[test]
+fn a_page_does_what_its_commands_do_one_by_one_and_goes_on_after_a_refusal() {
+    let ops = [5, 6].map(|seq| NotificationOp::Call(call(seq, Reason::Mention, Ring::Now)));
+    let (mut single, mut paged) = (Callee::with_sessions(1), Callee::with_sessions(1));
+    ops.iter().for_each(|op| single.tell(op.clone()));
+    let mut page = vec![(UserId::parse("unknown").unwrap(), ops[0].clone())];
+    page.extend(ops.map(|op| (minji(), op)));
+    let command = Command::by_node(paged.now_ms, Op::Notifications(page));
+    let mut rows = RowSet::new(&paged.base);
+    apply(&mut rows, &mut ShardCounters::default(), &mut paged.events, &command).unwrap().unwrap();
+    let writes = rows.into_writes();
+    paged.base.write(writes);
+    assert_eq!(paged.queue()[0].1.seq, 6);
+    assert_eq!((paged.base, paged.events), (single.base, single.events));
+}

@@ -90,3 +90,9 @@ fn pauses_and_corrections_keep_their_bytes() {
 fn the_position_of_the_leader_keeps_its_bytes() {
     check(command(Op::Noticed(7)), "920181a2383007");
 }
+
+#[test]
+fn a_page_keeps_its_bytes() {
+    let page = Op::Notifications(vec![(user(), NotificationOp::Pause(7))]);
+    check(command(page), "920181a238319192a56d696e6a6981a2313307");
+}

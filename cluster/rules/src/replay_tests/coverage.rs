@@ -131,6 +131,7 @@ kinds! {
     "pause notifications": Op::User { op: AccountOp::Notification(NotificationOp::Pause(_)), .. },
     "correct an inbox": Op::User { op: AccountOp::Notification(NotificationOp::Correct(_)), .. },
     "deliver a notification": Op::User { op: AccountOp::Notification(NotificationOp::Delivered(_)), .. },
+    "notify a page of users": Op::Notifications(_),
     "look at events": Op::Noticed(_),
     "report": Op::Staff { op: StaffOp::Report { .. }, .. },
     "move a report": Op::Staff { op: StaffOp::Move { .. }, .. },

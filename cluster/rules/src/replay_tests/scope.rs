@@ -38,6 +38,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
                 | AccountOp::Readmit { .. },
         } => table == table::id::AUDIT || of_user(user, table, key),
         Op::User { user, .. } => of_user(user, table, key),
+        Op::Notifications(page) => page.iter().any(|(user, _)| of_user(user, table, key)),
         Op::Sweep(SweepOp::Account { user, .. }) => {
             (table == table::id::SWEEP && key == user.key_prefix()) || of_user(user, table, key)
         }

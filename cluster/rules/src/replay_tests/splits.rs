@@ -10,7 +10,7 @@ use crate::command_scope::{COUNTERS_KEY, ShardCounters};
 use crate::ownership::{GROUP_TABLES, slot_of_op, slot_of_row};
 use crate::rows::{Base, MemoryBase, RowSet};
 use crate::shard::apply;
-use crate::slots::SlotMap;
+use crate::slots::{Slot, SlotMap};
 use crate::split::SplitOp;
 use crate::strategies::commands;
 
@@ -71,8 +71,13 @@ proptest! {
                 half.run(std::slice::from_ref(command), 1);
                 half.outcomes.last() == Some(&Err(Refusal::OtherShard))
             });
-            let is_given = slot_of_op(&command.op).map(|slot| op.given.contains(slot));
-            prop_assert_eq!(refuses, [is_given == Some(true), is_given == Some(false)]);
+            // Both refuse a page that has users of both.
+            let slots: Vec<Slot> = match &command.op {
+                Op::Notifications(page) => page.iter().map(|(user, _)| Slot::of_user(user)).collect(),
+                other => slot_of_op(other).into_iter().collect(),
+            };
+            let has = |is_given: bool| slots.iter().any(|slot| op.given.contains(*slot) == is_given);
+            prop_assert_eq!(refuses, [has(true), has(false)]);
         }
         prop_assert_eq!(given(&parent), untouched);
     }

@@ -208,6 +208,7 @@ pub fn commands() -> impl Strategy<Value = Vec<Command>> {
         1 => refile().prop_map(Op::Reindex).boxed(),
         1 => prop::collection::vec(0..40_u64, 0..8).prop_map(Op::OutboxDone),
         1 => (0..60_u64).prop_map(Op::Noticed),
+        1 => prop::collection::vec((user(), super::notifications::op().boxed()), 0..4).prop_map(Op::Notifications).boxed(),
         1 => super::accounts::name_identity().boxed(),
         // It gives no slot away, so that the commands behind it still do something.
         1 => Just(Op::Split(SplitOp { child: 0, kept: SlotRange { from: 0, to: SLOTS }, given: SlotRange { from: SLOTS, to: SLOTS } })),

@@ -167,6 +167,13 @@ fn reads_of_what_servers_and_bots_set_up() {
 fn the_brackets_of_a_query_decide_its_bytes() {
     let user = UserId::parse("minji").unwrap();
     check(&Query::Notifications(NotificationsQuery::Noticed), "81a23830a134");
+    let queued = NotificationsQuery::Queued {
+        user: user.clone(),
+        subject: madang_model::row::NotificationSubject::Reports,
+    };
+    check(&Query::Notifications(queued), "81a2383081a13692a56d696e6a69a136");
+    let behind = NotificationsQuery::QueueAfter { after: vec![1], limit: 5 };
+    check(&Query::Notifications(behind), "81a2383081a13592910105");
     check(&Query::Notifications(NotificationsQuery::Inbox(user)), "81a2383081a132a56d696e6a69");
     check(&Query::Notifications(NotificationsQuery::Queue { limit: 5 }), "81a2383081a1339105");
 }

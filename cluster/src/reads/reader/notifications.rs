@@ -45,13 +45,25 @@ reads! {
     pub fn push_queue(limit: usize) -> Vec<(u64, QueuedPushRow)>,
         wire: "3" Queue { limit: usize } => "3" Queue,
         scope: of_shard(), many_rows: true,
-        read: |local| push_queue(local, *limit);
+        read: |local| push_queue(local, None, *limit);
 
     /// See [`Self::noticed`].
     fn noticed_row() -> Option<NoticedRow>,
         wire: "4" Noticed => "4" Noticed,
         scope: of_shard(), many_rows: false,
         read: |local| local.own(NOTICED_KEY);
+
+    /// Like [`Self::push_queue`], behind a key or the beginning of one. From format 12 on.
+    pub fn push_queue_after(after: Vec<u8>, limit: usize) -> Vec<(u64, QueuedPushRow)>,
+        wire: "5" QueueAfter { after: Vec<u8>, limit: usize } => Queue,
+        scope: of_shard(), many_rows: true,
+        read: |local| push_queue(local, Some(after.as_slice()), *limit);
+
+    /// The notification about a subject, if one is in the queue. From format 12 on.
+    pub fn queued_push(user: &UserId, subject: &NotificationSubject) -> Vec<(u64, QueuedPushRow)>,
+        wire: "6" Queued { user: UserId, subject: NotificationSubject } => Queue,
+        scope: of_user(user), many_rows: false,
+        read: |local| queued_push(local, user, subject);
 }
 
 fn callee(
@@ -74,8 +86,25 @@ fn callee(
     Ok(CalleeSettings { settings, room, blocked, push })
 }
 
-fn push_queue(local: &LocalReader, limit: usize) -> Result<Vec<(u64, QueuedPushRow)>, ClusterError> {
-    local.list(table::PUSH_QUEUE, &[], None, limit, |key, bytes| {
+fn queued_push(
+    local: &LocalReader,
+    user: &UserId,
+    subject: &NotificationSubject,
+) -> Result<Vec<(u64, QueuedPushRow)>, ClusterError> {
+    let due_ms = local.load(table::PUSH_DUE, (user, subject))?.map_or(0, |due| due.due_ms);
+    if due_ms == 0 {
+        return Ok(Vec::new());
+    }
+    let row = local.load(table::PUSH_QUEUE, (due_ms, user, subject))?;
+    Ok(row.into_iter().map(|row| (due_ms, row)).collect())
+}
+
+fn push_queue(
+    local: &LocalReader,
+    after: Option<&[u8]>,
+    limit: usize,
+) -> Result<Vec<(u64, QueuedPushRow)>, ClusterError> {
+    local.list(table::PUSH_QUEUE, &[], after, limit, |key, bytes| {
         let due_ms = key.first_chunk().ok_or_else(|| odd_key(key))?;
         Ok((u64::from_be_bytes(*due_ms), QueuedPushRow::decode(bytes)?))
     })
