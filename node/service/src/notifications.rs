@@ -12,11 +12,14 @@
 //! last; the state machine drops repeats, and devices know them by their id. No message waits for any of this.
 //!
 //! Reading order: `push` (what goes to push services), `wire`, `decision`, `quiet_hours`, `concerned`,
-//! `gathered`, `skipped_homes`, `follower`, `home`, `focus`, `causes`, `review`, `queue`, `due`, `delivery`, `text`, `peers`.
+//! `gathered`, `skipped_homes`, `crowds`, `follower`, `home`, `pager`, `changes`, `focus`, `causes`, `review`,
+//! `queue_cursor`, `queue`, `due`, `delivery`, `text`, `peers`.
 
 pub(crate) mod addresses;
 mod causes;
+mod changes;
 mod concerned;
+mod crowds;
 mod decision;
 mod delivery;
 mod due;
@@ -25,9 +28,11 @@ mod follower;
 mod gathered;
 mod home;
 mod metrics;
+mod pager;
 mod peers;
 mod push;
 mod queue;
+mod queue_cursor;
 mod quiet_hours;
 mod review;
 mod skipped_homes;
@@ -42,18 +47,22 @@ use madang_actors::connected_devices::Devices;
 use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hot_rooms::HotRoomReporter;
 use madang_actors::hub::Hubs;
+use madang_actors::views::PageNotification;
 use madang_cluster::{Cluster, ClusterError, Freshness, GrowingTable, ServiceId};
 use madang_model::Since;
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{InboxRow, NotificationReason, NotificationSubject};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
-use tokio::sync::{Notify, Semaphore, mpsc};
+use tokio::sync::{Semaphore, mpsc};
 use tokio::time::Instant;
 
 use causes::Causes;
+use changes::ChangePager;
 use focus::FocusTable;
 use metrics::NotificationCounters;
+use pager::Pager;
+use queue::QueueSignals;
 use review::ReviewScope;
 use wire::{NotificationRequest, UserNotice, UserReview};
 
@@ -100,11 +109,15 @@ struct NotificationsShared {
     options: NotificationOptions,
     focus: FocusTable,
     /// For each shard: wakes the task that works its queue off.
-    queued: GrowingTable<Notify>,
+    queued: GrowingTable<QueueSignals>,
+    /// For each shard: the changes that wait for a command.
+    changes: GrowingTable<ChangePager>,
+    /// The notifications that wait for a request to the other nodes. The result: the user's connected devices.
+    to_show: Pager<PageNotification, Vec<SessionId>>,
     /// Who waits for the open pages of a user to show a notification, by its id.
     shown: Mutex<HashMap<(UserId, String), mpsc::UnboundedSender<SessionId>>>,
     counters: NotificationCounters,
-    /// Commands on notifications take turns.
+    /// Commands for single users take turns.
     turns: Semaphore,
     started: Instant,
 }
@@ -117,6 +130,8 @@ impl Notifications {
             options,
             focus: FocusTable::default(),
             queued: GrowingTable::default(),
+            changes: GrowingTable::default(),
+            to_show: Pager::default(),
             shown: Mutex::default(),
             counters: NotificationCounters::default(),
             turns: Semaphore::new(1),
@@ -191,7 +206,7 @@ impl Notifications {
     /// Something that is in no log may have ended causes for a user in a room.
     pub(crate) async fn review_room(&self, user: &UserId, room: RoomId) {
         let home = self.0.parts.cluster.slots().of_user(user);
-        let review = UserReview { user: user.clone(), room: Some(room), read: Vec::new() };
+        let review = UserReview { user: user.clone(), room: Some(room), read: Vec::new(), by: None };
         if self.0.corrects()
             && let Err(error) = self.0.ask_home(home, NotificationRequest::Review(vec![review])).await
         {

@@ -230,8 +230,27 @@ pub(super) async fn members(
 }
 
 impl ToEverybody {
+    /// The notices for so many pages of members, and the last of those members; `None`: there are no more.
+    pub(super) async fn pages(
+        &self,
+        reader: &ShardReader,
+        mut after: Option<UserId>,
+        pages: usize,
+    ) -> Result<(Vec<UserNotice>, Option<UserId>), ClusterError> {
+        let mut notices = Vec::new();
+        for _ in 0..pages {
+            let (page, last) = members(reader, &self.message.room, after.as_ref()).await?;
+            notices.extend(self.notices(page));
+            after = last;
+            if after.is_none() {
+                break;
+            }
+        }
+        Ok((notices, after))
+    }
+
     /// The notices for those of these members whom it concerns.
-    pub(super) fn notices(&self, members: Vec<(UserId, MemberRow)>) -> Vec<UserNotice> {
+    fn notices(&self, members: Vec<(UserId, MemberRow)>) -> Vec<UserNotice> {
         let Self { message, subject, reason, named } = self;
         let is_concerned = |(user, row): &(UserId, MemberRow)| {
             *user != message.row.user && !named.contains(user) && is_unread(row, message)

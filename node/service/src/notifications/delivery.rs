@@ -8,8 +8,8 @@ use madang_actors::views::{NotificationChange, PageNotification};
 use madang_cluster::ClusterError;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
-    DeliveredNotification, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice, PushLanguage,
-    QueuedPushRow, Switch,
+    DeliveredNotification, InboxEntry, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice,
+    PushLanguage, QueuedPushRow, Switch,
 };
 use madang_rules::command::{NotificationDelivery, NotificationOp};
 use tokio::sync::mpsc;
@@ -77,7 +77,7 @@ impl NotificationsShared {
             count(&self.counters.read_before);
         }
         let Some(due) = due else { return self.finish(&row, PushedDevices::default(), None).await };
-        let badge = self.badge(user, &inbox).await;
+        let badge = self.badge(user, &inbox, &due.entry).await;
         let language = callee.settings.devices.last().map(|device| device.language).unwrap_or_default();
         let on_pages = self.show_on_pages(user, &due, language, badge).await;
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
@@ -105,14 +105,18 @@ impl NotificationsShared {
         Ok(())
     }
 
-    /// How many entries are unread. Those that older releases or lost reviews have left are found here.
-    async fn badge(&self, user: &UserId, inbox: &InboxRow) -> u32 {
+    /// How many entries are unread. Those that older releases or lost reviews have left are found here. `judged` is
+    /// known to be right.
+    async fn badge(&self, user: &UserId, inbox: &InboxRow, judged: &InboxEntry) -> u32 {
         let now_ms = self.parts.cluster.now_ms();
         let mut entries = inbox.entries.clone();
         let is_recent =
             |shown: &DeliveredNotification| now_ms.abs_diff(shown.entry.at_ms) < REVIEWED_AFTER_MS;
         let causes = Causes::new(&self.parts.cluster, user, &[]);
-        if !inbox.delivered.iter().any(is_recent)
+        let has_others = inbox.entries.iter().any(|entry| entry.unread == Switch::On && entry != judged)
+            || inbox.delivered.iter().any(|shown| shown.entry.unread == Switch::On);
+        if has_others
+            && !inbox.delivered.iter().any(is_recent)
             && let Ok(Ok((now, corrections))) =
                 timeout(REVIEWED_WITHIN, self.review(&causes, (user, inbox), ReviewScope::Unread)).await
         {
@@ -153,7 +157,7 @@ impl NotificationsShared {
         let waiting = (user.clone(), id.clone());
         self.shown.lock().insert(waiting.clone(), sender);
         let _waiting = ShownWaiter { shared: self, key: waiting };
-        let connected = self.show(&notification).await;
+        let connected = self.show(notification).await;
         let mut expected = devices.iter().filter(|device| connected.contains(&device.session)).count();
         let (mut shown, until) = (Vec::new(), Instant::now() + self.options.page_answer);
         while expected > 0

@@ -18,7 +18,10 @@ use tokio::time::{Instant, timeout};
 
 use super::NotificationsShared;
 use super::concerned::{self, EndedFor, ToEverybody};
+use super::crowds::{RoomCrowd, RoomCrowds};
 use super::gathered::{GatheredEvents, RoomReads};
+use super::metrics::NotificationStage;
+use super::pager::PAGE_ITEMS_MAX;
 use super::skipped_homes::NotifiedHomes;
 use super::wire::NotificationRequest::{Review, Take};
 use super::wire::{NotificationRequest, RoomRead, UserNotice, UserReview};
@@ -29,8 +32,12 @@ use crate::splits::is_being_split;
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// How long the shard of somebody who has left may take to say whether the account is deleted.
 const ASKED_WITHIN: Duration = Duration::from_secs(5);
-/// Notices that are sent to the homes at once: they store them before they answer, in limited time.
-const SENT_AT_ONCE: usize = 200;
+/// Pages that are in flight to the homes at once: they store them before they respond, in limited time.
+const PAGES_AT_ONCE: usize = 4;
+/// Pages of a room's members that are notified with the event. The rest is a crowd.
+const PAGES_WITH_EVENT: usize = 2;
+/// How long crowds go on before new events are read.
+const CROWDS_TURN: Duration = Duration::from_millis(100);
 /// How often the position is stored at most.
 const SAVED_EVERY: Duration = Duration::from_secs(5);
 /// Older events call nobody any more: the shard had no leader for so long.
@@ -40,9 +47,22 @@ const JUST_NOW: Duration = Duration::from_secs(60);
 /// How long events are waited for between two pages of a large room's members.
 const BETWEEN_PAGES: Duration = Duration::from_millis(5);
 
-/// Large rooms whose members are still to be reviewed, each with the member behind whom it goes on. They take turns with
-/// new events, a page at a time. A room is here at most twice. A new leader does not go on with them.
-type RoomWalks = VecDeque<(RoomId, Option<UserId>)>;
+/// A large room whose members are still to be reviewed.
+struct RoomWalk {
+    room: RoomId,
+    /// The member behind whom it goes on.
+    after: Option<UserId>,
+    /// Only what this user has caused is reviewed.
+    by: Option<UserId>,
+}
+
+/// What is left to do in large rooms. It takes turns with new events.
+#[derive(Default)]
+struct LargeRooms {
+    /// A room is here at most twice. A new leader does not go on with them.
+    walks: VecDeque<RoomWalk>,
+    crowds: RoomCrowds,
+}
 
 /// Runs until the notifications stop.
 pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
@@ -52,6 +72,9 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
         let leads = now.leads(shard);
         if leads && let Err(error) = now.follow_shard(shard).await {
             tracing::debug!(%shard, %error, "people are notified later");
+        }
+        if !now.leads(shard) {
+            now.counters.note_oldest(shard, NotificationStage::Events, None);
         }
         drop(now);
         changes.next_look(AGAIN_AFTER, leads).await;
@@ -68,26 +91,25 @@ impl NotificationsShared {
     /// Follows the shard as long as this node leads it.
     async fn follow_shard(self: &Arc<Self>, shard: ShardId) -> Result<(), ClusterError> {
         let mut follower = ShardFollower::subscribe(&self.parts.cluster, shard)?;
-        let (homes, mut walks) = (&NotifiedHomes::all(shard), RoomWalks::new());
-        let mut done = self.catch_up(homes, &mut walks).await?;
-        let (mut saved, mut homes_checked) = ((done, Instant::now()), Instant::now());
+        let (homes, mut large) = (&NotifiedHomes::all(shard), LargeRooms::default());
+        let mut read = self.catch_up(homes, &mut large).await?;
+        let (mut saved, mut homes_checked) =
+            ((large.crowds.told_up_to(read), Instant::now()), Instant::now());
         while self.leads(shard) {
-            let wait = if walks.is_empty() { AGAIN_AFTER } else { BETWEEN_PAGES };
-            let has_work = !walks.is_empty() || done > saved.0 || !homes.are_all();
+            self.counters.note_oldest(shard, NotificationStage::Events, large.crowds.oldest_ms());
+            let is_walking = !large.walks.is_empty() || !large.crowds.is_empty();
+            let wait = if is_walking { BETWEEN_PAGES } else { AGAIN_AFTER };
+            let has_work = is_walking || read > saved.0 || !homes.are_all();
             let Some(gathered) = follower.next_events::<GatheredEvents>(wait, has_work).await else { break };
-            let pos = gathered.pos;
-            self.tell(homes, gathered, &mut walks).await?;
-            if let Some((room, after)) = walks.pop_front()
-                && let Some(last) = self.review_members(homes, room, after.as_ref()).await?
-            {
-                walks.push_front((room, Some(last)));
-            }
-            done = done.max(pos);
+            read = read.max(gathered.pos);
+            self.tell(homes, gathered, &mut large).await?;
+            self.go_on(homes, &mut large).await?;
             if !homes.are_all() && homes_checked.elapsed() >= AGAIN_AFTER {
-                self.catch_up_returned(homes, &mut walks).await?;
+                self.catch_up_returned(homes, &mut large).await?;
                 // What was not stored while a home was skipped is due now.
                 (saved.0, homes_checked) = (0, Instant::now());
             }
+            let done = large.crowds.told_up_to(read);
             if done > saved.0 && saved.1.elapsed() >= SAVED_EVERY {
                 self.save(homes, done).await?;
                 saved = (done, Instant::now());
@@ -96,16 +118,57 @@ impl NotificationsShared {
         Ok(())
     }
 
+    /// Gives the large rooms their turn.
+    async fn go_on(
+        self: &Arc<Self>,
+        homes: &NotifiedHomes,
+        large: &mut LargeRooms,
+    ) -> Result<(), ClusterError> {
+        let begun = Instant::now();
+        while large.crowds.are_too_many() || (!large.crowds.is_empty() && begun.elapsed() < CROWDS_TURN) {
+            self.tell_crowd(homes, &mut large.crowds).await?;
+        }
+        // A review must not overtake the notices that it may have to take back.
+        let next = large.walks.iter().position(|walk| !large.crowds.has_room(&walk.room));
+        if let Some(walk) = next.and_then(|index| large.walks.remove(index))
+            && let Some(last) = self.review_members(homes, &walk).await?
+        {
+            large.walks.push_front(RoomWalk { after: Some(last), ..walk });
+        }
+        Ok(())
+    }
+
+    /// Notifies some pages of the crowd whose turn it is. It ends early if its message is deleted.
+    async fn tell_crowd(
+        self: &Arc<Self>,
+        homes: &NotifiedHomes,
+        crowds: &mut RoomCrowds,
+    ) -> Result<(), ClusterError> {
+        let Some(crowd) = crowds.pop() else { return Ok(()) };
+        let reader = self.parts.cluster.reader_now(homes.from)?;
+        let message = reader.event(&crowd.everybody.message.room, crowd.everybody.message.seq).await?;
+        if !message.is_some_and(|message| matches!(message.row.body, EventBody::Message { .. })) {
+            return Ok(());
+        }
+        let (notices, last) =
+            crowd.everybody.pages(&reader, Some(crowd.after.clone()), PAGES_AT_ONCE).await?;
+        self.send_notices(homes, notices).await?;
+        if let Some(after) = last {
+            crowds.push(RoomCrowd { after, ..crowd });
+        }
+        Ok(())
+    }
+
     /// Sends each skipped home that has a majority again what it has missed.
     async fn catch_up_returned(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
-        walks: &mut RoomWalks,
+        large: &mut LargeRooms,
     ) -> Result<(), ClusterError> {
         for (home, slots) in homes.skipped() {
             if !self.parts.cluster.lacks_majority(home).await {
                 let returned = NotifiedHomes::only(homes.from, slots);
-                self.catch_up(&returned, walks).await?;
+                self.catch_up(&returned, large).await?;
                 if returned.skipped().is_empty() {
                     homes.restore(home);
                 }
@@ -123,11 +186,11 @@ impl NotificationsShared {
         self.parts.cluster.propose(homes.from, Op::Noticed(pos)).await.map(|_| ())
     }
 
-    /// Tells what came after the stored position. Returns the position up to which all is told.
+    /// Tells what came after the stored position. Returns the position up to which all is told, but for crowds.
     async fn catch_up(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
-        walks: &mut RoomWalks,
+        large: &mut LargeRooms,
     ) -> Result<u64, ClusterError> {
         let reader = self.parts.cluster.reader(homes.from).await?;
         let newest = reader.log_ends(Vec::new()).await?.pos;
@@ -141,12 +204,12 @@ impl NotificationsShared {
             while let Some(page) = missed.next_page().await? {
                 let mut gathered = GatheredEvents::default();
                 page.events.iter().filter(|event| is_new(event)).for_each(|event| gathered.keep(event));
-                self.tell(homes, gathered, walks).await?;
+                self.tell(homes, gathered, large).await?;
                 if !page.events.iter().all(is_new) {
                     missed.skip_room();
                 }
             }
-            self.save(homes, newest).await?;
+            self.save(homes, large.crowds.told_up_to(newest)).await?;
         }
         Ok(newest)
     }
@@ -156,8 +219,12 @@ impl NotificationsShared {
         self: &Arc<Self>,
         homes: &NotifiedHomes,
         gathered: GatheredEvents,
-        walks: &mut RoomWalks,
+        large: &mut LargeRooms,
     ) -> Result<(), ClusterError> {
+        let oldest_ms = gathered.oldest_ms.into_iter().chain(large.crowds.oldest_ms()).min();
+        if oldest_ms.is_some() {
+            self.counters.note_oldest(homes.from, NotificationStage::Events, oldest_ms);
+        }
         if !self.corrects() {
             self.send(homes, reads_of(&gathered.reads), |read| &read.user, |reads| Take(reads, Vec::new()))
                 .await?;
@@ -182,23 +249,29 @@ impl NotificationsShared {
         let mut notices = Vec::new();
         for (at, (event, one)) in found.into_iter().enumerate() {
             notices.extend(unread(event, one.notices));
-            let everybody = one.everybody.filter(|_| newest.contains(&at));
-            let mut after: Option<UserId> = None;
-            while let Some(everybody) = &everybody {
-                let (members, last) = concerned::members(&reader, &event.room, after.as_ref()).await?;
-                notices.extend(unread(&everybody.message, everybody.notices(members)));
-                self.send_notices(homes, std::mem::take(&mut notices)).await?;
-                after = last;
-                if after.is_none() {
-                    break;
+            if let Some(mut everybody) = one.everybody.filter(|_| newest.contains(&at)) {
+                let (first, last) = everybody.pages(&reader, None, PAGES_WITH_EVENT).await?;
+                notices.extend(unread(&everybody.message, first));
+                if let Some(after) = last {
+                    everybody.named.extend(readers_of(&gathered.reads, &everybody.message));
+                    large.crowds.push(RoomCrowd {
+                        everybody,
+                        after,
+                        pos: event.row.pos,
+                        at_ms: event.row.at_ms,
+                    });
                 }
             }
-            if notices.len() >= SENT_AT_ONCE {
+            if notices.len() >= PAGES_AT_ONCE * PAGE_ITEMS_MAX {
                 self.send_notices(homes, std::mem::take(&mut notices)).await?;
             }
         }
         self.send_notices(homes, notices).await?;
-        if self.corrects() { self.ask_for_reviews(homes, &reader, gathered, walks).await } else { Ok(()) }
+        // Not while only a home that has returned is told: the others would miss these pages.
+        while homes.are_all() && large.crowds.are_too_many() {
+            self.tell_crowd(homes, &mut large.crowds).await?;
+        }
+        if self.corrects() { self.ask_for_reviews(homes, &reader, gathered, large).await } else { Ok(()) }
     }
 
     /// Has the homes review everybody for whom a cause may have ended.
@@ -207,30 +280,42 @@ impl NotificationsShared {
         homes: &NotifiedHomes,
         reader: &ShardReader,
         gathered: GatheredEvents,
-        walks: &mut RoomWalks,
+        large: &mut LargeRooms,
     ) -> Result<(), ClusterError> {
-        let (mut rooms, mut named) = (BTreeSet::new(), Vec::new());
+        // Each room with the user whose causes have ended, if they are those of only one.
+        let (mut rooms, mut named) = (BTreeMap::<RoomId, Option<UserId>>::new(), Vec::new());
         for event in gathered.events() {
             match concerned::ended_for(reader, event).await? {
-                EndedFor::Members => _ = rooms.insert(event.room),
+                EndedFor::Members => _ = rooms.insert(event.room, None),
                 EndedFor::Users(users) => named.extend(users.into_iter().map(|user| (user, event.room))),
             }
             if event.row.body == EventBody::Left && self.is_deleted(&event.row.user).await {
-                rooms.insert(event.room);
+                let is_alone = self.has_pages() && !rooms.contains_key(&event.room);
+                rooms.insert(event.room, is_alone.then(|| event.row.user.clone()));
             }
         }
         let (mut reads, users) = (gathered.reads, gathered.users);
         named.into_iter().for_each(|key| _ = reads.entry(key).or_default());
-        let in_rooms =
-            reads.into_iter().map(|((user, room), read)| UserReview { user, room: Some(room), read });
-        let anywhere = users.into_iter().map(|user| UserReview { user, room: None, read: Vec::new() });
+        let in_rooms = reads.into_iter().map(|((user, room), read)| UserReview {
+            user,
+            room: Some(room),
+            read,
+            by: None,
+        });
+        let anywhere =
+            users.into_iter().map(|user| UserReview { user, room: None, read: Vec::new(), by: None });
         let reviews: Vec<_> = in_rooms.chain(anywhere).collect();
-        for some in reviews.chunks(SENT_AT_ONCE) {
-            self.send(homes, some.to_vec(), |review| &review.user, Review).await?;
-        }
-        for room in rooms {
-            if !walks.contains(&(room, None)) && self.review_members(homes, room, None).await?.is_some() {
-                walks.push_back((room, None));
+        self.send(homes, reviews, |review| &review.user, Review).await?;
+        for (room, by) in rooms {
+            if let Some(waiting) =
+                large.walks.iter_mut().find(|walk| walk.room == room && walk.after.is_none())
+            {
+                waiting.by = by.filter(|by| waiting.by.as_ref() == Some(by));
+                continue;
+            }
+            let walk = RoomWalk { room, after: None, by };
+            if self.review_members(homes, &walk).await?.is_some() {
+                large.walks.push_back(walk);
             }
         }
         Ok(())
@@ -240,12 +325,12 @@ impl NotificationsShared {
     async fn review_members(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
-        room: RoomId,
-        after: Option<&UserId>,
+        walk: &RoomWalk,
     ) -> Result<Option<UserId>, ClusterError> {
+        let (room, after) = (walk.room, walk.after.as_ref());
         let (members, last) =
             concerned::members(&self.parts.cluster.reader_now(homes.from)?, &room, after).await?;
-        let review = |(user, _)| UserReview { user, room: Some(room), read: Vec::new() };
+        let review = |(user, _)| UserReview { user, room: Some(room), read: Vec::new(), by: walk.by.clone() };
         self.send(homes, members.into_iter().map(review).collect(), |review| &review.user, Review).await?;
         Ok(last)
     }
@@ -267,10 +352,31 @@ impl NotificationsShared {
         self.send(homes, notices, |notice| &notice.to, |notices| Take(Vec::new(), notices)).await
     }
 
-    /// Sends items to the homes of their users. A home that does not answer is asked again as long as this
+    /// Sends items to the homes of their users, several pages at a time. Errors: see [`Self::send_page`].
+    async fn send<T: Send>(
+        self: &Arc<Self>,
+        homes: &NotifiedHomes,
+        mut items: Vec<T>,
+        user_of: fn(&T) -> &UserId,
+        request_of: fn(Vec<T>) -> NotificationRequest,
+    ) -> Result<(), ClusterError> {
+        // Single commands take turns, so more pages would only wait.
+        let at_once = if self.has_pages() { PAGES_AT_ONCE } else { 1 };
+        while !items.is_empty() {
+            let mut pages = Vec::new();
+            while pages.len() < at_once && !items.is_empty() {
+                let rest = items.split_off(items.len().min(PAGE_ITEMS_MAX));
+                pages.push(self.send_page(homes, std::mem::replace(&mut items, rest), user_of, request_of));
+            }
+            join_all(pages).await.into_iter().collect::<Result<(), ClusterError>>()?;
+        }
+        Ok(())
+    }
+
+    /// Sends a page to the homes of its users. A home that does not answer is asked again as long as this
     /// node leads the shard they come from, or until it is known to have no majority: then it is skipped. Errors: it no
     /// longer leads, and must not store that these are told.
-    async fn send<T: Send>(
+    async fn send_page<T: Send>(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
         items: Vec<T>,
@@ -312,6 +418,14 @@ fn kind_of(to_all: &ToEverybody) -> (RoomId, NotificationReason, Option<(UserId,
         *reason,
         (*reason != NotificationReason::Message).then(|| (message.row.user.clone(), thread)),
     )
+}
+
+/// The users who have read a message by these moves of their markers.
+fn readers_of(reads: &RoomReads, message: &RoomEvent) -> Vec<UserId> {
+    let readers = reads
+        .iter()
+        .filter(|((_, room), moves)| *room == message.room && concerned::is_read_by(moves, message));
+    readers.map(|((user, _), _)| user.clone()).collect()
 }
 
 /// How far users have read, as homes before format 9 are told it.

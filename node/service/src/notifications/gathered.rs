@@ -39,6 +39,8 @@ pub(super) struct GatheredEvents {
     pub(super) users: BTreeSet<UserId>,
     /// The position of the newest event.
     pub(super) pos: u64,
+    /// The time of the oldest event that may concern somebody, milliseconds since the epoch.
+    pub(super) oldest_ms: Option<u64>,
 }
 
 impl GatheredFeed for GatheredEvents {
@@ -91,6 +93,7 @@ impl GatheredEvents {
             let is_plain = matches!(event.row.body, EventBody::Message { extra: None, .. });
             self.events.insert((event.room, (!is_plain).then_some(event.seq)), Arc::clone(event));
             self.count += 1;
+            self.oldest_ms = Some(self.oldest_ms.unwrap_or(u64::MAX).min(event.row.at_ms));
         }
     }
 

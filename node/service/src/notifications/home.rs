@@ -1,32 +1,25 @@
 //! The home of a shard's users: decides for each notice what follows, and stores it.
 
-use std::pin::pin;
 use std::sync::Arc;
-use std::time::Duration;
 
+use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::options::shard_share;
 use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::UserId;
-use madang_model::row::{Blocked, NotificationReason as Reason, RoomNotifications};
-use madang_rules::command::{AccountOp, NotificationCall, NotificationOp, Op, ReadNotifications, Ring};
-use tokio::time::timeout;
+use madang_model::row::{Blocked, NotificationReason as Reason, NotificationSubject, RoomNotifications};
+use madang_rules::command::{NotificationCall, NotificationOp, ReadNotifications, Ring};
 
 use super::NotificationsShared;
+use super::changes::STORED_AT_ONCE;
 use super::decision::{CallDecision, CallFacts, decide};
 use super::metrics::count;
 use super::quiet_hours::is_quiet;
 use super::wire::{RoomRead, UserNotice};
 use crate::validity::current;
 
-/// What follows for so many users waits for its turn at the same time. Each shard has its [`shard_share`].
-const STORED_AT_ONCE: usize = 64;
-/// How long a command keeps the next one waiting. One message can call many people, and all that follows from it at
-/// once would delay the messages of others; but a slow log must not delay calls for long.
-const TURN: Duration = Duration::from_millis(2);
-/// A command that finds the shard's queue full is tried so often, so far apart. If it failed at once, the whole batch of
-/// notices would be repeated and fail in the same place.
-const FULL_QUEUE_TRIES: (usize, Duration) = (40, Duration::from_millis(25));
+/// If a request has more notices of a mention of everybody, they are a crowd. Each shard has its [`shard_share`].
+const CROWD_FROM: usize = 100;
 
 impl NotificationsShared {
     /// Takes what users have read, and then what concerns them. Returns once all of it is stored.
@@ -53,8 +46,26 @@ impl NotificationsShared {
             let facts = CallFacts { is_blocked, is_looking, is_hot, ..self.facts(&callee, notice.reason) };
             (notice, decide(facts, self.options.later))
         });
-        let stored = decided.map(|(notice, decision)| self.follow(notice, decision));
-        stream::iter(stored).buffer_unordered(at_once).try_collect().await
+        let calls = join_all(decided.map(|(notice, decision)| self.call_of(notice, decision))).await;
+        self.store_calls(calls.into_iter().flatten().collect()).await
+    }
+
+    /// Stores calls, and tells the queue of those that ring.
+    async fn store_calls(&self, calls: Vec<(UserId, NotificationCall)>) -> Result<(), ClusterError> {
+        let changes: Vec<_> =
+            calls.iter().map(|(to, call)| (to.clone(), NotificationOp::Call(call.clone()))).collect();
+        self.change_all(changes).await?;
+        let to_everybody = calls.iter().filter(|(_, call)| call.reason == Reason::Everybody).count();
+        let is_crowd = to_everybody > shard_share(CROWD_FROM, self.parts.cluster.slots().shards());
+        for (to, call) in calls.into_iter().filter(|(_, call)| call.ring != Ring::No) {
+            count(&self.counters.called);
+            if is_crowd && call.reason == Reason::Everybody {
+                self.wake_queue(&to);
+            } else {
+                self.send_first((to, call.subject), call.reason);
+            }
+        }
+        Ok(())
     }
 
     /// The settings of those whom the notices concern, who all had one shard. Rows that are behind, as after a start,
@@ -67,7 +78,14 @@ impl NotificationsShared {
         let reader = current(&self.parts.cluster, self.parts.cluster.slots().of_user(&first.to)).await?;
         let mut callees = Vec::new();
         for notice in notices {
-            callees.push((reader.callee(&notice.to, notice.subject.room(), &notice.by).await?, notice));
+            let callee = reader.callee(&notice.to, notice.subject.room(), &notice.by).await?;
+            // The state machine would drop it as a repeat.
+            let is_repeat = notice.reason == Reason::Message
+                && matches!(notice.subject, NotificationSubject::Room(_))
+                && callee.push.seq >= notice.seq;
+            if !is_repeat {
+                callees.push((callee, notice));
+            }
         }
         Ok(callees)
     }
@@ -88,20 +106,18 @@ impl NotificationsShared {
         }
     }
 
-    /// Stores what follows from a decision.
-    async fn follow(&self, notice: UserNotice, decision: CallDecision) -> Result<(), ClusterError> {
+    /// What is stored for a decision, if anything.
+    async fn call_of(
+        &self,
+        notice: UserNotice,
+        decision: CallDecision,
+    ) -> Option<(UserId, NotificationCall)> {
         if decision == CallDecision::NOTHING || self.is_of_blocked_owner(&notice).await.unwrap_or(false) {
-            return Ok(());
+            return None;
         }
         let UserNotice { to, subject, reason, by, seq, at_ms, is_hot: _ } = notice;
         let CallDecision { inbox, ring } = decision;
-        let call = NotificationCall { subject, reason, by, seq, at_ms, inbox, ring };
-        self.change(&to, NotificationOp::Call(call)).await?;
-        if ring != Ring::No {
-            count(&self.counters.called);
-            self.wake_queue(&to);
-        }
-        Ok(())
+        Some((to, NotificationCall { subject, reason, by, seq, at_ms, inbox, ring }))
     }
 
     /// Whether a bot calls whose owner the user blocks. Most users block nobody, which one row shows. Errors: the
@@ -131,38 +147,5 @@ impl NotificationsShared {
             return Ok(());
         }
         self.change(&user, NotificationOp::Read(ReadNotifications::Room(room, seq))).await
-    }
-
-    /// Submits a command on a user's notifications. A refusal is final: there is no such user any more.
-    pub(super) async fn change(&self, user: &UserId, op: NotificationOp) -> Result<(), ClusterError> {
-        let op = Op::User { user: user.clone(), op: AccountOp::Notification(op) };
-        for _ in 1..FULL_QUEUE_TRIES.0 {
-            match self.propose_in_turn(user, op.clone()).await {
-                Err(ClusterError::Overloaded { .. }) => tokio::time::sleep(FULL_QUEUE_TRIES.1).await,
-                other => return other,
-            }
-        }
-        self.propose_in_turn(user, op).await
-    }
-
-    async fn propose_in_turn(&self, user: &UserId, op: Op) -> Result<(), ClusterError> {
-        let cluster = &self.parts.cluster;
-        let turn = self.turns.acquire().await;
-        let mut stored = pin!(cluster.propose(cluster.slots().of_user(user), op));
-        let outcome = match timeout(TURN, &mut stored).await {
-            Ok(outcome) => outcome,
-            Err(_slow) => {
-                drop(turn);
-                stored.await
-            }
-        };
-        outcome.map(|_refused| ())
-    }
-
-    pub(super) fn wake_queue(&self, user: &UserId) {
-        let shard = self.parts.cluster.slots().of_user(user);
-        if let Some(queued) = self.queued.get(shard.0) {
-            queued.notify_one();
-        }
     }
 }

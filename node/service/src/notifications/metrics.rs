@@ -1,6 +1,19 @@
 //! Counts what becomes of notifications.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
+
+use madang_model::id::ShardId;
+use parking_lot::Mutex;
+
+/// Where work on notifications waits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum NotificationStage {
+    /// Events that are not yet turned into notifications.
+    Events,
+    /// Notifications that are due and not yet sent.
+    Deliveries,
+}
 
 #[derive(Debug, Default)]
 pub(super) struct NotificationCounters {
@@ -11,6 +24,8 @@ pub(super) struct NotificationCounters {
     pub(super) retried: AtomicU64,
     pub(super) given_up: AtomicU64,
     pub(super) waiting: AtomicU64,
+    /// Since when the oldest work waits, milliseconds since the epoch.
+    oldest: Mutex<BTreeMap<(ShardId, NotificationStage), u64>>,
 }
 
 /// A snapshot of the counters.
@@ -30,9 +45,28 @@ pub struct NotificationMetrics {
     pub given_up: u64,
     /// Notifications that are being delivered now.
     pub waiting: u64,
+    /// Since when the oldest work of this node waits, milliseconds since the epoch; `None`: there is none.
+    pub oldest_work_at_ms: Option<u64>,
+}
+
+impl NotificationMetrics {
+    /// The age of this node's oldest work: an event that is not yet turned into notifications, or a notification that is
+    /// due and not yet sent. 0 if there is none.
+    pub fn oldest_work_ms(&self, now_ms: u64) -> u64 {
+        self.oldest_work_at_ms.map_or(0, |at_ms| now_ms.saturating_sub(at_ms))
+    }
 }
 
 impl NotificationCounters {
+    /// Notes since when the oldest work of a shard waits; `None`: it has none.
+    pub(super) fn note_oldest(&self, shard: ShardId, stage: NotificationStage, at_ms: Option<u64>) {
+        let mut oldest = self.oldest.lock();
+        match at_ms {
+            Some(at_ms) => oldest.insert((shard, stage), at_ms),
+            None => oldest.remove(&(shard, stage)),
+        };
+    }
+
     pub(super) fn read(&self) -> NotificationMetrics {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         NotificationMetrics {
@@ -43,6 +77,7 @@ impl NotificationCounters {
             retried: read(&self.retried),
             given_up: read(&self.given_up),
             waiting: read(&self.waiting),
+            oldest_work_at_ms: self.oldest.lock().values().min().copied(),
         }
     }
 }
@@ -50,4 +85,23 @@ impl NotificationCounters {
 /// Adds one.
 pub(super) fn count(counter: &AtomicU64) {
     counter.fetch_add(1, Ordering::Relaxed);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_oldest_work_of_any_shard_and_stage_counts_until_it_is_done() {
+        let counters = NotificationCounters::default();
+        let age_after = |shard, stage, at_ms| {
+            counters.note_oldest(ShardId(shard), stage, at_ms);
+            counters.read().oldest_work_ms(1_000)
+        };
+        assert_eq!(age_after(0, NotificationStage::Events, Some(700)), 300);
+        assert_eq!(age_after(1, NotificationStage::Deliveries, Some(400)), 600);
+        assert_eq!(age_after(1, NotificationStage::Events, None), 600);
+        assert_eq!(age_after(1, NotificationStage::Deliveries, None), 300);
+        assert_eq!(age_after(0, NotificationStage::Events, None), 0);
+    }
 }

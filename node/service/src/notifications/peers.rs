@@ -55,6 +55,9 @@ impl NotificationsShared {
             NotificationRequest::Show(notification) => {
                 Ok(NotificationReply::Connected(self.show_here(&notification)))
             }
+            NotificationRequest::ShowAll(page) => {
+                Ok(NotificationReply::AllConnected(page.iter().map(|one| self.show_here(one)).collect()))
+            }
             NotificationRequest::Shown { user, id, session } => {
                 self.confirm(user, id, session);
                 Ok(NotificationReply::Done)
@@ -136,7 +139,14 @@ impl NotificationsShared {
     }
 
     /// Shows a notification on all open pages of the user. Returns the connected devices.
-    pub(super) async fn show(self: &Arc<Self>, notification: &PageNotification) -> Vec<SessionId> {
+    pub(super) async fn show(self: &Arc<Self>, notification: PageNotification) -> Vec<SessionId> {
+        if self.parts.cluster.peers().borrow().is_empty() {
+            return self.show_here(&notification);
+        }
+        if self.has_pages() {
+            let connected = self.to_show.submit(notification, self.linger(), |page| self.show_all(page));
+            return connected.await.unwrap_or_default();
+        }
         let answers = self.all_nodes().into_iter().map(|node| {
             let request = NotificationRequest::Show(Box::new(notification.clone()));
             async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
@@ -145,6 +155,21 @@ impl NotificationsShared {
         for answer in join_all(answers).await {
             if let Ok(Ok(NotificationReply::Connected(there))) = answer {
                 connected.extend(there);
+            }
+        }
+        connected
+    }
+
+    /// The same for a page of notifications, with one request to each node.
+    async fn show_all(self: &Arc<Self>, page: Vec<PageNotification>) -> Vec<Vec<SessionId>> {
+        let mut connected: Vec<Vec<SessionId>> = vec![Vec::new(); page.len()];
+        let answers = self.all_nodes().into_iter().map(|node| {
+            let request = NotificationRequest::ShowAll(page.clone());
+            async move { timeout(LOOKED_WITHIN, self.ask(node, request)).await }
+        });
+        for answer in join_all(answers).await {
+            if let Ok(Ok(NotificationReply::AllConnected(there))) = answer {
+                connected.iter_mut().zip(there).for_each(|(devices, there)| devices.extend(there));
             }
         }
         connected

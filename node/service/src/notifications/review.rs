@@ -23,7 +23,7 @@ use crate::validity::current;
 /// How long an entry stays in an inbox.
 const ENTRY_MS_MAX: u64 = 30 * 24 * 3600 * 1_000;
 /// Users who are reviewed at the same time. Each shard has its [`shard_share`].
-const REVIEWED_AT_ONCE: usize = 64;
+const REVIEWED_AT_ONCE: usize = 200;
 /// Entries of one user that are judged at the same time.
 const JUDGED_AT_ONCE: usize = 8;
 
@@ -95,11 +95,14 @@ impl NotificationsShared {
 
     async fn take_review(
         &self,
-        UserReview { user, room, read }: UserReview,
+        UserReview { user, room, read, by }: UserReview,
         shards: SharedReaders,
     ) -> Result<(), ClusterError> {
         let causes = Causes::sharing(&self.parts.cluster, &user, &read, shards);
         let inbox = causes.of_user(&user).await?.inbox(&user).await?;
+        if by.is_some_and(|by| !has_entry_by(&inbox, &by)) {
+            return Ok(());
+        }
         let scope = room.as_ref().map_or(ReviewScope::Unread, ReviewScope::Room);
         let (_, corrections) = self.review(&causes, (&user, &inbox), scope).await?;
         self.correct(&user, corrections).await
@@ -188,6 +191,11 @@ impl NotificationsShared {
     pub(super) fn corrects(&self) -> bool {
         self.parts.cluster.supports(Since::WithdrawnNotifications)
     }
+}
+
+/// Whether this user has caused an entry, or a notification that devices show. What waits is judged when it is due.
+fn has_entry_by(inbox: &InboxRow, by: &UserId) -> bool {
+    inbox.entries.iter().chain(inbox.delivered.iter().map(|shown| &shown.entry)).any(|entry| entry.by == *by)
 }
 
 /// Takes what waits about a room's messages out of the queue if it is read, so that it does not ring if it is marked as

@@ -42,7 +42,11 @@ impl NotifiedHomes {
     }
 
     pub(super) fn skip(&self, home: ShardId, slots: SlotRange) {
-        self.skipped.lock().push((home, slots));
+        let mut skipped = self.skipped.lock();
+        // Several pages may have been in flight to it.
+        if !skipped.contains(&(home, slots)) {
+            skipped.push((home, slots));
+        }
     }
 
     /// The home has got what it had missed.

@@ -42,6 +42,9 @@ pub(super) struct UserReview {
     pub(super) room: Option<RoomId>,
     /// What the user has just read there.
     pub(super) read: Vec<MarkerMove>,
+    /// Only what this user has caused may have ended. From format 12 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) by: Option<UserId>,
 }
 
 /// A request to another node.
@@ -62,6 +65,9 @@ pub(super) enum NotificationRequest {
     /// To the home of these users, from format 9 on.
     #[serde(rename = "10")]
     Review(Vec<UserReview>),
+    /// Like [`Self::Show`], for several. From format 12 on.
+    #[serde(rename = "11")]
+    ShowAll(Vec<PageNotification>),
 }
 
 /// The answer of a node.
@@ -75,6 +81,9 @@ pub(super) enum NotificationReply {
     /// The user's devices that are connected there.
     #[serde(rename = "3")]
     Connected(Vec<SessionId>),
+    /// The same for each notification of the request, in order.
+    #[serde(rename = "4")]
+    AllConnected(Vec<Vec<SessionId>>),
 }
 
 #[cfg(test)]
@@ -131,7 +140,17 @@ mod tests {
                 &format!("81a1339ca36a756ea16981a131{id}a136a36a756e0102a174a162a13203a13{number}"),
             );
         }
-        let review = UserReview { user: user.clone(), room: Some(room), read: vec![MarkerMove::All(3)] };
+        let review =
+            UserReview { user: user.clone(), room: Some(room), read: vec![MarkerMove::All(3)], by: None };
+        check(
+            &NotificationRequest::Review(vec![UserReview { by: Some(user.clone()), ..review.clone() }]),
+            &format!("81a231309194a36a756e{id}9181a13103a36a756e"),
+        );
+        check(
+            &NotificationRequest::ShowAll(vec![shown.clone()]),
+            &format!("81a23131919ba36a756ea16981a131{id}a136a36a756e0102a174a162a13203"),
+        );
+        check(&NotificationReply::AllConnected(vec![vec![session]]), &format!("81a1349191{id}"));
         check(&NotificationRequest::Review(vec![review]), &format!("81a231309193a36a756e{id}9181a13103"));
         check(
             &NotificationRequest::Show(Box::new(shown)),

@@ -1,0 +1,94 @@
+//! The mentions of everybody in large rooms whose members are not all notified yet. They take turns, with each other and
+//! with new events.
+//!
+//! Invariant: the stored position stays before the event of each of them. So a new leader begins them again.
+
+use std::collections::VecDeque;
+
+use madang_model::id::{RoomId, UserId};
+
+use super::concerned::ToEverybody;
+
+/// With more crowds, the follower reads no further events until one is done.
+const CROWDS_MAX: usize = 64;
+
+/// The rest of a large room's members.
+pub(super) struct RoomCrowd {
+    pub(super) everybody: ToEverybody,
+    /// The member behind whom it goes on.
+    pub(super) after: UserId,
+    /// The position of the event in the feed. That may be an edit of the message.
+    pub(super) pos: u64,
+    /// The time of that event, milliseconds since the epoch.
+    pub(super) at_ms: u64,
+}
+
+/// The crowds of a shard, in the order of their turns.
+#[derive(Default)]
+pub(super) struct RoomCrowds(VecDeque<RoomCrowd>);
+
+impl RoomCrowds {
+    /// The crowd has its turn after all others.
+    pub(super) fn push(&mut self, crowd: RoomCrowd) {
+        self.0.push_back(crowd);
+    }
+
+    /// Takes out the crowd whose turn it is.
+    pub(super) fn pop(&mut self) -> Option<RoomCrowd> {
+        self.0.pop_front()
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn are_too_many(&self) -> bool {
+        self.0.len() > CROWDS_MAX
+    }
+
+    pub(super) fn has_room(&self, room: &RoomId) -> bool {
+        self.0.iter().any(|crowd| crowd.everybody.message.room == *room)
+    }
+
+    /// The position that may be stored when all events up to `read` were looked at.
+    pub(super) fn told_up_to(&self, read: u64) -> u64 {
+        self.0.iter().map(|crowd| crowd.pos.saturating_sub(1)).fold(read, u64::min)
+    }
+
+    /// The time of the oldest event.
+    pub(super) fn oldest_ms(&self) -> Option<u64> {
+        self.0.iter().map(|crowd| crowd.at_ms).min()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use madang_model::row::{NotificationReason, NotificationSubject};
+
+    use super::*;
+    use crate::test_values::{event, user};
+
+    fn crowd(room: u8, pos: u64) -> RoomCrowd {
+        let room = RoomId([room; 16]);
+        let (message, subject) = (event(room, 1, &user("jun"), "hi"), NotificationSubject::Room(room));
+        let everybody =
+            ToEverybody { message, subject, reason: NotificationReason::Everybody, named: BTreeSet::new() };
+        RoomCrowd { everybody, after: user("mia"), pos, at_ms: pos * 10 }
+    }
+
+    #[test]
+    fn crowds_take_turns_and_the_position_stays_before_the_oldest() {
+        let mut crowds = RoomCrowds::default();
+        crowds.push(crowd(1, 5));
+        crowds.push(crowd(2, 8));
+        let first = crowds.pop().unwrap();
+        crowds.push(first);
+        assert_eq!((crowds.told_up_to(20), crowds.oldest_ms()), (4, Some(50)));
+        assert_eq!(crowds.pop().unwrap().pos, 8);
+        assert!(crowds.has_room(&RoomId([1; 16])) && !crowds.has_room(&RoomId([2; 16])));
+        assert_eq!(crowds.pop().unwrap().pos, 5);
+        assert_eq!((crowds.told_up_to(20), crowds.oldest_ms()), (20, None));
+    }
+}

@@ -1,0 +1,111 @@
+//! Puts the items of many callers into pages, so that one command or request serves them all.
+//!
+//! There is no task: one of the callers sends the page. Several pages may be in flight. Each caller waits for its result, so
+//! there are no more items than callers.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::{Semaphore, oneshot};
+
+/// The most items of a page.
+pub(super) const PAGE_ITEMS_MAX: usize = 200;
+
+/// Items that wait for a page, each with the sender for its result.
+pub(super) struct Pager<T, R> {
+    waiting: Mutex<VecDeque<(T, oneshot::Sender<R>)>>,
+    /// Held by the caller that fills the next page.
+    turn: Semaphore,
+}
+
+impl<T, R> Default for Pager<T, R> {
+    fn default() -> Self {
+        Self { waiting: Mutex::default(), turn: Semaphore::new(1) }
+    }
+}
+
+impl<T, R> Pager<T, R> {
+    /// Returns the result for an item. A page that is not full waits `linger` for more. `send` returns one result for each
+    /// item, in order. `None`: the caller that sent the page was cancelled, so the result is unknown.
+    pub(super) async fn submit<F: Future<Output = Vec<R>>>(
+        &self,
+        item: T,
+        linger: Duration,
+        send: impl Fn(Vec<T>) -> F,
+    ) -> Option<R> {
+        let (sender, mut result) = oneshot::channel();
+        self.waiting.lock().push_back((item, sender));
+        loop {
+            let turn = tokio::select! {
+                biased;
+                result = &mut result => return result.ok(),
+                turn = self.turn.acquire() => turn,
+            };
+            let count = self.waiting.lock().len();
+            if (1..PAGE_ITEMS_MAX).contains(&count) && !linger.is_zero() {
+                tokio::time::sleep(linger).await;
+            }
+            let (items, senders) = self.next_page();
+            drop(turn);
+            if items.is_empty() {
+                return result.await.ok();
+            }
+            let results = send(items).await;
+            for (sender, found) in senders.into_iter().zip(results) {
+                // A caller that was cancelled needs none.
+                let _ = sender.send(found);
+            }
+        }
+    }
+
+    fn next_page(&self) -> (Vec<T>, Vec<oneshot::Sender<R>>) {
+        let mut waiting = self.waiting.lock();
+        // The item of a caller that was cancelled may have waited for any time.
+        waiting.retain(|(_, sender)| !sender.is_closed());
+        let count = waiting.len().min(PAGE_ITEMS_MAX);
+        waiting.drain(..count).unzip()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::{pending, ready};
+
+    use futures_util::FutureExt;
+    use futures_util::future::join_all;
+    use tokio::task::coop::unconstrained;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn many_callers_share_few_pages_and_each_gets_its_own_result() {
+        let (pager, sizes) = (Pager::<usize, usize>::default(), Mutex::new(Vec::<usize>::new()));
+        let double = |page: Vec<usize>| {
+            sizes.lock().push(page.len());
+            ready(page.into_iter().map(|item| item * 2).collect::<Vec<_>>())
+        };
+        let turn = pager.turn.try_acquire().unwrap();
+        let mut callers: Vec<_> = (0..450)
+            .map(|item| Box::pin(unconstrained(pager.submit(item, Duration::ZERO, double))))
+            .collect();
+        assert!(callers.iter_mut().all(|caller| caller.as_mut().now_or_never().is_none()));
+        drop(turn);
+        assert_eq!(join_all(callers).await, (0..450).map(|item| Some(item * 2)).collect::<Vec<_>>());
+        assert_eq!(*sizes.lock(), [200, 200, 50]);
+    }
+
+    #[tokio::test]
+    async fn a_page_in_flight_delays_no_other_and_a_cancelled_sender_leaves_nobody_waiting() {
+        let pager = Pager::<u8, u8>::default();
+        let turn = pager.turn.try_acquire().unwrap();
+        let mut first = Box::pin(pager.submit(1, Duration::ZERO, |_| pending::<Vec<u8>>()));
+        let mut second = Box::pin(pager.submit(2, Duration::ZERO, ready));
+        assert_eq!((first.as_mut().now_or_never(), second.as_mut().now_or_never()), (None, None));
+        drop(turn);
+        assert_eq!((first.as_mut().now_or_never(), second.as_mut().now_or_never()), (None, None));
+        assert_eq!(pager.submit(3, Duration::ZERO, ready).await, Some(3));
+        drop(first);
+        assert_eq!(second.await, None);
+    }
+}
