@@ -22,8 +22,9 @@ use resolver::PublicResolver;
 
 /// How long idle connections are kept.
 const IDLE_MAX: Duration = Duration::from_secs(30);
-/// The most idle connections to one host.
-const IDLE_PER_HOST_MAX: usize = 8;
+/// The most idle connections to one host. With fewer than there are requests at the same time, a service without HTTP/2
+/// costs a new connection for many of them.
+const IDLE_PER_HOST_MAX: usize = 64;
 
 /// Why an address that a user chose is not called.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -6,7 +6,7 @@
 //! addresses of devices are never logged.
 //!
 //! Reading order: `payload` (what is sent), `web` with `encryption`, `vapid` and `contact`, `fcm`, `apns`, `webhook`, `answer` (what
-//! services reply), `failure_log`, then this file.
+//! services reply), `failure_log`, `places`, then this file.
 
 pub(crate) mod answer;
 mod apns;
@@ -17,6 +17,7 @@ mod failure_log;
 mod fcm;
 mod metrics;
 mod payload;
+mod places;
 mod token;
 mod vapid;
 mod web;
@@ -30,7 +31,7 @@ use futures_util::future::BoxFuture;
 use madang_model::row::PushAddress;
 use madang_rules::meta::ClusterKey;
 use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::SemaphorePermit;
 
 use crate::config::Config;
 use answer::{later, refused};
@@ -39,6 +40,7 @@ pub use error::PushError;
 use failure_log::PushFailureLog;
 use fcm::FcmClient;
 pub use metrics::PushMetrics;
+use places::AttemptPlaces;
 use web::WebPush;
 pub(crate) use web::page as page_address;
 use webhook::PushWebhook;
@@ -145,25 +147,25 @@ impl ServicesShared {
             PushAddress::Page => refused("an open page is reached over its connection"),
             PushAddress::Web { endpoint, p256dh, auth } => {
                 let Some(web) = &self.web else { return refused("web push is off: set push.contact") };
-                let _place = web.way.place_of(endpoint).await;
-                let _turn = web.turn().await;
+                let _place = web.way.place_of(endpoint, push.reason).await;
+                let _turn = web.turn(push).await;
                 web.way.send(push, endpoint, p256dh, auth).await
             }
             PushAddress::Fcm(token) => {
                 let Some(fcm) = &self.fcm else { return refused("FCM is off: set push.fcm_account_file") };
-                let _turn = fcm.turn().await;
+                let _turn = fcm.turn(push).await;
                 fcm.way.send(push, token).await
             }
             PushAddress::Apns(token) => {
                 let Some(apns) = &self.apns else { return refused("APNs is off: set push.apns_key_file") };
-                let _turn = apns.turn().await;
+                let _turn = apns.turn(push).await;
                 apns.way.send(push, token).await
             }
             PushAddress::Webhook(address) => {
                 let Some(webhook) = &self.webhook else {
                     return refused("the webhook is off: set push.webhook_url");
                 };
-                let _turn = webhook.turn().await;
+                let _turn = webhook.turn(push).await;
                 webhook.way.send(push, address).await
             }
         }
@@ -173,18 +175,17 @@ impl ServicesShared {
 /// A way with a limit of its own for requests at the same time: a slow service delays no other.
 struct LimitedWay<W> {
     way: W,
-    under_way: Semaphore,
+    under_way: AttemptPlaces,
 }
 
 impl<W> LimitedWay<W> {
     fn new(way: Option<W>, concurrency_max: usize) -> Option<Self> {
-        Some(Self { way: way?, under_way: Semaphore::new(concurrency_max) })
+        Some(Self { way: way?, under_way: AttemptPlaces::new(concurrency_max) })
     }
 
     /// Waits for a place. The time limit of the attempt includes this.
-    async fn turn(&self) -> Option<SemaphorePermit<'_>> {
-        // The semaphore is never closed.
-        self.under_way.acquire().await.ok()
+    async fn turn(&self, push: &PushMessage) -> Option<SemaphorePermit<'_>> {
+        self.under_way.take(push.reason).await
     }
 }
 

@@ -145,7 +145,7 @@ async fn services_that_users_run_take_a_part_of_the_attempts_only() {
     let push = push_to(subscribed(&Browser::new(), endpoint));
     let sends = tokio::spawn(futures_util::future::join_all((0..6).map(|_| services.send(push.clone()))));
     let _two = (silent.accept().await.unwrap(), silent.accept().await.unwrap());
-    let free = services.0.web.as_ref().unwrap().under_way.available_permits();
+    let free = services.0.web.as_ref().unwrap().under_way.free();
     assert_eq!(free, 6);
     sends.abort();
 }

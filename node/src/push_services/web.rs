@@ -10,13 +10,14 @@ use madang_model::row::NotificationReason;
 use madang_service::notifications::{PushMessage, PushOutcome};
 use reqwest::{Method, Url};
 use serde_json::json;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::SemaphorePermit;
 
 use super::answer::{ServiceAnswer, ask, refused};
 use super::contact::vapid_subject;
 use super::encryption::{SubscriptionKeys, encrypt};
 use super::error::{PushError, service_url};
 use super::payload::{data, fit, hashed, language};
+use super::places::AttemptPlaces;
 use super::vapid::{VapidKey, VapidTokens};
 use super::{ClusterKeySource, KEPT_SECONDS, now_seconds};
 use crate::config::{Config, Http};
@@ -43,7 +44,7 @@ pub(super) struct WebPush {
     key: OnceLock<VapidKey>,
     tokens: VapidTokens,
     /// Places for attempts at other services than the common ones.
-    others: Semaphore,
+    others: AttemptPlaces,
 }
 
 impl WebPush {
@@ -63,7 +64,7 @@ impl WebPush {
         }
         let page = page(&push.page_url, &config.http);
         let (key, tokens) = (OnceLock::new(), VapidTokens::default());
-        let others = Semaphore::new((push.concurrency_max / OTHERS_SHARE).max(1));
+        let others = AttemptPlaces::new((push.concurrency_max / OTHERS_SHARE).max(1));
         Ok(Some(Self { http, contact, page, cluster_key, key, tokens, others }))
     }
 
@@ -79,9 +80,12 @@ impl WebPush {
 
     /// Waits until an attempt at this service may begin. Anybody can run a service that never answers, and subscribe
     /// there; such ones must not delay the others.
-    pub(super) async fn place_of(&self, endpoint: &str) -> Option<SemaphorePermit<'_>> {
-        // The semaphore is never closed.
-        if is_common(endpoint) { None } else { self.others.acquire().await.ok() }
+    pub(super) async fn place_of(
+        &self,
+        endpoint: &str,
+        reason: NotificationReason,
+    ) -> Option<SemaphorePermit<'_>> {
+        if is_common(endpoint) { None } else { self.others.take(reason).await }
     }
 
     pub(super) async fn send(
