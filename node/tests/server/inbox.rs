@@ -229,6 +229,24 @@ async fn an_entry_is_taken_back_behind_the_first_page_of_a_large_rooms_members()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_last_of_a_crowd_is_notified_and_the_notification_is_taken_back() {
+    let node = TestNode::start_with(for_many).await;
+    let mut two = TwoPeople::meet(&node, 0).await;
+    two.room = two.sender.create_room("open", &[]).await;
+    two.user.ask("join", json!({ "room": two.room })).await;
+    // More than are notified with the event itself, and all before the user by name.
+    for number in 0..220 {
+        node.newcomer(&format!("a{number}")).await.ask("join", json!({ "room": two.room })).await;
+    }
+    let tag = format!("room-{}", two.room);
+    let seq = two.say(json!({ "mentions": { "room": true } })).await;
+    assert_eq!(two.shown("notification", &tag).await["seq"], seq);
+    // Only those who have something of the deleted account are reviewed.
+    two.act("sender", "delete_account").await;
+    assert_eq!(two.shown("notification_changed", &tag).await["closed"], true);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_words_of_a_deleted_message_leave_inbox_and_notification() {
     let (node, browser) = (TestNode::start_with(settings).await, Browser::new());
     let (mut two, mut service) = (TwoPeople::meet(&node, 0).await, PushService::that_says(201).await);

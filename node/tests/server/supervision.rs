@@ -213,6 +213,7 @@ impl Chat<'_> {
 
 fn settings(config: &mut Config) {
     config.safety.private_hosts = vec!["127.0.0.1".to_owned()];
+    config.notifications.later_ms = 100;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -109,6 +109,8 @@ async fn all_numbers_are_those_of_a_plain_model_after_random_histories() {
     let node = TestNode::start_with(|config| {
         config.raft.shards = 1;
         config.notifications.page_answer_ms = 10;
+        // Each message is waited for, also one whose room the device already shows.
+        config.notifications.later_ms = 100;
         config.limits.sign_ups_per_minute = 0;
         config.limits.commands_per_second = 0;
     })

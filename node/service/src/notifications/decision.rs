@@ -22,6 +22,8 @@ pub(super) struct CallFacts {
     pub(super) is_looking: bool,
     /// So much happens in the room that one notification stands for many messages.
     pub(super) is_hot: bool,
+    /// The user's devices already show a notification of a recent plain message of the room.
+    pub(super) is_shown: bool,
 }
 
 /// What follows.
@@ -51,7 +53,7 @@ pub(super) fn decide(facts: CallFacts, later: Duration) -> CallDecision {
         return CallDecision::NOTHING;
     }
     let inbox = if facts.reason == Reason::Message { Switch::Off } else { Switch::On };
-    let is_summary = facts.is_hot && facts.reason == Reason::Message;
+    let is_summary = (facts.is_hot || facts.is_shown) && facts.reason == Reason::Message;
     let ring = if !facts.has_device || facts.is_quiet || facts.reason == Reason::Reaction {
         Ring::No
     } else if facts.is_looking || is_summary {
@@ -116,6 +118,9 @@ mod tests {
         // A busy room: one notification for many messages, but a mention is never delayed.
         (Message, All, "device hot", "~"),
         (Mention, All, "device hot", "I!"),
+        // The same if the devices already show the room.
+        (Message, All, "device shown", "~"),
+        (Direct, All, "device shown", "I!"),
     ];
 
     #[test]
@@ -129,6 +134,7 @@ mod tests {
                 has_device: holds.contains("device"),
                 is_looking: holds.contains("looking"),
                 is_hot: holds.contains("hot"),
+                is_shown: holds.contains("shown"),
             };
             let CallDecision { inbox, ring } = decide(facts, Duration::from_secs(60));
             let inbox = if inbox == Switch::On { "I" } else { "" };

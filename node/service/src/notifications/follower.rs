@@ -48,7 +48,7 @@ const JUST_NOW: Duration = Duration::from_secs(60);
 const BETWEEN_PAGES: Duration = Duration::from_millis(5);
 
 /// A large room whose members are still to be reviewed.
-struct RoomWalk {
+struct ReviewWalk {
     room: RoomId,
     /// The member behind whom it goes on.
     after: Option<UserId>,
@@ -60,7 +60,7 @@ struct RoomWalk {
 #[derive(Default)]
 struct LargeRooms {
     /// A room is here at most twice. A new leader does not go on with them.
-    walks: VecDeque<RoomWalk>,
+    walks: VecDeque<ReviewWalk>,
     crowds: RoomCrowds,
 }
 
@@ -133,7 +133,7 @@ impl NotificationsShared {
         if let Some(walk) = next.and_then(|index| large.walks.remove(index))
             && let Some(last) = self.review_members(homes, &walk).await?
         {
-            large.walks.push_front(RoomWalk { after: Some(last), ..walk });
+            large.walks.push_front(ReviewWalk { after: Some(last), ..walk });
         }
         Ok(())
     }
@@ -313,7 +313,7 @@ impl NotificationsShared {
                 waiting.by = by.filter(|by| waiting.by.as_ref() == Some(by));
                 continue;
             }
-            let walk = RoomWalk { room, after: None, by };
+            let walk = ReviewWalk { room, after: None, by };
             if self.review_members(homes, &walk).await?.is_some() {
                 large.walks.push_back(walk);
             }
@@ -325,7 +325,7 @@ impl NotificationsShared {
     async fn review_members(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
-        walk: &RoomWalk,
+        walk: &ReviewWalk,
     ) -> Result<Option<UserId>, ClusterError> {
         let (room, after) = (walk.room, walk.after.as_ref());
         let (members, last) =

@@ -1,13 +1,17 @@
 //! The home of a shard's users: decides for each notice what follows, and stores it.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::options::shard_share;
 use madang_cluster::{CalleeSettings, ClusterError};
 use madang_model::id::UserId;
-use madang_model::row::{Blocked, NotificationReason as Reason, NotificationSubject, RoomNotifications};
+use madang_model::row::{
+    Blocked, InboxRow, NotificationReason as Reason, NotificationSubject, PushDevice, RoomNotifications,
+    Switch,
+};
 use madang_rules::command::{NotificationCall, NotificationOp, ReadNotifications, Ring};
 
 use super::NotificationsShared;
@@ -21,6 +25,14 @@ use crate::validity::current;
 /// If a request has more notices of a mention of everybody, they are a crowd. Each shard has its [`shard_share`].
 const CROWD_FROM: usize = 100;
 
+/// A notice, with what is stored about its user.
+struct NoticeToCallee {
+    notice: UserNotice,
+    callee: CalleeSettings,
+    /// See [`shows_recent`].
+    is_shown: bool,
+}
+
 impl NotificationsShared {
     /// Takes what users have read, and then what concerns them. Returns once all of it is stored.
     pub(super) async fn take(
@@ -33,17 +45,18 @@ impl NotificationsShared {
         read.buffer_unordered(at_once).try_collect::<()>().await?;
         let callees = self.callees(notices).await?;
         // Only whoever can be called is asked about.
-        let looked_at = |(callee, notice): &(CalleeSettings, UserNotice)| {
-            let room = notice.subject.room().filter(|_| !callee.settings.devices.is_empty())?;
-            Some((notice.to.clone(), *room))
+        let looked_at = |one: &NoticeToCallee| {
+            let room = one.notice.subject.room().filter(|_| !one.callee.settings.devices.is_empty())?;
+            Some((one.notice.to.clone(), *room))
         };
         let asked: Vec<_> = callees.iter().filter_map(looked_at).collect();
         let mut looking = self.looking(asked).await.into_iter();
-        let decided = callees.into_iter().map(|callee| {
-            let is_looking = looked_at(&callee).is_some() && looking.next().unwrap_or(false);
-            let (callee, notice) = callee;
+        let decided = callees.into_iter().map(|one| {
+            let is_looking = looked_at(&one).is_some() && looking.next().unwrap_or(false);
+            let NoticeToCallee { notice, callee, is_shown } = one;
             let (is_blocked, is_hot) = (callee.blocked == Blocked::Yes, notice.is_hot);
-            let facts = CallFacts { is_blocked, is_looking, is_hot, ..self.facts(&callee, notice.reason) };
+            let facts =
+                CallFacts { is_blocked, is_looking, is_hot, is_shown, ..self.facts(&callee, notice.reason) };
             (notice, decide(facts, self.options.later))
         });
         let calls = join_all(decided.map(|(notice, decision)| self.call_of(notice, decision))).await;
@@ -70,22 +83,24 @@ impl NotificationsShared {
 
     /// The settings of those whom the notices concern, who all had one shard. Rows that are behind, as after a start,
     /// may lack the user or the device, and the notice would call nobody.
-    async fn callees(
-        &self,
-        notices: Vec<UserNotice>,
-    ) -> Result<Vec<(CalleeSettings, UserNotice)>, ClusterError> {
+    async fn callees(&self, notices: Vec<UserNotice>) -> Result<Vec<NoticeToCallee>, ClusterError> {
         let Some(first) = notices.first() else { return Ok(Vec::new()) };
         let reader = current(&self.parts.cluster, self.parts.cluster.slots().of_user(&first.to)).await?;
         let mut callees = Vec::new();
         for notice in notices {
             let callee = reader.callee(&notice.to, notice.subject.room(), &notice.by).await?;
+            let is_plain =
+                notice.reason == Reason::Message && matches!(notice.subject, NotificationSubject::Room(_));
             // The state machine would drop it as a repeat.
-            let is_repeat = notice.reason == Reason::Message
-                && matches!(notice.subject, NotificationSubject::Room(_))
-                && callee.push.seq >= notice.seq;
-            if !is_repeat {
-                callees.push((callee, notice));
+            if is_plain && callee.push.seq >= notice.seq {
+                continue;
             }
+            let mut is_shown = false;
+            if is_plain && callee.push.seq > 0 && !callee.settings.devices.is_empty() {
+                let inbox = reader.inbox(&notice.to).await?;
+                is_shown = shows_recent(&inbox, &callee.settings.devices, &notice, self.options.later);
+            }
+            callees.push(NoticeToCallee { notice, callee, is_shown });
         }
         Ok(callees)
     }
@@ -103,6 +118,7 @@ impl NotificationsShared {
             has_device: !callee.settings.devices.is_empty(),
             is_looking: false,
             is_hot: false,
+            is_shown: false,
         }
     }
 
@@ -147,5 +163,57 @@ impl NotificationsShared {
             return Ok(());
         }
         self.change(&user, NotificationOp::Read(ReadNotifications::Room(room, seq))).await
+    }
+}
+
+/// Whether all these devices show a notification of an unread plain message of the notice's room, which was sent at most
+/// `within` before.
+fn shows_recent(inbox: &InboxRow, devices: &[PushDevice], notice: &UserNotice, within: Duration) -> bool {
+    inbox.delivered.iter().any(|shown| {
+        shown.entry.subject == notice.subject
+            && (shown.entry.reason, shown.entry.unread) == (Reason::Message, Switch::On)
+            && Duration::from_millis(notice.at_ms.abs_diff(shown.entry.at_ms)) <= within
+            && devices.iter().all(|device| shown.devices.contains(&device.session))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use madang_model::id::{RoomId, SessionId};
+    use madang_model::row::{DeliveredNotification, InboxEntry, PushAddress, PushLanguage};
+
+    use super::*;
+    use crate::test_values::user;
+
+    #[test]
+    fn a_room_counts_as_shown_while_every_device_has_a_recent_unread_plain_message() {
+        let shows = |reason, unread, at_ms, room: u8, session: u8| {
+            let of_room = |room| NotificationSubject::Room(RoomId([room; 16]));
+            let entry = InboxEntry { subject: of_room(1), reason, by: user("mia"), seq: 1, at_ms: 0, unread };
+            let shown = DeliveredNotification { entry, edits: 0, devices: vec![SessionId([1; 16])] };
+            let inbox = InboxRow { entries: Vec::new(), delivered: vec![shown] };
+            let device = PushDevice {
+                session: SessionId([session; 16]),
+                address: PushAddress::Page,
+                language: PushLanguage::English,
+                closes: false,
+            };
+            let notice = UserNotice {
+                to: user("jun"),
+                subject: of_room(room),
+                reason: Reason::Message,
+                by: user("mia"),
+                seq: 2,
+                at_ms,
+                is_hot: false,
+            };
+            shows_recent(&inbox, &[device], &notice, Duration::from_secs(60))
+        };
+        assert!(shows(Reason::Message, Switch::On, 60_000, 1, 1));
+        assert!(!shows(Reason::Message, Switch::On, 60_001, 1, 1), "it is old");
+        assert!(!shows(Reason::Message, Switch::Off, 1, 1, 1), "it was read");
+        assert!(!shows(Reason::Mention, Switch::On, 1, 1, 1), "it is a mention");
+        assert!(!shows(Reason::Message, Switch::On, 1, 2, 1), "it is of another room");
+        assert!(!shows(Reason::Message, Switch::On, 1, 1, 2), "the device does not have it");
     }
 }
