@@ -30,7 +30,7 @@ use tracing::Instrument;
 
 use crate::error::ClusterError;
 use crate::leader_tasks::shard_changes::ShardChanges;
-use crate::leader_tasks::time_correction;
+use crate::leader_tasks::{sweeper, time_correction};
 use crate::membership::format_version;
 use crate::node_parts::NodeParts;
 use crate::operators::overview::{missing_seeds, overview};
@@ -354,6 +354,11 @@ impl Cluster {
     /// Whether the rows of a shard that this node holds may have times of a clock that was ahead, and is set back.
     pub fn was_clock_ahead(&self, shard: ShardId) -> Result<bool, ClusterError> {
         time_correction::was_ahead(&self.parts.router, shard)
+    }
+
+    /// For how long the oldest sweep in the shards that this node leads has been due; 0: none is.
+    pub fn oldest_sweep_ms(&self) -> u64 {
+        sweeper::oldest_work_ms(&self.parts.router)
     }
 
     /// Reads on this node have shown nothing of the time after this, in any shard.

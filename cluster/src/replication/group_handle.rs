@@ -54,6 +54,8 @@ pub(crate) struct GroupHandle {
     /// The outbox is empty up to this id. Set by the task that delivers the leader's outbox. It stays true
     /// when the leader changes, since ids only grow.
     pub(crate) emptied: AtomicU64,
+    /// When the oldest unfinished sweep is due, in the cluster's time; `u64::MAX`: there is none. Set by the leader's sweeper.
+    pub(crate) sweep_due_ms: AtomicU64,
     /// All that was acknowledged before this time is in the feed, or a skip is.
     pub(crate) feed_complete_at: watch::Sender<Option<Instant>>,
     /// Notified when the feed could not be confirmed together with the others.
@@ -83,6 +85,7 @@ impl GroupHandle {
             leader: Arc::new(KnownLeader::new(changed)),
             delivered: watch::Sender::new(0),
             emptied: AtomicU64::new(0),
+            sweep_due_ms: AtomicU64::new(u64::MAX),
             feed_complete_at: watch::Sender::default(),
             unconfirmed: Arc::default(),
             feed_wanted: watch::Sender::new(false),

@@ -132,19 +132,17 @@ fn room_pictures(
 }
 
 impl LocalReader {
-    /// The oldest files that no message has named yet, with the time of their upload.
-    pub(crate) fn waiting_files(&self, limit: usize) -> Result<Vec<(u64, RoomId, FileId)>, ClusterError> {
-        self.list(table::WAITING_FILE, &[], None, limit, |key, _| {
+    /// The oldest files that no message has named yet, with the time of their upload, from `from_ms` on.
+    pub(crate) fn waiting_files(
+        &self,
+        from_ms: u64,
+        limit: usize,
+    ) -> Result<Vec<(u64, RoomId, FileId)>, ClusterError> {
+        // A key that begins with this time is longer, so it comes after it.
+        self.list(table::WAITING_FILE, &[], Some(&from_ms.to_be_bytes()), limit, |key, _| {
             let (at_ms, ids_of) = key.split_first_chunk().ok_or_else(|| odd_key(key))?;
             let (room, file) = ids(ids_of)?;
             Ok((u64::from_be_bytes(*at_ms), room, file))
-        })
-    }
-
-    /// The first files of a room.
-    pub(crate) fn files_of_room(&self, room: &RoomId, limit: usize) -> Result<Vec<FileId>, ClusterError> {
-        self.list(table::FILE, &room.0, None, limit, |key, _| {
-            key.try_into().map(FileId).map_err(|_| odd_key(key))
         })
     }
 }

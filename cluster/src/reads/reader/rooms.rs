@@ -145,12 +145,6 @@ impl LocalReader {
         })
     }
 
-    /// The first members of a room by user id, joined or invited.
-    pub(crate) fn members(&self, room: &RoomId, limit: usize) -> Result<Vec<UserId>, ClusterError> {
-        let rows: Vec<(UserId, MemberRow)> = people(self, table::MEMBER, (room, ""), None, limit)?;
-        Ok(rows.into_iter().map(|(user, _)| user).collect())
-    }
-
     /// Those of these rooms that the user has left behind the seq beside it.
     fn rooms_left(&self, user: &UserId, rooms: &[(RoomId, u64)]) -> Result<Vec<RoomId>, ClusterError> {
         let is_in = |row: Option<MemberRow>| row.is_some_and(|row| row.state == MemberState::Joined);
@@ -229,9 +223,15 @@ impl LocalReader {
         })
     }
 
-    /// Keys of `table` under `prefix`, without the prefix.
-    pub(crate) fn keys(&self, table: u8, prefix: &[u8], limit: usize) -> Result<Vec<Bytes>, ClusterError> {
-        self.list(table, prefix, None, limit, |key, _| Ok(Bytes::copy_from_slice(key)))
+    /// Keys of `table` under `prefix`, without the prefix, after `after`.
+    pub(crate) fn keys(
+        &self,
+        table: u8,
+        prefix: &[u8],
+        after: Option<&[u8]>,
+        limit: usize,
+    ) -> Result<Vec<Bytes>, ClusterError> {
+        self.list(table, prefix, after, limit, |key, _| Ok(Bytes::copy_from_slice(key)))
     }
 }
 
