@@ -186,6 +186,19 @@ async fn a_slow_receiver_that_fails_gets_all_events_once_for_each_id_and_in_orde
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_receiver_that_is_added_beside_a_quiet_one_hears_at_once() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("open", &[]).await;
+    let mut receivers = [PushService::that_says(200).await, PushService::that_says(200).await];
+    for (cid, receiver) in ["c0", "c1"].into_iter().zip(&mut receivers) {
+        let made = webhook(&mut minji, &room, json!({ "address": receiver.url("/events") })).await;
+        minji.send(&room, cid, cid).await;
+        assert_eq!(texts(&checked(&made["secret"], &receiver.next().await).1), [cid]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn who_waits_for_a_place_holds_no_events_yet() {
     let node = TestNode::start_with(|config| {
         settings(config);

@@ -10,7 +10,7 @@ use madang_model::row::{AutomaticAuthor, EventBody, MemberState, ReceiverState, 
 use madang_rules::command::{DeliveredUpTo, Op, RoomOp, WebhookOp};
 use madang_rules::event::RoomEvent;
 use tokio::sync::Notify;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep};
 
 use super::{RequestFailure, WebhookRequest, WebhooksShared};
 use crate::validity::{self, AccountValidity};
@@ -23,7 +23,7 @@ pub(super) const BYTES_MAX: usize = 256 * 1024;
 const FIRST_PAUSE: Duration = Duration::from_secs(1);
 /// … up to this one.
 const PAUSE_MAX: Duration = Duration::from_secs(600);
-/// How long until the next look if nothing wakes the task.
+/// How often at most it looks whether somebody has resumed the receiver, which no event announces.
 const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// How long until the next try if the cluster cannot be asked.
 pub(super) const CLUSTER_AGAIN_AFTER: Duration = Duration::from_millis(500);
@@ -47,8 +47,10 @@ pub(super) struct WebhookReceiver {
 enum NextStep {
     /// The next step at once.
     Now,
-    /// Waits for events.
+    /// Waits for events. Nothing else can give it work.
     Events,
+    /// Waits for events, or until the shard has changed: the receiver is off, or may have been switched off meanwhile.
+    EventsOrChange,
     /// Waits so long, whatever happens.
     Pause(Duration),
 }
@@ -64,6 +66,10 @@ impl WebhookReceiver {
 
     /// Runs until it is dropped, or the webhooks stop.
     pub(super) async fn run(mut self) {
+        let Some(Ok(mut changes)) = self.shared.upgrade().map(|shared| shared.cluster.changes(self.shard))
+        else {
+            return;
+        };
         loop {
             let Some(shared) = self.shared.upgrade() else { return };
             let next = self.step(&shared).await.unwrap_or_else(|error| {
@@ -73,7 +79,12 @@ impl WebhookReceiver {
             drop(shared);
             match next {
                 NextStep::Now => {}
-                NextStep::Events => _ = timeout(LOOK_AGAIN_AFTER, self.events.notified()).await,
+                NextStep::Events => self.events.notified().await,
+                NextStep::EventsOrChange => tokio::select! {
+                    biased;
+                    () = self.events.notified() => {}
+                    () = changes.after(LOOK_AGAIN_AFTER) => {}
+                },
                 NextStep::Pause(pause) => sleep(pause).await,
             }
         }
@@ -85,10 +96,11 @@ impl WebhookReceiver {
         // The rows of a deleted room are removed a little later.
         let is_alive = reader.room(&self.room).await?.is_some_and(|room| room.life != RoomLife::Deleted);
         let row = reader.webhook_target(&self.room, &self.webhook).await?.filter(|_| is_alive);
-        let Some(row) = row.filter(|row| !matches!(row.state, ReceiverState::Off { .. })) else {
+        let Some(row) = row else { return Ok(NextStep::Events) };
+        if matches!(row.state, ReceiverState::Off { .. }) {
             self.failures = 0;
-            return Ok(NextStep::Events);
-        };
+            return Ok(NextStep::EventsOrChange);
+        }
         // Whoever resumes it does not want to wait.
         let pause = self.again_at.saturating_duration_since(Instant::now());
         if !pause.is_zero() && row.state != ReceiverState::Working {
@@ -119,14 +131,14 @@ impl WebhookReceiver {
         events.retain(|event| concerns(event, row, self.webhook));
         let now = reader.webhook_target(&self.room, &self.webhook).await?;
         if now.is_none_or(|now| matches!(now.state, ReceiverState::Off { .. })) {
-            return Ok(NextStep::Events);
+            return Ok(NextStep::EventsOrChange);
         }
         // After they are read: whoever may read the room now could read them.
         if let Some(why) = self.why_it_cannot_hear(shared, reader).await? {
             drop(place);
             let why = why.to_owned();
             self.propose(shared, WebhookOp::Fail { webhook: self.webhook, why, off_after_ms: 0 }).await?;
-            return Ok(NextStep::Events);
+            return Ok(NextStep::EventsOrChange);
         }
         self.check_room_is_here(shared)?;
         let outcome = if events.is_empty() {
@@ -144,7 +156,7 @@ impl WebhookReceiver {
             let next = self.next_request(reader, row, done_seq).await?;
             let idle = DeliveredUpTo { done_seq, until_seq: done_seq };
             self.save(shared, from, next.unwrap_or(idle)).await?;
-            return Ok(if next.is_some() { NextStep::Now } else { NextStep::Events });
+            return Ok(if next.is_some() { NextStep::Now } else { NextStep::EventsOrChange });
         };
         self.propose(shared, WebhookOp::Fail { webhook: self.webhook, why, off_after_ms }).await?;
         let pause = pause_after(self.failures).max(wait);
