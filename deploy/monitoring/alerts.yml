@@ -175,6 +175,27 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "most notifications of {{ $labels.instance }} by {{ $labels.way }} are refused" }
+      - alert: MadangNotificationsBehind
+        expr: madang_backlog_age_seconds{backlog="notifications"} > 60
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: "on {{ $labels.instance }} notifications are {{ $value | humanizeDuration }} behind" }
+      - alert: MadangWebhooksBehind
+        # The age is 0 for a moment between two requests.
+        expr: max_over_time(madang_backlog_age_seconds{backlog="webhooks"}[5m]) > 600
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "on {{ $labels.instance }} webhooks are {{ $value | humanizeDuration }} behind" }
+      - alert: MadangSearchBehind
+        expr: madang_backlog_age_seconds{backlog="search"} > 600
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "on {{ $labels.instance }} the search index is {{ $value | humanizeDuration }} behind" }
+      - alert: MadangSweepingBehind
+        expr: madang_backlog_age_seconds{backlog="sweeping"} > 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "on {{ $labels.instance }} sweeping is {{ $value | humanizeDuration }} behind" }
       - alert: MadangLogIncomplete
         expr: increase(madang_log_lines_dropped_total[10m]) > 0
         labels: { severity: info }

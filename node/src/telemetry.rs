@@ -1,5 +1,6 @@
 //! What operators observe: logs, metrics, traces and readiness.
 
+mod backlog_metric;
 pub(crate) mod bounded_write;
 mod collector;
 mod log;

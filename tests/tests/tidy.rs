@@ -62,7 +62,7 @@ const ACTOR_MODULES: &str = "
 
 /// The same for the service.
 const SERVICE_MODULES: &str = "
-    auth error caller splits validity readers unread_counts room_summary shard_follower files search live
+    auth error caller splits validity readers unread_counts room_summary shard_follower work_times files search live
     notifications webhooks service lib";
 
 /// Types that stand for the same thing as a stored row and as JSON of the client API, under one name.

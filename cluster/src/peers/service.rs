@@ -45,6 +45,8 @@ impl ServiceId {
     pub const LIVE: Self = Self(41);
     /// The parts of such messages, for listeners.
     pub const LIVE_PARTS: Self = Self(42);
+    /// How far background work is behind, for operators.
+    pub const BACKLOGS: Self = Self(169);
 }
 
 /// Handles other nodes' requests to a service.

@@ -28,3 +28,4 @@ mod test_values;
 mod unread_counts;
 mod validity;
 pub mod webhooks;
+mod work_times;

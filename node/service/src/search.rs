@@ -26,6 +26,7 @@ use madang_search::{SearchError, SearchIndex};
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
 
+use crate::work_times::WorkTimes;
 use follower::FedShards;
 use in_step::ShardsInStep;
 
@@ -55,6 +56,8 @@ struct SearchShared {
     /// The bytes of text that were offered to the index since the disk is full.
     bytes_on_full_disk: AtomicUsize,
     counters: SearchCounters,
+    /// Since when the index has lacked events, for each shard of which it does.
+    work: Arc<WorkTimes>,
 }
 
 #[derive(Debug, Default)]
@@ -89,6 +92,7 @@ impl ClusterSearch {
             new_shards: Mutex::default(),
             bytes_on_full_disk: AtomicUsize::new(0),
             counters,
+            work: Arc::default(),
         });
         cluster.serve(ServiceId::SEARCH, Arc::new(peer_requests::SearchForPeers(Arc::downgrade(&shared))));
         if madang_system::is_simulated() {
@@ -118,6 +122,11 @@ impl ClusterSearch {
             Err(_) => format!("not written within {LAST_COMMIT_WITHIN:?}"),
         };
         tracing::warn!(error, "the search index reads its last messages again at the next start");
+    }
+
+    /// For how long the index has not caught up with the shard that is furthest behind; 0: it has all events.
+    pub(crate) fn oldest_work_ms(&self) -> u64 {
+        self.0.work.oldest_ms(self.0.cluster.now_ms())
     }
 
     /// Takes a snapshot of the counters.

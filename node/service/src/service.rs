@@ -9,6 +9,7 @@
 //! `messages`, `files`, `people`, `staff` and `products`, and what operators do from a command line: `operators`, `import`.
 
 pub(crate) mod accounts;
+pub mod backlogs;
 mod command_line;
 pub(crate) mod files;
 #[doc(hidden)]
@@ -222,6 +223,7 @@ impl Service {
         let requests = Arc::new(operators::OperatorRequests::of(&service));
         service.0.cluster.serve(ServiceId::ACCOUNTS, requests);
         service.0.cluster.serve(ServiceId::IMPORTS, Arc::new(import::ImportRequests::of(&service)));
+        service.0.cluster.serve(ServiceId::BACKLOGS, Arc::new(backlogs::BacklogRequests::of(&service)));
         service
     }
 

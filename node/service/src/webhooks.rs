@@ -19,13 +19,14 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use madang_cluster::Cluster;
 use madang_model::id::{LinkId, RoomId};
-use madang_model::row::SigningSecret;
+use madang_model::row::{ReceiverState, SigningSecret};
 use madang_rules::event::RoomEvent;
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
-use tokio::sync::Semaphore;
+use tokio::sync::{AcquireError, Semaphore, SemaphorePermit};
 
 use crate::notifications::PushOutcome;
+use crate::work_times::{PendingWork, WorkTimes};
 
 pub use own::{OwnWebhookGateway, WebhookReplier};
 
@@ -83,11 +84,26 @@ struct WebhooksShared {
     options: WebhookOptions,
     /// Requests that may still begin. Never closed.
     places: Semaphore,
+    /// Requests that wait for a place or for their response.
+    work: WorkTimes,
     taken: AtomicU64,
     failed: AtomicU64,
 }
 
 impl WebhooksShared {
+    /// Waits until one more request may begin.
+    async fn place(&self) -> Result<SemaphorePermit<'_>, AcquireError> {
+        let _waiting = self.work.add(self.cluster.now_ms());
+        self.places.acquire().await
+    }
+
+    /// Counts the events of a request as backlog. Not if the receiver fails: any user can cause that, and no operator can
+    /// end it.
+    fn pending(&self, events: &[Arc<RoomEvent>], state: &ReceiverState) -> Option<PendingWork<'_>> {
+        let oldest = events.first().filter(|_| *state == ReceiverState::Working)?;
+        Some(self.work.add(oldest.row.at_ms))
+    }
+
     /// Counts a request. Errors: it was not taken.
     fn judge(&self, outcome: PushOutcome) -> Result<(), RequestFailure> {
         let counter = if outcome == PushOutcome::Taken { &self.taken } else { &self.failed };
@@ -116,9 +132,9 @@ struct RequestFailure {
 impl WebhookDelivery {
     /// Starts to post events. Must be called on a tokio runtime.
     pub fn start(cluster: Cluster, gateway: Arc<dyn WebhookGateway>, options: WebhookOptions) -> Self {
-        let (taken, failed) = Default::default();
+        let (work, taken, failed) = Default::default();
         let places = Semaphore::new(options.requests_max);
-        let shared = Arc::new(WebhooksShared { cluster, gateway, options, places, taken, failed });
+        let shared = Arc::new(WebhooksShared { cluster, gateway, options, places, work, taken, failed });
         let (supervisor, weak) = (shared.cluster.supervisor().clone(), Arc::downgrade(&shared));
         let tasks =
             shared.cluster.known_shards().for_each(shared.cluster.supervisor(), move |shard| {
@@ -138,6 +154,11 @@ impl WebhookDelivery {
     pub(crate) fn metrics(&self) -> WebhookMetrics {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         WebhookMetrics { taken: read(&self.0.taken), failed: read(&self.0.failed) }
+    }
+
+    /// The age of the oldest event that is being posted, or the longest wait for a place; 0: there is none.
+    pub(crate) fn oldest_work_ms(&self) -> u64 {
+        self.0.work.oldest_ms(self.0.cluster.now_ms())
     }
 
     /// Checks the address of a new receiver. Errors: a sentence for the client.

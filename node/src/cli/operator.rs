@@ -5,6 +5,7 @@
 //! [`clock`], [`upgrade`], [`certificate`], [`key`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
 //! output.
 
+mod backlogs;
 pub(super) mod certificate;
 pub(super) mod clock;
 pub(super) mod contact;

@@ -19,6 +19,7 @@ use madang_storage::{DataDisk, LogMetrics, LogStore, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 
 use self::edge::{EDGE, EdgeMetrics};
+use super::backlog_metric::BacklogMetric;
 use super::collector::{MetricRow, MetricSource, MetricTable, Spread};
 use super::log::lines_dropped;
 use crate::edge::{EdgeHandle, Tls, TlsMeters};
@@ -76,6 +77,7 @@ impl MeasuredParts {
         registry.register_collector(MetricTable::new(LIVE, move || live.live_metrics()));
         let search = service.clone();
         registry.register_collector(MetricTable::new(SEARCH, move || search.search_metrics()));
+        registry.register_collector(Box::new(BacklogMetric(service.clone())));
         let lists = service.clone();
         registry.register_collector(MetricTable::new(ROOM_LISTS, move || lists.room_order_metrics()));
         registry.register_collector(MetricTable::new(SEEN, move || service.seen_metrics()));

@@ -22,6 +22,9 @@ fn a_well_node_is_shown_and_ends_the_command_with_0() {
         (Some(0), &true.into(), &node.about["node"])
     );
 
+    assert!(status.out.contains("\nbacklog of sweeping: none\n"), "{}", status.out);
+    assert_eq!(report["backlog_ages_ms"]["1"]["webhooks"], 0, "{report}");
+
     let ring = run(&["ring", "--node", node.peer()]);
     assert_eq!((ring.code, ring.out.lines().count()), (Some(0), 4), "{}", ring.out);
     let ring = run(&["ring", "--node", node.peer(), "--json"]);

@@ -3,11 +3,14 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
+use std::sync::{Mutex, mpsc};
 
+use madang_service::service::backlogs::BACKLOGS;
 use madang_test_support::ask_until;
 use madang_test_support::certificate::Issued;
 use madang_test_support::push_service::PushService as Server;
 use reqwest::Certificate;
+use serde_json::json;
 
 use crate::checked_http::{self, Http};
 use crate::node::{LIMIT, TestNode};
@@ -54,6 +57,43 @@ fn the_manual_says_of_each_alarm_what_to_do() {
     let names: BTreeSet<&str> = alarms.iter().filter_map(|name| name.strip_prefix("Madang")).collect();
     assert!(names.len() >= 10);
     assert_eq!(names, explained);
+}
+
+async fn backlog_age_s(node: &TestNode, name: &str) -> u64 {
+    let exported = checked_http::get(node.url("/metrics")).await.unwrap().text().await.unwrap();
+    let series = format!("madang_backlog_age_seconds{{backlog=\"{name}\"}} ");
+    exported.lines().find_map(|line| line.strip_prefix(series.as_str())).expect(name).parse().unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_backlog_has_an_alert_and_a_row_in_the_manual_and_is_0_on_a_quiet_node() {
+    let node = TestNode::start().await;
+    let (rules, manual) = (file("deploy/monitoring/alerts.yml"), file("docs/operating/monitoring.md"));
+    for name in BACKLOGS.map(|job| job.name) {
+        assert!(rules.contains(&format!("madang_backlog_age_seconds{{backlog=\"{name}\"}}")), "{name}");
+        assert!(manual.contains(&format!("\n| `{name}` |")), "{name}");
+        ask_until(name, LIMIT, async || backlog_age_s(&node, name).await == 0).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_event_that_waits_for_a_slow_receiver_shows_as_backlog_until_it_is_taken() {
+    let node =
+        TestNode::start_with(|config| config.safety.private_hosts = vec!["127.0.0.1".to_owned()]).await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("open", &[]).await;
+    let (end, ended) = mpsc::channel::<()>();
+    let ended = Mutex::new(ended);
+    let slow = Server::start(move |_| {
+        tokio::task::block_in_place(|| _ = ended.lock().unwrap().recv());
+        (200, Vec::new(), String::new())
+    })
+    .await;
+    minji.ask("create_webhook", json!({ "room": room, "name": "CI", "address": slow.url("/events") })).await;
+    minji.send(&room, "c1", "hello").await;
+    ask_until("the event waits", LIMIT, async || backlog_age_s(&node, "webhooks").await > 0).await;
+    drop(end);
+    ask_until("it is taken", LIMIT, async || backlog_age_s(&node, "webhooks").await == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -19,6 +19,7 @@ use super::inheritance::{inherit, position};
 use super::share::{SpareIndex, is_indexed_by};
 use crate::shard_follower::{GatheredFeed, MissedPages, ShardFollower};
 use crate::splits;
+use crate::work_times::{PendingWork, WorkTimes};
 
 /// How long after a failure, or while the shard is not on this node, until the next try.
 const AGAIN_AFTER: Duration = Duration::from_secs(2);
@@ -69,13 +70,33 @@ impl<F: FnMut()> Drop for UndoneOnDrop<F> {
     }
 }
 
+/// Since when the index has lacked events of a shard. It lasts through failures and gaps, until the index has caught up.
+struct IndexLag<'t> {
+    times: &'t WorkTimes,
+    work: Option<PendingWork<'t>>,
+}
+
+impl IndexLag<'_> {
+    fn begin(&mut self, now_ms: u64) {
+        if self.work.is_none() {
+            self.work = Some(self.times.add(now_ms));
+        }
+    }
+
+    fn end(&mut self) {
+        self.work = None;
+    }
+}
+
 /// Runs until the node stops: then it follows no shard any more, and nobody else uses the search.
 pub(super) async fn run(search: Weak<SearchShared>, shard: ShardId) {
     let mut spare = SpareIndex::default();
     let Some(Ok(mut changes)) = search.upgrade().map(|shared| shared.cluster.changes(shard)) else { return };
+    let Some(times) = search.upgrade().map(|shared| Arc::clone(&shared.work)) else { return };
+    let mut lag = IndexLag { times: &times, work: None };
     loop {
         let Some(shared) = search.upgrade() else { return };
-        let has_work = shared.follow_or_forget(shard, &mut spare).await.unwrap_or_else(|error| {
+        let has_work = shared.follow_or_forget(shard, &mut spare, &mut lag).await.unwrap_or_else(|error| {
             tracing::debug!(%shard, %error, "the search index follows a shard later");
             true
         });
@@ -87,16 +108,25 @@ pub(super) async fn run(search: Weak<SearchShared>, shard: ShardId) {
 
 impl SearchShared {
     /// Returns false if the shard is left to other nodes.
-    async fn follow_or_forget(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<bool, FollowError> {
+    async fn follow_or_forget(
+        &self,
+        shard: ShardId,
+        spare: &mut SpareIndex,
+        lag: &mut IndexLag<'_>,
+    ) -> Result<bool, FollowError> {
         self.inherit(&mut *self.feeding.lock().await).await?;
         // A replica that is not open or does not vote yet may soon be needed.
         let holders = splits::holders(&self.cluster.meta().borrow(), shard);
         let is_placed = self.cluster.holds(shard) || holders.contains(&self.cluster.node_id());
         if is_placed && !self.cluster.votes(shard) {
+            lag.end();
             return Ok(true);
         }
-        let indexes = self.indexes(shard, spare);
-        if indexes { self.follow(shard, spare).await } else { self.forget(shard).await }.map(|()| indexes)
+        if self.indexes(shard, spare) {
+            return self.follow(shard, spare, lag).await.map(|()| true);
+        }
+        lag.end();
+        self.forget(shard).await.map(|()| false)
     }
 
     /// Gives new shards the positions of their parents, before these move on. Returns the map by which the index is fed.
@@ -139,16 +169,27 @@ impl SearchShared {
     }
 
     /// Follows the shard as long as this node indexes it.
-    async fn follow(&self, shard: ShardId, spare: &mut SpareIndex) -> Result<(), FollowError> {
+    async fn follow(
+        &self,
+        shard: ShardId,
+        spare: &mut SpareIndex,
+        lag: &mut IndexLag<'_>,
+    ) -> Result<(), FollowError> {
+        lag.begin(self.cluster.now_ms());
         let mut follower = ShardFollower::subscribe(&self.cluster, shard)?;
         self.read_missed(shard).await?;
         self.in_step.lock().set(shard, FollowState::InStep);
         let _in_step = UndoneOnDrop(|| self.in_step.lock().set(shard, FollowState::Behind));
         while self.indexes(shard, spare) {
-            let next = follower.next_events(AGAIN_AFTER, spare.will_end()).await;
+            let next = follower.next_events(AGAIN_AFTER, spare.will_end() || lag.work.is_some()).await;
             let Some(EventsToIndex(events)) = next else { break };
             if !events.is_empty() {
+                lag.begin(self.cluster.now_ms());
                 self.take(shard, &events).await?;
+            }
+            // After so many, more may wait in the feed.
+            if events.len() < GATHERED_MAX {
+                lag.end();
             }
         }
         Ok(())

@@ -126,7 +126,7 @@ impl WebhookReceiver {
         from: DeliveredUpTo,
     ) -> Result<NextStep, ClusterError> {
         // Before the events are read: those who wait for a place hold none.
-        let place = shared.places.acquire().await;
+        let place = shared.place().await;
         let mut events = between(reader, &self.room, from).await?;
         events.retain(|event| concerns(event, row, self.webhook));
         let now = reader.webhook_target(&self.room, &self.webhook).await?;
@@ -146,6 +146,7 @@ impl WebhookReceiver {
         } else {
             let (address, secret, webhook, room) = (row.address.clone(), row.secret, self.webhook, self.room);
             let id = format!("{webhook}-{}", from.done_seq + 1);
+            let _pending = shared.pending(&events, &row.state);
             let request = WebhookRequest { address, secret, id, webhook, room, events };
             shared.judge(shared.gateway.post(request).await)
         };

@@ -8,6 +8,7 @@ use madang_actors::hot_rooms::HotRooms;
 use madang_cluster::{ClusterError, FormatView, NOT_A_MEMBER, NodeRelease, Operator, Overview, ShardUsage};
 use madang_link::{LinkClientOptions, LinkError};
 use madang_rules::meta::{NodeState, Tunables};
+use madang_service::service::backlogs::{self, BacklogAges};
 use madang_service::service::operators::AccountRefusal;
 use madang_service::service::operators::client::Answered;
 
@@ -211,9 +212,18 @@ impl OperatorContact {
 
     /// The release of the node at this address.
     pub(in crate::cli) async fn release_at(&self, address: &str) -> Result<NodeRelease, ContactError> {
+        self.only(address).ask(async |node| node.release().await).await
+    }
+
+    /// The backlogs of the node at this address.
+    pub(in crate::cli) async fn backlogs_at(&self, address: &str) -> Result<BacklogAges, ContactError> {
+        self.only(address).ask(async |node| backlogs::request(&node).await).await
+    }
+
+    /// A contact that tries no other address.
+    fn only(&self, address: &str) -> Self {
         let (options, older_options) = (self.options.clone(), self.older_options.clone());
-        let mut one = Self { options, older_options, addresses: [address.to_owned()].into() };
-        one.ask(async |node| node.release().await).await
+        Self { options, older_options, addresses: [address.to_owned()].into() }
     }
 
     /// Switches the cluster to a newer format.

@@ -3,9 +3,11 @@
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
+use futures_util::future::join;
 use madang_cluster::Overview;
 use serde::Serialize;
 
+use super::backlogs::{self, NodeBacklogs};
 use super::contact::{ContactFlags, OperatorContact};
 use super::releases::{self, NodeReleases};
 use super::{status_text, wait};
@@ -56,6 +58,7 @@ struct StatusReport {
     #[serde(flatten)]
     cluster: ClusterReport,
     releases: NodeReleases,
+    backlog_ages_ms: NodeBacklogs,
 }
 
 pub(in crate::cli) fn run(args: StatusArgs) -> anyhow::Result<CommandEnd> {
@@ -124,15 +127,22 @@ async fn shown(
 ) -> anyhow::Result<String> {
     // A node of 0.1.0 does not know this request.
     let format = contact.format().await.ok();
-    let releases = releases::of_all_nodes(contact, overview).await;
+    let contact = &*contact;
+    let (releases, ages) =
+        join(releases::of_all_nodes(contact, overview), backlogs::of_all_nodes(contact, overview)).await;
     if let ShowStatus::Json = show {
-        let report = StatusReport { cluster: ClusterReport::new(overview.clone(), format), releases };
+        let report = StatusReport {
+            cluster: ClusterReport::new(overview.clone(), format),
+            releases,
+            backlog_ages_ms: ages,
+        };
         return Ok(format!("{}\n", serde_json::to_string(&report)?));
     }
     let clear = if let ShowStatus::Screen = show { CLEAR } else { "" };
     let upgrade = format.filter(|format| format.version < format.newest);
     let upgrade = upgrade.map(|format| status_text::format(&format)).unwrap_or_default();
-    Ok(format!("{clear}{}\n{}{upgrade}", status_text::status(overview), releases::text(&releases)))
+    let backlogs = backlogs::text(&ages);
+    Ok(format!("{clear}{}\n{backlogs}{}{upgrade}", status_text::status(overview), releases::text(&releases)))
 }
 
 fn print(text: &str) -> anyhow::Result<()> {

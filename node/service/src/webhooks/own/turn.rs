@@ -86,7 +86,7 @@ impl WebhookTurn<'_> {
         let own = self.webhook.places.acquire().await;
         let of_bots =
             if self.owner.is_server() { None } else { Some(self.shared.places_of_bots.acquire().await) };
-        let places = (own, of_bots, webhooks.places.acquire().await);
+        let places = (own, of_bots, webhooks.place().await);
         let OwnDeliveryRow { webhook, done_seq, until_seq } = from;
         let mut events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
         events.retain(|event| hearing::concerns(event, self.owner));
@@ -104,6 +104,7 @@ impl WebhookTurn<'_> {
         let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
         // Retention may have removed them all.
         if !events.is_empty() {
+            let _pending = webhooks.pending(&events, &row.state);
             let first_seq = done_seq + 1;
             let cid = Cid::parse(&format!("{webhook}-{first_seq}")).ok().filter(|_| takes_reply);
             let (address, id) = (row.address.clone(), format!("{webhook}-{room}-{first_seq}"));

@@ -1,0 +1,80 @@
+//! How far the background work of the nodes is behind, for `madang status`. Each node knows only its own.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use madang_cluster::{NodeView, Overview};
+use madang_service::service::backlogs::{BACKLOGS, BacklogAges};
+use tokio::time::timeout;
+
+use super::contact::OperatorContact;
+use super::status_text::{join_ids, time};
+
+/// The backlogs of a node that takes longer to respond are shown as unknown.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
+/// Younger work is not shown.
+const SHOWN_FROM_MS: u64 = 1_000;
+
+/// By node id. `None`: the node does not respond, or runs an older release.
+pub(super) type NodeBacklogs = BTreeMap<u64, Option<BacklogAges>>;
+
+/// Asks all reachable nodes at the same time.
+pub(super) async fn of_all_nodes(contact: &OperatorContact, overview: &Overview) -> NodeBacklogs {
+    let ask = async |node: &NodeView| {
+        if !node.reachable {
+            return (node.node, None);
+        }
+        let response = timeout(RESPONSE_TIMEOUT, contact.backlogs_at(&node.peer)).await;
+        (node.node, response.ok().and_then(Result::ok))
+    };
+    join_all(overview.nodes.iter().map(ask)).await.into_iter().collect()
+}
+
+/// One line for each backlog, with the node that is furthest behind.
+pub(super) fn text(backlogs: &NodeBacklogs) -> String {
+    BACKLOGS.iter().map(|job| line(job.name, backlogs)).collect()
+}
+
+fn line(name: &str, backlogs: &NodeBacklogs) -> String {
+    let (mut ages, mut unknown) = (Vec::new(), Vec::new());
+    for (node, of_node) in backlogs {
+        match of_node.as_ref().and_then(|of_node| of_node.get(name)) {
+            Some(age_ms) => ages.push((*age_ms, *node)),
+            None => unknown.push(*node),
+        }
+    }
+    let oldest = match ages.into_iter().max() {
+        None => return format!("backlog of {name}: unknown\n"),
+        Some((age_ms, node)) if age_ms >= SHOWN_FROM_MS => format!("{} on node {node}", time(age_ms)),
+        Some(_) => "none".to_owned(),
+    };
+    let unknown = if unknown.is_empty() {
+        String::new()
+    } else {
+        format!(" (unknown on nodes {})", join_ids(&unknown))
+    };
+    format!("backlog of {name}: {oldest}{unknown}\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_backlog_shows_the_node_that_is_furthest_behind_and_those_that_did_not_say() {
+        let of = |webhooks_ms: u64, search_ms: u64| {
+            Some(BacklogAges::from([("webhooks".to_owned(), webhooks_ms), ("search".to_owned(), search_ms)]))
+        };
+        let mut backlogs = NodeBacklogs::from([(1, of(125_000, 0)), (2, of(3_000, 999))]);
+        let expected = "\
+backlog of notifications: unknown
+backlog of webhooks: 2 min 5 s on node 1
+backlog of search: none
+backlog of sweeping: unknown
+";
+        assert_eq!(text(&backlogs), expected);
+        backlogs.insert(3, None);
+        assert_eq!(line("search", &backlogs), "backlog of search: none (unknown on nodes 3)\n");
+    }
+}
