@@ -118,6 +118,11 @@ impl ShardReaders {
         self.of(self.slots.of_room(room)).await
     }
 
+    /// The map by which the shards are chosen.
+    pub(crate) fn slots(&self) -> SlotMap {
+        self.slots
+    }
+
     /// All shards.
     pub(crate) fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
         self.slots.all()

@@ -63,6 +63,7 @@ use files::uploads::FileTurns;
 use readers::ShardReaders;
 use reindex::Reindexing;
 use rooms::default_rooms::DefaultRoomFilling;
+use rooms::list_counts::ListCounts;
 use rooms::list_order::RoomOrders;
 use search_names::Folding;
 
@@ -168,6 +169,7 @@ struct ServiceShared {
     _filling: DefaultRoomFilling,
     _review: ReportedFileReview,
     room_orders: RoomOrders,
+    list_counts: ListCounts,
     files: ClusterFiles,
     completing: FileTurns,
     search: ClusterSearch,
@@ -210,6 +212,7 @@ impl Service {
             seen,
             identities: KnownIdentities::default(),
             room_orders,
+            list_counts: ListCounts::default(),
             files,
             completing: FileTurns::default(),
             search,

@@ -129,19 +129,8 @@ async fn presence_reaches_the_oldest_room_of_a_user_with_many_rooms() {
     for name in ["minji", "jun"] {
         node.newcomer(name).await;
     }
-    let id = |number: usize| RoomId((number as u128 + 1).to_be_bytes());
-    let create = |number| {
-        let (title, topic, sort_title) = (String::new(), String::new(), String::new());
-        let op = RoomOp::Create { kind: RoomKind::Open, title, topic, members: Vec::new(), sort_title };
-        in_room(&node, id(number), "minji", op)
-    };
-    commit(&node, (0..ROOMS).map(create).collect()).await;
-    ask_until("all rooms are in the user's list", LIMIT, async || {
-        let reader = node.cluster().reader_of_user(&user("minji")).await.unwrap();
-        reader.user_rooms(&user("minji")).await.unwrap().len() == ROOMS
-    })
-    .await;
-    node.again("jun").await.ask("join", json!({ "room": id(0).to_string() })).await;
+    let rooms = many_rooms(&node, ROOMS).await;
+    node.again("jun").await.ask("join", json!({ "room": rooms[0].to_string() })).await;
 
     let (mut minji, mut jun) = (node.again("minji").await, node.again("jun").await);
     let status = json!({ "text": "at lunch" });
@@ -160,6 +149,40 @@ async fn the_whole_staff_is_read_however_large_it_is() {
     };
     commit(&node, numbered("a").take(STAFF).map(appoint).collect()).await;
     assert_eq!(node.cluster().reader(shard).await.unwrap().all_staff().await.unwrap().len(), STAFF);
+}
+
+/// Makes open rooms of minji, and waits until her list has them. Returns their ids, in order.
+async fn many_rooms(node: &TestNode, count: usize) -> Vec<RoomId> {
+    let rooms: Vec<RoomId> = (1..=count as u128).map(|number| RoomId(number.to_be_bytes())).collect();
+    let create = |room: &RoomId| {
+        let (title, topic, sort_title) = (String::new(), String::new(), String::new());
+        let op = RoomOp::Create { kind: RoomKind::Open, title, topic, members: Vec::new(), sort_title };
+        in_room(node, *room, "minji", op)
+    };
+    commit(node, rooms.iter().map(create).collect()).await;
+    until_listed(node, count).await;
+    rooms
+}
+
+async fn until_listed(node: &TestNode, count: usize) {
+    ask_until("all rooms are in the user's list", LIMIT, async || {
+        let reader = node.cluster().reader_of_user(&user("minji")).await.unwrap();
+        reader.user_rooms(&user("minji")).await.unwrap().len() == count
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_limit_of_rooms_is_exact_for_a_list_whose_length_is_remembered() {
+    let node = TestNode::start_with(|config| config.limits.rooms_per_user_max = 50).await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let last = jun.create_room("open", &[]).await;
+    many_rooms(&node, 47).await;
+    for count in 48..=50 {
+        minji.create_room("open", &[]).await;
+        until_listed(&node, count).await;
+    }
+    assert_eq!(minji.refused("join", json!({ "room": last })).await, "too_large");
 }
 
 /// The field at `pointer` of each item of a list, page by page.

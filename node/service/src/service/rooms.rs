@@ -6,6 +6,7 @@ pub(crate) mod default_rooms;
 pub(crate) mod directory;
 pub(crate) mod invitations;
 pub(crate) mod links;
+pub(crate) mod list_counts;
 pub(crate) mod list_order;
 pub(crate) mod member_pages;
 pub(crate) mod members;

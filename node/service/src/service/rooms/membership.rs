@@ -9,6 +9,7 @@ use madang_rules::command::{BotEntry, Refusal, RoomOp};
 use madang_rules::direct_room::direct_room;
 use madang_rules::room::rights::RoomAction;
 
+use super::list_counts::ListCount;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, fresh_id, responses};
@@ -152,14 +153,23 @@ impl Service {
         if now == Some(MemberState::Joined) || now == Some(becomes) {
             return Ok(());
         }
-        let rooms = reader.user_rooms(user).await?;
-        let same = rooms.iter().filter(|(_, row)| row.state.map(soon) == Some(becomes)).count();
         let (what, limit) = match becomes {
             MemberState::Joined => ("the user's list of rooms", self.0.options.rooms_per_user_max),
             MemberState::Invited => {
                 ("the user's list of invitations", self.0.options.invitations_per_user_max)
             }
         };
+        let (counts, list, slots) = (&self.0.list_counts, (user.clone(), becomes), readers.slots());
+        // Read before the list. It fails if the shard was just split.
+        let pos = reader.log_ends(Vec::new()).await.ok().map(|ends| ends.pos);
+        if pos.and_then(|pos| counts.at_most(&list, slots, pos)).is_some_and(|rooms| rooms < limit) {
+            return Ok(());
+        }
+        let rooms = reader.user_rooms(user).await?;
+        let same = rooms.iter().filter(|(_, row)| row.state.map(soon) == Some(becomes)).count();
+        if let Some(pos) = pos {
+            counts.keep(list, ListCount { rooms: same, slots, pos });
+        }
         if same >= limit {
             return Err(ServiceError::TooLarge { what, limit: limit as u64 });
         }
