@@ -7,6 +7,7 @@ use madang_rules::command::{AccountOp, Authority, BotOp, ImportOp, Op, RoomOp, S
 use madang_test_support::ask_until;
 use serde_json::{Value, json};
 
+use crate::checked_http::Http;
 use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
 use crate::server_keys::connected;
@@ -183,6 +184,27 @@ async fn the_limit_of_rooms_is_exact_for_a_list_whose_length_is_remembered() {
         until_listed(&node, count).await;
     }
     assert_eq!(minji.refused("join", json!({ "room": last })).await, "too_large");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_export_reads_a_long_list_of_rooms_page_by_page_and_skips_none() {
+    let node = TestNode::start().await;
+    node.newcomer("minji").await;
+    let rooms = many_rooms(&node, 120).await;
+    let reader = node.cluster().reader_of_user(&user("minji")).await.unwrap();
+    assert_eq!(reader.user_room_ids(&user("minji"), Some(rooms[50]), 3).await.unwrap(), rooms[50..53]);
+
+    let mut minji = node.again("minji").await;
+    let texts = [0, 49, 50, 100, 119].map(|index| (rooms[index].to_string(), format!("in room {index}.")));
+    for (room, text) in &texts {
+        minji.send(room, "c", text).await;
+    }
+    let export = Http::new().get(node.url("/v1/me/export")).bearer_auth(&minji.token).send().await.unwrap();
+    let export = export.text().await.unwrap();
+    let lines = export.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+    let messages = lines.filter(|line| line["type"] == "message");
+    let found: Vec<String> = messages.map(|line| line["data"]["text"].as_str().unwrap().to_owned()).collect();
+    assert_eq!(found, texts.map(|(_, text)| text));
 }
 
 /// The field at `pointer` of each item of a list, page by page.

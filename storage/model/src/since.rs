@@ -87,7 +87,9 @@ features! {
         /// Notifications are stored, read and shown in pages.
         NotificationPages,
         /// One query lists the bots of a shard that have commands.
-        BotLists;
+        BotLists,
+        /// Queries for a page of a user's rooms, and for the rooms in which a user follows threads.
+        LongRoomLists;
 }
 
 impl Since {

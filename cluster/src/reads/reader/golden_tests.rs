@@ -16,6 +16,7 @@ use super::query::{Query, QueryResponse};
 use super::rooms::{RoomsQuery, RoomsResponse, SharedRooms};
 use super::servers::{ServersQuery, ServersResponse};
 use super::staff::{StaffQuery, StaffResponse};
+use super::unread::UnreadQuery;
 use super::votes::{VotesQuery, VotesResponse};
 use super::webhooks::{WebhooksQuery, WebhooksResponse};
 
@@ -47,6 +48,10 @@ fn queries_between_nodes() {
     let deleted = |after| Query::People(ContactsQuery::DeletedAccounts { limit: 5, after });
     check(&deleted(None), "81a2363081a239309105");
     check(&deleted(Some(user.clone())), "81a2363081a239309205a56d696e6a69");
+    let ids = Query::UserRoomIds { user: user.clone(), from: Some(room), limit: 5 };
+    check(&ids, &format!("81a332313093a56d696e6a69{id}05"));
+    let with_threads = UnreadQuery::WithThreads(user.clone(), vec![room]);
+    check(&Query::Unread(with_threads), &format!("81a331313281a332313192a56d696e6a6991{id}"));
     check(&Query::GoneBefore(user.clone()), "81a23133a56d696e6a69");
     check(&Query::Files(FilesQuery::Picture(user.clone())), "81a2323781a135a56d696e6a69");
     let pictures = FilesQuery::Pictures { after: Some(user.clone()), limit: 5 };

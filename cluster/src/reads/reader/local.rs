@@ -197,6 +197,18 @@ impl LocalReader {
         })
     }
 
+    /// The ids of the first `limit` rooms in a user's list, from `from` on.
+    pub(super) fn user_room_ids(
+        &self,
+        user: &UserId,
+        from: Option<RoomId>,
+        limit: usize,
+    ) -> Result<Vec<RoomId>, ClusterError> {
+        let before = from.and_then(|from| u128::from_be_bytes(from.0).checked_sub(1)).map(u128::to_be_bytes);
+        let after = before.as_ref().map(<[u8; 16]>::as_slice);
+        self.list(table::USER_ROOM, &user.key_prefix(), after, limit, |key, _| room_id(key))
+    }
+
     /// How far back the user's tombstones reach: all after this position of the shard's feed exist.
     pub(crate) fn gone_before(&self, user: &UserId) -> Result<u64, ClusterError> {
         let gones = self.load(table::LEFT_ROOMS, user)?;

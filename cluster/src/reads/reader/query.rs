@@ -168,6 +168,12 @@ reads! {
         scope: of_user(user), many_rows: true,
         read: |local| local.user_rooms(user);
 
+    /// The ids of the first `limit` of them, from `from` on. Only from format 12 on.
+    pub fn user_room_ids(user: &UserId, from: Option<RoomId>, limit: usize) -> Vec<RoomId>,
+        wire: "210" UserRoomIds { user: UserId, from: Option<RoomId>, limit: usize } => "210" UserRoomIds,
+        scope: of_user(user), many_rows: true,
+        read: |local| local.user_room_ids(user, *from, *limit);
+
     /// One room in a user's list.
     pub fn user_room(user: &UserId, room: &RoomId) -> Option<UserRoomRow>,
         wire: "11" UserRoom(user: UserId, room: RoomId) => "11" UserRoom,

@@ -79,6 +79,25 @@ reads! {
         wire: "2" NewestReplies(room: RoomId, roots: Vec<u64>) => "2" NewestReplies,
         scope: of_room(room), many_rows: true,
         read: |local| local.newest_replies(room, roots);
+
+    /// These rooms without those in which the user is a member who follows no thread. Only from format 12 on.
+    pub fn rooms_with_threads(user: &UserId, rooms: Vec<RoomId>) -> Vec<RoomId>,
+        wire: "211" WithThreads(user: UserId, rooms: Vec<RoomId>) => "211" WithThreads,
+        scope: of_rooms(rooms), many_rows: rooms.len() > FEW_ROWS,
+        read: |local| rooms_with_threads(local, user, rooms);
+}
+
+fn rooms_with_threads(
+    local: &LocalReader,
+    user: &UserId,
+    rooms: &[RoomId],
+) -> Result<Vec<RoomId>, ClusterError> {
+    let rows = local.load_all(table::MEMBER, rooms.iter().map(|room| (room, user)))?;
+    let kept = rooms
+        .iter()
+        .zip(rows)
+        .filter(|(_, row)| row.as_ref().is_none_or(|row| !row.markers.threads.is_empty()));
+    Ok(kept.map(|(room, _)| *room).collect())
 }
 
 fn countable_messages(

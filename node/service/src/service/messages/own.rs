@@ -83,13 +83,17 @@ impl Service {
 }
 
 impl ShardReaders {
-    /// The rooms where a user is or was, by id, from `from` on.
+    /// The rooms where a user is or was, by id, from `from` on: those of one page and the first of the next, or more.
     pub(super) async fn rooms_ever(
         &self,
         user: &UserId,
         from: Option<RoomId>,
     ) -> Result<Vec<RoomId>, ServiceError> {
-        let rooms = self.of_user(user).await?.user_rooms(user).await?;
+        let reader = self.of_user(user).await?;
+        if self.supports(Since::LongRoomLists) {
+            return Ok(reader.user_room_ids(user, from, ROOMS_AT_ONCE + 1).await?);
+        }
+        let rooms = reader.user_rooms(user).await?;
         let mut rooms: Vec<RoomId> = rooms.into_iter().map(|(room, _)| room).collect();
         rooms.sort_unstable();
         rooms.retain(|room| from.is_none_or(|from| *room >= from));

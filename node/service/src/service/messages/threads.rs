@@ -1,11 +1,12 @@
 //! Lists the threads that a user follows, in all rooms.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::DirectoryEntry;
 use madang_model::Since;
-use madang_model::id::RoomId;
+use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::ThreadCounts;
 use madang_protocol::Operation;
 use madang_protocol::messages::reading::{FollowedThread, FollowedThreads, FollowedThreadsPage};
@@ -35,7 +36,9 @@ impl Service {
         self.check_format(Since::ThreadMarkers)?;
         let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
         let readers = &self.readers();
-        let rooms = readers.counted_rooms(&caller.user, |row| !row.markers.threads.is_empty()).await?;
+        let rooms = readers.rooms_with_threads(&caller.user).await?;
+        let mut rooms = readers.counted_rooms(&caller.user, rooms).await?;
+        rooms.retain(|room| !room.counts.threads.is_empty());
         let listed = rooms.into_iter().map(|room| readers.listed_threads(room));
         let listed: Vec<_> = stream::iter(listed).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         let mut listed: Vec<ListedThread> = listed.into_iter().flatten().collect();
@@ -64,6 +67,28 @@ impl Service {
 }
 
 impl ShardReaders {
+    /// The rooms in which a user may follow threads. It takes one read of each shard.
+    async fn rooms_with_threads(&self, user: &UserId) -> Result<Vec<RoomId>, ServiceError> {
+        let joined = self.joined_rooms(user).await?;
+        if !self.supports(Since::LongRoomLists) {
+            return Ok(joined);
+        }
+        let mut by_shard: BTreeMap<ShardId, Vec<RoomId>> = BTreeMap::new();
+        for room in joined {
+            by_shard.entry(self.shard_of(&room)).or_default().push(room);
+        }
+        let mut reads = Vec::new();
+        for (shard, rooms) in by_shard {
+            let read = async move {
+                Ok::<_, ServiceError>(self.of(shard).await?.rooms_with_threads(user, rooms).await?)
+            };
+            reads.push(self.if_available(shard, read));
+        }
+        let found: Vec<Option<Vec<RoomId>>> =
+            stream::iter(reads).buffered(READS_AT_ONCE).try_collect().await?;
+        Ok(found.into_iter().flatten().flatten().collect())
+    }
+
     async fn listed_threads(&self, counted: CountedRoom) -> Result<Vec<ListedThread>, ServiceError> {
         let (room, threads) = (counted.room, counted.counts.threads);
         let roots = threads.iter().map(|thread| thread.root).collect();
