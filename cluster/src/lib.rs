@@ -70,7 +70,7 @@ pub use placement::controller::Shortfalls;
 pub use reads::reader::log_page::{EventPage, LogEnd, LogEnds, LogPage};
 pub use reads::reader::{
     AuditPosition, CalleeSettings, CountableMessage, CountedPart, DirectoryEntry, FileEntry, Freshness, Name,
-    NewestReply, OpenLiveEntry, ReportPosition, ShardReader, SharedRooms, WebhookPosition,
+    NewestReply, OpenLiveEntry, ReportPosition, ShardReader, SharedRooms, SiblingReaders, WebhookPosition,
 };
 pub use replication::batcher::{CommandAnswer, OnAnswer};
 pub use replication::identity::Beginning;

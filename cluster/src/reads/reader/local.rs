@@ -47,6 +47,18 @@ impl LocalReader {
         Self { slots: range.or(self.slots), ..self }
     }
 
+    /// Where the rows are: their prefix, and their first slot if the prefix is shared.
+    pub(super) fn place(&self) -> ((ShardId, u32), Option<u16>) {
+        (self.room_logs(), self.slots.map(|slots| slots.from))
+    }
+
+    /// A reader whose lists also have the rows of `next`; `None` unless these are of the next slots under the same prefix.
+    pub(super) fn joined_with(&self, next: &Self) -> Option<Self> {
+        let (own, other) = (self.slots?, next.slots?);
+        let slots = Some(SlotRange { from: own.from, to: other.to });
+        (own.to == other.from && self.room_logs() == next.room_logs()).then(|| Self { slots, ..self.clone() })
+    }
+
     /// Errors: the rows have been replaced or removed since this reader was made. Called after each read.
     pub(super) fn check_rows_are_here(&self) -> Result<(), ClusterError> {
         if self.copy.is_some() && self.state.copy() == self.copy {

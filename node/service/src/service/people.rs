@@ -2,6 +2,7 @@
 
 pub(crate) mod contacts;
 mod list;
+mod name_merge;
 pub(crate) mod notifications;
 pub(crate) mod presence;
 pub(crate) mod search;

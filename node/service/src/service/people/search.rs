@@ -2,13 +2,14 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_actors::views::ProfileView;
-use madang_cluster::Name;
+use madang_cluster::{Name, ShardReader, SiblingReaders};
 use madang_model::id::UserId;
 use madang_protocol::Operation;
 use madang_protocol::people::{FindUsers, People, Person};
 use madang_protocol::rows::picture_path;
 use tokio::task::coop;
 
+use super::name_merge::NameMerge;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
@@ -34,17 +35,29 @@ impl ShardReaders {
         after: Option<&Name>,
         limit: usize,
     ) -> Result<Vec<Name>, ServiceError> {
-        let of_shard = |shard| async move {
-            let reader = self.of(shard).await?;
-            Ok::<_, ServiceError>(match index {
-                NameIndex::Public => reader.names(prefix, after, limit).await?,
-                NameIndex::All => reader.all_names(prefix, after, limit).await?,
-            })
-        };
-        let mut found: Vec<Name> = self.of_each_shard(of_shard).await?.into_iter().flatten().collect();
-        found.sort_unstable();
-        found.truncate(limit);
-        Ok(found)
+        let of_shard =
+            |shard| async move { Ok::<_, ServiceError>(ShardReader::clone(self.of(shard).await?)) };
+        let groups = SiblingReaders::group(self.of_each_shard(of_shard).await?);
+        let sizes: Vec<usize> = groups.iter().map(SiblingReaders::slot_count).collect();
+        let mut merge = NameMerge::new(&sizes, after, limit);
+        while !merge.reads.is_empty() {
+            let mut reads = Vec::new();
+            for read in &merge.reads {
+                let Some(group) = groups.get(read.source) else { continue };
+                let (after, count) = (read.after.clone(), read.count);
+                let names = async move {
+                    Ok::<_, ServiceError>(match index {
+                        NameIndex::Public => group.names(prefix, after, count).await?,
+                        NameIndex::All => group.all_names(prefix, after, count).await?,
+                    })
+                };
+                reads.push(self.if_available(group.first_shard(), names));
+            }
+            let pages: Vec<Option<Vec<Name>>> =
+                stream::iter(reads).buffered(READS_AT_ONCE).try_collect().await?;
+            merge.take(pages.into_iter().map(Option::unwrap_or_default).collect());
+        }
+        Ok(merge.names)
     }
 }
 
