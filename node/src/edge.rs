@@ -34,7 +34,7 @@ mod http_connection;
 
 mod body_writer;
 mod handover;
-pub use handover::lasting_response;
+pub use handover::{input_ended, lasting_response};
 
 mod tls;
 pub use tls::{CertificateSource, Tls, TlsError, TlsMeters, TlsOptions};

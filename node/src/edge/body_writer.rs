@@ -9,7 +9,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
 use bytes::{Buf, Bytes};
-use futures_util::stream::{LocalBoxStream, StreamExt};
+use futures_util::stream::{self, LocalBoxStream, StreamExt};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::http_connection::HttpConnection;
@@ -38,32 +38,34 @@ pub(super) struct BodyWriter {
     connection: HttpConnection,
     /// The rest of the current piece, with its framing.
     unwritten: Bytes,
-    /// How much the client has sent. `None`: it has closed its side.
-    unwanted_bytes: Option<usize>,
+    /// How much the client has sent.
+    unwanted_bytes: usize,
 }
 
 impl BodyWriter {
     /// The head must be written to `connection`; it need not be flushed.
     pub(super) fn new(connection: HttpConnection, body: StreamedBody) -> Self {
-        Self { body: Some(body), connection, unwritten: Bytes::new(), unwanted_bytes: Some(0) }
+        Self { body: Some(body), connection, unwritten: Bytes::new(), unwanted_bytes: 0 }
     }
 
     /// Reads what has arrived: that shows a reset at once, and closing with unread input would lose the end of the
-    /// body. A client that has closed its side may still read. If it does not, a write fails.
+    /// body. A client that has closed its side is gone, so the body ends.
     fn discard_input(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
         let mut sink = [0; 1024];
-        while let Some(before) = self.unwanted_bytes {
-            if before > UNWANTED_BYTES_MAX {
-                return Err(io::ErrorKind::InvalidData.into());
-            }
+        while self.unwanted_bytes <= UNWANTED_BYTES_MAX {
             let mut buffer = ReadBuf::new(&mut sink);
             if Pin::new(&mut self.connection).poll_read(cx, &mut buffer)?.is_pending() {
-                break;
+                return Ok(());
             }
-            let read = buffer.filled().len();
-            self.unwanted_bytes = (read > 0).then_some(before + read);
+            if buffer.filled().is_empty() {
+                if let Some(body) = &mut self.body {
+                    body.pieces = stream::empty().boxed_local();
+                }
+                return Ok(());
+            }
+            self.unwanted_bytes += buffer.filled().len();
         }
-        Ok(())
+        Err(io::ErrorKind::InvalidData.into())
     }
 
     fn poll_written(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {

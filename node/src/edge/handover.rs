@@ -8,10 +8,11 @@
 
 use std::cell::Cell;
 use std::convert::Infallible;
+use std::future::{pending, poll_fn};
 use std::io;
 use std::pin::Pin;
 use std::rc::Rc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, Waker, ready};
 
 use actix_http::error::DispatchError;
 use actix_http::{Extensions, Version};
@@ -46,6 +47,16 @@ pub fn lasting_response(
     response
 }
 
+/// Waits until the client has closed its side of the request's connection. The dispatcher lets such a request run on.
+pub async fn input_ended(request: &HttpRequest) {
+    let Some(Handover(slots)) = request.conn_data::<Handover>() else { return pending().await };
+    poll_fn(|cx| {
+        slots.waits_for_end.set(Some(cx.waker().clone()));
+        if slots.has_input_ended.get() { Poll::Ready(()) } else { Poll::Pending }
+    })
+    .await;
+}
+
 /// Where a body and its connection meet. Each connection has one; clones share it.
 #[derive(Clone, Default)]
 pub(super) struct Handover(Rc<HandoverSlots>);
@@ -56,6 +67,8 @@ struct HandoverSlots {
     body: Cell<Option<StreamedBody>>,
     /// Boxed, because most connections never need it.
     writer: Cell<Option<Box<BodyWriter>>>,
+    has_input_ended: Cell<bool>,
+    waits_for_end: Cell<Option<Waker>>,
 }
 
 impl Handover {
@@ -105,7 +118,15 @@ impl AsyncRead for DispatchedConnection {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        self.get_mut().connection()?.poll_read(cx, buffer)
+        let (this, space) = (self.get_mut(), buffer.remaining());
+        ready!(this.connection()?.poll_read(cx, buffer))?;
+        if space > 0 && buffer.remaining() == space {
+            this.handover.0.has_input_ended.set(true);
+            if let Some(waker) = this.handover.0.waits_for_end.take() {
+                waker.wake();
+            }
+        }
+        Poll::Ready(Ok(()))
     }
 }
 

@@ -183,16 +183,14 @@ async fn the_response_before_is_written_whole_and_no_later_request_is_answered()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_client_that_has_closed_its_side_is_served_until_it_goes() {
+async fn an_idle_body_ends_in_order_when_the_client_closes_its_side() {
     for mut edge in Edge::plain_and_tls(EdgeConfig::default()) {
         let (mut reader, body) = edge.open().await;
+        body.send("hello".into()).await.unwrap();
+        reader.expect(b"5\r\nhello\r\n").await;
         reader.0.shutdown().await.unwrap();
-        for _ in 0..3 {
-            body.send("hello".into()).await.unwrap();
-            reader.expect(b"5\r\nhello\r\n").await;
-        }
-        drop(reader);
-        feed_until_dropped(&body).await;
+        timeout(LIMIT, body.closed()).await.expect("the end of the body");
+        assert_eq!(reader.rest().await, LAST_CHUNK);
         edge.until_no_sockets().await;
     }
 }

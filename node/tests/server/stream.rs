@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use reqwest::StatusCode;
 use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
 
 use crate::checked_http::{Http, HttpRequest};
 use crate::client;
@@ -239,6 +241,26 @@ async fn a_poll_waits_for_pushes_and_none_comes_twice() {
     let too_long = [("cursor", poller.cursor.as_str()), ("wait_ms", "50001")];
     let request = poller.http.get(node.url("/v1/poll")).query(&too_long).bearer_auth(&minji.token);
     assert_eq!(request.send().await.unwrap().status(), StatusCode::BAD_REQUEST);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_poll_stops_waiting_when_the_client_closes_its_side() {
+    let node = TestNode::start().await;
+    let minji = node.newcomer("minji").await;
+    let mut poller = Poller::new(&node, &minji.token).await;
+    poller.settle(&node).await;
+    let query =
+        serde_urlencoded::to_string([("cursor", poller.cursor.as_str()), ("wait_ms", "50000")]).unwrap();
+    let (host, token) = (minji.host(), &minji.token);
+    let request =
+        format!("GET /v1/poll?{query} HTTP/1.1\r\nhost: {host}\r\nauthorization: Bearer {token}\r\n\r\n");
+    let mut socket = TcpStream::connect(host).await.unwrap();
+    socket.write_all(request.as_bytes()).await.unwrap();
+    socket.shutdown().await.unwrap();
+    let mut response = String::new();
+    let read = tokio::time::timeout(Duration::from_secs(25), socket.read_to_string(&mut response));
+    read.await.expect("a response long before `wait_ms`").unwrap();
+    assert!(response.starts_with("HTTP/1.1 200") && response.contains(r#""pushes":[]"#), "{response}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -17,6 +17,7 @@ use utoipa::ToSchema;
 
 use super::listener::Listener;
 use super::{caller, events, query, sessions};
+use crate::edge::input_ended;
 use crate::http::problem;
 use crate::http::state::HttpState;
 use crate::session::SessionOutput;
@@ -86,7 +87,14 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
     if !polled.pushes.is_empty() || polled.resume.as_deref() != Some("ok") {
         return Ok(polled);
     }
-    match conversation.wait(polled, end).await {
+    let nothing = Polled { pushes: Vec::new(), cursor: polled.cursor.clone(), resume: polled.resume.clone() };
+    let waited = tokio::select! {
+        biased;
+        waited = conversation.wait(polled, end) => waited,
+        // The page was closed: its user must not stay online for the rest of the wait.
+        () = input_ended(request) => Waited::Answer(nothing),
+    };
+    match waited {
         Waited::Answer(polled) => Ok(polled),
         // Only a session that resumes gets events together with a cursor that covers them.
         Waited::Logged { cursor } => {
