@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::time::Duration;
 
-use madang_cluster::Operator;
+use madang_cluster::{Operator, SiblingReaders};
 use madang_link::LinkClientOptions;
 use madang_model::id::RoomId;
 use madang_node::config::Config;
@@ -300,6 +300,32 @@ async fn after_splits_and_moves_a_node_has_the_files_of_its_shards_and_removes_a
         is_over && of_shards.eq(found)
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn siblings_on_one_node_share_a_scan_of_their_names_and_pages_have_everybody_in_order() {
+    let node = TestNode::start_with(|config| {
+        config.raft.shards = 2;
+        config.limits.sign_ups_per_minute = 0;
+    })
+    .await;
+    let mut minji = node.newcomer("minji").await;
+    let names: Vec<String> = (0..20).map(|number| format!("user{number:02}")).collect();
+    for name in &names {
+        node.newcomer(name).await;
+    }
+    grow(&node, 7).await;
+    ask_until("there is one scan for each of the first two shards", LIMIT, async || {
+        let mut readers = Vec::new();
+        for shard in node.cluster().slots().all() {
+            readers.extend(node.cluster().reader(shard).await.ok());
+        }
+        readers.len() == 7 && SiblingReaders::group(readers).len() == 2
+    })
+    .await;
+    let (found, _) = pages(&mut minji, "find_users", json!({ "prefix": "user", "limit": 7 }), "users").await;
+    let found: Vec<&str> = found.iter().map(|person| person["user"].as_str().unwrap()).collect();
+    assert_eq!(found, names);
 }
 
 #[tokio::test(flavor = "multi_thread")]
