@@ -9,7 +9,7 @@ use madang_model::id::{RoomId, ShardId};
 use madang_rules::slots::SlotMap;
 
 pub use cursor::Cursors;
-pub use session_cursor::SessionStart;
+pub use session_cursor::{ExactCursor, SessionStart};
 pub(crate) use session_cursor::{NextCursor, SessionCursor};
 
 /// A position in the feed of one shard.

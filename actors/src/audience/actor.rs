@@ -178,6 +178,7 @@ impl Actor for Audience {
                     state.timer.soon();
                 }
             }
+            AudienceMessage::SendReach => _ = state.tell_reach(),
             AudienceMessage::SendReceipts => state.tell_receipts(),
             AudienceMessage::ReadMemberCounts => state.read_sizes(&myself),
             AudienceMessage::MemberCounts(sizes) => state.tell_sizes(&sizes, &myself),

@@ -302,6 +302,12 @@ impl Interest for Audiences {
         self.positions(|audience| &audience.reached)
     }
 
+    fn ask_reach(&self, shard: ShardId) {
+        if let Some(audience) = self.of_shard(shard) {
+            audience.actor.cast(AudienceMessage::SendReach);
+        }
+    }
+
     fn looked_up_at(&self) -> Positions {
         self.positions(|audience| &audience.looked_up_at)
     }

@@ -46,6 +46,8 @@ pub(crate) enum AudienceMessage {
     },
     /// From a timer, once a second unless the shard is quiet: tell the hubs how far the feed was delivered.
     SendProgress,
+    /// From a hub whose session waits for an exact cursor: tell that at once. Repeats are harmless.
+    SendReach,
     /// From a timer, a moment after the first receipt of a batch: send the batch to the listeners. Repeats
     /// are harmless.
     SendReceipts,

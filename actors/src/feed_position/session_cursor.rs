@@ -4,7 +4,7 @@
 //! hold for all its sessions, but the answer to `connect` may be ahead of them: until they have caught up, a session gets
 //! the greater of both.
 
-use madang_model::id::RoomId;
+use madang_model::id::{RoomId, ShardId};
 
 use super::{FeedPos, Positions};
 
@@ -30,6 +30,17 @@ pub(crate) enum NextCursor {
     Own(Positions),
 }
 
+/// A cursor that covers all that a session was given, so that nothing is repeated after it.
+#[derive(Debug, PartialEq, Eq)]
+pub enum ExactCursor {
+    /// These positions.
+    At(Positions),
+    /// There is one as soon as the hub knows that the feeds of these shards were delivered further.
+    Behind(Vec<ShardId>),
+    /// This session gets none.
+    Unknown,
+}
+
 /// What a session's cursors have covered so far.
 #[derive(Debug, Default)]
 pub(crate) struct SessionCursor {
@@ -37,12 +48,45 @@ pub(crate) struct SessionCursor {
     start: Option<Box<SessionStart>>,
     /// The first and the last push since the last cursor that covered everything.
     uncovered: Option<(FeedPos, FeedPos)>,
+    /// The start, and the newest push of each feed. Only if it is [tracked](Self::track).
+    given: Option<Box<Positions>>,
 }
 
 impl SessionCursor {
     /// `connect` is answered.
     pub(crate) fn begin(&mut self, start: SessionStart) {
         self.start = Some(Box::new(start));
+    }
+
+    /// Keeps what [`exact`](Self::exact) needs. To be called between the beginning and the first push.
+    pub(crate) fn track(&mut self) {
+        if let Some(SessionStart::Resumed(start)) = self.start.as_deref() {
+            self.given = Some(Box::new(start.clone()));
+        }
+    }
+
+    /// Whether there are exact cursors. A split ends them: a push may have come by the feed of either half.
+    pub(crate) fn is_tracked(&self, delivered: &Positions) -> bool {
+        self.given.as_ref().is_some_and(|given| given.count() >= delivered.count())
+    }
+
+    /// Like [`next`](Self::next), but only a cursor that covers every push.
+    pub(crate) fn exact(&mut self, delivered: &Positions) -> ExactCursor {
+        let Some(given) = self.given.as_deref().filter(|_| self.is_tracked(delivered)) else {
+            return ExactCursor::Unknown;
+        };
+        let mut cursor = delivered.clone();
+        if let Some(SessionStart::Resumed(start)) = self.start.as_deref() {
+            cursor.advance_all(start);
+        }
+        let behind: Vec<ShardId> =
+            given.shards().filter(|shard| cursor.of(*shard) < given.of(*shard)).collect();
+        if !behind.is_empty() {
+            return ExactCursor::Behind(behind);
+        }
+        // So an older cursor, which the hub may be giving to its sessions, does not follow this one.
+        self.uncovered = None;
+        ExactCursor::At(cursor)
     }
 
     /// Whether the session got this when it resumed.
@@ -58,6 +102,10 @@ impl SessionCursor {
     /// The session was given pushes from `first` to `last`.
     pub(crate) fn pushed(&mut self, first: FeedPos, last: FeedPos) {
         self.uncovered = Some((self.uncovered.map_or(first, |(first, _)| first), last));
+        self.given.take_if(|given| last.shard.0 >= given.count());
+        if let Some(given) = &mut self.given {
+            given.advance(last.shard, last.pos);
+        }
     }
 
     /// All sessions of the hub have everything up to `delivered`, which never goes back.
@@ -91,7 +139,6 @@ impl SessionCursor {
 
 #[cfg(test)]
 mod tests {
-    use madang_model::id::ShardId;
     use proptest::prelude::*;
 
     use super::*;
@@ -115,6 +162,25 @@ mod tests {
         assert_eq!(cursor.next(&positions([2, 6])), NextCursor::None);
         cursor.pushed(at(1, 7), at(1, 7));
         assert_eq!(cursor.next(&positions([41, 7])), NextCursor::Shared);
+    }
+
+    #[test]
+    fn an_exact_cursor_waits_for_every_push_and_ends_with_a_split() {
+        let mut cursor = SessionCursor::default();
+        cursor.begin(SessionStart::Resumed(positions([41, 5])));
+        assert_eq!(cursor.exact(&positions([41, 5])), ExactCursor::Unknown, "it is not tracked");
+        cursor.track();
+        for push in [at(1, 6), at(0, 50), at(1, 7)] {
+            cursor.pushed(push, push);
+        }
+        assert_eq!(cursor.exact(&positions([1, 7])), ExactCursor::Behind(vec![ShardId(0)]));
+        assert_eq!(cursor.exact(&positions([50, 9])), ExactCursor::At(positions([50, 9])));
+        assert_eq!(cursor.next(&positions([1, 7])), NextCursor::None, "it would go back");
+        let mut grown = positions([50, 9]);
+        grown.grow(3);
+        assert_eq!(cursor.exact(&grown), ExactCursor::Unknown);
+        cursor.pushed(at(2, 51), at(2, 51));
+        assert_eq!(cursor.exact(&positions([60, 9])), ExactCursor::Unknown);
     }
 
     #[test]

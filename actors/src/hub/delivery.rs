@@ -12,6 +12,9 @@ use super::sessions::HubSession;
 use crate::feed_position::{FeedPos, NextCursor, Positions, SessionStart};
 use crate::outbound::{Close, frame};
 
+/// A session in fewer rooms gets no exact cursors: opening a new one, which begins with such a cursor, costs little.
+const EXACT_FROM_ROOMS: usize = 100;
+
 /// A frame for sessions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct OutgoingFrame {
@@ -248,6 +251,9 @@ impl HubSession {
     /// `connect` is answered: gives the session the frames that were held back, except those that it got meanwhile.
     pub(super) fn begin(&mut self, start: SessionStart) {
         self.cursor.begin(start);
+        if self.rooms.len() >= EXACT_FROM_ROOMS {
+            self.cursor.track();
+        }
         self.held.iter_mut().for_each(|held| held.is_opening = false);
         self.release();
     }
@@ -267,6 +273,11 @@ impl HubSession {
             held.frames.iter().for_each(|(origin, frame)| self.put(*origin, frame));
             self.outbound.wake();
         }
+    }
+
+    /// Whether the session can get a cursor that covers exactly what is in its queue.
+    pub(super) fn has_exact_cursors(&self, delivered: &Positions) -> bool {
+        self.held.is_none() && self.entered.is_empty() && self.cursor.is_tracked(delivered)
     }
 
     /// Gives the session a cursor if it is owed one. `shared` is that of `delivered`. Returns whether it did.

@@ -24,7 +24,7 @@ use super::mailbox::{
 };
 use super::options::HubOptions;
 use super::sessions::SessionKey;
-use crate::feed_position::{FeedPos, Positions, SessionStart};
+use crate::feed_position::{ExactCursor, FeedPos, Positions, SessionStart};
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::interest::{HubId, Interest};
 use crate::outbound::{Close, Outbound};
@@ -432,6 +432,21 @@ impl LocalHub {
     /// Gives a session the frames that were held back, and cursors from now on.
     pub fn release(&self, key: SessionKey, start: SessionStart) {
         self.machine.borrow_mut().release(key, start);
+    }
+
+    /// Whether a session can get [exact cursors](Self::exact_cursor) now.
+    pub fn has_exact_cursors(&self, key: SessionKey) -> bool {
+        self.machine.borrow_mut().has_exact_cursors(key)
+    }
+
+    /// A cursor that covers all that was put into a session's queue. If the hub is behind, it asks how far the feeds were
+    /// delivered, and knows a moment later.
+    pub fn exact_cursor(&self, key: SessionKey) -> ExactCursor {
+        let cursor = self.machine.borrow_mut().exact_cursor(key);
+        if let (ExactCursor::Behind(shards), Some(interest)) = (&cursor, &self.interest) {
+            shards.iter().for_each(|shard| interest.ask_reach(*shard));
+        }
+        cursor
     }
 
     /// Everything up to these positions was pushed to this thread's sessions.

@@ -4,7 +4,7 @@ use std::future::ready;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{RoomId, ShardId, UserId};
 
 use crate::feed_position::Positions;
 use crate::session_lease::SessionLeases;
@@ -35,6 +35,8 @@ pub trait Interest: Send + Sync {
     fn reached(&self) -> Positions {
         Positions::start(0)
     }
+    /// The hubs should be told at once how far this shard's feed was delivered.
+    fn ask_reach(&self, _shard: ShardId) {}
     /// The position of every feed when rooms of its shard were last looked up.
     fn looked_up_at(&self) -> Positions {
         Positions::start(0)

@@ -30,7 +30,7 @@ use super::room_feed::{AfterRun, RUN_BYTES_MAX};
 use super::rooms::{FrameQueued, HOLE, HubRooms};
 use super::sessions::{HubSessions, SessionKey};
 use super::write_pacing::WritePacing;
-use crate::feed_position::{FeedPos, Positions, SessionStart};
+use crate::feed_position::{ExactCursor, FeedPos, Positions, SessionStart};
 use crate::outbound::{Close, CoarseTime, Outbound};
 use crate::session_lease::ExpiredLeases;
 use crate::shed::{Demand, ShedTable};
@@ -308,6 +308,21 @@ impl HubMachine {
     /// The positions of the next cursor; `None`: unchanged since the last one.
     pub(super) fn next_cursor(&mut self) -> Option<Positions> {
         self.delivered_positions.next_cursor()
+    }
+
+    pub(super) fn has_exact_cursors(&mut self, key: SessionKey) -> bool {
+        let delivered = self.delivered_positions.through();
+        self.sessions.by_key(key).is_some_and(|session| session.has_exact_cursors(delivered))
+    }
+
+    /// A cursor that covers all that a session was given, without waiting for the next sweep.
+    pub(super) fn exact_cursor(&mut self, key: SessionKey) -> ExactCursor {
+        self.mark();
+        let delivered = self.delivered_positions.through();
+        match self.sessions.by_key(key) {
+            Some(session) if session.has_exact_cursors(delivered) => session.cursor.exact(delivered),
+            _ => ExactCursor::Unknown,
+        }
     }
 
     /// Pushes a cursor to all sessions that got something it covers.

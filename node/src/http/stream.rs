@@ -2,9 +2,10 @@
 //! WebSocket.
 //!
 //! Both open a session that only listens, with the same cursor as `connect`. Reading order: [`listener`], [`events`],
-//! then this file and [`poll`].
+//! then this file, [`poll`] and [`kept`].
 
 mod events;
+mod kept;
 mod listener;
 mod poll;
 

@@ -275,7 +275,7 @@ impl SessionShared {
     }
 
     /// Calls `act` with the session's registration; `None` if it is not registered.
-    fn with_registration<T>(&self, act: impl FnOnce(&LocalHub, SessionKey) -> T) -> Option<T> {
+    pub(super) fn with_registration<T>(&self, act: impl FnOnce(&LocalHub, SessionKey) -> T) -> Option<T> {
         let key = self.place.borrow().as_ref().map(|place| place.key)?;
         Some(act(&self.parts.hubs.local(), key))
     }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use madang_actors::feed_position::ExactCursor;
 use madang_service::service::caller::Caller;
 
 use super::actor::{SessionParts, SessionShared};
@@ -23,6 +24,16 @@ impl ListeningSession {
         let live = Rc::new(SessionShared::new(Arc::clone(parts), link));
         live.welcome(None, caller, cursor);
         Self(live)
+    }
+
+    /// Whether it can get [exact cursors](Self::exact_cursor) now.
+    pub fn has_exact_cursors(&self) -> bool {
+        self.0.with_registration(|hub, key| hub.has_exact_cursors(key)).unwrap_or(false)
+    }
+
+    /// A cursor that covers all that the link has got.
+    pub fn exact_cursor(&self) -> ExactCursor {
+        self.0.with_registration(|hub, key| hub.exact_cursor(key)).unwrap_or(ExactCursor::Unknown)
     }
 }
 

@@ -153,7 +153,7 @@ async fn the_whole_staff_is_read_however_large_it_is() {
 }
 
 /// Makes open rooms of minji, and waits until her list has them. Returns their ids, in order.
-async fn many_rooms(node: &TestNode, count: usize) -> Vec<RoomId> {
+pub(crate) async fn many_rooms(node: &TestNode, count: usize) -> Vec<RoomId> {
     let rooms: Vec<RoomId> = (1..=count as u128).map(|number| RoomId(number.to_be_bytes())).collect();
     let create = |room: &RoomId| {
         let (title, topic, sort_title) = (String::new(), String::new(), String::new());

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use madang_test_support::ask_until;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -10,6 +11,7 @@ use tokio::net::TcpStream;
 
 use crate::checked_http::{Http, HttpRequest};
 use crate::client;
+use crate::large_rooms::many_rooms;
 use crate::node::{LIMIT, TestNode};
 
 /// An open event stream, read as an `EventSource` does.
@@ -241,6 +243,37 @@ async fn a_poll_waits_for_pushes_and_none_comes_twice() {
     let too_long = [("cursor", poller.cursor.as_str()), ("wait_ms", "50001")];
     let request = poller.http.get(node.url("/v1/poll")).query(&too_long).bearer_auth(&minji.token);
     assert_eq!(request.send().await.unwrap().status(), StatusCode::BAD_REQUEST);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_polls_of_a_user_with_many_rooms_share_a_session_and_each_cursor_is_exact() {
+    let node = TestNode::start().await;
+    node.newcomer("minji").await;
+    let rooms = many_rooms(&node, 120).await;
+    let mut minji = node.again("minji").await;
+    let mut poller = Poller::new(&node, &minji.token).await;
+    poller.settle(&node).await;
+
+    let mut round = 0;
+    ask_until("a push that is not replayed waits for the next poll", LIMIT, async || {
+        round += 1;
+        poller.poll(&node, 1_000).await;
+        let status = json!({ "text": format!("round {round}") });
+        minji.ask("set_presence", json!({ "status": status })).await;
+        while minji.push("my_presence").await["status"] != status {}
+        poller.poll(&node, 1_000).await.0.iter().any(|push| push["my_presence"]["status"] == status)
+    })
+    .await;
+
+    for (number, room) in (0..8).zip(&rooms) {
+        say(&mut minji, &room.to_string(), number..number + 1).await;
+        assert_eq!(poller.texts(&node, 1).await, texts(number..number + 1));
+        let mut elsewhere =
+            Poller { http: Http::new(), token: poller.token.clone(), cursor: poller.cursor.clone() };
+        let (pushes, resume) = elsewhere.poll(&node, 0).await;
+        assert_eq!(resume.as_deref(), Some("ok"));
+        assert!(pushes.iter().all(|push| push.get("event").is_none()), "{pushes:?}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

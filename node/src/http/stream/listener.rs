@@ -9,14 +9,14 @@ use madang_actors::outbound::CoarseTime;
 use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::caller::Caller;
 
-use crate::edge::ListeningConnection;
+use crate::edge::{ListeningConnection, SessionLink};
 use crate::http::state::HttpState;
 use crate::session::{ListeningSession, SessionOutput, SessionParts, poll_heard};
 
 /// An open session. It ends when this is dropped.
 pub(super) struct Listener {
     // Dropped first, so that nothing more is pushed to the connection.
-    _session: ListeningSession,
+    pub(super) session: ListeningSession,
     connection: ListeningConnection,
 }
 
@@ -32,7 +32,7 @@ impl Listener {
         let bytes_max = state.config.get().limits.outbound_bytes_max;
         let connection = ListeningConnection::open(remote, bytes_max).await.map_err(refused)?;
         let session = ListeningSession::open(parts, connection.link.clone(), caller, cursor);
-        Ok(Self { _session: session, connection })
+        Ok(Self { session, connection })
     }
 
     /// Hands each object that waits to `take`.
@@ -43,6 +43,11 @@ impl Listener {
             }
         };
         poll_heard(&self.connection.link, cx, no_ping)
+    }
+
+    /// What the session pushes to.
+    pub(super) fn link(&self) -> &SessionLink {
+        &self.connection.link
     }
 
     /// The client has shown that it is there.
