@@ -37,8 +37,7 @@ impl Service {
         let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
         let readers = &self.readers();
         let rooms = readers.rooms_with_threads(&caller.user).await?;
-        let mut rooms = readers.counted_rooms(&caller.user, rooms).await?;
-        rooms.retain(|room| !room.counts.threads.is_empty());
+        let rooms = readers.counted_rooms(&caller.user, rooms, |row| !row.markers.threads.is_empty()).await?;
         let listed = rooms.into_iter().map(|room| readers.listed_threads(room));
         let listed: Vec<_> = stream::iter(listed).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         let mut listed: Vec<ListedThread> = listed.into_iter().flatten().collect();

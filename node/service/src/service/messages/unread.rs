@@ -2,7 +2,7 @@
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{MemberState, RoomLife, UnreadCounts};
+use madang_model::row::{MemberRow, MemberState, RoomLife, UnreadCounts};
 use madang_protocol::accounts::Empty;
 use madang_protocol::people::Unread;
 use tokio::task::coop;
@@ -24,7 +24,8 @@ impl Service {
     /// The caller's unread messages in all rooms together.
     pub async fn unread(&self, caller: &Caller, _: Empty) -> Result<Unread, ServiceError> {
         let readers = self.readers();
-        let rooms = readers.counted_rooms(&caller.user, readers.joined_rooms(&caller.user).await?).await?;
+        let rooms = readers.joined_rooms(&caller.user).await?;
+        let rooms = readers.counted_rooms(&caller.user, rooms, |_| true).await?;
         let sum = |of: fn(&UnreadCounts) -> u64| rooms.iter().map(|room| of(&room.counts)).sum();
         let (stale, partial) = readers.stale_and_partial();
         Ok(Unread {
@@ -46,7 +47,7 @@ impl ShardReaders {
         user: &UserId,
         room: &RoomId,
     ) -> Result<Option<UnreadCounts>, ServiceError> {
-        Ok(self.counted_room(user, *room).await?.map(|counted| counted.counts))
+        Ok(self.counted_room(user, *room, |_| true).await?.map(|counted| counted.counts))
     }
 
     /// The rooms that a user has joined, by the user's list.
@@ -56,25 +57,31 @@ impl ShardReaders {
         Ok(joined.map(|(room, _)| room).collect())
     }
 
-    /// What is unread for a user in each of these rooms.
+    /// What is unread for a user in those of these rooms in which the user's row is wanted.
     pub(super) async fn counted_rooms(
         &self,
         user: &UserId,
         joined: Vec<RoomId>,
+        is_wanted: fn(&MemberRow) -> bool,
     ) -> Result<Vec<CountedRoom>, ServiceError> {
         let counted = joined.into_iter().map(|room| async move {
             coop::consume_budget().await;
-            self.if_available(self.shard_of(&room), self.counted_room(user, room)).await
+            self.if_available(self.shard_of(&room), self.counted_room(user, room, is_wanted)).await
         });
         let counted: Vec<_> = stream::iter(counted).buffer_unordered(READS_AT_ONCE).try_collect().await?;
         Ok(counted.into_iter().flatten().flatten().collect())
     }
 
-    async fn counted_room(&self, user: &UserId, room: RoomId) -> Result<Option<CountedRoom>, ServiceError> {
+    async fn counted_room(
+        &self,
+        user: &UserId,
+        room: RoomId,
+        is_wanted: fn(&MemberRow) -> bool,
+    ) -> Result<Option<CountedRoom>, ServiceError> {
         let reader = self.of_room(&room).await?;
         let (head, row) = (reader.room(&room).await?, reader.member(&room, user).await?);
         let (Some(head), Some(row)) = (head, row) else { return Ok(None) };
-        if head.life == RoomLife::Deleted || row.state != MemberState::Joined {
+        if head.life == RoomLife::Deleted || row.state != MemberState::Joined || !is_wanted(&row) {
             return Ok(None);
         }
         let counts = self.count_unread(user, &room, &head, &row).await?;
