@@ -1,5 +1,6 @@
 //! Reads counters of nodes from `/metrics`.
 
+use std::collections::BTreeMap;
 use std::ops::{Add, Sub};
 use std::time::Duration;
 
@@ -84,6 +85,25 @@ pub async fn raft_terms(urls: impl IntoIterator<Item = &str>) -> Option<u64> {
     greatest
 }
 
+/// The age of the oldest work of each backlog, in seconds: the greatest among these nodes. Empty for an older release.
+pub async fn backlog_ages(urls: impl IntoIterator<Item = &str>) -> BTreeMap<String, f64> {
+    let mut greatest = BTreeMap::<String, f64>::new();
+    for url in urls {
+        let text = told_by(url).await.unwrap_or_default();
+        for (backlog, age_s) in text.lines().filter_map(backlog_age) {
+            let known = greatest.entry(backlog.to_owned()).or_default();
+            *known = known.max(age_s);
+        }
+    }
+    greatest
+}
+
+/// The name of a backlog and its age, if this line of the metrics has them.
+fn backlog_age(line: &str) -> Option<(&str, f64)> {
+    let (backlog, age_s) = line.strip_prefix("madang_backlog_age_seconds{backlog=\"")?.split_once("\"} ")?;
+    Some((backlog, age_s.trim().parse().ok()?))
+}
+
 async fn told_by(url: &str) -> Option<String> {
     let http = http_builder().ok()?.timeout(ASK_WITHIN).build().ok()?;
     http.get(format!("{url}/metrics")).send().await.ok()?.text().await.ok()
@@ -121,6 +141,13 @@ mod tests {
                     madang_link_bulk_sent_bytes_total 7\nmadang_sessions 3\n";
         assert_eq!(LinkBytes::read(text), Some(LinkBytes { raft: 12, bulk: 7 }));
         assert_eq!(LinkBytes::read("madang_sessions 3"), None);
+    }
+
+    #[test]
+    fn the_age_of_a_backlog_is_found_among_other_lines() {
+        let text = "# TYPE madang_backlog_age_seconds gauge\nmadang_sessions 3\n\
+                    madang_backlog_age_seconds{backlog=\"search\"} 1.5\n";
+        assert_eq!(text.lines().filter_map(backlog_age).collect::<Vec<_>>(), [("search", 1.5)]);
     }
 
     #[test]

@@ -7,8 +7,8 @@ use clap::{Args, Subcommand};
 
 use super::row::RowArgs;
 use crate::drill::{
-    DrillFigures, DrillReport, DrillSetting, cost, failover, grow, headline, idle, lists, live, members,
-    notifications, recovery, rolling, scale, slow, split, steady, storm,
+    DrillFigures, DrillReport, DrillSetting, cost, everybody, failover, grow, headline, idle, life, lists,
+    live, members, notifications, proportion, recovery, rolling, scale, slow, split, steady, storm,
 };
 use crate::report::write_json;
 use crate::run_outcome::RunOutcome;
@@ -54,6 +54,16 @@ enum DrillName {
     Scale(DrillCommand<scale::ScaleArgs>),
     /// Write many answers at once, as live messages and by edits, and measure the delay of a part and the cost of an answer
     Live(DrillCommand<live::LiveDrillArgs>),
+    /// Send messages to people of whom four in five are offline with a phone. Measures notifications, CPU time, memory and backlogs
+    Life(DrillCommand<life::LifeArgs>),
+    /// Mention everybody in a large room, and measure the cost of a notification and the delay of direct messages meanwhile
+    Everybody(DrillCommand<everybody::EverybodyArgs>),
+    /// Compare the CPU time of deleting a small and a large room
+    Sweep(DrillCommand<proportion::SweepDrillArgs>),
+    /// Compare the CPU time of a page of people with few shards and with many
+    People(DrillCommand<proportion::PeopleDrillArgs>),
+    /// Compare the CPU time of a message to a long poll for a user in few rooms and in many
+    Poll(DrillCommand<proportion::PollDrillArgs>),
 }
 
 // A drill's own flags, and those that all drills have.
@@ -87,6 +97,11 @@ impl DrillArgs {
             DrillName::Split(command) => command.run(row, knobs, split::run).await,
             DrillName::Scale(command) => command.run(row, knobs, scale::run).await,
             DrillName::Live(command) => command.run(row, knobs, live::run).await,
+            DrillName::Life(command) => command.run(row, knobs, life::run).await,
+            DrillName::Everybody(command) => command.run(row, knobs, everybody::run).await,
+            DrillName::Sweep(command) => command.run(row, knobs, proportion::sweep).await,
+            DrillName::People(command) => command.run(row, knobs, proportion::people).await,
+            DrillName::Poll(command) => command.run(row, knobs, proportion::poll).await,
         }
     }
 }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::DrillSetting;
 use super::background_senders::Talkers;
 use super::faults::Wrong;
-use super::push_service::{PushServiceStub, StubArgs};
+use super::push_service::{PushServiceStub, StubArgs, subscribe_phone};
 use super::report::{DrillFigures, DrillReport, FigureRow, row, times_row};
 use crate::client::{HttpClient, NodeUrls};
 use crate::flag_values::{number, whole_seconds};
@@ -26,8 +26,6 @@ const PEOPLE: usize = 50;
 const AT_ONCE: usize = 16;
 const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// A secret of a webhook that exists only here.
-const SECRET: &str = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 
 #[derive(Debug, Args)]
 pub struct NotificationsArgs {
@@ -68,12 +66,7 @@ pub async fn run(
     setting: &DrillSetting,
 ) -> anyhow::Result<DrillReport<NotificationsFigures>> {
     let service = PushServiceStub::start(args.push_service).await?;
-    let secret = tempfile::NamedTempFile::new()?;
-    std::fs::write(secret.path(), SECRET)?;
-    let (url, path) = (service.url(), secret.path().display().to_string());
-    let own =
-        [("MADANG_PUSH__WEBHOOK_URL", url.as_str()), ("MADANG_PUSH__WEBHOOK_SECRET_FILE", path.as_str())];
-    let cluster = setting.start(1, &own).await?;
+    let cluster = setting.start(1, &service.settings()).await?;
     let nodes = cluster.nodes(1)?;
     let node = cluster.pids().first().copied().context("a node without a process")?;
     let (crowd, room) = gather(&nodes, &setting.run_id).await?;
@@ -119,8 +112,7 @@ pub async fn run(
 async fn gather(nodes: &NodeUrls, run_id: &str) -> anyhow::Result<(Crowd, String)> {
     let crowd = Crowd::gather(HttpClient::among(nodes, PATIENCE)?, run_id, 1 + PEOPLE, AT_ONCE).await?;
     for user in 1..=PEOPLE {
-        let device = json!({ "type": "webhook", "address": crowd.session(user)?.user });
-        crowd.http(user)?.request::<Value>(Method::POST, "/v1/me/push", &Value::Null, Some(&device)).await?;
+        subscribe_phone(&crowd, user).await?;
     }
     let room = crowd.hall(&format!("{run_id} called"), 0..=PEOPLE).await?.room;
     Ok((crowd, room))

@@ -1,28 +1,35 @@
-//! A webhook for notifications that responds late and sometimes fails, as push services do.
+//! A webhook for notifications that can respond late and sometimes fail, as push services do.
 
 use std::collections::{HashMap, HashSet};
 use std::convert::Infallible;
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 use http_body_util::{BodyExt, Empty};
 use hyper::body::{Bytes, Incoming};
 use hyper::service::service_fn;
-use hyper::{Request, Response, StatusCode};
+use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use hyper_util::server::conn::auto::Builder;
 use parking_lot::Mutex;
-use serde_json::Value;
+use serde_json::{Value, json};
+use tempfile::NamedTempFile;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
+use crate::accounts::patiently;
 use crate::flag_values::whole_ms;
+use crate::latency::{Latencies, LatencySummary};
+use crate::scenario::Crowd;
 
 /// A notification that was refused so often is taken: the third pause of a node is over a minute long.
 const REFUSALS_MAX: u32 = 2;
+/// A secret of a webhook that exists only here.
+const SECRET: &str = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
+/// How long a subscription is retried.
+const PATIENCE: Duration = Duration::from_secs(120);
 
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct StubArgs {
@@ -34,9 +41,15 @@ pub(super) struct StubArgs {
     fails_every: u64,
 }
 
+impl StubArgs {
+    /// A service that responds at once and never fails.
+    pub(super) const PROMPT: Self = Self { delay: Duration::ZERO, fails_every: 0 };
+}
+
 /// The service. Dropping it ends it.
 pub(super) struct PushServiceStub {
-    address: SocketAddr,
+    url: String,
+    secret_file: NamedTempFile,
     counts: Arc<Counts>,
     serving: JoinHandle<()>,
 }
@@ -47,14 +60,18 @@ struct Counts {
     refused: AtomicU64,
     /// How often each id was refused.
     refusals: Mutex<HashMap<String, u32>>,
-    /// The ids of the mentions that were taken.
+    /// The ids of the mentions that were taken, by name or of everybody.
     taken: Mutex<HashSet<String>>,
+    /// From a message to its notification, by the notification's reason.
+    delays: Mutex<HashMap<String, Latencies>>,
 }
 
 impl PushServiceStub {
     pub(super) async fn start(args: StubArgs) -> anyhow::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let (address, counts) = (listener.local_addr()?, Arc::new(Counts::default()));
+        let secret_file = NamedTempFile::new()?;
+        std::fs::write(secret_file.path(), SECRET)?;
         let shared = Arc::clone(&counts);
         let serving = tokio::spawn(async move {
             while let Ok((socket, _)) = listener.accept().await {
@@ -71,11 +88,26 @@ impl PushServiceStub {
                 });
             }
         });
-        Ok(Self { address, counts, serving })
+        Ok(Self { url: format!("http://{address}/"), secret_file, counts, serving })
     }
 
-    pub(super) fn url(&self) -> String {
-        format!("http://{}/", self.address)
+    /// The settings with which a node sends its notifications here.
+    pub(super) fn settings(&self) -> [(&str, &str); 2] {
+        let secret_file = self.secret_file.path().to_str().unwrap_or_default();
+        [("MADANG_PUSH__WEBHOOK_URL", self.url.as_str()), ("MADANG_PUSH__WEBHOOK_SECRET_FILE", secret_file)]
+    }
+
+    /// The delays of the notifications that have this reason. Silent changes are not counted.
+    pub(super) fn delays(&self, reason: &str) -> LatencySummary {
+        self.counts.delays.lock().get(reason).map(Latencies::summary).unwrap_or_default()
+    }
+
+    /// The delays of the notifications of all reasons. They are then forgotten.
+    pub(super) fn take_delays(&self) -> LatencySummary {
+        let by_reason = std::mem::take(&mut *self.counts.delays.lock());
+        let mut all = Latencies::default();
+        by_reason.values().for_each(|delays| all.merge(delays));
+        all.summary()
     }
 
     /// How many different mentions were taken.
@@ -86,6 +118,14 @@ impl PushServiceStub {
     pub(super) fn refused(&self) -> u64 {
         self.counts.refused.load(Ordering::Relaxed)
     }
+}
+
+/// Subscribes a user's session as a device that is notified through the service.
+pub(super) async fn subscribe_phone(crowd: &Crowd, user: usize) -> anyhow::Result<()> {
+    let (http, query) = (crowd.http(user)?, Value::Null);
+    let device = json!({ "type": "webhook", "address": crowd.session(user)?.user });
+    patiently(PATIENCE, || http.request::<Value>(Method::POST, "/v1/me/push", &query, Some(&device))).await?;
+    Ok(())
 }
 
 impl Drop for PushServiceStub {
@@ -106,7 +146,10 @@ impl Counts {
     async fn respond(&self, request: Request<Incoming>, args: StubArgs) -> Response<Empty<Bytes>> {
         let id = request.headers().get("webhook-id").and_then(|id| id.to_str().ok()).map(str::to_owned);
         let body = request.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
-        tokio::time::sleep(args.delay).await;
+        // Even a timer of no length waits for the next millisecond.
+        if !args.delay.is_zero() {
+            tokio::time::sleep(args.delay).await;
+        }
         let number = 1 + self.attempts.fetch_add(1, Ordering::Relaxed);
         let mut response = Response::new(Empty::new());
         let fails = args.fails_every > 0 && number.is_multiple_of(args.fails_every);
@@ -116,9 +159,15 @@ impl Counts {
             return response;
         }
         let said: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let is_mention = said.pointer("/data/reason").is_some_and(|reason| reason == "mention");
-        if let Some(id) = id.filter(|_| is_mention) {
+        let reason = said.pointer("/data/reason").and_then(Value::as_str).unwrap_or_default();
+        if let Some(id) = id.filter(|_| matches!(reason, "mention" | "everybody")) {
             self.taken.lock().insert(id);
+        }
+        if said.pointer("/data/silent").is_none()
+            && let Some(at_ms) = said.pointer("/data/at_ms").and_then(Value::as_u64)
+        {
+            let delay = SystemTime::now().duration_since(UNIX_EPOCH + Duration::from_millis(at_ms));
+            self.delays.lock().entry(reason.to_owned()).or_default().record(delay.unwrap_or_default());
         }
         response
     }

@@ -10,6 +10,14 @@ use crate::local::{KeepFiles, LOAD_SETTINGS, LocalCluster, server_binary};
 /// For drills in which every node must lead shards, and their number must stay.
 pub(super) const EIGHT_SHARDS: [(&str, &str); 1] = [("MADANG_RAFT__SHARDS", "8")];
 
+/// For drills in which few users make many requests, or many users sign up.
+pub(super) const QUICK_SETUP: [(&str, &str); 4] = [
+    ("MADANG_LIMITS__COMMANDS_PER_SECOND", "0"),
+    ("MADANG_LIMITS__SEARCHES_PER_MINUTE", "0"),
+    ("MADANG_LIMITS__ROOMS_PER_USER_MAX", "100000"),
+    ("MADANG_AUTH__ARGON2_ITERATIONS", "1"),
+];
+
 #[derive(Debug, Args)]
 pub struct DrillSetting {
     /// The server's binary; the default is `MADANG_BIN`, or the one beside this program

@@ -1,8 +1,6 @@
 //! Drill `split`: the only shard of three nodes is filled, and split while people talk. Then the same with ten times
 //! the messages: the pause must not grow with them.
 
-mod slack_export;
-
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
@@ -18,6 +16,7 @@ use super::faults::Wrong;
 use super::report::{DrillFigures, DrillReport, FigureRow, row};
 use super::send_queue::Ack;
 use super::shard_of_room::shard_of;
+use super::slack_export;
 use crate::flag_values::{number, rate, whole_seconds};
 use crate::folder_size::folder_bytes;
 use crate::goal::Goal;
@@ -25,6 +24,8 @@ use crate::latency::{Latencies, LatencySummary};
 use crate::local::LocalCluster;
 use crate::search::wait_indexed;
 
+/// Messages of each room that fills the shard.
+const ROOM_MESSAGES: usize = 5_000;
 const NODES: usize = 3;
 /// How long the split may take.
 const SPLIT_WITHIN: Duration = Duration::from_secs(300);
@@ -146,7 +147,7 @@ async fn measure(
 /// Imports so many messages, and waits until the search index has them.
 async fn fill(cluster: &LocalCluster, messages: usize) -> anyhow::Result<()> {
     let (export, begun) = (tempfile::tempdir()?, Instant::now());
-    slack_export::write(export.path(), messages)?;
+    slack_export::write(export.path(), messages, ROOM_MESSAGES)?;
     cluster.command(0, &["import", "--yes", &export.path().to_string_lossy()])?.run().await?;
     wait_indexed(&cluster.nodes(NODES)?, Some(0), messages).await?;
     eprintln!("{messages} messages are imported and indexed after {:.0} s", begun.elapsed().as_secs_f64());

@@ -24,6 +24,9 @@ const STOPPED_WITHIN: Duration = Duration::from_secs(60);
 /// How long one question may take.
 const ASK_WITHIN: Duration = Duration::from_secs(3);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// Nodes are quiet when they use less than this share of a core together, for a second.
+const QUIET_CORES: f64 = 0.1;
+const QUIET_WITHIN: Duration = Duration::from_secs(30);
 
 /// What becomes of the nodes' data and logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -144,6 +147,23 @@ impl LocalCluster {
     pub fn cpu_times(&self) -> anyhow::Result<Vec<Duration>> {
         let times: Option<Vec<Duration>> = self.pids().into_iter().map(cpu_time).collect();
         times.context("no CPU times of processes on this machine")
+    }
+
+    /// The CPU time that all nodes that run have used together.
+    pub fn cpu_total(&self) -> anyhow::Result<Duration> {
+        Ok(self.cpu_times()?.into_iter().sum())
+    }
+
+    /// Waits until the nodes have finished their background work. Warns if they do not, and returns all the same.
+    pub async fn wait_quiet(&self) -> anyhow::Result<()> {
+        let deadline = Instant::now() + QUIET_WITHIN;
+        while self.watch_cores(Duration::from_secs(1)).await?.into_iter().sum::<f64>() >= QUIET_CORES {
+            if Instant::now() >= deadline {
+                eprintln!("the nodes are still busy after {QUIET_WITHIN:?}, so CPU times may be too high");
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Waits for so long, and returns the cores that each node used meanwhile.

@@ -15,7 +15,7 @@ struct MeasuredDrill {
 }
 
 /// Those that do bad things to nodes come first; the others measure what something costs.
-const DRILLS: [MeasuredDrill; 16] = [
+const DRILLS: [MeasuredDrill; 21] = [
     MeasuredDrill { name: "failover", row: "node with all clients killed", words: "failover" },
     MeasuredDrill { name: "rolling", row: "rolling restart", words: "rolling" },
     MeasuredDrill {
@@ -45,6 +45,11 @@ const DRILLS: [MeasuredDrill; 16] = [
     MeasuredDrill { name: "notifications", row: "slow push service", words: "notifications" },
     MeasuredDrill { name: "live", row: "answers written live, three nodes", words: "live" },
     MeasuredDrill { name: "recovery", row: "ready after kill -9", words: "recovery" },
+    MeasuredDrill { name: "life", row: "a load like life, three nodes", words: "life" },
+    MeasuredDrill { name: "everybody", row: "everybody is mentioned", words: "everybody" },
+    MeasuredDrill { name: "sweep", row: "a room is deleted", words: "sweep" },
+    MeasuredDrill { name: "people", row: "a page of people", words: "people" },
+    MeasuredDrill { name: "poll", row: "a message to a long poll", words: "poll" },
 ];
 /// Those that run unless others are named.
 const USUAL: [&str; 3] = ["failover", "rolling", "grow"];

@@ -22,6 +22,7 @@ mod load_test;
 mod majority;
 mod network;
 mod notifications;
+mod offline_cost;
 mod older_releases;
 mod once_in_order;
 mod own_webhooks;
