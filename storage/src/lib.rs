@@ -52,7 +52,7 @@ pub use rocks::passes_with_space;
 pub use space::{DataDisk, SpaceSettings};
 pub use state::{
     CheckProgress, Direction, DiskCheck, KeyBuilder, KeyChoice, KeyFilter, KeyRange, KeyReader, RoomPage,
-    RoomPageLimit, RowChange, RowVisitor, ScanEnd, ScanLimit, ScannedRows, StateBatch, StateOptions,
-    StateStore, StateView, prefix_end, room_log_key,
+    RoomPageLimit, RowChange, RowCounts, RowVisitor, ScanEnd, ScanLimit, ScannedRows, StateBatch,
+    StateOptions, StateStore, StateView, prefix_end, room_log_key,
 };
 pub use stopped_folder::StoppedFolder;

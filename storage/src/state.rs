@@ -9,13 +9,14 @@
 //!
 //! Not here: the meaning of rows (see `row`), retention, merging.
 //!
-//! Reading order: `options`, `key`, `batch`, `scan`, `waiting`, `damage`, `disk_check`, `store`, `room_log`.
+//! Reading order: `options`, `key`, `batch`, `scan`, `row_counts`, `waiting`, `damage`, `disk_check`, `store`, `room_log`.
 
 mod options;
 
 mod key;
 
 mod batch;
+mod row_counts;
 mod scan;
 mod waiting;
 
@@ -38,6 +39,7 @@ pub use disk_check::{CheckProgress, DiskCheck};
 pub use key::{KeyBuilder, KeyReader, prefix_end};
 pub use options::{ScannedRows, StateOptions};
 pub use room_log::{RoomPage, RoomPageLimit, room_log_key};
+pub use row_counts::RowCounts;
 pub use scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 pub use store::{StateStore, StateView};
 pub use waiting::RowChange;

@@ -100,6 +100,7 @@ impl RunningNode {
         let (log, state) = stores::open_watched(&config, &memory, overrides).await?;
         log.on_fence(disk.listener());
         state.on_fence(disk.listener());
+        let rows = state.row_counts();
         let secret = spellings.clone().choose_accepted(&config).await;
         let mut options = options::cluster(&config, secret.as_ref())?;
         overrides.cluster(&mut options);
@@ -134,6 +135,7 @@ impl RunningNode {
         let measured = MeasuredParts {
             memory,
             log,
+            rows,
             cluster: cluster.clone(),
             actors: actors.meter().clone(),
             edge: Arc::clone(&this_edge),

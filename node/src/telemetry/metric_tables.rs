@@ -15,7 +15,7 @@ use madang_service::notifications::NotificationMetrics;
 use madang_service::search::SearchMetrics;
 use madang_service::service::{RoomOrderMetrics, SeenMetrics, Service};
 use madang_service::webhooks::WebhookMetrics;
-use madang_storage::{DataDisk, LogMetrics, LogStore, SharedMemory, SyncTimes};
+use madang_storage::{DataDisk, LogMetrics, LogStore, RowCounts, SharedMemory, SyncTimes};
 use prometheus_client::registry::{Registry, Unit};
 
 use self::edge::{EDGE, EdgeMetrics};
@@ -31,6 +31,8 @@ pub struct MeasuredParts {
     pub memory: SharedMemory,
     /// The raft log.
     pub log: LogStore,
+    /// The rows that were read and written.
+    pub rows: Arc<RowCounts>,
     /// Raft groups and links.
     pub cluster: Cluster,
     /// The actors.
@@ -46,11 +48,12 @@ pub struct MeasuredParts {
 impl MeasuredParts {
     /// Registers all tables. `openid`: the login at a provider, if it is configured.
     pub fn register(self, registry: &mut Registry, openid: Option<Arc<OpenIdLogin>>) {
-        let Self { memory, log, cluster, actors, edge, tls, service } = self;
+        let Self { memory, log, rows, cluster, actors, edge, tls, service } = self;
         registry.register_collector(MetricTable::new(MEMORY, move || memory.clone()));
         let disk = log.disk().clone();
         registry.register_collector(MetricTable::new(DISK, move || disk.clone()));
         registry.register_collector(MetricTable::new(LOG, move || log.metrics()));
+        registry.register_collector(MetricTable::new(ROWS, move || Arc::clone(&rows)));
         let clocks = cluster.clone();
         registry.register_collector(MetricTable::new(CLOCKS, move || clocks.clone()));
         let (links, controller) = (cluster.clone(), cluster.clone());
@@ -122,6 +125,11 @@ const DISK: &[MetricRow<DataDisk>] = &[
     gauge("disk_full", "1 if the disk is full and takes no messages", |disk| {
         u64::from(disk.state() == DiskState::Full)
     }),
+];
+
+const ROWS: &[MetricRow<Arc<RowCounts>>] = &[
+    counter("rows_read", "Rows of shards that were looked up, or that scans went over", |rows| rows.read()),
+    counter("rows_written", "Rows of shards that were written or deleted", |rows| rows.written()),
 ];
 
 const LOG: &[MetricRow<LogMetrics>] = &[

@@ -118,6 +118,8 @@ async fn metrics_move_with_what_happens() {
         "commands_total",
         "raft_proposed_entries_total",
         "raft_applied_entries_total",
+        "rows_read_total",
+        "rows_written_total",
         "log_batches_total",
         "log_entries_total",
         "log_written_bytes_total",

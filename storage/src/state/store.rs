@@ -12,6 +12,7 @@ use super::damage::{CONDEMNED, DAMAGED, Damage};
 use super::disk_check::{DiskCheck, LinkFolder};
 use super::key::TABLE_PREFIX_BYTES;
 use super::options::{ScannedRows, StateOptions};
+use super::row_counts::RowCounts;
 use super::scan::{Direction, KeyChoice, KeyFilter, KeyRange, RowVisitor, ScanEnd, ScanLimit};
 use super::waiting::{RowChange, WaitingRows};
 use crate::fence::Fence;
@@ -46,6 +47,7 @@ impl std::fmt::Debug for StateStore {
 
 struct StateHandle {
     db: DB,
+    counts: Arc<RowCounts>,
     fence: Fence,
     damage: Damage,
     condemned: Damage,
@@ -74,6 +76,7 @@ impl StateHandle {
         let (scanned_rows, usual_read) = (options.scanned_rows, ReadOptions::default());
         Self {
             db,
+            counts: Arc::default(),
             fence,
             damage,
             condemned,
@@ -177,6 +180,7 @@ impl StateStore {
 
     /// The payload under `key`. Errors: `Corrupt`, `Io`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
+        self.handle.counts.add_read(1);
         let waiting = self.handle.waiting.read().get(key);
         match waiting {
             Some(payload) => Ok(payload),
@@ -198,6 +202,7 @@ impl StateStore {
             // RocksDB reads the disk for many keys in any case.
             return keys.iter().map(|key| self.get(key)).collect();
         }
+        self.handle.counts.add_read(keys.len());
         let (waiting, snapshot) = {
             let waiting = self.handle.waiting.read();
             (keys.iter().map(|key| waiting.get(key)).collect::<Vec<_>>(), self.handle.db.snapshot())
@@ -213,7 +218,9 @@ impl StateStore {
     /// flush or another write. The caller keeps them bounded by [`Self::has_enough_waiting`]. Errors: `Fenced`.
     pub fn write_later(&self, changes: impl IntoIterator<Item = RowChange>) -> Result<(), StorageError> {
         self.handle.fence.check()?;
-        self.handle.waiting.write().add(changes);
+        let mut rows = 0;
+        self.handle.waiting.write().add(changes.into_iter().inspect(|_| rows += 1));
+        self.handle.counts.add_written(rows);
         Ok(())
     }
 
@@ -247,6 +254,7 @@ impl StateStore {
     /// The same for a caller that can wait: an error that [`passes_with_space`] does not fence the store. Nothing of
     /// the batch was written then.
     pub fn try_write(&self, batch: StateBatch) -> Result<(), StorageError> {
+        self.handle.counts.add_written(batch.len());
         self.handle.write_waiting_and(Some(batch))
     }
 
@@ -264,6 +272,11 @@ impl StateStore {
         self.write_waiting()?;
         self.disk().check_room_for_flush(self.db())?;
         self.flush_now()
+    }
+
+    /// How many rows were read and written. The counts do not keep the store open.
+    pub fn row_counts(&self) -> Arc<RowCounts> {
+        Arc::clone(&self.handle.counts)
     }
 
     /// The disk that holds the state.
@@ -301,7 +314,9 @@ impl StateStore {
                 ScannedRows::WithoutWaiting => (rows, Vec::new()),
             }
         };
-        self.handle.noting(scan::walk((&mut rows, &waiting), direction, limit, filter, visit))
+        self.handle.noting(self.handle.counts.of_scan(filter, visit, |filter, visit| {
+            scan::walk((&mut rows, &waiting), direction, limit, filter, visit)
+        }))
     }
 
     /// About how many bytes the rows of `range` take in the files on the disk. Rows that are only in memory do not count.
@@ -387,6 +402,7 @@ pub struct StateView<'a> {
 impl StateView<'_> {
     /// The payload under `key`.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, StorageError> {
+        self.handle.counts.add_read(1);
         if let Some(waiting) = self.waiting.get(key) {
             return Ok(waiting);
         }
@@ -416,7 +432,9 @@ impl StateView<'_> {
     ) -> Result<ScanEnd, StorageError> {
         let mut rows = self.snapshot.raw_iterator_opt(scan::bounded(range));
         let waiting = self.waiting.for_scan(range, direction, limit.items.max(1), filter);
-        self.handle.noting(scan::walk((&mut rows, &waiting), direction, limit, filter, visit))
+        self.handle.noting(self.handle.counts.of_scan(filter, visit, |filter, visit| {
+            scan::walk((&mut rows, &waiting), direction, limit, filter, visit)
+        }))
     }
 }
 

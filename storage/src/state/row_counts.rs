@@ -1,0 +1,57 @@
+//! How many rows the store has read and written. Unlike times, these counts do not depend on the machine.
+
+use std::cell::Cell;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use super::scan::{KeyChoice, KeyFilter, RowVisitor};
+
+/// The counts since the store was opened.
+#[derive(Debug, Default)]
+pub struct RowCounts {
+    read: AtomicU64,
+    written: AtomicU64,
+}
+
+impl RowCounts {
+    /// Keys that were looked up, scans, and the rows that scans visited or skipped. Deleted rows that RocksDB steps
+    /// over do not count.
+    pub fn read(&self) -> u64 {
+        self.read.load(Relaxed)
+    }
+
+    /// Puts and deletes. The deletion of a range counts as one.
+    pub fn written(&self) -> u64 {
+        self.written.load(Relaxed)
+    }
+
+    pub(super) fn add_read(&self, rows: usize) {
+        self.read.fetch_add(rows as u64, Relaxed);
+    }
+
+    pub(super) fn add_written(&self, rows: usize) {
+        self.written.fetch_add(rows as u64, Relaxed);
+    }
+
+    /// Runs `scan` with `filter` and `visit`, and adds its rows at the end, because all threads share the counter.
+    pub(super) fn of_scan<T>(
+        &self,
+        filter: &KeyFilter<'_>,
+        visit: &mut RowVisitor<'_>,
+        scan: impl FnOnce(&KeyFilter<'_>, &mut RowVisitor<'_>) -> T,
+    ) -> T {
+        let rows = Cell::new(1_usize);
+        let counting_filter = |key: &[u8]| {
+            let choice = filter(key);
+            rows.set(rows.get() + usize::from(choice != KeyChoice::Visit));
+            choice
+        };
+        let mut counting_visit = |key: &[u8], payload: &[u8]| {
+            rows.set(rows.get() + 1);
+            visit(key, payload)
+        };
+        let result = scan(&counting_filter, &mut counting_visit);
+        self.add_read(rows.get());
+        result
+    }
+}
