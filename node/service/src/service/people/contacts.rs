@@ -256,9 +256,12 @@ async fn live<'a, R>(
     lives: impl Fn(&R) -> bool,
 ) -> Result<(Vec<(UserId, R)>, Option<String>), ServiceError> {
     let mut found: Vec<(UserId, R)> = Vec::new();
+    // Most rows are live, so the first read is mostly enough.
+    let mut wanted = limit + 1;
     loop {
-        let rows = read(after, ROWS_AT_ONCE).await?;
-        let last = rows.len() < ROWS_AT_ONCE;
+        let rows = read(after, wanted).await?;
+        let last = rows.len() < wanted;
+        wanted = ROWS_AT_ONCE;
         after = rows.last().map(|(user, _)| user.clone());
         found.extend(rows.into_iter().filter(|(_, row)| lives(row)));
         if last || found.len() > limit {
