@@ -17,6 +17,7 @@ mod automatic_shards;
 mod batching;
 mod careful_retention;
 mod clock;
+mod costs;
 mod cursors;
 mod drain;
 mod ended;
@@ -36,6 +37,7 @@ const FILES: &[&[NamedScript]] = &[
     batching::SCRIPTS,
     careful_retention::SCRIPTS,
     clock::SCRIPTS,
+    costs::SCRIPTS,
     cursors::SCRIPTS,
     drain::SCRIPTS,
     ended::SCRIPTS,
