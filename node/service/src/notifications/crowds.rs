@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 
 use madang_model::id::{RoomId, UserId};
+use madang_rules::event::RoomEvent;
 
 use super::concerned::ToEverybody;
 
@@ -21,6 +22,8 @@ pub(super) struct RoomCrowd {
     pub(super) pos: u64,
     /// The time of that event, milliseconds since the epoch.
     pub(super) at_ms: u64,
+    /// Whether older messages were left out in favour of this one. They are found from its notices, even if it is deleted.
+    pub(super) stands_for_older: bool,
 }
 
 /// The crowds of a shard, in the order of their turns.
@@ -36,6 +39,14 @@ impl RoomCrowds {
     /// Takes out the crowd whose turn it is.
     pub(super) fn pop(&mut self) -> Option<RoomCrowd> {
         self.0.pop_front()
+    }
+
+    /// Leaves out the members who have read a crowd's message. They may mark it as unread before their page.
+    pub(super) fn leave_out(&mut self, readers_of: impl Fn(&RoomEvent) -> Vec<UserId>) {
+        for RoomCrowd { everybody, .. } in &mut self.0 {
+            let readers = readers_of(&everybody.message);
+            everybody.named.extend(readers);
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -75,7 +86,7 @@ mod tests {
         let (message, subject) = (event(room, 1, &user("jun"), "hi"), NotificationSubject::Room(room));
         let everybody =
             ToEverybody { message, subject, reason: NotificationReason::Everybody, named: BTreeSet::new() };
-        RoomCrowd { everybody, after: user("mia"), pos, at_ms: pos * 10 }
+        RoomCrowd { everybody, after: user("mia"), pos, at_ms: pos * 10, stands_for_older: false }
     }
 
     #[test]

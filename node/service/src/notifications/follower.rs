@@ -3,7 +3,7 @@
 //! The shard stores up to where that is done. A new leader reads from the logs what came after, so some notices
 //! come twice, and none is missing. So does the leader of a new shard, which begins with the position of its parent.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -138,7 +138,7 @@ impl NotificationsShared {
         Ok(())
     }
 
-    /// Notifies some pages of the crowd whose turn it is. It ends early if its message is deleted.
+    /// Notifies some pages of the crowd whose turn it is. It ends early if its only message is deleted.
     async fn tell_crowd(
         self: &Arc<Self>,
         homes: &NotifiedHomes,
@@ -147,7 +147,8 @@ impl NotificationsShared {
         let Some(crowd) = crowds.pop() else { return Ok(()) };
         let reader = self.parts.cluster.reader_now(homes.from)?;
         let message = reader.event(&crowd.everybody.message.room, crowd.everybody.message.seq).await?;
-        if !message.is_some_and(|message| matches!(message.row.body, EventBody::Message { .. })) {
+        let is_there = message.is_some_and(|message| matches!(message.row.body, EventBody::Message { .. }));
+        if !is_there && !crowd.stands_for_older {
             return Ok(());
         }
         let (notices, last) =
@@ -235,11 +236,7 @@ impl NotificationsShared {
             found.push((event, concerned::find(&reader, event).await?));
         }
         // Of many such messages in a moment only the newest calls.
-        let kinds = found
-            .iter()
-            .enumerate()
-            .filter_map(|(at, (_, one))| Some((kind_of(one.everybody.as_ref()?), at)));
-        let newest: BTreeSet<usize> = kinds.collect::<BTreeMap<_, _>>().into_values().collect();
+        let newest = newest_of_kinds(found.iter().map(|(_, one)| one.everybody.as_ref().map(kind_of)));
         // It may be marked as unread again by now.
         let unread = |event: &RoomEvent, mut notices: Vec<UserNotice>| {
             let moves = |notice: &UserNotice| gathered.reads.get(&(notice.to.clone(), event.room));
@@ -249,16 +246,16 @@ impl NotificationsShared {
         let mut notices = Vec::new();
         for (at, (event, one)) in found.into_iter().enumerate() {
             notices.extend(unread(event, one.notices));
-            if let Some(mut everybody) = one.everybody.filter(|_| newest.contains(&at)) {
+            if let Some((everybody, stands_for_older)) = one.everybody.zip(newest.get(&at).copied()) {
                 let (first, last) = everybody.pages(&reader, None, PAGES_WITH_EVENT).await?;
                 notices.extend(unread(&everybody.message, first));
                 if let Some(after) = last {
-                    everybody.named.extend(readers_of(&gathered.reads, &everybody.message));
                     large.crowds.push(RoomCrowd {
                         everybody,
                         after,
                         pos: event.row.pos,
                         at_ms: event.row.at_ms,
+                        stands_for_older,
                     });
                 }
             }
@@ -267,6 +264,7 @@ impl NotificationsShared {
             }
         }
         self.send_notices(homes, notices).await?;
+        large.crowds.leave_out(|message| readers_of(&gathered.reads, message));
         // Not while only a home that has returned is told: the others would miss these pages.
         while homes.are_all() && large.crowds.are_too_many() {
             self.tell_crowd(homes, &mut large.crowds).await?;
@@ -420,6 +418,15 @@ fn kind_of(to_all: &ToEverybody) -> (RoomId, NotificationReason, Option<(UserId,
     )
 }
 
+/// The index of the last one of each kind, and whether there are older ones of that kind.
+fn newest_of_kinds<K: Ord>(kinds: impl Iterator<Item = Option<K>>) -> BTreeMap<usize, bool> {
+    let mut newest = BTreeMap::<K, (usize, bool)>::new();
+    for (at, kind) in kinds.enumerate().filter_map(|(at, kind)| Some((at, kind?))) {
+        newest.entry(kind).and_modify(|known| *known = (at, true)).or_insert((at, false));
+    }
+    newest.into_values().collect()
+}
+
 /// The users who have read a message by these moves of their markers.
 fn readers_of(reads: &RoomReads, message: &RoomEvent) -> Vec<UserId> {
     let readers = reads
@@ -437,4 +444,15 @@ fn reads_of(reads: &RoomReads) -> Vec<RoomRead> {
         MarkerMove::Thread { .. } | MarkerMove::Unread(_) => None,
     });
     read.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_newest_of_a_kind_stands_for_the_older_ones() {
+        let kinds = [Some('a'), None, Some('b'), Some('a')];
+        assert_eq!(newest_of_kinds(kinds.into_iter()), BTreeMap::from([(2, false), (3, true)]));
+    }
 }

@@ -144,8 +144,11 @@ impl NotificationsShared {
             return self.show_here(&notification);
         }
         if self.has_pages() {
-            let connected = self.to_show.submit(notification, self.linger(), |page| self.show_all(page));
-            return connected.await.unwrap_or_default();
+            let paged = self.to_show.submit(notification.clone(), self.linger(), |page| self.show_all(page));
+            // Otherwise the delivery that sent the page was cancelled, perhaps with another shard's queue.
+            if let Some(connected) = paged.await {
+                return connected;
+            }
         }
         let answers = self.all_nodes().into_iter().map(|node| {
             let request = NotificationRequest::Show(Box::new(notification.clone()));
