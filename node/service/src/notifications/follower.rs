@@ -38,6 +38,8 @@ const PAGES_AT_ONCE: usize = 4;
 const PAGES_WITH_EVENT: usize = 2;
 /// How long crowds go on before new events are read.
 const CROWDS_TURN: Duration = Duration::from_millis(100);
+/// The longest that crowds wait for the queue between two turns.
+const CROWDS_WAIT_MAX: Duration = Duration::from_secs(1);
 /// How often the position is stored at most.
 const SAVED_EVERY: Duration = Duration::from_secs(5);
 /// Older events call nobody any more: the shard had no leader for so long.
@@ -62,6 +64,22 @@ struct LargeRooms {
     /// A room is here at most twice. A new leader does not go on with them.
     walks: VecDeque<ReviewWalk>,
     crowds: RoomCrowds,
+    /// Since when the crowds wait for the queue.
+    waiting_since: Option<Instant>,
+}
+
+impl LargeRooms {
+    /// Whether a crowd may go on. Crowds wait while the queue is behind: it is sent in its order, so a later crowd would
+    /// wait for all that is in it.
+    fn has_turn(&mut self, is_queue_behind: bool) -> bool {
+        let waits = !self.crowds.is_empty()
+            && is_queue_behind
+            && self.waiting_since.get_or_insert_with(Instant::now).elapsed() < CROWDS_WAIT_MAX;
+        if !waits {
+            self.waiting_since = None;
+        }
+        !waits && !self.crowds.is_empty()
+    }
 }
 
 /// Runs until the notifications stop.
@@ -125,7 +143,10 @@ impl NotificationsShared {
         large: &mut LargeRooms,
     ) -> Result<(), ClusterError> {
         let begun = Instant::now();
-        while large.crowds.are_too_many() || (!large.crowds.is_empty() && begun.elapsed() < CROWDS_TURN) {
+        // Members are spread evenly over the shards, so this shard's queue stands for all.
+        while large.crowds.are_too_many()
+            || (begun.elapsed() < CROWDS_TURN && large.has_turn(self.is_queue_behind(homes.from)))
+        {
             self.tell_crowd(homes, &mut large.crowds).await?;
         }
         // A review must not overtake the notices that it may have to take back.

@@ -50,6 +50,8 @@ pub(super) struct QueueSignals {
     woken: Notify,
     /// Whether the queue has new rows that are not in `first`.
     has_grown: AtomicBool,
+    /// Whether something is due that is not under way yet.
+    left_some: AtomicBool,
     /// The notifications that go before the others.
     first: Mutex<VecDeque<QueuedKey>>,
 }
@@ -91,6 +93,7 @@ pub(super) async fn run(shared: Weak<NotificationsShared>, shard: ShardId) {
             (running.look_at, running.cursor) =
                 (Some(Instant::now() + LOOK_AGAIN_AFTER), QueueCursor::default());
         }
+        signals.left_some.store(running.left_some, Ordering::Relaxed);
         let (look_at, is_idle) = (running.look_at, running.is_idle);
         tokio::select! {
             () = signals.woken.notified() => {}
@@ -154,6 +157,15 @@ impl NotificationsShared {
             signals.add_first(key, reason);
             signals.woken.notify_one();
         }
+    }
+
+    /// Whether notifications of a shard that this node leads wait for those that are under way.
+    pub(super) fn is_queue_behind(&self, shard: ShardId) -> bool {
+        self.queued.get(shard.0).is_some_and(|signals| {
+            signals.has_grown.load(Ordering::Relaxed)
+                || signals.left_some.load(Ordering::Relaxed)
+                || !signals.first.lock().is_empty()
+        })
     }
 
     fn signals_of(&self, user: &UserId) -> Option<&QueueSignals> {
