@@ -1,7 +1,7 @@
 //! Whether the cause of an entry or a notification still holds. This is the only place that says so: for the inbox, for
 //! what waits to ring, and for what devices show. It reads today's rows, whichever release stored the entry.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use madang_cluster::{Cluster, ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -48,6 +48,9 @@ pub(super) struct Causes<'a> {
     /// What the user has just read in the room that is judged. It counts even if it is marked as unread again by now.
     read: &'a [MarkerMove],
     shards: SharedReaders,
+    /// The first room that was read, and the first author's display name. A notification needs both again for its text.
+    first_room: OnceLock<(RoomId, Option<(RoomRow, MemberRow)>)>,
+    first_name: OnceLock<(UserId, String)>,
 }
 
 /// A reader for each shard, made at its first use. So a shard that does not answer is waited for once, also for many users.
@@ -88,7 +91,7 @@ impl<'a> Causes<'a> {
         read: &'a [MarkerMove],
         shards: SharedReaders,
     ) -> Self {
-        Self { cluster, user, read, shards }
+        Self { cluster, user, read, shards, first_room: OnceLock::new(), first_name: OnceLock::new() }
     }
 
     /// Whether a shard could not be read, so that an entry was left as it was.
@@ -124,9 +127,19 @@ impl<'a> Causes<'a> {
 
     /// The room and the user's place in it, if there is one.
     pub(super) async fn membership(&self, id: &RoomId) -> Result<Option<(RoomRow, MemberRow)>, ClusterError> {
+        if let Some((_, known)) = self.first_room.get().filter(|(room, _)| room == id) {
+            return Ok(known.clone());
+        }
         let reader = self.of_room(id).await?;
         let room = reader.room(id).await?.filter(|room| room.life != RoomLife::Deleted);
-        Ok(room.zip(reader.member(id, self.user).await?))
+        let found = room.zip(reader.member(id, self.user).await?);
+        self.first_room.get_or_init(|| (*id, found.clone()));
+        Ok(found)
+    }
+
+    /// The display name of an author, if it was read while judging.
+    pub(super) fn known_name(&self, by: &UserId) -> Option<String> {
+        self.first_name.get().filter(|(user, _)| user == by).map(|(_, name)| name.clone())
     }
 
     async fn of_room(&self, room: &RoomId) -> Result<&ShardReader, ClusterError> {
@@ -159,6 +172,9 @@ impl<'a> Causes<'a> {
             Ok(reader) => reader.user(by).await.unwrap_or_default(),
             Err(_) => None,
         };
+        if let Some(row) = &account {
+            self.first_name.get_or_init(|| (by.clone(), row.display_name.clone()));
+        }
         let (mine, owner) = (self.of_user(self.user).await?, account.as_ref().and_then(UserRow::bot_owner));
         for other in std::iter::once(by).chain(owner) {
             if mine.block(self.user, other).await?.is_some_and(|row| row.blocked == Blocked::Yes) {

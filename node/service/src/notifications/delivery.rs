@@ -20,7 +20,6 @@ use super::due::DueNotification;
 use super::metrics::count;
 use super::review::{ReviewScope, is_too_old};
 use super::{NotificationsShared, PushMessage, PushOutcome, PushText, addresses, text};
-use crate::validity::current;
 
 /// How long until the second attempt. Each pause is four times as long as the one before.
 const FIRST_PAUSE: Duration = Duration::from_secs(5);
@@ -55,14 +54,15 @@ impl NotificationsShared {
     /// Delivers a notification and stores what became of it. Errors: it stays in the queue as it is.
     pub(super) async fn deliver(self: &Arc<Self>, row: QueuedPushRow) -> Result<(), ClusterError> {
         let (cluster, user) = (&self.parts.cluster, &row.user);
+        let causes = Causes::new(cluster, user, &[]);
         // Rows that are behind may lack the device or the room, and the notification would be dropped.
-        let reader = current(cluster, cluster.slots().of_user(user)).await?;
+        let reader = causes.of_user(user).await?;
         let mut callee = reader.callee(user, row.subject.room(), &row.by).await?;
         let inbox = reader.inbox(user).await?;
         let decided = async {
             let devices = std::mem::take(&mut callee.settings.devices);
             callee.settings.devices = addresses::still_own(cluster, user, devices).await?;
-            self.decide_due(&row, (&callee, &inbox)).await
+            self.decide_due(&causes, &row, (&callee, &inbox)).await
         };
         // If the shard of an address or of the room does not answer, only this notification waits.
         let due = match decided.await {
@@ -77,7 +77,7 @@ impl NotificationsShared {
             count(&self.counters.read_before);
         }
         let Some(due) = due else { return self.finish(&row, PushedDevices::default(), None).await };
-        let badge = self.badge(user, &inbox, &due.entry).await;
+        let badge = self.badge(&causes, user, &inbox, &due.entry).await;
         let language = callee.settings.devices.last().map(|device| device.language).unwrap_or_default();
         let on_pages = self.show_on_pages(user, &due, language, badge).await;
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
@@ -107,18 +107,17 @@ impl NotificationsShared {
 
     /// How many entries are unread. Those that older releases or lost reviews have left are found here. `judged` is
     /// known to be right.
-    async fn badge(&self, user: &UserId, inbox: &InboxRow, judged: &InboxEntry) -> u32 {
+    async fn badge(&self, causes: &Causes<'_>, user: &UserId, inbox: &InboxRow, judged: &InboxEntry) -> u32 {
         let now_ms = self.parts.cluster.now_ms();
         let mut entries = inbox.entries.clone();
         let is_recent =
             |shown: &DeliveredNotification| now_ms.abs_diff(shown.entry.at_ms) < REVIEWED_AFTER_MS;
-        let causes = Causes::new(&self.parts.cluster, user, &[]);
         let has_others = inbox.entries.iter().any(|entry| entry.unread == Switch::On && entry != judged)
             || inbox.delivered.iter().any(|shown| shown.entry.unread == Switch::On);
         if has_others
             && !inbox.delivered.iter().any(is_recent)
             && let Ok(Ok((now, corrections))) =
-                timeout(REVIEWED_WITHIN, self.review(&causes, (user, inbox), ReviewScope::Unread)).await
+                timeout(REVIEWED_WITHIN, self.review(causes, (user, inbox), ReviewScope::Unread)).await
         {
             entries = now.into_iter().map(|cause| cause.entry).collect();
             if let Err(error) = self.correct(user, corrections).await {

@@ -44,20 +44,20 @@ impl NotificationsShared {
     /// What follows from a row of the queue today; `None`: nothing. `callee` has only the devices that are still the user's.
     pub(super) async fn decide_due(
         &self,
+        causes: &Causes<'_>,
         row: &QueuedPushRow,
         (callee, inbox): (&CalleeSettings, &InboxRow),
     ) -> Result<Option<DueNotification>, ClusterError> {
-        let causes = Causes::new(&self.parts.cluster, &row.user, &[]);
         let shown = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let (show, mut devices) = (callee.settings.show, callee.settings.devices.clone());
-        if let Some(cause) = self.ringing(&causes, row, (callee, shown)).await? {
+        if let Some(cause) = self.ringing(causes, row, (callee, shown)).await? {
             devices.retain(|device| !row.reached.contains(&device.session));
-            let (about, edits) = (Some(self.about(&causes, &row.user, &cause, show).await?), cause.edits());
+            let (about, edits) = (Some(self.about(causes, &row.user, &cause, show).await?), cause.edits());
             let InboxCause { entry, .. } = cause;
             return Ok(Some(DueNotification { id: id(&entry), entry, edits, about, change: None, devices }));
         }
         let Some(shown) = shown.filter(|shown| shown.entry.unread == Switch::On) else { return Ok(None) };
-        let Some(change) = change_of(&causes, (&row.user, inbox), shown).await? else { return Ok(None) };
+        let Some(change) = change_of(causes, (&row.user, inbox), shown).await? else { return Ok(None) };
         let is_quiet = self.facts(callee, row.reason).is_quiet;
         devices.retain(|device| {
             let has_it = shown.devices.contains(&device.session);
@@ -69,7 +69,7 @@ impl NotificationsShared {
         Ok(Some(match change {
             ShownChange::Replaced(cause) => {
                 let (about, edits) =
-                    (Some(self.about(&causes, &row.user, &cause, show).await?), cause.edits());
+                    (Some(self.about(causes, &row.user, &cause, show).await?), cause.edits());
                 let id = format!("{}-{}-{edits}", id(&shown.entry), cause.entry.seq);
                 let change = Some(NotificationChange::Replaced);
                 DueNotification { id, entry: cause.entry, edits, about, change, devices }
@@ -112,10 +112,11 @@ impl NotificationsShared {
         InboxCause { entry, message }: &InboxCause,
         show: ShownInNotification,
     ) -> Result<NotificationAbout, ClusterError> {
-        let sender = match message.as_deref().and_then(name_of_webhook) {
-            Some(name) => name,
-            None => self.name_of(&entry.by).await?.unwrap_or_else(|| entry.by.to_string()),
-        };
+        let sender =
+            match message.as_deref().and_then(name_of_webhook).or_else(|| causes.known_name(&entry.by)) {
+                Some(name) => name,
+                None => self.name_of(&entry.by).await?.unwrap_or_else(|| entry.by.to_string()),
+            };
         let mut about = NotificationAbout { show, sender, ..NotificationAbout::default() };
         let Some(id) = entry.subject.room() else { return Ok(about) };
         let Some((room, member)) = causes.membership(id).await? else { return Ok(about) };
