@@ -234,9 +234,9 @@ impl PushGateway for NotedPushes {
     }
 
     fn send(&self, push: PushMessage) -> BoxFuture<'static, PushOutcome> {
-        let world = self.0;
+        let (world, takes) = (self.0, *self.0.push_takes.lock());
         async move {
-            tokio::time::sleep(Duration::from_millis(20)).await;
+            tokio::time::sleep(takes).await;
             note(format_args!("notifies {} of seq {:?}", push.to, push.seq));
             world.pushes.lock().push(push);
             PushOutcome::Taken

@@ -18,6 +18,7 @@ mod batching;
 mod careful_retention;
 mod clock;
 mod costs;
+mod crowds;
 mod cursors;
 mod drain;
 mod ended;
@@ -38,6 +39,7 @@ const FILES: &[&[NamedScript]] = &[
     careful_retention::SCRIPTS,
     clock::SCRIPTS,
     costs::SCRIPTS,
+    crowds::SCRIPTS,
     cursors::SCRIPTS,
     drain::SCRIPTS,
     ended::SCRIPTS,

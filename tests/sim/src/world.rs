@@ -67,6 +67,8 @@ pub(crate) struct World {
     pub(crate) machines: Vec<Machine>,
     /// What the push service has taken.
     pub(crate) pushes: Mutex<Vec<PushMessage>>,
+    /// How long it takes for each.
+    pub(crate) push_takes: Mutex<Duration>,
     outside: Machine,
     /// When the next step begins.
     next_ms: AtomicU64,
@@ -172,6 +174,7 @@ pub(crate) fn run(run: SeedRun) -> ! {
             .map(|number| Machine::new(number, plan.disk_ms_max))
             .collect(),
         pushes: Mutex::default(),
+        push_takes: Mutex::new(Duration::from_millis(20)),
         outside: Machine::new(CLIENTS, 0),
         next_ms: AtomicU64::new(0),
         processes: Mutex::default(),

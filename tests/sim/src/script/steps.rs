@@ -156,6 +156,16 @@ impl SimCluster {
         mend_links(self.world, pairs.filter(|(from, to)| from.number < to.number).collect());
     }
 
+    /// The push service takes so long for each request that begins from now on.
+    pub(crate) fn delay_pushes(self, takes: Duration) {
+        *self.world.push_takes.lock() = takes;
+    }
+
+    /// The user of each notification that the push service has taken, in order.
+    pub(crate) fn notified(self) -> Vec<String> {
+        self.world.pushes.lock().iter().map(|push| push.to.to_string()).collect()
+    }
+
     /// What `madang` sends its commands with, to the first node that runs.
     pub(crate) fn operator(self) -> Operator {
         operator_at(self.any())
