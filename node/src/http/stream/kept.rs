@@ -2,6 +2,9 @@
 //!
 //! Invariant: a kept session has said exactly what its cursor covers. So a poll gets the same events from it as from a new
 //! session, which it opens if it comes late, or to another thread or node.
+//!
+//! A thread keeps at most one session for a caller. So polls that never find theirs, as behind a proxy that opens a
+//! connection for each, do not use up the node's connections.
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
@@ -17,8 +20,8 @@ use crate::session::SessionParts;
 /// How long a session waits for the next poll. It counts as a connection meanwhile.
 const KEPT_FOR: Duration = Duration::from_secs(2);
 
-/// Belongs to the task that ends the session when the time is over.
-type KeptConversation = Cell<Option<Conversation>>;
+/// A session, with the cursor of its last response. Belongs to the task that ends the session when the time is over.
+type KeptConversation = Cell<Option<(String, Conversation)>>;
 
 thread_local! {
     static KEPT: RefCell<HashMap<NextPoll, Weak<KeptConversation>>> = RefCell::default();
@@ -30,27 +33,27 @@ pub(super) struct NextPoll {
     /// Simulated nodes share a thread.
     node: usize,
     caller: Caller,
-    cursor: String,
 }
 
 impl NextPoll {
-    pub(super) fn new(parts: &Arc<SessionParts>, caller: &Caller, cursor: &str) -> Self {
-        Self { node: Arc::as_ptr(parts).addr(), caller: caller.clone(), cursor: cursor.to_owned() }
+    pub(super) fn new(parts: &Arc<SessionParts>, caller: &Caller) -> Self {
+        Self { node: Arc::as_ptr(parts).addr(), caller: caller.clone() }
     }
 
-    /// Keeps a session for this poll, if it can go on.
-    pub(super) fn keep(self, conversation: Conversation) {
+    /// Keeps a session that has said all up to `cursor`, if it can go on. It ends the one that was kept before.
+    pub(super) fn keep(self, cursor: &str, conversation: Conversation) {
         if !conversation.can_go_on() {
             return;
         }
+        drop(self.remove());
         let link = conversation.listener.link().clone();
-        let own = Rc::new(Cell::new(Some(conversation)));
+        let own = Rc::new(Cell::new(Some((cursor.to_owned(), conversation))));
         KEPT.with_borrow_mut(|kept| kept.insert(self.clone(), Rc::downgrade(&own)));
         link.spawn(async move {
             tokio::time::sleep(KEPT_FOR).await;
             drop(own);
             KEPT.with_borrow_mut(|kept| {
-                // A later session may be kept for the same cursor.
+                // A later session may be kept for the same caller.
                 if kept.get(&self).is_some_and(|entry| entry.strong_count() == 0) {
                     kept.remove(&self);
                 }
@@ -58,9 +61,13 @@ impl NextPoll {
         });
     }
 
-    /// The session that was kept for this poll.
-    pub(super) fn take(&self) -> Option<Conversation> {
-        let kept = KEPT.with_borrow_mut(|kept| kept.remove(self))?.upgrade()?;
-        kept.take().filter(Conversation::can_go_on)
+    /// The session that was kept for a poll with this cursor. One that was kept for another cursor ends.
+    pub(super) fn take(&self, cursor: &str) -> Option<Conversation> {
+        let (kept_for, conversation) = self.remove()?;
+        (kept_for == cursor && conversation.can_go_on()).then_some(conversation)
+    }
+
+    fn remove(&self) -> Option<(String, Conversation)> {
+        KEPT.with_borrow_mut(|kept| kept.remove(self))?.upgrade()?.take()
     }
 }

@@ -104,7 +104,7 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
     };
     let Some(cursor) = cursor else { return open(None).await?.opened().await };
     let may_keep = wait_ms >= KEPT_FROM_WAIT_MS;
-    let kept = if may_keep { NextPoll::new(&parts, &caller, &cursor).take() } else { None };
+    let kept = if may_keep { NextPoll::new(&parts, &caller).take(&cursor) } else { None };
     let (mut conversation, mut polled) = if let Some(conversation) = kept {
         conversation.listener.mark_alive();
         (conversation, Polled::nothing(cursor))
@@ -137,7 +137,7 @@ async fn answer(request: &HttpRequest, state: &HttpState) -> Result<Polled, ApiE
         };
     }
     if may_keep && polled.has_resumed() {
-        NextPoll::new(&parts, &caller, &polled.cursor).keep(conversation);
+        NextPoll::new(&parts, &caller).keep(&polled.cursor, conversation);
     }
     Ok(polled)
 }
