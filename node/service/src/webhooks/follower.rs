@@ -52,14 +52,13 @@ pub(super) async fn run(shared: Weak<WebhooksShared>, shard: ShardId) {
                 tasks.values().for_each(|(events, _)| events.notify_one());
             }
             let slots = now.cluster.slots();
-            // In older formats no event announces a receiver.
-            let is_listed = now.cluster.supports(Since::EndingRights)
-                && listed.is_some_and(|(by, at)| by == slots && at.elapsed() < LIST_AGAIN_AFTER);
+            let is_listed = listed.is_some_and(|(by, at)| by == slots && at.elapsed() < LIST_AGAIN_AFTER);
             let rooms = std::mem::take(&mut announced);
             let looked = if is_listed {
                 now.look_at_rooms(shard, rooms, &mut tasks).await
             } else {
-                listed = Some((slots, Instant::now()));
+                // In older formats no event announces a receiver, so such a list does not last.
+                listed = now.cluster.supports(Since::EndingRights).then(|| (slots, Instant::now()));
                 now.look(shard, &mut tasks).await
             };
             if let Err(error) = looked {
