@@ -11,6 +11,7 @@ use tokio::net::TcpStream;
 
 use crate::checked_http::{Http, HttpRequest};
 use crate::client;
+use crate::http::metric;
 use crate::large_rooms::many_rooms;
 use crate::node::{LIMIT, TestNode};
 
@@ -274,6 +275,24 @@ async fn the_polls_of_a_user_with_many_rooms_share_a_session_and_each_cursor_is_
         assert_eq!(resume.as_deref(), Some("ok"));
         assert!(pushes.iter().all(|push| push.get("event").is_none()), "{pushes:?}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn repeated_polls_get_the_same_event_and_leave_one_session_behind() {
+    let node = TestNode::start().await;
+    node.newcomer("minji").await;
+    let rooms = many_rooms(&node, 120).await;
+    let mut minji = node.again("minji").await;
+    let mut poller = Poller::new(&node, &minji.token).await;
+    poller.settle(&node).await;
+    let (cursor, before) = (poller.cursor.clone(), metric(&node, "madang_sessions").await);
+    say(&mut minji, &rooms[0].to_string(), 0..1).await;
+    for _ in 0..10 {
+        poller.cursor.clone_from(&cursor);
+        assert_eq!(poller.texts(&node, 1).await, texts(0..1));
+    }
+    let after = metric(&node, "madang_sessions").await;
+    assert!(after <= before + 1.0, "{before} sessions, then {after}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
