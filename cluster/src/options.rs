@@ -32,7 +32,7 @@ pub struct ClusterOptions {
     pub text_bytes_max: usize,
     /// The most raft entries of one shard that may wait for agreement at the same time.
     pub entries_in_flight_max: usize,
-    /// How long a command may wait for others on a busy node, in milliseconds; 0: not at all.
+    /// How long a command usually waits at most for others on a busy node, in milliseconds; 0: not at all.
     pub gather_ms: u64,
     /// From so many shards on, groups without writes become quiet. Fewer cost little awake, and take a write sooner.
     pub quiet_from_shards: u16,

@@ -7,6 +7,9 @@
 //! A node gathers only while that pays. A command on a quiet node, or of a single client that waits for each answer,
 //! does not wait. With a single shard a turn is one entry, which is cheap enough to be proposed more often. So such a node
 //! waits the whole time only while commands come fast.
+//!
+//! An overloaded node takes longer to commit a turn than to gather one. Small turns would then add to its load, so it
+//! prolongs a turn until the one before is answered and its clients had a moment to send again.
 
 use std::time::Duration;
 
@@ -23,6 +26,10 @@ const IN_VAIN: u32 = 16;
 const SHORT_TURNS_PER_WAIT: u32 = 4;
 /// With a single shard, turns are short below this many commands in the whole time.
 const COMMANDS_FOR_LONG_TURNS: u32 = 32;
+/// A prolonged turn waits at most so many times the whole time.
+const PROLONGED_TIMES_MAX: u32 = 4;
+/// A turn is prolonged by this part of the whole time. After an answer, clients get two such parts to send again.
+const PARTS_PER_WAIT: u32 = 5;
 /// After so long without a command all credit is gone.
 const QUIET: Duration = Duration::from_millis(100);
 
@@ -50,7 +57,7 @@ pub(super) struct Gathering {
     /// How many commands the last turn would have gathered in `wait_max`.
     pace: u32,
     next: Turn,
-    /// When the next turn begins at the latest, and how many commands wait for it; `None`: none.
+    /// When the next turn's time is up, and how many commands wait for it; `None`: none.
     waiting: Option<(Instant, usize)>,
     /// Commands that are submitted and not answered.
     under_way: usize,
@@ -59,10 +66,14 @@ pub(super) struct Gathering {
     credit: u32,
     /// When the last command came.
     last_at: Option<Instant>,
+    /// When the last one was answered.
+    answered_at: Option<Instant>,
+    /// Until when the next turn may be prolonged; `None`: it is a short one.
+    prolonged_until_max: Option<Instant>,
 }
 
 impl Gathering {
-    /// No command waits longer than `wait_max`.
+    /// A command waits longer than `wait_max` only in a prolonged turn.
     pub(super) fn new(wait_max: Duration) -> Self {
         Self { wait_max, ..Self::default() }
     }
@@ -78,9 +89,11 @@ impl Gathering {
             // There are more senders than were known, perhaps many more.
             self.expected = 2 * self.under_way;
         }
+        self.prolong(now, self.under_way - 1);
         if self.waiting.is_none() {
             let is_short = shards == 1 && self.pace < COMMANDS_FOR_LONG_TURNS;
             self.wait = if is_short { self.wait_max / SHORT_TURNS_PER_WAIT } else { self.wait_max };
+            self.prolonged_until_max = (!is_short).then(|| now + self.wait_max * PROLONGED_TIMES_MAX);
         }
         let (until, before) = self.waiting.unwrap_or((now + self.wait, 0));
         if self.credit >= CREDIT_NEEDED && now < until && before + 1 < self.expected.min(COMMANDS_ENOUGH) {
@@ -92,18 +105,20 @@ impl Gathering {
     }
 
     /// A command was answered, or given up.
-    pub(super) fn answered(&mut self) {
-        self.under_way = self.under_way.saturating_sub(1);
+    pub(super) fn answered(&mut self, now: Instant) {
+        (self.under_way, self.answered_at) = (self.under_way.saturating_sub(1), Some(now));
     }
 
-    /// When a turn begins at the latest. `None`: it has begun.
+    /// When a turn's time is up. `None`: it has begun.
     pub(super) fn begins_at(&self, turn: Turn) -> Option<Instant> {
         self.waiting.filter(|_| turn == self.next).map(|(until, _)| until)
     }
 
     /// That time has come. Returns whether the turn begins by this.
-    pub(super) fn time_is_up(&mut self, turn: Turn) -> bool {
-        let Some((until, commands)) = self.waiting.filter(|_| turn == self.next) else { return false };
+    pub(super) fn time_is_up(&mut self, turn: Turn, now: Instant) -> bool {
+        self.prolong(now, self.under_way);
+        let is_due = |(until, _): &(Instant, usize)| turn == self.next && *until <= now;
+        let Some((until, commands)) = self.waiting.filter(is_due) else { return false };
         if commands == 1 {
             self.credit = self.credit.saturating_sub(IN_VAIN);
         }
@@ -113,6 +128,18 @@ impl Gathering {
         }
         self.begin();
         true
+    }
+
+    /// Gives a turn whose time is up a little more, if the one before is not over. `under_way` includes its own commands.
+    fn prolong(&mut self, now: Instant, under_way: usize) {
+        let (Some((until, commands)), Some(until_max)) = (&mut self.waiting, self.prolonged_until_max) else {
+            return;
+        };
+        let part = self.wait_max / PARTS_PER_WAIT;
+        let is_answering = self.answered_at.is_some_and(|answered_at| now < answered_at + 2 * part);
+        if *until <= now && (under_way > *commands || is_answering) {
+            *until = until_max.min(now + part);
+        }
     }
 
     fn begin(&mut self) {

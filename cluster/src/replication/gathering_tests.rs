@@ -22,11 +22,11 @@ enum Happens {
 /// Submits commands at these microseconds; each answer leads to another command, until there were `total`. Returns for
 /// each turn how long its commands have waited.
 fn turns(wait_us: u64, first: impl IntoIterator<Item = u64>, total: usize) -> Vec<Vec<u64>> {
-    turns_of_shards(8, wait_us, first, total)
+    turns_of_shards((8, COMMIT_US), wait_us, first, total)
 }
 
 fn turns_of_shards(
-    shards: u16,
+    (shards, commit_us): (u16, u64),
     wait_us: u64,
     first: impl IntoIterator<Item = u64>,
     total: usize,
@@ -41,13 +41,18 @@ fn turns_of_shards(
         });
         let begins_us = match (ends, due.first().copied()) {
             (Some((turn, us)), next) if next.is_none_or(|(next_us, ..)| us <= next_us) => {
-                assert!(gathering.time_is_up(turn) && !gathering.time_is_up(turn));
+                let now = zero + Duration::from_micros(us);
+                if !gathering.time_is_up(turn, now) {
+                    assert!(gathering.begins_at(turn).unwrap() > now, "it is prolonged");
+                    continue;
+                }
+                assert!(!gathering.time_is_up(turn, now));
                 us
             }
             (_, None) => return turns,
             (_, Some((us, Happens::Answer, id))) => {
                 due.pop_first();
-                gathering.answered();
+                gathering.answered(zero + Duration::from_micros(us));
                 if sent < total {
                     sent += 1;
                     due.insert((us + 100, Happens::Command, id));
@@ -67,7 +72,7 @@ fn turns_of_shards(
             }
         };
         open = None;
-        due.extend(waiting.iter().map(|(_, id)| (begins_us + COMMIT_US, Happens::Answer, *id)));
+        due.extend(waiting.iter().map(|(_, id)| (begins_us + commit_us, Happens::Answer, *id)));
         turns.push(waiting.drain(..).map(|(us, _)| begins_us - us).collect());
     }
 }
@@ -79,7 +84,11 @@ fn each(us: u64, count: u64) -> impl Iterator<Item = u64> {
 #[test]
 fn a_single_shard_waits_the_whole_time_only_while_commands_come_fast() {
     let longest_wait = |shards, every_us| {
-        turns_of_shards(shards, WAIT_US, each(every_us, 2_000), 0).into_iter().flatten().max().unwrap()
+        turns_of_shards((shards, COMMIT_US), WAIT_US, each(every_us, 2_000), 0)
+            .into_iter()
+            .flatten()
+            .max()
+            .unwrap()
     };
     assert_eq!(longest_wait(8, 1_000), WAIT_US);
     assert_eq!(longest_wait(1, 1_000), WAIT_US / 4);
@@ -110,6 +119,25 @@ fn a_steady_flow_is_gathered_for_the_whole_time() {
 fn clients_that_wait_for_their_answers_share_turns_and_wait_only_for_each_other() {
     let turns = turns(WAIT_US, each(150, 12), 1_200);
     assert!(turns[50..turns.len() - 1].iter().all(|waits| waits == &[0; 12]), "{turns:?}");
+}
+
+#[test]
+fn a_node_that_commits_slowly_gathers_until_the_turn_before_is_answered() {
+    let longest_wait = |shards, commit_us| {
+        turns_of_shards((shards, commit_us), WAIT_US, each(1_000, 2_000), 0)
+            .into_iter()
+            .flatten()
+            .max()
+            .unwrap()
+    };
+    assert_eq!(longest_wait(8, 5_000), WAIT_US);
+    assert!((20_000..=26_000).contains(&longest_wait(8, 20_000)));
+    assert_eq!(
+        longest_wait(8, 1_000_000),
+        4 * WAIT_US,
+        "a shard that does not commit holds up no other for long"
+    );
+    assert_eq!(longest_wait(1, 20_000), WAIT_US / 4, "a short turn is not prolonged");
 }
 
 #[test]

@@ -24,7 +24,7 @@ pub(super) struct TurnTicket {
 }
 
 impl Turns {
-    /// No command waits longer than `wait_max` for its turn.
+    /// A turn usually gathers commands for up to `wait_max`.
     pub(crate) fn new(wait_max: Duration, shards: KnownShards) -> Self {
         Self { gathering: Mutex::new(Gathering::new(wait_max)), begun: Notify::new(), shards }
     }
@@ -50,16 +50,18 @@ impl TurnTicket {
     pub(super) async fn turn(&self) {
         let Some(turn) = self.turn else { return };
         let Turns { gathering, begun, .. } = &*self.turns;
-        let notified = begun.notified();
-        let Some(at) = gathering.lock().begins_at(turn) else { return };
-        if timeout_at(at, notified).await.is_err() && gathering.lock().time_is_up(turn) {
-            begun.notify_waiters();
+        loop {
+            let notified = begun.notified();
+            let Some(at) = gathering.lock().begins_at(turn) else { return };
+            if timeout_at(at, notified).await.is_err() && gathering.lock().time_is_up(turn, Instant::now()) {
+                begun.notify_waiters();
+            }
         }
     }
 }
 
 impl Drop for TurnTicket {
     fn drop(&mut self) {
-        self.turns.gathering.lock().answered();
+        self.turns.gathering.lock().answered(Instant::now());
     }
 }
