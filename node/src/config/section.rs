@@ -123,6 +123,10 @@ section! {
         /// How long a stopping node waits for connections to close and for work in progress to finish, after it has
         /// told its clients to disconnect.
         shutdown_grace_ms: u64 = 10_000, number("milliseconds", 0, HOUR_MS), Restart;
+        /// Whether one thread serves clients, rooms and raft, instead of one for each CPU core. A message then takes less
+        /// CPU time, but the node uses little more than one core, and a slow read from the disk delays all of its clients
+        /// and heartbeats. Suits a node with one core and a local SSD. `http.workers` is then ignored.
+        single_thread: bool = false, ValueShape::Flag, Restart;
     }
 }
 

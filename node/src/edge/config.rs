@@ -24,7 +24,7 @@ pub struct EdgeConfig {
     pub listen: Vec<SocketAddr>,
     /// TLS for clients; `None`: connections are plain.
     pub tls: Option<Arc<Tls>>,
-    /// Worker threads.
+    /// Worker threads. 0: connections are local tasks of the caller's thread.
     pub workers: usize,
     /// The maximum number of WebSocket connections.
     pub connections_max: usize,

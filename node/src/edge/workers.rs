@@ -1,5 +1,4 @@
-//! Accepts the connections of clients and serves them: on a thread for each core, or on the one thread of a simulated
-//! process.
+//! Accepts the connections of clients and serves them: on a thread for each core, or on the caller's thread.
 
 use std::io;
 use std::net::{SocketAddr, TcpListener};
@@ -18,6 +17,9 @@ use tokio_util::task::TaskTracker;
 
 use super::config::EdgeConfig;
 
+/// The pause after a failure to accept, for example for lack of file descriptors.
+const ACCEPT_AGAIN_AFTER: Duration = Duration::from_millis(500);
+
 /// Makes the service of one worker and address, which serves a connection to its end.
 pub(super) type WorkerService = BoxServiceFactory<(), Socket, (), DispatchError, ()>;
 
@@ -33,12 +35,12 @@ impl EdgeWorkers {
         config: &EdgeConfig,
         service: impl Fn(SocketAddr) -> WorkerService + Send + Clone + 'static,
     ) -> io::Result<(Vec<SocketAddr>, Self)> {
-        if madang_system::is_simulated() {
-            return Ok((config.listen.clone(), Self::tasks(config, service)?));
+        if config.workers == 0 || madang_system::is_simulated() {
+            return Self::tasks(config, service);
         }
         let mut addrs = Vec::new();
         let mut builder = Server::build()
-            .workers(config.workers.clamp(1, 512))
+            .workers(config.workers.min(512))
             // Our own limit comes first and refuses connections. This one would let them wait without an
             // answer.
             .max_concurrent_connections(config.sockets_max.saturating_add(1))
@@ -58,20 +60,33 @@ impl EdgeWorkers {
         Ok((addrs, Self::Threads { server: handle, running }))
     }
 
-    fn tasks(config: &EdgeConfig, service: impl Fn(SocketAddr) -> WorkerService) -> io::Result<Self> {
+    fn tasks(
+        config: &EdgeConfig,
+        service: impl Fn(SocketAddr) -> WorkerService,
+    ) -> io::Result<(Vec<SocketAddr>, Self)> {
         let (paused, tasks) = (CancellationToken::new(), TaskTracker::new());
+        let mut addrs = Vec::new();
         for addr in &config.listen {
-            let (mut listener, made) = (SocketListener::bind(*addr)?, service(*addr).new_service(()));
+            let mut listener = SocketListener::bind(*addr)?;
+            let addr = SocketAddr::new(addr.ip(), listener.local_addr()?.port());
+            let made = service(addr).new_service(());
+            addrs.push(addr);
             let (paused, connections) = (paused.clone(), tasks.clone());
             tasks.spawn_local(config.supervisor.clone().vital("port for clients", async move {
                 let Ok(service) = made.await else { return };
-                while let Some(Ok((socket, _))) = paused.run_until_cancelled(listener.accept()).await {
-                    connections.spawn_local(service.call(socket));
+                while let Some(accepted) = paused.run_until_cancelled(listener.accept()).await {
+                    match accepted {
+                        Ok((socket, _)) => drop(connections.spawn_local(service.call(socket))),
+                        Err(error) => {
+                            tracing::warn!(%error, "cannot accept a connection, trying again");
+                            tokio::time::sleep(ACCEPT_AGAIN_AFTER).await;
+                        }
+                    }
                 }
                 connections.close();
             }));
         }
-        Ok(Self::Tasks { paused, tasks, end_within: config.http_drain_timeout })
+        Ok((addrs, Self::Tasks { paused, tasks, end_within: config.http_drain_timeout }))
     }
 
     /// Accepts nothing more.

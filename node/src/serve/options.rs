@@ -360,6 +360,7 @@ pub(super) fn client_tls(config: &Config) -> Result<Option<Arc<Tls>>, TlsError> 
 pub(super) fn edge(config: &Config, room: SocketLimits) -> EdgeConfig {
     let http = &config.http;
     let workers = match http.workers {
+        _ if config.node.single_thread => 0,
         0 => std::thread::available_parallelism().map_or(1, std::num::NonZero::get),
         workers => workers,
     };

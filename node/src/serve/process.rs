@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail, ensure};
+use tokio::runtime::{Builder, LocalOptions};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::banner::{Banner, NoAdmin};
@@ -59,13 +60,23 @@ pub struct Serve {
 /// The node did not start, or did not stop cleanly. [`DiskFailed`](super::DiskFailed) if the disk failed to store what was
 /// written.
 pub fn serve(serve: Serve) -> anyhow::Result<()> {
-    let runtime = tokio::runtime::Builder::new_multi_thread()
+    // Tasks that still run at the end are dropped: everything acknowledged is on disk.
+    if serve.config.get().node.single_thread {
+        let runtime = Builder::new_current_thread()
+            .thread_name("madang-blocking")
+            .enable_all()
+            .build_local(LocalOptions::default())
+            .context("starting threads")?;
+        let ended = runtime.block_on(run(serve));
+        runtime.shutdown_background();
+        return ended;
+    }
+    let runtime = Builder::new_multi_thread()
         .thread_name("madang-core")
         .enable_all()
         .build()
         .context("starting threads")?;
     let ended = runtime.block_on(run(serve));
-    // Tasks that still run are dropped: everything acknowledged is on disk.
     runtime.shutdown_background();
     ended
 }

@@ -39,6 +39,7 @@ mod replay;
 mod resume;
 mod retention;
 mod ring;
+mod single_thread;
 mod spare;
 mod tls;
 mod traces;
