@@ -154,7 +154,8 @@ impl<'a> Causes<'a> {
         let unavailable = |why| ClusterError::Unavailable { why };
         let cell = self.shards.readers.get(usize::from(shard.0));
         let cell = cell.ok_or_else(|| unavailable(format!("there is no shard {shard}")))?;
-        let reader = || async { current(self.cluster, shard).await.map_err(|error| error.to_string()) };
+        let reader =
+            || async { Box::pin(current(self.cluster, shard)).await.map_err(|error| error.to_string()) };
         cell.get_or_init(reader).await.as_ref().map_err(|why| unavailable(why.clone()))
     }
 
@@ -220,7 +221,7 @@ impl<'a> Causes<'a> {
         if is_settled || entry.unread == Switch::Off {
             return Ok(own);
         }
-        let earlier = self.unread_before(&judged).await?;
+        let earlier = Box::pin(self.unread_before(&judged)).await?;
         let Some(strongest) = earlier.iter().map(|cause| cause.entry.reason).max() else { return Ok(own) };
         let newest =
             own.filter(InboxCause::is_unread).or(earlier.into_iter().max_by_key(|cause| cause.entry.seq));

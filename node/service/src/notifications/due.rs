@@ -57,7 +57,9 @@ impl NotificationsShared {
             return Ok(Some(DueNotification { id: id(&entry), entry, edits, about, change: None, devices }));
         }
         let Some(shown) = shown.filter(|shown| shown.entry.unread == Switch::On) else { return Ok(None) };
-        let Some(change) = change_of(causes, (&row.user, inbox), shown).await? else { return Ok(None) };
+        let Some(change) = Box::pin(change_of(causes, (&row.user, inbox), shown)).await? else {
+            return Ok(None);
+        };
         let is_quiet = self.facts(callee, row.reason).is_quiet;
         devices.retain(|device| {
             let has_it = shown.devices.contains(&device.session);

@@ -320,11 +320,12 @@ fn wait_left(due_in: Duration, row: &QueuedPushRow, later: Duration, was_ahead: 
 
 async fn deliver(shared: Arc<NotificationsShared>, key: QueuedKey, row: QueuedPushRow) -> QueuedKey {
     let _under_way = CountedAttempt::begin(&shared);
-    let tried =
-        shared.parts.cluster.supervisor().attempt("notification delivery", shared.deliver(row.clone()));
+    // It is large, and each future around it would copy it.
+    let delivery = Box::pin(shared.deliver(row.clone()));
+    let tried = shared.parts.cluster.supervisor().attempt("notification delivery", delivery);
     let stored = match tried.await {
         Some(stored) => stored,
-        None => shared.finish_failed(&row).await,
+        None => Box::pin(shared.finish_failed(&row)).await,
     };
     // The cluster is busy with itself, or this node is about to stop.
     let Err(error) = stored else { return key };
