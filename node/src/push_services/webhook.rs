@@ -81,9 +81,12 @@ fn body(push: &PushMessage, address: &str) -> String {
                 "language": language(push.text.language),
                 "at_ms": push.at_ms,
             });
-            fields.extend(more.as_object().cloned().unwrap_or_default());
+            if let Value::Object(more) = more {
+                fields.extend(more);
+            }
         }
-        json!({ "type": "notification", "data": data })
+        // `json!` would copy the data.
+        [("type", Value::from("notification")), ("data", data)].into_iter().collect::<Value>()
     })
 }
 
