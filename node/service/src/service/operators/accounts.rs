@@ -244,9 +244,12 @@ async fn found(
     limit: usize,
 ) -> Result<(Vec<UserId>, Option<Name>), ServiceError> {
     let mut users: Vec<UserId> = Vec::new();
+    let mut at_once = limit;
     loop {
-        let names = readers.names(NameIndex::All, search, after.as_ref(), PAGE_MAX).await?;
-        let is_last = names.len() < PAGE_MAX;
+        // A user may have several names.
+        at_once = (4 * at_once).min(PAGE_MAX);
+        let names = readers.names(NameIndex::All, search, after.as_ref(), at_once).await?;
+        let is_last = names.len() < at_once;
         for name in names {
             if users.len() == limit {
                 return Ok((users, after));
