@@ -57,6 +57,8 @@ use parking_lot::Mutex;
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::Instant;
 
+use crate::unread_counts::SharedLogEnds;
+
 use causes::Causes;
 use changes::ChangePager;
 use focus::FocusTable;
@@ -116,6 +118,8 @@ struct NotificationsShared {
     to_show: Pager<PageNotification, Vec<SessionId>>,
     /// Who waits for the open pages of a user to show a notification, by its id.
     shown: Mutex<HashMap<(UserId, String), mpsc::UnboundedSender<SessionId>>>,
+    /// For the number of unread messages that a notification shows.
+    log_ends: SharedLogEnds,
     counters: NotificationCounters,
     /// Commands for single users take turns.
     turns: Semaphore,
@@ -133,6 +137,7 @@ impl Notifications {
             changes: GrowingTable::default(),
             to_show: Pager::default(),
             shown: Mutex::default(),
+            log_ends: SharedLogEnds::default(),
             counters: NotificationCounters::default(),
             turns: Semaphore::new(1),
             started: Instant::now(),

@@ -3,15 +3,18 @@
 //! The rows' counters cost nothing, but know nothing of deletions, blocks and the markers of threads. Where one of
 //! these may matter, the messages behind the markers are looked at, up to a bound.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use madang_cluster::{CountableMessage, CountedPart, ShardReader};
+use madang_cluster::{CountableMessage, CountedPart, Freshness, ShardReader};
 use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
+use madang_model::reserved_names::OPERATOR_NAME;
 use madang_model::row::{Blocked, MemberRow, MemberState, RoomRow, UnreadCounts};
 use madang_rules::room::{EVERYBODY_MENTIONS_MAX, UNREAD_MENTIONS_MAX};
+use parking_lot::Mutex;
+use tokio::sync::OnceCell;
 
 use crate::error::ServiceError;
 use crate::readers::ShardReaders;
@@ -25,8 +28,88 @@ const ALL_EVENTS_MAX: usize = 50_000;
 const REPLIES_MAX: usize = 100;
 /// Blocks that are read at once.
 const BLOCKS_AT_ONCE: usize = 1_000;
+/// Up to so many events each member reads alone.
+const UNSHARED_EVENTS_MAX: usize = 16;
+/// Rooms whose [`SharedLogEnd`] is kept. The oldest gives way, and is read again if it is needed.
+const SHARED_ROOMS_MAX: usize = 64;
+
+/// The ends of rooms' logs, read once for all members who are notified of the same message.
+#[derive(Default)]
+pub(crate) struct SharedLogEnds(Mutex<VecDeque<Arc<SharedLogEnd>>>);
+
+/// It holds as long as `last_seq` is the room's, since each deletion is an event.
+struct SharedLogEnd {
+    room: RoomId,
+    after: u64,
+    last_seq: u64,
+    /// Of all authors. `None`: they have too many bytes or could not be read, so each member reads alone.
+    messages: OnceCell<Option<Vec<CountableMessage>>>,
+}
+
+impl SharedLogEnds {
+    /// One with at least the events behind `after`. A new one is up to twice as long, so that it serves other markers too.
+    fn covering(&self, room: RoomId, after: u64, last_seq: u64) -> Arc<SharedLogEnd> {
+        let mut ends = self.0.lock();
+        if let Some(end) =
+            ends.iter().find(|end| end.room == room && end.last_seq == last_seq && end.after <= after)
+        {
+            return Arc::clone(end);
+        }
+        ends.retain(|end| end.room != room);
+        if ends.len() >= SHARED_ROOMS_MAX {
+            ends.pop_front();
+        }
+        let events = last_seq.saturating_sub(after).next_power_of_two().min(EVENTS_MAX as u64);
+        let after = last_seq.saturating_sub(events).min(after);
+        let end = Arc::new(SharedLogEnd { room, after, last_seq, messages: OnceCell::new() });
+        ends.push_back(Arc::clone(&end));
+        end
+    }
+}
+
+impl SharedLogEnd {
+    async fn read(&self, reader: &ShardReader) -> Option<Vec<CountableMessage>> {
+        let events = usize::try_from(self.last_seq.saturating_sub(self.after)).ok()?;
+        let part = CountedPart::Log { after: self.after, events, bytes_max: BYTES_MAX };
+        // A read leaves out the messages of its user. Nobody can sign up with this name.
+        let nobody = UserId::parse(OPERATOR_NAME).ok()?;
+        reader.countable_messages(&self.room, &nobody, part).await.ok().flatten()
+    }
+}
 
 impl ShardReaders {
+    /// What [`Self::count_unread`] has as `unread` without `unread_in_threads`. It reads no threads, and shares the log.
+    pub(crate) async fn count_unread_outside_threads(
+        &self,
+        (room, user): (&RoomId, &UserId),
+        (head, row): (&RoomRow, &MemberRow),
+        shared: &SharedLogEnds,
+    ) -> Result<u64, ServiceError> {
+        if row.state == MemberState::Invited {
+            return Ok(0);
+        }
+        let counters = row.counters(head);
+        let by_counters = counters.unread.saturating_sub(counters.unread_in_threads);
+        if row.has_read_all(head) || !self.supports(Since::ThreadMarkers) {
+            return Ok(by_counters);
+        }
+        let mut row = row.clone();
+        row.markers.drop_expired(head);
+        let (reader, blocked) = (self.of_room(room).await?, self.blocked_by(user).await?);
+        let count = RoomCount {
+            reader,
+            room,
+            user,
+            head,
+            row: &row,
+            blocked: &blocked,
+            events_counted: &self.events_counted,
+        };
+        let Some((after, events)) = count.events_to_read(&counters) else { return Ok(by_counters) };
+        let found = count.outside_threads(after, events, shared).await?;
+        Ok(found.map_or(by_counters, |found| found as u64))
+    }
+
     /// What is unread for the member with this row, as of the room's row.
     pub(crate) async fn count_unread(
         &self,
@@ -145,6 +228,33 @@ impl RoomCount<'_> {
         &self,
         counters: &UnreadCounts,
     ) -> Result<Option<Vec<CountableMessage>>, ServiceError> {
+        let Some((after, events)) = self.events_to_read(counters) else { return Ok(None) };
+        self.unread(CountedPart::Log { after, events, bytes_max: BYTES_MAX }).await
+    }
+
+    /// How many of the events behind `after` are unread messages that stand in the room itself. `None`: too many bytes.
+    async fn outside_threads(
+        &self,
+        after: u64,
+        events: usize,
+        shared: &SharedLogEnds,
+    ) -> Result<Option<usize>, ServiceError> {
+        let is_shared = events > UNSHARED_EVENTS_MAX && self.head.joined > 2;
+        if is_shared && self.reader.freshness() == Freshness::Current {
+            let end = shared.covering(*self.room, after, self.head.last_seq);
+            let read = end.messages.get_or_init(|| end.read(self.reader)).await;
+            if let Some(messages) = read {
+                let in_room =
+                    messages.iter().filter(|message| message.seq > after && message.thread.is_none());
+                return Ok(Some(in_room.filter(|message| self.is_unread(message)).count()));
+            }
+        }
+        let own = self.unread(CountedPart::Log { after, events, bytes_max: BYTES_MAX }).await?;
+        Ok(own.map(|messages| messages.iter().filter(|message| message.thread.is_none()).count()))
+    }
+
+    /// The seq behind which the log is to be read, and how many events follow. `None`: the counters count.
+    fn events_to_read(&self, counters: &UnreadCounts) -> Option<(u64, usize)> {
         let after = self.row.read_seq.max(self.head.retention.expired.through);
         let events = self.head.last_seq.saturating_sub(after);
         let markers = &self.row.markers;
@@ -157,12 +267,10 @@ impl RoomCount<'_> {
             && self.head.calls.iter().filter(|seq| **seq > after).count() < EVERYBODY_MENTIONS_MAX;
         match usize::try_from(events) {
             Ok(events) if counters.unread > 0 && !is_exact && events <= EVENTS_MAX => {
-                if self.events_counted.fetch_add(events, Ordering::Relaxed) >= ALL_EVENTS_MAX {
-                    return Ok(None);
-                }
-                self.unread(CountedPart::Log { after, events, bytes_max: BYTES_MAX }).await
+                let counted = self.events_counted.fetch_add(events, Ordering::Relaxed);
+                (counted < ALL_EVENTS_MAX).then_some((after, events))
             }
-            _ => Ok(None),
+            _ => None,
         }
     }
 
@@ -182,10 +290,34 @@ impl RoomCount<'_> {
     async fn unread(&self, part: CountedPart) -> Result<Option<Vec<CountableMessage>>, ServiceError> {
         let mut found = self.reader.countable_messages(self.room, self.user, part).await?;
         if let Some(found) = &mut found {
-            found.retain(|message| {
-                !self.blocked.contains(&message.by) && !self.row.has_read(message.seq, message.thread)
-            });
+            found.retain(|message| self.is_unread(message));
         }
         Ok(found)
+    }
+
+    fn is_unread(&self, message: &CountableMessage) -> bool {
+        message.by != *self.user
+            && !self.blocked.contains(&message.by)
+            && !self.row.has_read(message.seq, message.thread)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn members_share_the_end_of_a_log_until_the_room_has_a_new_event() {
+        let (ends, room) = (SharedLogEnds::default(), RoomId([1; 16]));
+        let first = ends.covering(room, 1_900, 2_000);
+        assert_eq!(first.after, 2_000 - 128);
+        assert!(Arc::ptr_eq(&first, &ends.covering(room, first.after, 2_000)));
+        assert!(!Arc::ptr_eq(&first, &ends.covering(RoomId([2; 16]), 1_900, 2_000)));
+        assert_eq!(ends.covering(room, 1_100, 2_000).after, 1_000, "an older marker needs more");
+        assert_eq!(ends.covering(room, 1_900, 2_001).last_seq, 2_001);
+        for number in 0..=u8::MAX {
+            ends.covering(RoomId([number; 16]), 0, 20);
+        }
+        assert_eq!(ends.0.lock().len(), SHARED_ROOMS_MAX);
     }
 }

@@ -148,9 +148,9 @@ impl NotificationsShared {
         if member.unread(room) < 2 {
             return Ok(1);
         }
-        let counts = ShardReaders::new(&self.parts.cluster).count_unread(user, id, room, member).await;
-        let counts = counts.map_err(|error| ClusterError::Unavailable { why: error.to_string() })?;
-        Ok(counts.unread.saturating_sub(counts.unread_in_threads))
+        let readers = ShardReaders::new(&self.parts.cluster);
+        let unread = readers.count_unread_outside_threads((id, user), (room, member), &self.log_ends).await;
+        unread.map_err(|error| ClusterError::Unavailable { why: error.to_string() })
     }
 
     /// The text with the names of the people whom it mentions by id.
