@@ -124,10 +124,13 @@ pub async fn people(
     let mut cluster = setting.start(1, &settings).await?;
     let http = HttpClient::among(&cluster.nodes(1)?, PATIENCE)?;
     let reader = Crowd::gather(http, &setting.run_id, 1 + args.accounts, AT_ONCE).await?.http(0)?;
-    let small = repeat(&cluster, args.small, args.duration, async |_| read_people(&reader).await).await?;
+    let query = first_full_page(&reader).await?;
+    let small =
+        repeat(&cluster, args.small, args.duration, async |_| read_people(&reader, &query).await).await?;
     cluster.command(0, &["shards", &args.large.to_string()])?.run().await?;
     cluster.wait_well(1).await?;
-    let large = repeat(&cluster, args.large, args.duration, async |_| read_people(&reader).await).await?;
+    let large =
+        repeat(&cluster, args.large, args.duration, async |_| read_people(&reader, &query).await).await?;
     Ok(report("people", 4.0, ProportionFigures { unit: "shards", small, large }))
 }
 
@@ -241,11 +244,27 @@ async fn delete_room(setting: &DrillSetting, messages: usize, limit: Duration) -
     Ok(CostAtSize { size: messages, operations: u64::from(has_ended(last_command)), cpu_ms })
 }
 
-async fn read_people(reader: &HttpClient) -> anyhow::Result<()> {
-    let page = get(reader, "/v1/people", &Value::Null).await?;
-    let listed = page.get("users").and_then(Value::as_array).map_or(0, Vec::len);
-    ensure!(listed == PAGE_PEOPLE, "the first page has {listed} people, not {PAGE_PEOPLE}");
+/// The query of the first full page. The pages before it step over the numbers in the users' display names.
+async fn first_full_page(reader: &HttpClient) -> anyhow::Result<Value> {
+    let mut query = Value::Null;
+    loop {
+        let page = get(reader, "/v1/people", &query).await?;
+        if people_on(&page) == PAGE_PEOPLE {
+            return Ok(query);
+        }
+        let next = page.get("next").and_then(Value::as_str);
+        query = json!({ "next": next.context("no page of people is full: raise --accounts")? });
+    }
+}
+
+async fn read_people(reader: &HttpClient, query: &Value) -> anyhow::Result<()> {
+    let listed = people_on(&get(reader, "/v1/people", query).await?);
+    ensure!(listed == PAGE_PEOPLE, "the page has {listed} people, not {PAGE_PEOPLE}");
     Ok(())
+}
+
+fn people_on(page: &Value) -> usize {
+    page.get("users").and_then(Value::as_array).map_or(0, Vec::len)
 }
 
 /// Polls until the message with this cid arrives, and returns the cursor after it.
