@@ -115,15 +115,13 @@ fn finds_double_press() -> Result<(), Failed> {
 }
 
 fn finds_missed_rows() -> Result<(), Failed> {
-    // Many reads scan, so the problems vary. A run that hangs proves nothing.
-    let is_found = |seed| {
-        let run = SeedRun { seed, ..SeedRun::default() };
-        let (outcome, _) = run_seed(SeedRun { without_waiting_rows: true, ..run });
-        outcome.problems.iter().any(|problem| !problem.starts_with("no outcome")) && passes(run).is_ok()
-    };
-    if CONTROL_SEEDS.into_iter().any(is_found) {
+    // It reads the history right after a send, and is a test of its own without the fault.
+    let script = Some(scripts::find("what_is_said_while_the_clock_is_behind_stays")?);
+    let (outcome, _) =
+        run_seed(SeedRun { seed: SCRIPT_SEED, script, without_waiting_rows: true, ..SeedRun::default() });
+    if outcome.problems.iter().any(|problem| problem.contains("`left == right` failed")) {
         Ok(())
     } else {
-        Err("no seed has noticed that scans miss the waiting rows".into())
+        Err(format!("the script has not missed a message: {:?}", outcome.problems).into())
     }
 }
