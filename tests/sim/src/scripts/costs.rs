@@ -36,7 +36,8 @@ const REQUESTS_AT_ONCE: usize = 30;
 /// The background work of a request is over when the node touches at most `QUIET_ROWS` rows in this time.
 const QUIET_FOR: Duration = millis(200);
 const QUIET_ROWS: u64 = 10;
-const QUIET_TRIES_MAX: usize = 50;
+/// The longest work is that of a deleted account, which leaves its rooms one after the other.
+const QUIET_TRIES_MAX: usize = 100;
 
 /// What the node has read and written.
 #[derive(Clone, Copy)]
