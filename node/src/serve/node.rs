@@ -97,9 +97,7 @@ impl RunningNode {
         warn_of_settings(&config);
         let room = SocketLimits::make(config.http.connections_max);
         let memory = options::memory(&config);
-        let (log, state) = stores::open_watched(&config, &memory, overrides).await?;
-        log.on_fence(disk.listener());
-        state.on_fence(disk.listener());
+        let (log, state) = stores::open_watched(&config, &memory, disk, overrides).await?;
         let rows = state.row_counts();
         let secret = spellings.clone().choose_accepted(&config).await;
         let mut options = options::cluster(&config, secret.as_ref())?;

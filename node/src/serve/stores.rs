@@ -4,6 +4,7 @@ use madang_storage::{
     DataDisk, LogOptions, LogStore, SharedMemory, SpaceSettings, StateOptions, StateStore, open_data_folder,
 };
 
+use super::disk_watch::DiskWatch;
 use super::error::NodeError;
 use super::node::blocking;
 use super::overrides::{NoOverrides, Overrides};
@@ -15,13 +16,17 @@ pub(crate) async fn open_stores(config: &Config) -> Result<(LogStore, StateStore
     open(config, &options::memory(config), DataDisk::default(), &NoOverrides).await
 }
 
-/// Opens both stores of a node that starts.
+/// Opens both stores of a node that starts. `watch` learns when one of them fails.
 pub(super) async fn open_watched(
     config: &Config,
     memory: &SharedMemory,
+    watch: &DiskWatch,
     overrides: &dyn Overrides,
 ) -> Result<(LogStore, StateStore), NodeError> {
-    open(config, memory, data_disk(config), overrides).await
+    let (log, state) = open(config, memory, data_disk(config), overrides).await?;
+    log.on_fence(watch.listener());
+    state.on_fence(watch.listener());
+    Ok((log, state))
 }
 
 /// The disk of the data folder, with the limits of the settings.
