@@ -84,6 +84,8 @@ pub struct NotificationOptions {
     pub page_answer: Duration,
     /// How often a notification is tried at a push service that fails.
     pub tries_max: u32,
+    /// How many notifications of mentions of everybody are with the push services at a time.
+    pub crowd_at_once: usize,
 }
 
 /// What notifications depend on.
@@ -123,6 +125,8 @@ struct NotificationsShared {
     counters: NotificationCounters,
     /// Commands for single users take turns.
     turns: Semaphore,
+    /// See [`NotificationOptions::crowd_at_once`].
+    crowd_places: Semaphore,
     started: Instant,
 }
 
@@ -140,6 +144,7 @@ impl Notifications {
             log_ends: SharedLogEnds::default(),
             counters: NotificationCounters::default(),
             turns: Semaphore::new(1),
+            crowd_places: Semaphore::new(options.crowd_at_once),
             started: Instant::now(),
             parts,
         });

@@ -8,8 +8,8 @@ use madang_actors::views::{NotificationChange, PageNotification};
 use madang_cluster::ClusterError;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
-    DeliveredNotification, InboxEntry, InboxRow, NotificationSubject as Subject, PushAddress, PushDevice,
-    PushLanguage, QueuedPushRow, Switch,
+    DeliveredNotification, InboxEntry, InboxRow, NotificationReason, NotificationSubject as Subject,
+    PushAddress, PushDevice, PushLanguage, QueuedPushRow, Switch,
 };
 use madang_rules::command::{NotificationDelivery, NotificationOp};
 use tokio::sync::mpsc;
@@ -31,6 +31,8 @@ const LINKED_WITHIN: Duration = Duration::from_secs(5);
 const REVIEWED_AFTER_MS: u64 = 3_600_000;
 /// … unless that takes longer than this.
 const REVIEWED_WITHIN: Duration = Duration::from_secs(2);
+/// After a longer wait for its turn, a notification is decided again.
+const DECISION_HOLDS: Duration = Duration::from_secs(1);
 /// How many notifications that have ended a push names to a browser.
 const ENDED_MAX: usize = 8;
 
@@ -82,7 +84,11 @@ impl NotificationsShared {
         let on_pages = self.show_on_pages(user, &due, language, badge).await;
         let others = due.devices.iter().filter(|device| !on_pages.contains(&device.session));
         let pushes = others.map(|device| (device.session, push((user, &inbox), &due, device, badge)));
-        let mut pushed = self.push_to_all(pushes.collect()).await;
+        let is_still_due = async {
+            let now = self.decide_due(&Causes::new(cluster, user, &[]), &row, (&callee, &inbox)).await;
+            now.is_ok_and(|now| now.is_some_and(|now| (&now.id, now.edits) == (&due.id, due.edits)))
+        };
+        let mut pushed = Box::pin(self.push_in_turn(row.reason, pushes.collect(), is_still_due)).await;
         pushed.reached.extend(on_pages);
 
         let is_over = pushed.again.is_none() || row.tries + 1 >= self.options.tries_max;
@@ -168,6 +174,25 @@ impl NotificationsShared {
             }
         }
         shown
+    }
+
+    /// A crowd waits here and not at the push service, so that a message that was deleted, edited or read during the wait
+    /// does not go out. Its next try finds out what is left of it.
+    async fn push_in_turn(
+        &self,
+        reason: NotificationReason,
+        pushes: Vec<(SessionId, PushMessage)>,
+        is_still_due: impl Future<Output = bool>,
+    ) -> PushedDevices {
+        if reason != NotificationReason::Everybody || pushes.is_empty() {
+            return self.push_to_all(pushes).await;
+        }
+        let began = Instant::now();
+        let _place = self.crowd_places.acquire().await;
+        if began.elapsed() > DECISION_HOLDS && !is_still_due.await {
+            return PushedDevices::later();
+        }
+        self.push_to_all(pushes).await
     }
 
     async fn push_to_all(&self, pushes: Vec<(SessionId, PushMessage)>) -> PushedDevices {

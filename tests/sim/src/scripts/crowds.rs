@@ -26,6 +26,7 @@ scripts![
     a_new_leader_notifies_the_rest_of_a_crowd,
     a_crowd_is_notified_although_its_shard_is_split,
     a_direct_message_passes_a_crowd,
+    a_deleted_message_does_not_reach_the_rest_of_a_crowd,
 ];
 
 /// A room whose members are offline with a phone.
@@ -54,12 +55,13 @@ impl PhoneRoom {
         Self { cluster, owner, room, members }
     }
 
-    /// `push_takes`: how long the push service takes for each request from now on.
-    async fn mention_everybody(&self, push_takes: Duration) {
+    /// `push_takes`: how long the push service takes for each request from now on. Returns the message's `seq`.
+    async fn mention_everybody(&self, push_takes: Duration) -> u64 {
         self.cluster.delay_pushes(push_takes);
         let (url, path) = (self.cluster.any().url(), format!("/v1/rooms/{}/messages", self.room));
         let mention = json!({ "cid": "all", "text": "hello", "mentions": { "room": true } });
-        request(&self.owner, &url, Method::POST, &path, mention).await.expect("an ack");
+        let sent = request(&self.owner, &url, Method::POST, &path, mention).await.expect("an ack");
+        sent["seq"].as_u64().expect("a seq")
     }
 
     async fn wait_for_all(&self) {
@@ -136,5 +138,19 @@ fn a_direct_message_passes_a_crowd() -> Script {
         crowd.wait_for_all().await;
         let place = cluster.notified().iter().position(|user| *user == jun.user);
         assert!(place.is_some_and(|place| place < MEMBERS / 2), "its place is {place:?}");
+    })
+}
+
+fn a_deleted_message_does_not_reach_the_rest_of_a_crowd() -> Script {
+    Script::nodes(1).shards(1).run(async |cluster| {
+        let (crowd, url) = (PhoneRoom::new(cluster).await, cluster.any().url());
+        let seq = crowd.mention_everybody(secs(4)).await;
+        // The whole crowd is taken from the queue by then, and the push service has the first ones.
+        sleep(secs(2)).await;
+        let path = format!("/v1/rooms/{}/messages/{seq}", crowd.room);
+        request(&crowd.owner, &url, Method::DELETE, &path, json!({})).await.expect("an ack");
+        sleep(secs(30)).await;
+        let reached: BTreeSet<String> = cluster.notified().into_iter().collect();
+        assert!((1..MEMBERS / 2).contains(&reached.len()), "{} phones got the text", reached.len());
     })
 }
