@@ -33,7 +33,7 @@ pub(crate) enum RequestKind {
 impl RequestKind {
     /// The kind of a command; `None`: it is not counted.
     pub(crate) fn by(op: &RoomOp) -> Option<Self> {
-        match op {
+        match op.without_key() {
             RoomOp::Send { .. } | RoomOp::Message(_) | RoomOp::Webhook(WebhookOp::Post { .. }) => {
                 Some(Self::Send)
             }

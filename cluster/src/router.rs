@@ -296,7 +296,7 @@ fn is_repeatable(op: &Op) -> bool {
         | Op::Notifications(_)
         | Op::Noticed(_) => true,
         Op::Room { op, .. } => matches!(
-            op,
+            op.without_key(),
             RoomOp::Send { .. }
                 | RoomOp::Message(_)
                 | RoomOp::File(_)

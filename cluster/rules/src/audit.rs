@@ -36,10 +36,63 @@ pub(super) fn audited_action(
 
 /// Whether the change affects what others may do, or what stays. Title, topic and picture do not.
 fn configures(change: &RoomChange) -> bool {
-    let RoomChange { title: _, topic: _, picture: _, features, rights, slow_mode_s, places_max, retention } =
-        change;
+    let RoomChange {
+        title: _,
+        topic: _,
+        picture: _,
+        custom: _,
+        features,
+        rights,
+        slow_mode_s,
+        places_max,
+        retention,
+    } = change;
     let is_limited = slow_mode_s.is_some() || places_max.is_some() || retention.is_some();
     !features.is_empty() || !rights.is_empty() || is_limited
+}
+
+/// The audited action behind an event that a key has caused as `user`. It names the member whom the event is about, or else
+/// `user`. Messages are audited where they are sent.
+pub(super) fn event_by_key(
+    key: &str,
+    (room, seq): (&RoomId, u64),
+    user: &UserId,
+    body: &EventBody,
+) -> Option<AuditAction> {
+    let (act, user, seq) = match body {
+        EventBody::Message { .. } => return None,
+        EventBody::Created { .. } => (ServerAct::RoomCreated, user, seq),
+        EventBody::Joined => (ServerAct::MemberAdded, user, seq),
+        EventBody::Invited { target } => (ServerAct::MemberAdded, target, seq),
+        EventBody::Left => (ServerAct::MemberRemoved, user, seq),
+        EventBody::Kicked { target } => (ServerAct::MemberRemoved, target, seq),
+        EventBody::Role { target, .. } => (ServerAct::RoleChanged, target, seq),
+        EventBody::Banned { target, .. }
+        | EventBody::Unbanned { target }
+        | EventBody::Muted { target, .. } => (ServerAct::MemberRestricted, target, seq),
+        EventBody::Edited { target, .. }
+        | EventBody::Reacted { target, .. }
+        | EventBody::Pinned { target, .. }
+        | EventBody::PollEnded { target } => (ServerAct::MessageChanged, user, *target),
+        EventBody::Deleted { target } => (ServerAct::MessageDeleted, user, *target),
+        EventBody::RoomDeleted => (ServerAct::RoomDeleted, user, seq),
+        _ => (ServerAct::RoomChanged, user, seq),
+    };
+    let user = (!user.is_server()).then(|| user.clone());
+    Some(AuditAction::Server { key: key.to_owned(), act, room: Some(*room), user, seq: Some(seq) })
+}
+
+/// An action of a moderator or of the staff, as an act of the key that has run it.
+pub(super) fn by_key(key: &str, action: AuditAction) -> AuditAction {
+    match action {
+        AuditAction::Room { room, user, .. } => {
+            let act = ServerAct::RoomChanged;
+            AuditAction::Server { key: key.to_owned(), act, room: Some(room), user, seq: None }
+        }
+        AuditAction::Suspended { user, .. } => of_key(key, ServerAct::UserSuspended, Some(&user)),
+        AuditAction::Restored { user } => of_key(key, ServerAct::UserRestored, Some(&user)),
+        other => other,
+    }
 }
 
 /// An act of the server key with this name, or on it.

@@ -68,7 +68,7 @@ pub use presence::{PresenceOp, StatusChange};
 pub use refusal::{MetaRefusal, Refusal};
 pub use reindex::ReindexOp;
 pub use room::{BotEntry, MarkerMove, NewcomerOp, RoomOp, StaffRoomOp, StandsIn};
-pub use server::{ServerAccountOp, ServerRoomOp};
+pub use server::{RoomSetup, ServerAccountOp, ServerRoomOp};
 pub use staff::{Authority, StaffOp};
 pub use sweep::{AccountSweep, SweepOp};
 pub use webhook::{DeliveredUpTo, WebhookOp, WebhookTarget};
@@ -287,17 +287,7 @@ impl Op {
     pub fn approx_bytes(&self) -> usize {
         const BASE: usize = 64;
         BASE + match self {
-            Self::Room { op: RoomOp::Send { text, extra, .. }, .. } => {
-                text.len() + extra.as_ref().map_or(0, |extra| extra.approx_bytes())
-            }
-            Self::Room { op: RoomOp::Message(op), .. } => op.approx_bytes(),
-            Self::Room { op: RoomOp::File(op), .. } => op.approx_bytes(),
-            Self::Room { op: RoomOp::Webhook(WebhookOp::Post { text, .. }), .. } => text.len(),
-            Self::Room { op: RoomOp::Create { members, topic, .. }, .. } => members.len() * 32 + topic.len(),
-            Self::Room { op: RoomOp::Moderation(op), .. } => op.approx_bytes(),
-            Self::Room { op: RoomOp::Import(op), .. } => op.approx_bytes(),
-            Self::Room { op: RoomOp::Live(op), .. } => op.approx_bytes(),
-            Self::Room { op: RoomOp::ByServer { op, .. }, .. } => op.approx_bytes(),
+            Self::Room { op, .. } => op.approx_bytes(),
             Self::Sweep(op) => op.approx_bytes(),
             Self::OutboxDone(ids) => ids.len() * 9,
             Self::User { op: AccountOp::Server(op), .. } => 256 + op.approx_bytes(),

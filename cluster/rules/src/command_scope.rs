@@ -76,6 +76,8 @@ pub(crate) struct CommandScope<'t, 'b> {
     pub(super) counters: &'t mut ShardCounters,
     pub(super) events: &'t mut Vec<ShardEvent>,
     pub(super) outbox: Vec<u64>,
+    /// The name of the server key that runs an ordinary operation. The audit log then names the key, and not the sender.
+    pub(super) key: Option<String>,
 }
 
 impl CommandScope<'_, '_> {
@@ -168,7 +170,11 @@ impl CommandScope<'_, '_> {
         if body.is_message() {
             room_row.last_message_seq = room_row.last_seq;
         }
-        if let Some(act) = audit::audited_action(room, room_row.last_seq, user, &body) {
+        let act = match &self.key {
+            Some(key) => audit::event_by_key(key, (room, room_row.last_seq), user, &body),
+            None => audit::audited_action(room, room_row.last_seq, user, &body),
+        };
+        if let Some(act) = act {
             self.audit(user, act)?;
         }
         self.counters.pos += 1;
@@ -197,9 +203,13 @@ impl CommandScope<'_, '_> {
 
     /// Writes an entry to the audit log.
     pub(super) fn audit(&mut self, by: &UserId, act: AuditAction) -> Result<(), StorageError> {
+        let (by, act) = match &self.key {
+            Some(key) => (UserId::of_server(), audit::by_key(key, act)),
+            None => (by.clone(), act),
+        };
         self.counters.audit += 1;
         let key = (self.at_ms, self.counters.audit);
-        self.rows.save(table::AUDIT, key, &AuditRow { by: by.clone(), act })
+        self.rows.save(table::AUDIT, key, &AuditRow { by, act })
     }
 
     /// The number of entries this shard has written to the audit log.

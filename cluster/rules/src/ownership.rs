@@ -44,7 +44,10 @@ pub fn slot_of_row(table: u8, key: &[u8]) -> Option<Slot> {
 /// The slot of a command; `None`: it is for the group as a whole.
 pub fn slot_of_op(op: &Op) -> Option<Slot> {
     match op {
-        Op::Room { room, .. } | Op::Reindex(ReindexOp::Room { room, .. }) => Some(Slot::of_room(room)),
+        Op::Room { room, .. }
+        | Op::Reindex(ReindexOp::Room { room, .. } | ReindexOp::ServerRoom { room, .. }) => {
+            Some(Slot::of_room(room))
+        }
         Op::User { user, .. } | Op::Reindex(ReindexOp::User { user, .. }) => Some(Slot::of_user(user)),
         Op::NameIdentity { identity, .. } => Some(Slot::of_identity(identity)),
         Op::Staff { .. } => Some(Slot::of_staff()),

@@ -145,6 +145,7 @@ impl Reconciler<'_> {
             counters: &mut counters,
             events: &mut Vec::new(),
             outbox: Vec::new(),
+            key: None,
         };
         match run(&mut scope) {
             Ok(()) => rows.save(table::shard_rows(), COUNTERS_KEY, &counters)?,

@@ -13,6 +13,9 @@ pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &ReindexOp) -> Result
     match op {
         ReindexOp::User { user, display_name, names } => file_user(scope, user, display_name, names),
         ReindexOp::Room { room, title, sort_title } => file_room(scope, room, title, sort_title),
+        ReindexOp::ServerRoom { room, custom, terms } => {
+            Ok(crate::room::list_server_room(scope, room, custom.as_ref(), terms)?)
+        }
     }
 }
 

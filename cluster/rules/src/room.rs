@@ -2,6 +2,9 @@
 
 mod archive;
 mod buttons;
+mod by_key;
+#[cfg(test)]
+mod by_key_tests;
 mod edits;
 pub mod expiry;
 #[cfg(test)]
@@ -89,6 +92,7 @@ pub use pins::PINS_MAX;
 pub use reactions::REACTION_KINDS_MAX;
 pub use receipts::{RECEIPTS_MEMBERS_MAX, shares_positions as tells_receipts};
 pub use server::keyed_room;
+pub(super) use server::list_server_room;
 pub(super) use sweep::sweep_members;
 pub use webhooks::WEBHOOKS_MAX;
 
@@ -105,6 +109,7 @@ pub(super) fn decide(
                 .map(|()| None);
         }
         RoomOp::ByServer { key, op } => return server::decide(scope, (room, user), key, op).map(|()| None),
+        RoomOp::ByKey { key, op } => return by_key::decide(scope, (room, user), key, op),
         RoomOp::Live(op) => return live::decide(scope, room, user, op),
         RoomOp::CreateSelfChat => return self_chat::create(scope, room, user).map(|()| None),
         RoomOp::Webhook(op) => return webhooks::decide(scope, room, user, op),
@@ -151,6 +156,7 @@ fn by_member(
         | RoomOp::ByStaff(_)
         | RoomOp::Newcomer(_)
         | RoomOp::ByServer { .. }
+        | RoomOp::ByKey { .. }
         | RoomOp::Live(_)
         | RoomOp::BotEnters { .. } => Ok(()),
         RoomOp::Send { cid, text, after, extra, stands_in } => {

@@ -57,6 +57,10 @@ pub(super) fn decide(
             admin(scope, by, authority)?;
             default_rooms::set(scope, by, room, *to)
         }
+        StaffOp::ByKey { key, op } => {
+            scope.key = Some(key.clone());
+            decide(scope, by, authority, op)
+        }
     }
 }
 

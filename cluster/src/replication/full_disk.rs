@@ -10,22 +10,22 @@ use madang_rules::command::{
 /// Whether a command makes the data grow.
 pub(crate) fn grows_data(op: &Op) -> bool {
     match op {
-        // The same command opens a direct room that exists.
-        Op::Room { op: RoomOp::Create { kind, .. }, .. } => *kind != RoomKind::Direct,
-        Op::Room { op: RoomOp::Message(MessageOp::Vote { answers, .. }), .. } => !answers.is_empty(),
-        Op::Room { op, .. } => matches!(
-            op,
+        Op::Room { op, .. } => match op.without_key() {
+            // The same command opens a direct room that exists.
+            RoomOp::Create { kind, .. } => *kind != RoomKind::Direct,
+            RoomOp::Message(MessageOp::Vote { answers, .. }) => !answers.is_empty(),
             RoomOp::Send { .. }
-                | RoomOp::Message(MessageOp::Edit { .. } | MessageOp::React { to: Switch::On, .. })
-                | RoomOp::Message(MessageOp::Press { .. })
-                | RoomOp::Live(LiveOp::Finish { .. })
-                | RoomOp::ByServer { op: ServerRoomOp::Create { .. } | ServerRoomOp::Change { .. }, .. }
-                | RoomOp::File(FileOp::Add { .. })
-                | RoomOp::Moderation(ModerationOp::SetPicture(_))
-                | RoomOp::Webhook(WebhookOp::Post { .. })
-                | RoomOp::Import(_)
-                | RoomOp::Newcomer(NewcomerOp::TakeUse(_) | NewcomerOp::BringIn { .. })
-        ),
+            | RoomOp::Message(MessageOp::Edit { .. } | MessageOp::React { to: Switch::On, .. })
+            | RoomOp::Message(MessageOp::Press { .. })
+            | RoomOp::Live(LiveOp::Finish { .. })
+            | RoomOp::ByServer { op: ServerRoomOp::Create { .. } | ServerRoomOp::Change { .. }, .. }
+            | RoomOp::File(FileOp::Add { .. })
+            | RoomOp::Moderation(ModerationOp::SetPicture(_))
+            | RoomOp::Webhook(WebhookOp::Post { .. })
+            | RoomOp::Import(_)
+            | RoomOp::Newcomer(NewcomerOp::TakeUse(_) | NewcomerOp::BringIn { .. }) => true,
+            _ => false,
+        },
         Op::User { op, .. } => matches!(
             op,
             AccountOp::SignUp { .. }

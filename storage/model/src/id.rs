@@ -116,6 +116,26 @@ impl Cid {
         }
     }
 
+    /// The form in which a server key's cid is stored for a user. It begins with a space, so it is none of the user's own.
+    #[must_use]
+    pub fn of_key(&self) -> Self {
+        Self(format!(" {}", self.0).into())
+    }
+
+    /// The cid as its sender wrote it.
+    #[must_use]
+    pub fn as_written(&self) -> Self {
+        self.0.strip_prefix(' ').map_or_else(|| self.clone(), |written| Self(written.into()))
+    }
+
+    /// Parses what a node wrote, which may come from [`Self::of_key`].
+    pub fn stored(text: &str) -> Result<Self, IdError> {
+        match text.strip_prefix(' ') {
+            Some(written) => Self::parse(written).map(|cid| cid.of_key()),
+            None => Self::parse(text),
+        }
+    }
+
     /// The cid as text.
     pub fn as_str(&self) -> &str {
         &self.0
@@ -261,7 +281,7 @@ macro_rules! text_id {
 }
 
 text_id!(UserId, typed, stored);
-text_id!(Cid, parse, parse);
+text_id!(Cid, parse, stored);
 text_id!(Emoji, parse, parse);
 
 /// A visitor that reads exactly 16 bytes.

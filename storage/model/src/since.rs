@@ -89,7 +89,9 @@ features! {
         /// One query lists the bots of a shard that have commands.
         BotLists,
         /// Queries for a page of a user's rooms, and for the rooms in which a user follows threads.
-        LongRoomLists;
+        LongRoomLists,
+        /// Server keys run the operations of members, and find their rooms by custom data.
+        KeysAsMembers;
 }
 
 impl Since {

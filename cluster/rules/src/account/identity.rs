@@ -65,6 +65,7 @@ pub(super) fn link(
         ended: Vec::new(),
         newest_issued_ms: None,
         is_readmitted: false,
+        subject: None,
     };
     save(scope, user, &row)
 }
@@ -171,6 +172,20 @@ pub(super) fn readmit(
     }
     save(scope, user, &AccountIdentityRow { is_readmitted: true, ..row })?;
     Ok(scope.audit(by, AuditAction::Readmitted { user: user.clone() })?)
+}
+
+/// Stores or forgets what the issuer calls the user, if the account belongs to an identity.
+pub(super) fn set_subject(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    subject: Option<&str>,
+) -> Result<(), StorageError> {
+    match scope.rows.load(table::ACCOUNT_IDENTITY, user)? {
+        Some(row) if row.subject.as_deref() != subject => {
+            save(scope, user, &AccountIdentityRow { subject: subject.map(str::to_owned), ..row })
+        }
+        _ => Ok(()),
+    }
 }
 
 fn save(

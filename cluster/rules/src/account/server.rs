@@ -5,7 +5,7 @@ use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AccountState, CustomData, ServerAct, SessionRow, UserRow, table};
 
 use super::account_row::{end, save};
-use super::{NO_PASSWORD, identity, search_names, sign_up};
+use super::{NO_PASSWORD, deletion, identity, search_names, sign_up};
 use crate::audit;
 use crate::command::{Refusal, ServerAccountOp};
 use crate::command_scope::{CommandScope, CommandStop};
@@ -20,7 +20,10 @@ pub(super) fn decide(
     (user, known): (&UserId, Option<UserRow>),
     op: &ServerAccountOp,
 ) -> Result<(), CommandStop> {
-    let is_on_keys = matches!(op, ServerAccountOp::AddKey { .. } | ServerAccountOp::RevokeKey { .. });
+    let is_on_keys = matches!(
+        op,
+        ServerAccountOp::AddKey { .. } | ServerAccountOp::RevokeKey { .. } | ServerAccountOp::NameSystem(_)
+    );
     if is_on_keys != user.is_server() {
         return Err(Refusal::NoUser.into());
     }
@@ -43,6 +46,22 @@ pub(super) fn decide(
         ServerAccountOp::DescribeUser { key, name, custom } => {
             let row = known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
             describe(scope, (user, row), key, (name.as_ref(), custom.as_ref()))
+        }
+        ServerAccountOp::KeepSubject(subject) => {
+            known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
+            Ok(identity::set_subject(scope, user, Some(subject.as_str()))?)
+        }
+        ServerAccountOp::DeleteUser { key } => {
+            let row = known.ok_or(Refusal::NoUser)?;
+            if row.is_deleted() {
+                return Ok(());
+            }
+            deletion::delete(scope, (user, row), None, None)?;
+            Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserDeleted, Some(user)))?)
+        }
+        ServerAccountOp::NameSystem(name) => {
+            let row = known.ok_or(Refusal::NoUser)?;
+            Ok(save(scope, user, &UserRow { display_name: name.clone(), ..row })?)
         }
     }
 }

@@ -54,6 +54,7 @@ fn commands_on_rooms_keep_their_bytes() {
             topic: "p".into(),
             members,
             custom: custom(),
+            setup: None,
         }),
         "81a331363092a16b81a13195a16fa174a17091a56d696e6a69a27b7d",
     );
@@ -63,11 +64,17 @@ fn commands_on_rooms_keep_their_bytes() {
             topic: None,
             sort_title: "t".into(),
             custom: custom(),
+            terms: Vec::new(),
         }),
         "81a331363092a16b81a13294a154c0a174a27b7d",
     );
     check(
-        by_server(ServerRoomOp::AddMember { user: user(), role: Some(Role::Admin), bot_owner: None }),
+        by_server(ServerRoomOp::AddMember {
+            user: user(),
+            role: Some(Role::Admin),
+            bot_owner: None,
+            notify: false,
+        }),
         "81a331363092a16b81a13393a56d696e6a69a132c0",
     );
     check(by_server(ServerRoomOp::RemoveMember(user())), "81a331363092a16b81a134a56d696e6a69");
@@ -86,6 +93,50 @@ fn commands_on_rooms_keep_their_bytes() {
         "81a1329404a1789290a131a134",
     );
     check(MessageOp::Press { target: 4, cid, button: "a".into() }, "81a231379304a163a161");
+}
+
+#[test]
+fn what_keys_do_as_members_keeps_its_bytes() {
+    let (key, text) = (|| "k".to_owned(), String::new);
+    check(RoomOp::ByKey { key: key(), op: Box::new(RoomOp::Join) }, "81a331363292a16ba133");
+    let invitation = StaffOp::ReturnInvitation(madang_model::id::LinkId([1; 16]));
+    check(
+        StaffOp::ByKey { key: key(), op: Box::new(invitation) },
+        "81a331363092a16b81a23933c41001010101010101010101010101010101",
+    );
+    check(ServerAccountOp::KeepSubject("7".into()), "81a135a137");
+    check(ServerAccountOp::DeleteUser { key: key() }, "81a13691a16b");
+    check(ServerAccountOp::NameSystem("S".into()), "81a137a153");
+    let setup = Some(RoomSetup { terms: vec![0], places_max: Some(5) });
+    check(
+        ServerRoomOp::Create {
+            room_key: None,
+            title: text(),
+            topic: text(),
+            members: Vec::new(),
+            custom: None,
+            setup,
+        },
+        "81a13196c0a0a090c092910005",
+    );
+    check(
+        ServerRoomOp::Change {
+            title: None,
+            topic: None,
+            sort_title: text(),
+            custom: custom(),
+            terms: vec![0],
+        },
+        "81a13295c0c0a0a27b7d9100",
+    );
+    check(
+        ServerRoomOp::AddMember { user: user(), role: None, bot_owner: None, notify: true },
+        "81a13394a56d696e6a69c0c0c3",
+    );
+    check(
+        ReindexOp::ServerRoom { room: madang_model::id::RoomId([1; 16]), custom: None, terms: vec![0] },
+        "81a13393c41001010101010101010101010101010101c09100",
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Operations by which a shard's leader rebuilds search names that an older build stored.
 
 use madang_model::id::{RoomId, UserId};
+use madang_model::row::CustomData;
 use serde::{Deserialize, Serialize};
 
 /// Replaces the search names of a user or room, if the shown name has not changed in the meantime. Repeats
@@ -26,5 +27,15 @@ pub enum ReindexOp {
         title: String,
         /// The title as the directory sorts it.
         sort_title: String,
+    },
+    /// A room that a server key has made. From format 12 on.
+    #[serde(rename = "3")]
+    ServerRoom {
+        /// The room's id.
+        room: RoomId,
+        /// The product's data that `terms` were derived from.
+        custom: Option<CustomData>,
+        /// Under what the room is listed.
+        terms: Vec<u64>,
     },
 }

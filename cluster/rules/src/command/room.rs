@@ -128,6 +128,15 @@ pub enum RoomOp {
     /// End a message that is written live. The sender is that of the message. From format 11 on.
     #[serde(rename = "161")]
     Live(LiveOp),
+    /// An ordinary operation that a server key runs: as the sender, or as the owner of a room that a key has made if the
+    /// sender is [`UserId::of_server`]. The node that accepts it checks the key. From format 12 on.
+    #[serde(rename = "162")]
+    ByKey {
+        /// The name of the key, for the audit log.
+        key: String,
+        /// The operation.
+        op: Box<RoomOp>,
+    },
 }
 
 /// A move of a member's read markers.
@@ -249,6 +258,33 @@ impl StandsIn {
 }
 
 impl RoomOp {
+    /// The operation itself, whether a key runs it or not.
+    pub fn without_key(&self) -> &Self {
+        match self {
+            Self::ByKey { op, .. } => op.as_ref(),
+            op => op,
+        }
+    }
+
+    /// Approximate size in bytes, beside what every command has.
+    pub(super) fn approx_bytes(&self) -> usize {
+        match self {
+            Self::Send { text, extra, .. } => {
+                text.len() + extra.as_ref().map_or(0, |extra| extra.approx_bytes())
+            }
+            Self::Message(op) => op.approx_bytes(),
+            Self::File(op) => op.approx_bytes(),
+            Self::Webhook(WebhookOp::Post { text, .. }) => text.len(),
+            Self::Create { members, topic, .. } => members.len() * 32 + topic.len(),
+            Self::Moderation(op) => op.approx_bytes(),
+            Self::Import(op) => op.approx_bytes(),
+            Self::Live(op) => op.approx_bytes(),
+            Self::ByServer { op, .. } => op.approx_bytes(),
+            Self::ByKey { key, op } => key.len() + op.approx_bytes(),
+            _ => 0,
+        }
+    }
+
     /// Whether other members see its effect, so that a block between the users of a direct room prevents it.
     pub fn is_blockable(&self) -> bool {
         !matches!(

@@ -55,6 +55,27 @@ pub enum ServerAccountOp {
         /// The product's data.
         custom: Option<CustomData>,
     },
+    /// Store what the issuer calls the user, at a login or for a key. From format 12 on.
+    #[serde(rename = "5")]
+    KeepSubject(String),
+    /// Delete a user. Its identity may have a new account. From format 12 on.
+    #[serde(rename = "6")]
+    DeleteUser {
+        /// The name of the key.
+        key: String,
+    },
+    /// Set the display name of [`UserId::of_server`]. From format 12 on.
+    #[serde(rename = "7")]
+    NameSystem(String),
+}
+
+/// What a new room of a server gets from format 12 on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomSetup {
+    /// Under what the room is listed. The node derives them from the product's data.
+    pub terms: Vec<u64>,
+    /// The most members; `None`: as many as any group.
+    pub places_max: Option<u64>,
 }
 
 /// What a server does to a room. It needs no place in it.
@@ -73,6 +94,9 @@ pub enum ServerRoomOp {
         members: Vec<UserId>,
         /// The product's data.
         custom: Option<CustomData>,
+        /// From format 12 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        setup: Option<RoomSetup>,
     },
     /// Change the room; `None` leaves something as it is.
     #[serde(rename = "2")]
@@ -83,8 +107,11 @@ pub enum ServerRoomOp {
         topic: Option<String>,
         /// The new title, if any, as the directory sorts it.
         sort_title: String,
-        /// The product's data. Its change is no event.
+        /// The product's data. Its change is an event only with `terms`.
         custom: Option<CustomData>,
+        /// Under what the room is listed with this data. From format 12 on.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        terms: Vec<u64>,
     },
     /// Make somebody a joined member, without an invitation.
     #[serde(rename = "3")]
@@ -95,6 +122,9 @@ pub enum ServerRoomOp {
         role: Option<Role>,
         /// The owner, if the user is a bot: the owner's ban or mute keeps it out.
         bot_owner: Option<UserId>,
+        /// Whether a new member is notified, and finds the newest message unread. From format 12 on.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        notify: bool,
     },
     /// Remove a member, or an invitation.
     #[serde(rename = "4")]
@@ -112,11 +142,12 @@ impl ServerRoomOp {
     /// Approximate size in bytes.
     pub(super) fn approx_bytes(&self) -> usize {
         256 + match self {
-            Self::Create { topic, members, custom, .. } => {
-                topic.len() + members.len() * 32 + bytes_of(custom.as_ref())
+            Self::Create { topic, members, custom, setup, .. } => {
+                let terms = setup.as_ref().map_or(0, |setup| setup.terms.len());
+                topic.len() + members.len() * 32 + bytes_of(custom.as_ref()) + terms * 9
             }
-            Self::Change { topic, custom, .. } => {
-                topic.as_ref().map_or(0, String::len) + bytes_of(custom.as_ref())
+            Self::Change { topic, custom, terms, .. } => {
+                topic.as_ref().map_or(0, String::len) + bytes_of(custom.as_ref()) + terms.len() * 9
             }
             Self::AddMember { .. } | Self::RemoveMember(_) => 0,
         }

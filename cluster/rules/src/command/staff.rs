@@ -78,6 +78,14 @@ pub enum StaffOp {
     /// Mark a room as one that everybody is brought into, or take the mark away. From format 9 on.
     #[serde(rename = "114")]
     SetDefaultRoom(RoomId, Switch),
+    /// An operation that a server key runs. The node that accepts it checks the key. From format 12 on.
+    #[serde(rename = "160")]
+    ByKey {
+        /// The name of the key, for the audit log.
+        key: String,
+        /// The operation.
+        op: Box<StaffOp>,
+    },
 }
 
 /// Where the sender's staff role comes from.
@@ -100,6 +108,7 @@ impl StaffOp {
             }
             Self::Move { note, .. } => note.len(),
             Self::Suspend { reason, .. } => reason.len(),
+            Self::ByKey { key, op } => key.len() + op.approx_bytes(),
             Self::Appoint { .. }
             | Self::Restore(_)
             | Self::Invite { .. }

@@ -33,7 +33,12 @@ impl<'a> Before<'a> {
     }
 
     fn member(&self, user: &UserId) -> Option<MemberRow> {
-        RowSet::new(self.base).load(table::MEMBER, (&self.room, user)).unwrap()
+        let rows = RowSet::new(self.base);
+        if user.is_server() {
+            let row = rows.load(table::SERVER_ROOM, &self.room).unwrap()?;
+            return row.standing_of_keys(self.room_row.as_ref()?);
+        }
+        rows.load(table::MEMBER, (&self.room, user)).unwrap()
     }
 
     fn sender(&self, seq: u64) -> UserId {
@@ -160,12 +165,12 @@ impl<'a> Before<'a> {
     fn needs_no_role(&self, room_row: &RoomRow, event: &RoomEvent, op: &Op) -> bool {
         let Op::Room { user, op, .. } = op else { return false };
         let is_live = room_row.life == RoomLife::Live;
-        let allowed = match (op, &event.row.body) {
+        let allowed = match (op.without_key(), &event.row.body) {
             (RoomOp::ByServer { .. }, body) => {
                 let is_own = match body {
                     EventBody::Joined => is_live && !self.is_banned(&event.row.user, event.row.at_ms),
                     EventBody::Role { role, .. } => *role != Role::Owner,
-                    EventBody::Changed(_) => is_live,
+                    EventBody::Changed(_) | EventBody::Invited { .. } => is_live,
                     body => matches!(body, EventBody::Kicked { .. }),
                 };
                 is_own && user.is_server() && room_row.kind != RoomKind::Direct

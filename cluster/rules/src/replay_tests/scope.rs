@@ -74,6 +74,9 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         Op::Reindex(ReindexOp::Room { room, .. }) => {
             [table::id::ROOM, table::id::DIRECTORY].contains(&table) && of_room(room, table, key)
         }
+        Op::Reindex(ReindexOp::ServerRoom { room, .. }) => {
+            [table::id::SERVER_ROOM, table::id::ROOM_TERM].contains(&table) && of_room(room, table, key)
+        }
         Op::Sweep(SweepOp::CorrectTimes { table: wrong, keys }) => {
             table == *wrong && keys.iter().any(|wrong| key == wrong)
         }
@@ -102,7 +105,7 @@ fn of_files(room: &RoomId, table: u8, key: &[u8]) -> bool {
 
 fn of_room(room: &RoomId, table: u8, key: &[u8]) -> bool {
     match table {
-        table::id::DIRECTORY => key.ends_with(&room.0),
+        table::id::DIRECTORY | table::id::ROOM_TERM => key.ends_with(&room.0),
         table::id::ROOM | table::id::MEMBER | table::id::SWEEP | table::id::ROOM_PICTURE => {
             key.starts_with(&room.0)
         }

@@ -44,6 +44,9 @@ pub(super) fn set_life(
     scope.log(context.room, &mut context.room_row, context.user, body)?;
     if life == RoomLife::Deleted {
         super::picture::forget(scope, context.room)?;
+        for term in super::server::row_of(scope, context)?.terms {
+            scope.rows.remove(table::ROOM_TERM, (term, context.room));
+        }
         scope.rows.save(table::SWEEP, &context.room.key_prefix(), &SweepRow { since_ms: context.now_ms })?;
         scope.tell(ShardEvent::Sweep);
     }

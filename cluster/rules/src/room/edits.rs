@@ -87,9 +87,10 @@ pub(super) fn edit(
 fn edited(context: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -> Result<Extra, CommandStop> {
     context.may_take_part()?;
     // A forwarded message holds another user's words, that of a webhook was written by nobody here, and a server
-    // vouches for its own.
-    let is_foreign =
-        message.extra.forward.is_some() || message.is_of_webhook() || message.extra.server.is_some();
+    // vouches for its own, and for no others.
+    let is_foreign = message.extra.forward.is_some()
+        || message.is_of_webhook()
+        || message.extra.server.is_some() != context.is_by_key;
     if message.user != *context.user || is_foreign {
         return Err(Refusal::Forbidden.into());
     }
@@ -160,7 +161,10 @@ pub(super) fn delete(
     };
     if message.user != *context.user || message.is_of_webhook() {
         context.may(RoomAction::Use(Right::DeleteOthers))?;
-        audit_deletion(scope, &context, &message)?;
+        // All events of a key are audited.
+        if !context.is_by_key {
+            audit_deletion(scope, &context, &message)?;
+        }
     }
     erase(scope, context, *message)
 }

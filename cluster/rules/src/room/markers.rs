@@ -98,6 +98,21 @@ pub(super) fn sent(
     add_followers_of_reply(scope, context, extra)
 }
 
+/// The same for a message that a server key has sent in the member's name. It marks no other message as read.
+pub(super) fn sent_by_key(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    me: &mut MemberRow,
+    (extra, had_unread): (Option<&Extra>, u64),
+) -> Result<(), CommandStop> {
+    if had_unread == 0 {
+        read_room_to_end(scope, context, me)?;
+    } else {
+        me.markers.inexact_through = context.room_row.last_seq;
+    }
+    extra.map_or(Ok(()), |extra| add_followers_of_reply(scope, context, extra))
+}
+
 /// Has those follow a thread whom a reply in it concerns.
 pub(super) fn add_followers_of_reply(
     scope: &mut CommandScope<'_, '_>,

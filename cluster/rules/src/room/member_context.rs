@@ -18,6 +18,8 @@ pub(crate) struct MemberContext<'a> {
     pub(super) ban: Option<BanRow>,
     /// The room's current time: not earlier than its newest event, unless that event's time is wrong.
     pub(super) now_ms: u64,
+    /// Whether a server key runs the command in the sender's name.
+    pub(super) is_by_key: bool,
 }
 
 impl<'a> MemberContext<'a> {
@@ -30,10 +32,15 @@ impl<'a> MemberContext<'a> {
         let room_row = scope.rows.load(table::ROOM, room)?;
         let room_row =
             room_row.filter(|room_row| room_row.life != RoomLife::Deleted).ok_or(Refusal::NoRoom)?;
-        let me = scope.rows.load(table::MEMBER, (room, user))?;
+        let is_by_key = scope.key.is_some();
+        let me = if is_by_key && user.is_server() {
+            scope.rows.load(table::SERVER_ROOM, room)?.and_then(|row| row.standing_of_keys(&room_row))
+        } else {
+            scope.rows.load(table::MEMBER, (room, user))?
+        };
         let ban = if me.is_none() { crate::room::restrictions::ban_of(scope, room, user)? } else { None };
         let now_ms = scope.time(&room_row);
-        Ok(Self { room, user, room_row, me, ban, now_ms })
+        Ok(Self { room, user, room_row, me, ban, now_ms, is_by_key })
     }
 
     /// Refuses users who may not see the room, as if it did not exist.

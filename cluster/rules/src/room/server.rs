@@ -6,14 +6,14 @@ use std::collections::BTreeSet;
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    AuditAction, CustomData, EventBody, MemberRow, Right, Role, RoomChange, RoomKind, RoomLife, RoomRow,
-    ServerAct, ServerRoomRow, table,
+    AuditAction, CustomData, EventBody, MemberRow, ReadPrivacy, Right, Role, RoomChange, RoomKind, RoomLife,
+    RoomRow, ServerAct, ServerRoomRow, table,
 };
 use sha2::{Digest, Sha256};
 
-use super::member_rows::check_places;
-use super::{MemberContext, membership, restrictions, roles, settings};
-use crate::command::{Refusal, ServerRoomOp};
+use super::member_rows::{PLACES_CEILING, check_places, save_member};
+use super::{MemberContext, markers, membership, restrictions, roles, settings};
+use crate::command::{MarkerMove, Refusal, ServerRoomOp};
 use crate::command_scope::{CommandScope, CommandStop};
 
 /// The id of the room that a product calls `key`, so that all nodes come to the same room. The id of a deleted room is
@@ -26,6 +26,9 @@ pub fn keyed_room(key: &str, generation: u32) -> RoomId {
     }
     RoomId(id)
 }
+
+/// A way to become a member.
+type Entering = fn(&mut CommandScope<'_, '_>, &mut MemberContext<'_>) -> Result<(), CommandStop>;
 
 /// Applies one operation.
 pub(super) fn decide(
@@ -43,19 +46,25 @@ pub(super) fn decide(
         Ok(context)
     };
     let (act, user) = match op {
-        ServerRoomOp::Create { room_key, title, topic, members, custom } => {
-            let room_row = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), scope.at_ms);
-            let row = ServerRoomRow { key: room_key.clone(), custom: custom.clone(), is_ownerless: true };
+        ServerRoomOp::Create { room_key, title, topic, members, custom, setup } => {
+            let mut room_row = RoomRow::new(RoomKind::Group, title.clone(), topic.clone(), scope.at_ms);
+            if let Some(places_max) = setup.as_ref().and_then(|setup| setup.places_max) {
+                room_row.places_max = places_max.clamp(1, PLACES_CEILING);
+            }
+            let terms = setup.as_ref().map(|setup| setup.terms.clone()).unwrap_or_default();
+            let row =
+                ServerRoomRow { key: room_key.clone(), custom: custom.clone(), is_ownerless: true, terms };
             (create(scope, (room, server), (room_row, &row), members)?, None)
         }
-        ServerRoomOp::Change { title, topic, sort_title, custom } => {
+        ServerRoomOp::Change { title, topic, sort_title, custom, terms } => {
             let asked = RoomChange { title: title.clone(), topic: topic.clone(), ..RoomChange::default() };
             let context = load(scope)?;
-            (change(scope, context, (&asked, sort_title), custom.as_ref())?, None)
+            (change(scope, context, (asked, sort_title), (custom.as_ref(), terms))?, None)
         }
-        ServerRoomOp::AddMember { user, role, bot_owner } => {
+        ServerRoomOp::AddMember { user, role, bot_owner, notify } => {
             let context = load(scope)?;
-            (add_member(scope, &context, (user, bot_owner.as_ref()), *role)?, Some(user.clone()))
+            let enter: Entering = if *notify { enter_notified } else { membership::enter };
+            (add_member(scope, &context, (user, bot_owner.as_ref()), (*role, enter))?, Some(user.clone()))
         }
         ServerRoomOp::RemoveMember(user) => {
             let context = load(scope)?;
@@ -115,7 +124,7 @@ fn create(
     // There is no owner, and no lower role can change this.
     room_row.rights.set(Right::Invite, Role::Owner);
     room_row.has_server_row = true;
-    scope.rows.save(table::SERVER_ROOM, room, row)?;
+    save_listed(scope, room, &[], row)?;
     let created = EventBody::Created { kind: room_row.kind, title: room_row.title.clone() };
     scope.log(room, &mut room_row, server, created)?;
     for member in members {
@@ -128,19 +137,25 @@ fn create(
 fn change(
     scope: &mut CommandScope<'_, '_>,
     mut context: MemberContext<'_>,
-    (asked, sort_title): (&RoomChange, &str),
-    custom: Option<&CustomData>,
+    (mut asked, sort_title): (RoomChange, &str),
+    (custom, terms): (Option<&CustomData>, &[u64]),
 ) -> Result<Option<ServerAct>, CommandStop> {
     context.live()?;
     let (known, last_seq) = (row_of(scope, &context)?, context.room_row.last_seq);
     let custom = custom.filter(|custom| known.custom.as_ref() != Some(*custom));
     if let Some(custom) = custom {
-        let row = ServerRoomRow { custom: Some(custom.clone()), ..known };
-        scope.rows.save(table::SERVER_ROOM, context.room, &row)?;
+        let mut row = ServerRoomRow { custom: Some(custom.clone()), ..known.clone() };
+        if !terms.is_empty() {
+            asked.custom = Some(custom.clone());
+            if row.is_ownerless {
+                row.terms = terms.to_vec();
+            }
+        }
+        save_listed(scope, context.room, &known.terms, &row)?;
         context.room_row.has_server_row = true;
         scope.rows.save(table::ROOM, context.room, &context.room_row)?;
     }
-    settings::apply_change(scope, &mut context, asked, sort_title)?;
+    settings::apply_change(scope, &mut context, &asked, sort_title)?;
     Ok((custom.is_some() || context.room_row.last_seq > last_seq).then_some(ServerAct::RoomChanged))
 }
 
@@ -149,7 +164,7 @@ fn add_member(
     scope: &mut CommandScope<'_, '_>,
     context: &MemberContext<'_>,
     (user, bot_owner): (&UserId, Option<&UserId>),
-    role: Option<Role>,
+    (role, enter): (Option<Role>, Entering),
 ) -> Result<Option<ServerAct>, CommandStop> {
     let mut member = MemberContext::load(scope, context.room, user)?;
     let known = member.joined().ok().map(|row| row.role);
@@ -167,7 +182,7 @@ fn add_member(
         if let Some(owner) = bot_owner {
             restrictions::check_owner_of_new_bot(scope, &member, owner)?;
         }
-        membership::enter(scope, &mut member)?;
+        enter(scope, &mut member)?;
     }
     let row: Option<MemberRow> = context.other(scope, user)?;
     if let Some((row, role)) =
@@ -177,6 +192,59 @@ fn add_member(
         roles::give(scope, &mut context, user, row, role)?;
     }
     Ok(Some(if known.is_none() { ServerAct::MemberAdded } else { ServerAct::RoleChanged }))
+}
+
+/// Logs an invitation by the system before the user joins. It notifies the user, and is open until the user reads the room.
+fn enter_notified(
+    scope: &mut CommandScope<'_, '_>,
+    member: &mut MemberContext<'_>,
+) -> Result<(), CommandStop> {
+    member.live()?;
+    check_places(&member.room_row, u64::from(member.me.is_none()))?;
+    let body = EventBody::Invited { target: member.user.clone() };
+    let invited_seq = scope.log(member.room, &mut member.room_row, &UserId::of_server(), body)?;
+    membership::enter(scope, member)?;
+    let Some(row) = member.other(scope, member.user)? else { return Ok(()) };
+    let row = MemberRow { read_seq: invited_seq, ..row };
+    save_member(scope, member.room, member.user, &row)?;
+    member.me = Some(row);
+    let newest = MarkerMove::Unread(member.room_row.last_message_seq);
+    match markers::mark(scope, member, newest, ReadPrivacy::Private) {
+        // There is no message, or it is deleted.
+        Ok(_) | Err(CommandStop::Refused(_)) => Ok(()),
+        Err(failed) => Err(failed),
+    }
+}
+
+/// Lists a room that a key has made under these terms, if its data is still `custom`.
+pub(crate) fn list_server_room(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    custom: Option<&CustomData>,
+    terms: &[u64],
+) -> Result<(), StorageError> {
+    let exists = scope.rows.load(table::ROOM, room)?.is_some_and(|row| row.life != RoomLife::Deleted);
+    let known = scope.rows.load(table::SERVER_ROOM, room)?;
+    let Some(known) = known.filter(|row| exists && row.is_ownerless && row.custom.as_ref() == custom) else {
+        return Ok(());
+    };
+    save_listed(scope, room, &known.terms, &ServerRoomRow { terms: terms.to_vec(), ..known.clone() })
+}
+
+/// Saves the row, and moves the room from the terms `before` to those of the row.
+fn save_listed(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    before: &[u64],
+    row: &ServerRoomRow,
+) -> Result<(), StorageError> {
+    for term in before.iter().filter(|term| !row.terms.contains(term)) {
+        scope.rows.remove(table::ROOM_TERM, (*term, room));
+    }
+    for term in row.terms.iter().filter(|term| !before.contains(term)) {
+        scope.rows.mark(table::ROOM_TERM, (*term, room));
+    }
+    scope.rows.save(table::SERVER_ROOM, room, row)
 }
 
 fn remove_member(

@@ -17,11 +17,18 @@ fn serve(room: &mut TestRoom, op: ServerRoomOp) -> Outcome {
 fn create(members: &[&str]) -> ServerRoomOp {
     let members = members.iter().map(|name| user(name)).collect();
     let (title, topic) = ("Order 7".to_owned(), String::new());
-    ServerRoomOp::Create { room_key: Some("order-7".into()), title, topic, members, custom: None }
+    ServerRoomOp::Create {
+        room_key: Some("order-7".into()),
+        title,
+        topic,
+        members,
+        custom: None,
+        setup: None,
+    }
 }
 
 fn add(who: &str, role: Option<Role>) -> ServerRoomOp {
-    ServerRoomOp::AddMember { user: user(who), role, bot_owner: None }
+    ServerRoomOp::AddMember { user: user(who), role, bot_owner: None, notify: false }
 }
 
 fn send_by(key: &str) -> RoomOp {
@@ -69,8 +76,13 @@ fn too_many_members_make_no_room() {
 fn each_change_is_audited_once_and_a_repeat_is_not() {
     let mut room = order();
     let custom = Some(CustomData("{}".into()));
-    let change =
-        ServerRoomOp::Change { title: None, topic: None, sort_title: String::new(), custom: custom.clone() };
+    let change = ServerRoomOp::Change {
+        title: None,
+        topic: None,
+        sort_title: String::new(),
+        custom: custom.clone(),
+        terms: Vec::new(),
+    };
     let remove = ServerRoomOp::RemoveMember(user("jun"));
     for op in [
         add("sora", Some(Role::Moderator)),
@@ -86,7 +98,7 @@ fn each_change_is_audited_once_and_a_repeat_is_not() {
     }
     assert_eq!((room.role("sora"), room.role("jun")), (Some(Role::Admin), None));
     assert_eq!(room.log().pop().unwrap().1, EventBody::Kicked { target: user("jun") });
-    let row = ServerRoomRow { key: Some("order-7".into()), custom, is_ownerless: true };
+    let row = ServerRoomRow { key: Some("order-7".into()), custom, is_ownerless: true, terms: Vec::new() };
     assert_eq!(room.load(table::SERVER_ROOM, &ROOM), Some(row));
     let [made, added, changed] = [ServerAct::RoomCreated, ServerAct::MemberAdded, ServerAct::RoomChanged];
     assert_eq!(room.server_acts(), [made, added, ServerAct::RoleChanged, ServerAct::MemberRemoved, changed]);
@@ -102,7 +114,12 @@ fn bans_owners_and_direct_rooms_hold_against_a_server() {
         "owner",
         RoomOp::Moderation(ModerationOp::Ban { target, until: Until::FOREVER, reason, for_ms: None }),
     );
-    let bot = ServerRoomOp::AddMember { user: user("bot"), role: None, bot_owner: Some(user("sora")) };
+    let bot = ServerRoomOp::AddMember {
+        user: user("bot"),
+        role: None,
+        bot_owner: Some(user("sora")),
+        notify: false,
+    };
     for (op, refusal) in [
         (add("sora", None), Refusal::Banned { retry_after_ms: None }),
         (bot, Refusal::Banned { retry_after_ms: None }),

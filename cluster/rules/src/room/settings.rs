@@ -109,7 +109,8 @@ pub(super) fn apply_change(
 
 /// Refuses rights that need, or would need, a role above the user's own.
 fn may_change(context: &MemberContext<'_>, asked: &RoomChange) -> Result<(), Refusal> {
-    let RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention } = asked;
+    let RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention, custom: _ } =
+        asked;
     if title.is_some() || topic.is_some() || picture.is_some() {
         context.may(RoomAction::Use(Right::Describe))?;
     }
@@ -154,12 +155,22 @@ fn what_is_new(room_row: &RoomRow, asked: &RoomChange) -> RoomChange {
         slow_mode_s: asked.slow_mode_s.filter(|seconds| *seconds != room_row.slow_mode_s),
         places_max: places_max.filter(|places| *places != room_row.places_max),
         retention: asked.retention.filter(|retention| *retention != room_row.retention.own),
+        custom: asked.custom.clone(),
     }
 }
 
 fn take_over(room_row: &mut RoomRow, change: &RoomChange) {
-    let RoomChange { title: _, topic, picture, features, rights, slow_mode_s, places_max, retention } =
-        change;
+    let RoomChange {
+        title: _,
+        topic,
+        picture,
+        features,
+        rights,
+        slow_mode_s,
+        places_max,
+        retention,
+        custom: _,
+    } = change;
     if let Some(topic) = topic {
         room_row.topic.clone_from(topic);
     }

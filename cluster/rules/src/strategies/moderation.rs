@@ -39,8 +39,17 @@ fn change() -> impl Strategy<Value = ModerationOp> {
     );
     parts.prop_map(|((title, topic, picture), features, rights, slow_mode_s, places_max, retention)| {
         let sort_title = title.clone().unwrap_or_default();
-        let change =
-            RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention };
+        let change = RoomChange {
+            title,
+            topic,
+            picture,
+            features,
+            rights,
+            slow_mode_s,
+            places_max,
+            retention,
+            custom: None,
+        };
         ModerationOp::Change { change: Box::new(change), sort_title }
     })
 }

@@ -10,7 +10,8 @@ use proptest::prelude::*;
 use super::accounts::session;
 use super::commands::{SEQS, cid, mentions, role, text, user};
 use crate::command::{
-    AccountOp, BotOp, LiveOp, MessageOp, Op, OwnWebhookOp, RoomOp, ServerAccountOp, ServerRoomOp, StandsIn,
+    AccountOp, Authority, BotOp, LiveOp, MessageOp, ModerationOp, Op, OwnWebhookOp, ReindexOp, RoomOp,
+    RoomSetup, ServerAccountOp, ServerRoomOp, StaffOp, StandsIn,
 };
 
 /// The seq of the live message with which a sequence begins, behind its poll.
@@ -28,8 +29,35 @@ pub(super) fn op() -> impl Strategy<Value = Op> {
         2 => (room(), sender(), send().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }).boxed(),
         3 => (room(), sender(), follow_up().boxed()).prop_map(|(room, user, op)| Op::Room { room, user, op }).boxed(),
         2 => account_op().boxed(),
+        2 => by_key().boxed(),
         1 => (sender(), webhook_op().boxed()).prop_map(|(owner, op)| Op::OwnWebhook { owner, op }).boxed(),
     ]
+}
+
+/// Ordinary operations that a key runs, and the listing of its older rooms.
+fn by_key() -> impl Strategy<Value = Op> {
+    let ordinary = prop_oneof![
+        2 => send().boxed(),
+        1 => SEQS.prop_map(|target| RoomOp::Message(MessageOp::Delete { target })),
+        1 => user().prop_map(RoomOp::Kick),
+        1 => Just(RoomOp::Moderation(ModerationOp::Archive)),
+    ];
+    let sender = prop_oneof![user(), Just(UserId::of_server())];
+    prop_oneof![
+        4 => (room(), sender, ordinary).prop_map(|(room, user, op)| {
+            Op::Room { room, user, op: RoomOp::ByKey { key: "k".into(), op: Box::new(op) } }
+        }),
+        1 => user().prop_map(|user| {
+            let op = StaffOp::ByKey { key: "k".into(), op: Box::new(StaffOp::Restore(user)) };
+            Op::Staff { by: UserId::of_server(), standing: Authority::Named, op }
+        }),
+        1 => (room(), custom(), terms())
+            .prop_map(|(room, custom, terms)| Op::Reindex(ReindexOp::ServerRoom { room, custom, terms })),
+    ]
+}
+
+fn terms() -> impl Strategy<Value = Vec<u64>> {
+    prop::collection::vec(0..3_u64, 0..3)
 }
 
 /// What opens a live message with a button.
@@ -57,18 +85,19 @@ fn key() -> impl Strategy<Value = Option<String>> {
 }
 
 fn room_op() -> impl Strategy<Value = ServerRoomOp> {
-    let create = (prop::collection::vec(user(), 0..3), custom()).prop_map(|(members, custom)| {
-        let (title, topic) = ("t".to_owned(), String::new());
-        ServerRoomOp::Create { room_key: Some("order".into()), title, topic, members, custom }
+    let create =
+        (prop::collection::vec(user(), 0..3), custom(), terms()).prop_map(|(members, custom, terms)| {
+            let setup = (!terms.is_empty()).then_some(RoomSetup { terms, places_max: None });
+            let (title, topic) = ("t".to_owned(), String::new());
+            ServerRoomOp::Create { room_key: Some("order".into()), title, topic, members, custom, setup }
+        });
+    let change = (prop::option::of("[ab]"), custom(), terms()).prop_map(|(title, custom, terms)| {
+        ServerRoomOp::Change { title, topic: None, sort_title: "s".into(), custom, terms }
     });
-    let change = (prop::option::of("[ab]"), custom()).prop_map(|(title, custom)| ServerRoomOp::Change {
-        title,
-        topic: None,
-        sort_title: "s".into(),
-        custom,
-    });
-    let add = (user(), prop::option::of(role()), prop::option::weighted(0.2, user()))
-        .prop_map(|(user, role, bot_owner)| ServerRoomOp::AddMember { user, role, bot_owner });
+    let add =
+        (user(), prop::option::of(role()), prop::option::weighted(0.2, user()), any::<bool>()).prop_map(
+            |(user, role, bot_owner, notify)| ServerRoomOp::AddMember { user, role, bot_owner, notify },
+        );
     prop_oneof![3 => create, 1 => change, 3 => add, 1 => user().prop_map(ServerRoomOp::RemoveMember)]
 }
 
@@ -112,6 +141,7 @@ fn account_op() -> impl Strategy<Value = Op> {
             ServerAccountOp::AddKey { session, token_hash: [1; 32], name: "k".into(), scopes, by }
         }),
         (session(), user()).prop_map(|(session, by)| ServerAccountOp::RevokeKey { session, by }),
+        Just(ServerAccountOp::NameSystem("s".into())),
     ];
     let name = prop::option::of(("[nm]", prop::collection::vec("[xy]{1,2}", 0..2)));
     let on_users = prop_oneof![
@@ -124,6 +154,10 @@ fn account_op() -> impl Strategy<Value = Op> {
             name,
             custom
         }),
+        prop_oneof![
+            Just(ServerAccountOp::KeepSubject("7".into())),
+            Just(ServerAccountOp::DeleteUser { key: "k".into() }),
+        ],
     ];
     let command = BotCommand { name: "c".into(), description: String::new(), usage: None };
     let commands = prop::collection::vec(Just(command), 0..2);

@@ -159,6 +159,10 @@ fn reads_of_what_servers_and_bots_set_up() {
         "81a1339292c41001010101010101010101010101010101a75f73657276657205",
     );
     check(&ServersQuery::BotsWithCommands { limit: 5 }, "81a1349105");
+    check(&ServersQuery::RoomsWithTerm { term: 7, after: None, limit: 5 }, "81a1359307c005");
+    check(&ServersResponse::RoomsWithTerm(Vec::new()), "81a13590");
+    check(&ServersQuery::Rooms { after: None, limit: 5 }, "81a13692c005");
+    check(&ServersResponse::Rooms(Vec::new()), "81a13690");
     check(&ServersResponse::BotsWithCommands(vec![server.clone()]), "81a13491a75f736572766572");
     check(&QueryResponse::Servers(ServersResponse::Room(None)), "81a331363081a131c0");
     check(&ServersResponse::Commands(vec![(server.clone(), vec![])]), "81a1329192a75f73657276657290");

@@ -128,7 +128,7 @@ fn sends(
 ) -> Result<Vec<(Cid, u64)>, ClusterError> {
     let after = after.map(|cid| cid.as_str().as_bytes());
     local.list(table::SENT, &(room, user).key_prefix(), after, limit, |cid, row| {
-        Ok((text_id(cid, Cid::parse)?, SentRow::decode(row)?.seq))
+        Ok((text_id(cid, Cid::stored)?, SentRow::decode(row)?.seq))
     })
 }
 

@@ -40,6 +40,18 @@ reads! {
         wire: "4" BotsWithCommands { limit: usize } => "4" BotsWithCommands,
         scope: of_shard(), many_rows: *limit > FEW_ROWS,
         read: |local| bots_with_commands(local, *limit);
+
+    /// The rooms of the shard that are listed under a term, by id, after `after`. Only from format 12 on.
+    pub fn rooms_with_term(term: u64, after: Option<RoomId>, limit: usize) -> Vec<RoomId>,
+        wire: "5" RoomsWithTerm { term: u64, after: Option<RoomId>, limit: usize } => "5" RoomsWithTerm,
+        scope: of_shard(), many_rows: *limit > FEW_ROWS,
+        read: |local| rooms_with_term(local, *term, after.as_ref(), *limit);
+
+    /// What servers have said about the rooms of the shard, by id, after `after`. Only from format 12 on.
+    pub fn server_rooms(after: Option<RoomId>, limit: usize) -> Vec<(RoomId, ServerRoomRow)>,
+        wire: "6" Rooms { after: Option<RoomId>, limit: usize } => "6" Rooms,
+        scope: of_shard(), many_rows: true,
+        read: |local| server_rooms(local, after.as_ref(), *limit);
 }
 
 impl ShardReader {
@@ -69,4 +81,27 @@ fn open_live(
 
 fn bots_with_commands(local: &LocalReader, limit: usize) -> Result<Vec<UserId>, ClusterError> {
     local.list(table::BOT_COMMANDS, &[], None, limit, |key, _| text_id(key, UserId::stored))
+}
+
+fn rooms_with_term(
+    local: &LocalReader,
+    term: u64,
+    after: Option<&RoomId>,
+    limit: usize,
+) -> Result<Vec<RoomId>, ClusterError> {
+    let after = after.map(|room| room.0.as_slice());
+    local.list(table::ROOM_TERM, &term.key_prefix(), after, limit, |key, _| {
+        key.try_into().map(RoomId).map_err(|_| odd_key(key))
+    })
+}
+
+fn server_rooms(
+    local: &LocalReader,
+    after: Option<&RoomId>,
+    limit: usize,
+) -> Result<Vec<(RoomId, ServerRoomRow)>, ClusterError> {
+    let after = after.map(|room| room.0.as_slice());
+    local.list(table::SERVER_ROOM, &[], after, limit, |key, bytes| {
+        Ok((key.try_into().map(RoomId).map_err(|_| odd_key(key))?, ServerRoomRow::decode(bytes)?))
+    })
 }

@@ -47,12 +47,18 @@ pub enum BotScope {
     Users,
     /// Set the webhook of the product. Only for server keys, from format 11 on.
     Webhook,
+    /// What a bot does with [`Self::Send`]. Only for server keys, from format 12 on, like those below and [`Self::Read`].
+    Write,
+    /// What a bot does with [`Self::Rooms`].
+    Moderate,
+    /// Look up, suspend and delete the product's users.
+    Accounts,
 }
 
 impl BotScope {
     /// All scopes of bots.
     pub const ALL: [Self; 3] = [Self::Read, Self::Send, Self::Rooms];
-    /// All scopes of server keys.
+    /// The scopes that server keys have had since format 11.
     pub const OF_KEYS: [Self; 4] = [Self::Users, Self::Rooms, Self::Send, Self::Webhook];
 
     /// What clients call it.
@@ -63,24 +69,40 @@ impl BotScope {
             Self::Rooms => "rooms",
             Self::Users => "users",
             Self::Webhook => "webhook",
+            Self::Write => "write",
+            Self::Moderate => "moderate",
+            Self::Accounts => "accounts",
+        }
+    }
+
+    /// The scope that a server key needs where a bot needs this one.
+    #[must_use]
+    pub const fn for_keys(self) -> Self {
+        match self {
+            Self::Send => Self::Write,
+            Self::Rooms => Self::Moderate,
+            same => same,
         }
     }
 
     /// Its bit on disk: never changed, never reused.
-    const fn bit(self) -> u8 {
+    const fn bit(self) -> u16 {
         match self {
             Self::Read => 1,
             Self::Send => 1 << 1,
             Self::Rooms => 1 << 2,
             Self::Users => 1 << 3,
             Self::Webhook => 1 << 4,
+            Self::Write => 1 << 5,
+            Self::Moderate => 1 << 6,
+            Self::Accounts => 1 << 7,
         }
     }
 }
 
 /// What a bot's token or a server key may do.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct BotScopes(u8);
+pub struct BotScopes(u16);
 
 impl BotScopes {
     /// Whether the scope is among them.

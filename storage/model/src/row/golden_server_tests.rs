@@ -72,7 +72,9 @@ fn what_servers_and_bots_store_keeps_its_bytes() {
     let (key, room) = ("k".to_owned(), Some(RoomId([1; 16])));
     let act = AuditAction::Server { key, act: ServerAct::MessageSent, room, user: None, seq: Some(4) };
     check(user, "97a14da00190a131c0a27b7d");
-    check(ServerRoomRow { key: Some("k".into()), custom: custom(), is_ownerless: true }, "93a16ba27b7dc3");
+    let listed = |terms| ServerRoomRow { key: Some("k".into()), custom: custom(), is_ownerless: true, terms };
+    check(listed(Vec::new()), "93a16ba27b7dc3");
+    check(listed(vec![0, 7]), "94a16ba27b7dc3920007");
     check(BotCommandsRow { commands }, "919193a16ea164a175");
     check(
         AuditRow { by: UserId::of_server(), act },
@@ -80,6 +82,18 @@ fn what_servers_and_bots_store_keeps_its_bytes() {
     );
     let bits = BotScope::OF_KEYS.map(|scope| rmp_serde::to_vec(&BotScopes::from_iter([scope])).unwrap());
     assert_eq!(bits, [[8], [4], [2], [16]]);
+}
+
+#[test]
+fn what_keys_do_as_members_keeps_its_bytes() {
+    let scopes =
+        BotScopes::from_iter([BotScope::Read, BotScope::Write, BotScope::Moderate, BotScope::Accounts]);
+    assert_eq!(rmp_serde::to_vec(&scopes).unwrap(), [0xcc, 0xe1]);
+    let change = super::RoomChange { custom: custom(), ..super::RoomChange::default() };
+    assert_eq!(rmp_serde::to_vec(&change).unwrap(), b"\x99\xc0\xc0\xc0\x90\x90\xc0\xc0\xc0\xa2{}");
+    let cid = crate::id::Cid::parse("c").unwrap();
+    assert_eq!(rmp_serde::to_vec(&cid.of_key()).unwrap(), b"\xa2 c");
+    assert_eq!(rmp_serde::from_slice::<crate::id::Cid>(b"\xa2 c").unwrap().as_written(), cid);
 }
 
 #[test]

@@ -146,9 +146,14 @@ fn identity_rows_keep_their_bytes() {
         ended: vec![(SessionId([2; 16]), 3)],
         newest_issued_ms,
         is_readmitted,
+        subject: None,
     };
     let golden = format!("c420{}9192c410{}03", "01".repeat(32), "02".repeat(16));
     check(row(None, false), &format!("92{golden}"));
+    check(
+        AccountIdentityRow { subject: Some("7".into()), ..row(None, false) },
+        &format!("95{golden}c0c2a137"),
+    );
     check(row(Some(4), false), &format!("93{golden}04"));
     check(row(None, true), &format!("94{golden}c0c3"));
 }

@@ -42,12 +42,16 @@ pub struct AccountIdentityRow {
     /// Whether the identity may have a new account although an operator deleted this one. From format 8 on.
     #[serde(default)]
     pub is_readmitted: bool,
+    /// What the issuer calls the user, until the account is deleted. From format 12 on.
+    #[serde(default)]
+    pub subject: Option<String>,
 }
 
 serialize_row! { AccountIdentityRow {
     identity, ended;
     newest_issued_ms if newest_issued_ms.is_some(),
     is_readmitted if *is_readmitted,
+    subject if subject.is_some(),
 } }
 
 impl Row for AccountIdentityRow {}

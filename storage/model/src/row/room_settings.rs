@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Retention, Role, RoomKind, Switch};
+use super::{CustomData, Retention, Role, RoomKind, Switch};
+use crate::serialize_row;
 
 /// A feature that a room can switch off. The serde name and the bit are on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -198,7 +199,7 @@ impl Until {
 
 /// Changed settings of a room; fields that are `None` and items that are not listed stay as they are. Command
 /// and event share this type.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 pub struct RoomChange {
     /// New title.
     #[serde(default)]
@@ -222,15 +223,25 @@ pub struct RoomChange {
     #[serde(default)]
     pub places_max: Option<u64>,
     /// Which messages the room keeps. From format 4 on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub retention: Option<Retention>,
+    /// The product's data. Only in events, from format 12 on.
+    #[serde(default)]
+    pub custom: Option<CustomData>,
 }
+
+serialize_row! { RoomChange {
+    title, topic, picture, features, rights, slow_mode_s, places_max;
+    retention if retention.is_some(),
+    custom if custom.is_some(),
+} }
 
 impl RoomChange {
     /// Approximate size in bytes.
     pub fn approx_bytes(&self) -> usize {
         let texts = [&self.title, &self.topic, &self.picture];
         let texts: usize = texts.into_iter().flatten().map(String::len).sum();
-        texts + 4 * (self.features.len() + self.rights.len()) + 16
+        let custom = self.custom.as_ref().map_or(0, |custom| custom.0.len());
+        texts + custom + 4 * (self.features.len() + self.rights.len()) + 16
     }
 }

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Row;
+use super::{MemberRow, MemberState, Role, RoomRow, Row};
 
 /// Data of a product's own: a JSON object as compact text. Nothing below `node` reads it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,6 +19,18 @@ pub struct ServerRoomRow {
     pub custom: Option<CustomData>,
     /// Whether a server made the room: then no member ever owns it.
     pub is_ownerless: bool,
+    /// Under what [`ROOM_TERM`](super::table::ROOM_TERM) lists the room. Only of ownerless rooms, from format 12 on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub terms: Vec<u64>,
+}
+
+impl ServerRoomRow {
+    /// The membership that [`crate::id::UserId::of_server`] has in effect: the owner's, if a key has made the room. It is
+    /// never stored.
+    pub fn standing_of_keys(&self, room: &RoomRow) -> Option<MemberRow> {
+        self.is_ownerless
+            .then(|| MemberRow::new(MemberState::Joined, Role::Owner, room.last_seq, room.messages))
+    }
 }
 
 impl Row for ServerRoomRow {}
@@ -65,6 +77,27 @@ pub enum ServerAct {
     /// Deleted the webhook of the product.
     #[serde(rename = "13")]
     WebhookRemoved,
+    /// Edited, pinned or reacted to a message, or ended a poll. From format 12 on, like those below.
+    #[serde(rename = "14")]
+    MessageChanged,
+    /// Deleted a message.
+    #[serde(rename = "15")]
+    MessageDeleted,
+    /// Deleted a room.
+    #[serde(rename = "16")]
+    RoomDeleted,
+    /// Banned or muted a user, or lifted that.
+    #[serde(rename = "17")]
+    MemberRestricted,
+    /// Suspended a user.
+    #[serde(rename = "18")]
+    UserSuspended,
+    /// Lifted a suspension.
+    #[serde(rename = "19")]
+    UserRestored,
+    /// Deleted a user.
+    #[serde(rename = "20")]
+    UserDeleted,
 }
 
 impl ServerAct {
@@ -84,6 +117,13 @@ impl ServerAct {
             Self::MessageFinished => "message_finished",
             Self::WebhookSet => "webhook_set",
             Self::WebhookRemoved => "webhook_removed",
+            Self::MessageChanged => "message_changed",
+            Self::MessageDeleted => "message_deleted",
+            Self::RoomDeleted => "room_deleted",
+            Self::MemberRestricted => "member_restricted",
+            Self::UserSuspended => "user_suspended",
+            Self::UserRestored => "user_restored",
+            Self::UserDeleted => "user_deleted",
         }
     }
 }

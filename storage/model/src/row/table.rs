@@ -68,6 +68,8 @@ tables! {
     ROOM_PICTURE = 130: &RoomId => PictureRow, slot: Room;
     /// Open rooms, by normalized title.
     DIRECTORY = 35: (&str, &RoomId) => (), slot: RoomAtEnd;
+    /// The rooms that server keys have made, by the hashes of the fields of their custom data.
+    ROOM_TERM = 163: (u64, &RoomId) => (), slot: RoomAtEnd;
 
     // Accounts.
 
