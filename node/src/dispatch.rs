@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
+use madang_model::id::UserId;
 use madang_protocol::error::ApiError;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::{Request, Response};
@@ -18,6 +19,8 @@ pub struct ClientCaller {
     pub remote: ClientAddress,
     /// Whether it is a web page.
     pub source: RequestSource,
+    /// The user as whom a server key wants to act.
+    pub as_user: Option<UserId>,
 }
 
 /// Carries out requests.

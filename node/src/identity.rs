@@ -51,6 +51,11 @@ impl Issuers {
         Ok(Self { tokens, openid, names: names.into_iter().filter(|name| !name.is_empty()).collect() })
     }
 
+    /// Whether this issuer is configured, or is the one that [`Self::only_one`] returns.
+    pub fn has(&self, issuer: &str) -> bool {
+        self.only_one() == Some(issuer) || self.names.iter().any(|name| name == issuer)
+    }
+
     /// The issuer that is meant if nobody names one: empty without any, `None` with two.
     pub fn only_one(&self) -> Option<&str> {
         match &*self.names {

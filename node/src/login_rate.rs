@@ -238,7 +238,12 @@ mod tests {
         C: Clock + Clone + Send + Sync + 'static,
         C::Instant: Send + Sync,
     {
-        let caller = ClientCaller { token: None, remote, source: crate::client::RequestSource::Program };
+        let caller = ClientCaller {
+            token: None,
+            remote,
+            source: crate::client::RequestSource::Program,
+            as_user: None,
+        };
         throttle.dispatch(caller, request).await.map(drop)
     }
 

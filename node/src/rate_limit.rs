@@ -79,7 +79,11 @@ impl UserRateLimits {
         let operation = request.operation();
         let own = match operation.pace() {
             Pace::Parts => return Ok(()),
-            Pace::Commands if caller.scopes.is_some() && !caller.is_server() => &self.bot_commands,
+            // All keys share one count, and take nothing from the users as whom they act.
+            Pace::Commands if caller.is_key() => {
+                return self.commands.check(&UserId::of_server(), operation, weight(request));
+            }
+            Pace::Commands if caller.scopes.is_some() => &self.bot_commands,
             Pace::Commands => &self.commands,
             Pace::Searches => &self.searches,
             Pace::WebPreviews => &self.web_previews,
@@ -196,7 +200,7 @@ mod tests {
 
     fn user(name: &str) -> Caller {
         let (user, session) = (UserId::parse(name).unwrap(), SessionId([1; 16]));
-        Caller { user, session, scopes: None, token_until_ms: None }
+        Caller { user, session, scopes: None, token_until_ms: None, key: None }
     }
 
     fn ask(operation: Operation, fields: serde_json::Value) -> Request {

@@ -1,4 +1,7 @@
-//! Data of a product's own on messages, rooms and users: a small JSON object that the server keeps and never reads.
+//! Data of a product's own on messages, rooms and users: a small JSON object that the server keeps. It reads only
+//! the top level of a room's, to find the room by it.
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Deserializer, Serialize, de};
 use serde_json::value::RawValue;
@@ -44,6 +47,17 @@ impl Custom {
     /// The JSON text.
     pub fn as_str(&self) -> &str {
         self.0.get()
+    }
+
+    /// The strings, numbers and booleans at its top level, by name. Numbers are as they were written.
+    pub fn plain_fields(&self) -> BTreeMap<String, String> {
+        let fields: BTreeMap<String, Box<RawValue>> = serde_json::from_str(self.as_str()).unwrap_or_default();
+        let plain = |json: &str| match json.chars().next()? {
+            '"' => serde_json::from_str::<String>(json).ok(),
+            '{' | '[' | 'n' => None,
+            _ => Some(json.to_owned()),
+        };
+        fields.into_iter().filter_map(|(name, value)| Some((name, plain(value.get())?))).collect()
     }
 
     /// Takes the JSON text out.

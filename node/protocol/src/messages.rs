@@ -179,6 +179,9 @@ pub struct Event {
     /// The user who caused it.
     #[schema(value_type = String)]
     pub user: UserId,
+    /// Only in posts to the product's webhook: `sub` in that user's tokens, if it is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject: Option<String>,
     /// What happened.
     #[serde(flatten)]
     pub kind: EventKind,

@@ -4,7 +4,7 @@
 
 mod types;
 
-pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Response, Schemas};
+pub use types::{Access, AnswerSize, BotAccess, KeyRule, Operation, Pace, Request, Response, Schemas};
 
 /// Hands the table to the macro `$make`. It has a chapter for each page in `docs/api`. A row is
 ///
@@ -16,7 +16,7 @@ pub use types::{Access, AnswerSize, BotAccess, Operation, Pace, Request, Respons
 /// | column | means |
 /// |---|---|
 /// | access | who may use it: see [`Access`] |
-/// | bots | what a bot's token or a server key needs: see [`BotAccess`]. `Send + Read`: both |
+/// | bots | what a bot's token or a server key needs: see [`BotAccess`]. `Send + Read`: both. [`KeyRule`] follows from it |
 /// | pace | which rate limit by user counts it: see [`Pace`] |
 /// | answer size | see [`AnswerSize`]; `Pages(50)`: 50 items if the client names no number |
 /// | words | `Shown`: other people see words of the request, so the content filter checks them. Else `Hidden` |
@@ -32,7 +32,7 @@ macro_rules! for_each_operation {
             "Connecting" {
                 /// Opens a session on this connection.
                 Connect "connect" [] (Connect => Connected)
-                    (Public, Read + AnyKey, Commands, Small, Hidden, accounts::connect);
+                    (Public, Read + AnyKey + OwnToken, Commands, Small, Hidden, accounts::connect);
                 /// Replaces the token of this connection before it expires.
                 RenewToken "renew_token" [] (RenewToken => TokenRenewed)
                     (Session, Never, Commands, Small, Hidden, accounts::renew_token);
@@ -70,7 +70,7 @@ macro_rules! for_each_operation {
                     (Session, Any + AnyKey, Commands, Small, Hidden, accounts::nodes);
                 /// Creates a ticket that opens an event stream (`GET /v1/stream`) without a token.
                 StreamTicket "stream_ticket" [POST "/v1/stream-tickets" 201] (Empty => StreamTicket)
-                    (Session, Read, Commands, Small, Hidden, Service::stream_ticket);
+                    (Session, Read + OwnToken, Commands, Small, Hidden, Service::stream_ticket);
                 /// Ends the caller's session.
                 Logout "logout" [POST "/v1/logout" 200] (Empty => Empty)
                     (Session, Any, Commands, Small, Hidden, Service::logout);
@@ -79,10 +79,10 @@ macro_rules! for_each_operation {
                     (Session, Any, Commands, Small, Hidden, Service::me);
                 /// Changes the caller's display name.
                 SetProfile "set_profile" [PATCH "/v1/me" 200] (SetProfile => Profile)
-                    (Session, Send, Commands, Small, Shown, Service::set_profile);
+                    (Session, Send + OwnToken, Commands, Small, Shown, Service::set_profile);
                 /// Removes the caller's profile picture. `PUT` on the same path uploads one.
                 RemovePicture "remove_picture" [DELETE "/v1/me/picture" 200] (Empty => Profile)
-                    (Session, Send, Commands, Small, Hidden, Service::remove_picture);
+                    (Session, Send + OwnToken, Commands, Small, Hidden, Service::remove_picture);
                 /// Changes the caller's password and ends all other sessions.
                 ///
                 /// What these sessions have set up ends too: outgoing webhooks, bot tokens and push subscriptions.
@@ -118,9 +118,11 @@ macro_rules! for_each_operation {
                     (Session, Never, Commands, Small, Hidden, Service::revoke);
                 /// Returns a user's profile.
                 ///
+                /// A server key with the scope `accounts` also gets the user's `subject`.
+                ///
                 /// Errors: `not_found`.
                 Profile "profile" [GET "/v1/users/{user}" 200] (GetProfile => Profile)
-                    (Session, Read, Commands, Small, Hidden, Service::profile);
+                    (Session, Read + KeyAccounts, Commands, Small, Hidden, Service::profile);
             }
             "Rooms" {
                 /// Creates a room, or returns the existing direct room of two users.
@@ -170,14 +172,14 @@ macro_rules! for_each_operation {
                 /// again); `too_large` if the caller has too many rooms; `muted` if the caller is a bot whose owner is
                 /// muted in the room.
                 Join "join" [POST "/v1/rooms/{room}/join" 200] (InRoom => Room)
-                    (Session, Rooms, Commands, Small, Hidden, Service::join);
+                    (Session, Rooms + AsUser, Commands, Small, Hidden, Service::join);
                 /// Leaves a room, or declines an invitation.
                 ///
                 /// Who: Members and invited users.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room, or if the caller owns a room
                 /// that has other members and must transfer ownership first.
                 Leave "leave" [POST "/v1/rooms/{room}/leave" 200] (InRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, Service::leave);
+                    (Session, Rooms + AsUser, Commands, Small, Hidden, Service::leave);
                 /// Invites a user to a room.
                 ///
                 /// Who: Members with the right `invite`.
@@ -186,7 +188,7 @@ macro_rules! for_each_operation {
                 /// `too_large` if the user has too many pending invitations; `muted` if the user is a bot whose owner
                 /// is muted in the room.
                 Invite "invite" [POST "/v1/rooms/{room}/invite" 200] (UserInRoom => Empty)
-                    (Session, Rooms, Requests, Small, Hidden, Service::invite);
+                    (Session, Rooms + AsUser, Requests, Small, Hidden, Service::invite);
                 /// Removes a member from a room, together with that member's bots.
                 ///
                 /// Who: Moderators and above, for members with a lower role.
@@ -257,7 +259,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
                 /// room has 50 links; `link_expired` if the link ended before it could be returned.
                 CreateLink "create_link" [POST "/v1/rooms/{room}/links" 201] (CreateLink => LinkInfo)
-                    (Session, Rooms, Commands, Small, Hidden, Service::create_link);
+                    (Session, Rooms + AsUser, Commands, Small, Hidden, Service::create_link);
                 /// Lists the valid invitation links of a room.
                 ///
                 /// Who: Members with the right `invite` see their own links. Admins see all links.
@@ -320,7 +322,7 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`.
                 SetMyRoom "set_my_room" [PATCH "/v1/rooms/{room}/my" 200] (SetMyRoom => Room)
-                    (Session, Read, Commands, Small, Hidden, Service::set_my_room);
+                    (Session, Read + AsUser, Commands, Small, Hidden, Service::set_my_room);
             }
             "Messages" {
                 /// Sends a message.
@@ -364,7 +366,8 @@ macro_rules! for_each_operation {
                 ///
                 /// Pages and resumed connections show only the current text. An opaque message stays opaque.
                 ///
-                /// Who: The sender, with the right `send`.
+                /// Who: The sender, with the right `send`. A message with `server` is edited only by a server key, which
+                /// edits no others.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `too_large` if the
                 /// text is too long, or the message was edited 100 times; `conflict` if it is a poll or a live message
                 /// that has not ended.
@@ -382,8 +385,8 @@ macro_rules! for_each_operation {
                 /// takes minutes in a small cluster and about 30 days in a large one. An attached file is deleted one
                 /// or two hours later. Older backups keep the message.
                 ///
-                /// Who: The sender. Except in direct rooms, also members with the right `delete_others`; a bot also
-                /// needs the scope `rooms` for that.
+                /// Who: The sender, unless a server key has sent it in that user's name. Except in direct rooms, also
+                /// members with the right `delete_others`; a bot also needs the scope `rooms` for that.
                 /// Errors: `not_found`; `forbidden`.
                 Delete "delete" [DELETE "/v1/rooms/{room}/messages/{seq}" 200] (AtMessage => Sent)
                     (Session, Send, Commands, Small, Hidden, Service::delete);
@@ -402,7 +405,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `feature_off`; `too_large` if the
                 /// message has 20 other emojis.
                 React "react" [POST "/v1/rooms/{room}/messages/{seq}/reactions" 200] (React => Sent)
-                    (Session, Send, Commands, Small, Shown, Service::react);
+                    (Session, Send + AsUser, Commands, Small, Shown, Service::react);
                 /// Lists the reactions to a message, with the users who reacted.
                 ///
                 /// Who: Members of the room.
@@ -471,13 +474,13 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`; `bad_request` if `thread` is not the root of a thread.
                 MarkRead "mark_read" [POST "/v1/rooms/{room}/read" 200] (MarkRead => ReadMark)
-                    (Session, Read, Commands, Small, Hidden, Service::mark_read);
+                    (Session, Read + AsUser, Commands, Small, Hidden, Service::mark_read);
                 /// Marks a message, and the messages after it, as unread for the caller.
                 ///
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`; `gone`.
                 MarkUnread "mark_unread" [POST "/v1/rooms/{room}/unread" 200] (AtMessage => ReadMark)
-                    (Session, Read, Commands, Small, Hidden, Service::mark_unread);
+                    (Session, Read + AsUser, Commands, Small, Hidden, Service::mark_unread);
                 /// Lists the threads that the caller follows, in all rooms.
                 ///
                 /// Threads with unread replies come first. Both groups are ordered by their newest reply.
@@ -523,7 +526,7 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`.
                 FileAddresses "file_addresses" [POST "/v1/rooms/{room}/file-addresses" 200] (GetFileAddresses => FileAddresses)
-                    (Session, Read, Commands, Large, Hidden, Service::file_addresses);
+                    (Session, Read + OwnToken, Commands, Large, Hidden, Service::file_addresses);
                 /// Searches the messages of the rooms that the caller has joined, newest first.
                 ///
                 /// Errors: `not_found` if `room` does not exist or the caller may not see it; `forbidden` if the caller
@@ -538,7 +541,7 @@ macro_rules! for_each_operation {
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`.
                 MarkReceived "mark_received" [POST "/v1/rooms/{room}/received" 200] (MarkReceived => ReceivedMark)
-                    (Session, Read, Commands, Small, Hidden, Service::mark_received);
+                    (Session, Read + AsUser, Commands, Small, Hidden, Service::mark_received);
                 /// Returns how far each member of a room has read and received its messages.
                 ///
                 /// Who: Members of the room.
@@ -560,7 +563,7 @@ macro_rules! for_each_operation {
                 /// Who: Users who are invited to the room.
                 /// Errors: `not_found`; `forbidden`.
                 Decline "decline" [POST "/v1/rooms/{room}/decline" 200] (InRoom => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, Service::decline);
+                    (Session, Rooms + AsUser, Commands, Small, Hidden, Service::decline);
                 /// Lists the caller's contacts and pending contact requests, ordered by user id.
                 Contacts "contacts" [GET "/v1/me/contacts" 200] (PeoplePage => Contacts)
                     (Session, Never, Commands, Pages(100), Hidden, Service::contacts);
@@ -720,13 +723,13 @@ macro_rules! for_each_operation {
                 /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
                 /// first.
                 Suspend "suspend" [POST "/v1/suspensions/{user}" 200] (Suspend => Empty)
-                    (Session, Never, Commands, Small, Hidden, Service::suspend);
+                    (Session, Never + KeyAccounts, Commands, Small, Hidden, Service::suspend);
                 /// Lifts a user's suspension. The request is safe to retry.
                 ///
                 /// Who: Staff.
                 /// Errors: `forbidden`.
                 Restore "restore" [DELETE "/v1/suspensions/{user}" 200] (OfUser => Empty)
-                    (Session, Never, Commands, Small, Hidden, Service::restore);
+                    (Session, Never + KeyAccounts, Commands, Small, Hidden, Service::restore);
                 /// Lists the suspended users, ordered by user id.
                 ///
                 /// Who: Staff.
@@ -904,7 +907,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
                 /// room has 20 webhooks.
                 CreateWebhook "create_webhook" [POST "/v1/rooms/{room}/webhooks" 201] (CreateWebhook => NewWebhook)
-                    (Session, Rooms + Send, Requests, Small, Shown, webhooks::create);
+                    (Session, Rooms + Send + OwnToken, Requests, Small, Shown, webhooks::create);
                 /// Lists the webhooks of a room, without their secrets.
                 ///
                 /// Who: Admins and the owner of the room.
@@ -925,7 +928,7 @@ macro_rules! for_each_operation {
                 /// Who: Admins and the owner of the room.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
                 ResumeWebhook "resume_webhook" [POST "/v1/rooms/{room}/webhooks/{webhook}/resume" 200] (OfWebhook => Empty)
-                    (Session, Rooms, Commands, Small, Hidden, Service::resume_webhook);
+                    (Session, Rooms + OwnToken, Commands, Small, Hidden, Service::resume_webhook);
                 /// Lists the webhooks that receive a room's events.
                 ///
                 /// Who: Members of the room.
@@ -945,7 +948,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Errors: `switched_off` if `presence.enabled` is off.
                 SetPresence "set_presence" [PATCH "/v1/me/presence" 200] (SetPresence => MyPresence)
-                    (Session, Send, Commands, Small, Shown, Service::set_presence);
+                    (Session, Send + OwnToken, Commands, Small, Shown, Service::set_presence);
                 /// Reports that the caller is typing in a room, or has stopped.
                 ///
                 /// Send `on: true` when the user begins to type, and again every 4 seconds. Send `on: false` when the
@@ -956,7 +959,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`; `muted`; `archived`; `feature_off`; `switched_off` if the room has
                 /// more than 100 members; `rate_limited` above one request a second in a room, with bursts of five.
                 Typing "typing" [POST "/v1/rooms/{room}/typing" 200] (SetTyping => Empty)
-                    (Session, Send, Commands, Small, Hidden, Service::typing);
+                    (Session, Send + AsUser, Commands, Small, Hidden, Service::typing);
             }
             "Server keys" {
                 /// Lists the server keys, without their secrets.
@@ -977,20 +980,39 @@ macro_rules! for_each_operation {
                 /// user. `user` is only a preference for the id of a new user, so use the id in the response. A user
                 /// who has deleted their own account gets a new one.
                 ///
-                /// Errors: `forbidden` if an operator has deleted the account and the user has not been readmitted.
+                /// Errors: `forbidden` if an operator has deleted the account and the user has not been readmitted;
+                /// `bad_request` if `issuer` is neither `jwt.issuer` nor `openid.issuer`.
                 ServerUser "server_user" [POST "/v1/server/users" 200] (PutServerUser => Profile)
                     (Session, OnlyKeys + KeyUsers, Commands, Small, Shown, server::user);
-                /// Creates a group that has no owner, or returns the room with this `key`.
+                /// Deletes the account of a user of the product permanently. The request is safe to retry.
+                ///
+                /// It has the effects of `delete_account`. `server_user`, or a newer token, gives the same subject a new
+                /// account.
+                ///
+                /// Errors: `not_found`; `forbidden` if it is not a user of the product; `conflict` if the user is a staff
+                /// member, who must be dismissed first.
+                ServerDeleteUser "server_delete_user" [DELETE "/v1/server/users/{user}" 200] (OfUser => Empty)
+                    (Session, OnlyKeys + KeyAccounts, Commands, Small, Hidden, Service::server_delete_user);
+                /// Lists the rooms that server keys have made, ordered by id.
+                ///
+                /// With `field` and `value` it lists only those whose `custom` has this string, number or boolean at its
+                /// top level. Archived rooms are listed too. A page may be shorter than `limit` although more follow.
+                ///
+                /// Errors: `too_large` if `field` has more than 128 bytes, or `value` more than 512.
+                ServerRooms "server_rooms" [GET "/v1/server/rooms" 200] (ServerRoomsPage => Rooms)
+                    (Session, OnlyKeys + KeyRead, Commands, Pages(50), Hidden, Service::server_rooms);
+                /// Creates a group that no person owns, or returns the room with this `key`.
                 ///
                 /// The users in `members` join at once, and cannot invite others. Requests with the same `key` return
                 /// the same room and change nothing in it, even if they reach two nodes at the same time. After that
                 /// room is deleted, the key creates a new room, up to 1,000 rooms in total.
                 ///
-                /// Errors: `not_found` if one of the users does not exist; `too_large` if a user has too many rooms, or
-                /// the key has been used for 1,000 rooms.
+                /// Errors: `not_found` if one of the users does not exist; `too_large` if a user has too many rooms, if
+                /// `places_max` is above `limits.room_places_max`, or if the key has been used for 1,000 rooms; `conflict`
+                /// if there are more members than places.
                 ServerRoom "server_room" [POST "/v1/server/rooms" 200] (MakeServerRoom => Room)
                     (Session, OnlyKeys + KeyRooms, Commands, Small, Shown, Service::server_room);
-                /// Changes a room's title, topic or custom data.
+                /// Changes a room's title, topic or custom data. Members receive the event `changed`.
                 ///
                 /// Errors: `not_found`; `archived`; `conflict` if it is a direct room.
                 ServerSetRoom "server_set_room" [PATCH "/v1/server/rooms/{room}" 200] (SetServerRoom => Room)
@@ -1012,8 +1034,8 @@ macro_rules! for_each_operation {
                 /// Sends a message as a member of the room, or as the system.
                 ///
                 /// With `user`, the message is sent as that member and with that member's rights. Without it, the
-                /// sender is the system, whose user id is `_server`. The message has `server: true`, and nobody can
-                /// edit it.
+                /// sender is the system, whose user id is `_server`. The message has `server: true`, and only a server
+                /// key can edit it. It marks nothing as read for the member, and its `cid` is apart from the member's own.
                 ///
                 /// A node handles the sends of one key to one room one after the other. `limits.sends_per_second` (50
                 /// to one room) applies separately to each member and to the system.
@@ -1043,7 +1065,7 @@ macro_rules! for_each_operation {
                 /// Who: Only bots.
                 /// Errors: `forbidden`.
                 SetCommands "set_commands" [POST "/v1/me/commands" 200] (OwnCommands => OwnCommands)
-                    (Session, Send, Commands, Small, Shown, Service::set_commands);
+                    (Session, Send + OwnToken, Commands, Small, Shown, Service::set_commands);
                 /// Lists the commands of the bots in a room.
                 ///
                 /// Who: Members of the room.
@@ -1059,19 +1081,19 @@ macro_rules! for_each_operation {
                 /// Who: Only bots and server keys.
                 /// Errors: `forbidden`.
                 SetMyWebhook "set_my_webhook" [POST "/v1/me/webhook" 200] (SetMyWebhook => MyWebhook)
-                    (Session, Read + KeyWebhook, Requests, Small, Hidden, Service::set_my_webhook);
+                    (Session, Read + KeyWebhook + OwnToken, Requests, Small, Hidden, Service::set_my_webhook);
                 /// Returns the account-wide webhook of the calling bot or of the product.
                 ///
                 /// Who: Only bots and server keys.
                 /// Errors: `forbidden`; `not_found` if no webhook is set.
                 MyWebhook "my_webhook" [GET "/v1/me/webhook" 200] (Empty => MyWebhook)
-                    (Session, Read + KeyWebhook, Commands, Small, Hidden, Service::my_webhook);
+                    (Session, Read + KeyWebhook + OwnToken, Commands, Small, Hidden, Service::my_webhook);
                 /// Deletes the account-wide webhook of the calling bot or of the product.
                 ///
                 /// Who: Only bots and server keys.
                 /// Errors: `forbidden`.
                 DeleteMyWebhook "delete_my_webhook" [DELETE "/v1/me/webhook" 200] (Empty => Empty)
-                    (Session, Read + KeyWebhook, Commands, Small, Hidden, Service::delete_my_webhook);
+                    (Session, Read + KeyWebhook + OwnToken, Commands, Small, Hidden, Service::delete_my_webhook);
             }
             "Live messages" {
                 /// Adds a part to a live message.

@@ -69,7 +69,8 @@ mod tests {
     fn pushes_and_events_have_the_shape_of_the_protocol() {
         let room = RoomId([1; 16]);
         let user = UserId::parse("minji").unwrap();
-        let event = |kind| Push::Event(Event { room, seq: 3, at_ms: 4, user: user.clone(), kind });
+        let event =
+            |kind| Push::Event(Event { room, seq: 3, at_ms: 4, user: user.clone(), subject: None, kind });
         let head = format!(r#"{{"event":{{"room":"{room}","seq":3,"at_ms":4,"user":"minji","#);
         let message = EventKind::Message(Box::new(Message {
             cid: Cid::parse("c1").unwrap(),
@@ -104,6 +105,7 @@ mod tests {
             slow_mode_s: None,
             places_max: None,
             retention: None,
+            custom: None,
         });
         let rows = [
             (

@@ -1,12 +1,11 @@
 //! Requests and responses of a product's own server, and of the keys by which it is known.
 
 use madang_model::id::{Cid, RoomId, SessionId, UserId};
-use madang_model::reserved_names::check_new_name;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::custom::Custom;
-use super::fields::{Check, DisplayName, Title, Topic};
+use super::fields::{Check, DisplayName, MemberLimit, PageLimit, Title, Topic};
 use super::messages::Send;
 use super::messages::buttons::Button;
 use super::messages::content::Mentions;
@@ -29,6 +28,14 @@ pub enum KeyScope {
     Send,
     /// Set the account-wide webhook, which receives the events of all rooms.
     Webhook,
+    /// Read as a user or as a room's owner, and list the rooms of keys.
+    Read,
+    /// Send, edit and upload as a user or as a room's owner.
+    Write,
+    /// Manage and moderate rooms as a user or as a room's owner.
+    Moderate,
+    /// Look up, suspend and delete the product's users.
+    Accounts,
 }
 
 /// The server keys.
@@ -71,9 +78,9 @@ pub struct PutServerUser {
     pub subject: String,
     /// `iss` in these tokens. Needed only if two issuers are configured.
     pub issuer: Option<String>,
-    /// The preferred user id for a new user. The response has the id that was assigned.
-    #[schema(value_type = Option<String>)]
-    pub user: Option<UserId>,
+    /// The preferred user id for a new user. If it is taken or is no user id, one is made from it. The response has the id
+    /// that was assigned.
+    pub user: Option<String>,
     /// The name shown to other users.
     #[schema(value_type = Option<String>, min_length = 1, max_length = 64)]
     pub name: Option<DisplayName>,
@@ -99,6 +106,25 @@ pub struct MakeServerRoom {
     pub members: Vec<UserId>,
     /// Custom data about the room, set with a server key.
     pub custom: Option<Custom>,
+    /// The maximum number of members, up to `limits.room_places_max`; 100 if absent.
+    #[schema(value_type = Option<u64>, minimum = 2)]
+    pub places_max: Option<MemberLimit>,
+}
+
+/// Asks for a page of the rooms that server keys have made.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ServerRoomsPage {
+    /// The name of a field at the top level of `custom`; all rooms if absent.
+    pub field: Option<String>,
+    /// Its value: a string without quotes, a number as it was written, `true` or `false`.
+    pub value: Option<String>,
+    /// Rooms on the page, 1 to 100; 50 if absent.
+    #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
+    pub limit: Option<PageLimit<100>>,
+    /// `next` of the previous page.
+    #[serde(default, alias = "next", deserialize_with = "crate::json::unless_empty")]
+    pub after: Option<String>,
 }
 
 /// Changes a room; what is absent stays.
@@ -130,6 +156,8 @@ pub struct AddServerMember {
     pub user: UserId,
     /// The member's role.
     pub role: Option<Role>,
+    /// Whether a new member is notified, as of an invitation, and finds the room's newest message unread.
+    pub notify: Option<bool>,
 }
 
 /// Sends a message as a member, or as the system.
@@ -176,12 +204,22 @@ impl ServerSend {
 impl Check for OfServerKey {}
 impl Check for AddServerMember {}
 
+impl Check for ServerRoomsPage {
+    fn check(&self) -> Result<(), String> {
+        if self.field.is_some() == self.value.is_some() {
+            Ok(())
+        } else {
+            Err("fields `field` and `value`: give both, or neither for all rooms".into())
+        }
+    }
+}
+
 impl Check for PutServerUser {
     fn check(&self) -> Result<(), String> {
         if !(1..=SUBJECT_BYTES_MAX).contains(&self.subject.len()) {
             return Err(format!("field `subject`: 1 to {SUBJECT_BYTES_MAX} bytes are wanted"));
         }
-        self.user.as_ref().map_or(Ok(()), check_new_name).map_err(|why| format!("field `user`: {why}"))
+        Ok(())
     }
 
     fn custom(&mut self) -> Option<&mut Custom> {

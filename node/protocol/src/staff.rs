@@ -405,6 +405,20 @@ pub enum KeyDeed {
     WebhookSet,
     /// Deleted the product's webhook.
     WebhookDeleted,
+    /// Edited, pinned or reacted to a message, or ended a poll.
+    MessageChanged,
+    /// Deleted a message.
+    MessageDeleted,
+    /// Deleted a room.
+    RoomDeleted,
+    /// Banned or muted a user, or lifted that.
+    MemberRestricted,
+    /// Suspended a user.
+    UserSuspended,
+    /// Lifted a suspension.
+    UserRestored,
+    /// Deleted a user.
+    UserDeleted,
 }
 
 /// An action on a room or its members.

@@ -1,7 +1,10 @@
 //! Who calls an operation.
 
-use madang_model::id::{SessionId, UserId};
+use std::sync::Arc;
+
+use madang_model::id::{Cid, SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes};
+use madang_rules::command::RoomOp;
 
 use crate::error::ServiceError;
 
@@ -17,20 +20,49 @@ pub struct Caller {
     pub scopes: Option<BotScopes>,
     /// When the token expires, milliseconds since the epoch. `None`: it is valid as long as the session exists.
     pub token_until_ms: Option<u64>,
+    /// Set if a server key runs an ordinary operation as `user`. Then `session` and `scopes` are those of the key.
+    pub key: Option<Arc<ActingKey>>,
+}
+
+/// A server key that acts as a user, or as the owner of a room.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub struct ActingKey {
+    /// The key's name.
+    pub name: String,
+    /// Whether that user is a bot.
+    pub is_for_bot: bool,
 }
 
 impl Caller {
-    /// Whether the token is a server key.
+    /// Whether the token is a server key that acts in its own name.
     pub fn is_server(&self) -> bool {
         self.user.is_server()
     }
 
-    /// Refuses a server key, or a bot's token, that lacks the scope. People need none.
+    /// Whether the token is a server key, in whichever name it acts.
+    pub fn is_key(&self) -> bool {
+        self.key.is_some() || self.is_server()
+    }
+
+    /// The command by which this caller runs an operation on a room.
+    pub(crate) fn command(&self, op: RoomOp) -> RoomOp {
+        match &self.key {
+            Some(key) => RoomOp::ByKey { key: key.name.clone(), op: Box::new(op) },
+            None => op,
+        }
+    }
+
+    /// The form in which a room stores a `cid` of this caller.
+    pub(crate) fn stored_cid(&self, cid: &Cid) -> Cid {
+        if self.key.is_some() && !self.is_server() { cid.of_key() } else { cid.clone() }
+    }
+
+    /// Refuses a server key, or a bot's token, that lacks the scope. People need none. A key that runs an ordinary operation
+    /// needs its own counterpart of a bot's scope.
     pub fn check_scope(&self, needed: BotScope) -> Result<(), ServiceError> {
+        let needed = if self.key.is_some() { needed.for_keys() } else { needed };
         match self.scopes {
-            Some(scopes) if !scopes.has(needed) && self.is_server() => {
-                Err(ServiceError::KeyLacksScope(needed))
-            }
+            Some(scopes) if !scopes.has(needed) && self.is_key() => Err(ServiceError::KeyLacksScope(needed)),
             Some(scopes) if !scopes.has(needed) => Err(ServiceError::LacksScope(needed)),
             _ => Ok(()),
         }

@@ -61,6 +61,16 @@ pub enum ServiceError {
         /// How large it may be.
         limit: u64,
     },
+    /// A user whom a server adds to a room is in as many as allowed.
+    #[error(
+        "the list of rooms of {user} is at its limit of {limit} (`limits.rooms_per_user_max`): remove them from one"
+    )]
+    TooManyRooms {
+        /// The user.
+        user: UserId,
+        /// In how many rooms a user may be.
+        limit: u64,
+    },
     /// The rate limit is reached.
     #[error("too many at a time: wait {retry_after_ms} ms")]
     RateLimited {

@@ -44,9 +44,11 @@ use madang_model::id::{RoomId, UserId};
 use madang_protocol::accounts::invitations::SignUpBy;
 use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 use parking_lot::Mutex;
+use tokio::sync::OnceCell;
 
 use crate::auth::Passwords;
 pub use crate::caller;
+use crate::caller::Caller;
 pub use crate::error::ServiceError;
 use crate::files::{ClusterFiles, FileMetrics};
 use crate::live::LiveMessages;
@@ -118,6 +120,8 @@ pub struct ServiceOptions {
     pub sign_up: SignUpBy,
     /// Whether users get the list of all people.
     pub people_list: bool,
+    /// The display name of the system user.
+    pub system_name: String,
     /// How long a reported file stays after its last report was closed.
     pub reported_files: Duration,
 }
@@ -164,6 +168,8 @@ struct ServiceShared {
     options: ServiceOptions,
     seen: LastSeenWriter,
     identities: KnownIdentities,
+    /// Set once the system user has the name that this node's settings give it.
+    system_named: OnceCell<()>,
     _reindexing: Reindexing,
     _removal: AccountRemoval,
     _filling: DefaultRoomFilling,
@@ -211,6 +217,7 @@ impl Service {
             options,
             seen,
             identities: KnownIdentities::default(),
+            system_named: OnceCell::new(),
             room_orders,
             list_counts: ListCounts::default(),
             files,
@@ -290,6 +297,11 @@ impl Service {
             splits::settle(&self.0.cluster, shard, self.0.cluster.slots().of_room(&room), &outbox).await;
         }
         Ok(())
+    }
+
+    /// The same in the caller's name, also if the caller is a server key that acts as a member.
+    async fn change_room_for(&self, caller: &Caller, room: RoomId, op: RoomOp) -> Result<(), ServiceError> {
+        self.change_room(room, &caller.user, caller.command(op)).await
     }
 
     /// Submits a command to a user's account. One that ends sessions is answered when the other nodes have closed them.

@@ -12,14 +12,15 @@ mod follower;
 pub(crate) mod own;
 mod receiver;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use madang_cluster::Cluster;
-use madang_model::id::{LinkId, RoomId};
-use madang_model::row::{ReceiverState, SigningSecret};
+use madang_model::id::{LinkId, RoomId, UserId};
+use madang_model::row::{ReceiverState, ServerRoomRow, SigningSecret};
 use madang_rules::event::RoomEvent;
 use madang_supervision::TaskGuard;
 use parking_lot::Mutex;
@@ -54,6 +55,17 @@ pub struct WebhookRequest {
     pub room: RoomId,
     /// What happened there, oldest first.
     pub events: Vec<Arc<RoomEvent>>,
+    /// Empty for every webhook but the product's.
+    pub product: ProductNames,
+}
+
+/// What the product itself calls a room, and the users who caused its events.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ProductNames {
+    /// The room's key and custom data, as they are now.
+    pub room: ServerRoomRow,
+    /// The subjects that are known.
+    pub subjects: BTreeMap<UserId, String>,
 }
 
 /// How long things take, and how many happen at once.

@@ -4,6 +4,7 @@ mod files;
 mod identity;
 mod limits;
 mod notifications;
+mod product;
 mod safety;
 mod storage;
 mod telemetry;
@@ -22,6 +23,7 @@ pub use files::Files;
 pub use identity::{Jwt, Openid};
 pub use limits::Limits;
 pub use notifications::PushSettings;
+pub use product::ProductSettings;
 pub use safety::Safety;
 pub use storage::Storage;
 pub use telemetry::{Log, Traces};
@@ -70,6 +72,8 @@ pub struct Config {
     pub push: PushSettings,
     /// Webhooks of rooms.
     pub webhooks: Webhooks,
+    /// The product that embeds madang.
+    pub product: ProductSettings,
     /// Who is online.
     pub presence: Presence,
     /// Who is typing.
@@ -102,6 +106,7 @@ impl Config {
         Safety::SECTION,
         PushSettings::SECTION,
         Webhooks::SECTION,
+        ProductSettings::SECTION,
         Presence::SECTION,
         Typing::SECTION,
         Shedding::SECTION,

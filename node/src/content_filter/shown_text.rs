@@ -159,8 +159,7 @@ impl<'a> From<&'a OwnCommands> for ShownText<'a> {
 
 impl<'a> From<&'a PutServerUser> for ShownText<'a> {
     fn from(ask: &'a PutServerUser) -> Self {
-        let (user, name) =
-            (ask.user.as_ref().map(|user| user.as_str()), ask.name.as_ref().map(|name| name.as_str()));
+        let (user, name) = (ask.user.as_deref(), ask.name.as_ref().map(|name| name.as_str()));
         Self::new(WordUse::Profile, None, [user, name]).if_any()
     }
 }

@@ -14,7 +14,7 @@ mod upload_body;
 use actix_web::http::Method;
 use actix_web::{HttpRequest, HttpResponse, guard, web};
 use madang_model::id::{FileId, RoomId};
-use madang_protocol::operation::BotAccess;
+use madang_protocol::operation::{BotAccess, KeyRule};
 use madang_protocol::{ApiError, ErrorKind};
 use madang_service::service::caller::Caller;
 
@@ -82,14 +82,22 @@ async fn session_for(
     needed: BotAccess,
 ) -> Result<Caller, ApiError> {
     let remote = state.trusted_proxies.client(request.head());
-    let Some(token) = caller(request, remote)?.token else {
+    let mut client = caller(request, remote)?;
+    let Some(token) = client.token.take() else {
         let message = "this needs a header `Authorization: Bearer <token>`";
         return Err(ApiError::new(ErrorKind::Unauthenticated, message));
     };
-    match method.is_safe() {
-        true => operations(state)?.authenticate_for(token.expose(), &[needed]).await,
-        false => operations(state)?.authenticate_command(token.expose(), &[needed]).await,
-    }
+    let operations = operations(state)?;
+    let caller = match method.is_safe() {
+        true => operations.authenticate_for(token.expose(), Operations::ANY_TOKEN).await?,
+        false => operations.authenticate_command(token.expose(), Operations::ANY_TOKEN).await?,
+    };
+    // The only path without a room is that of the caller's own picture.
+    let (needed, rule) = match request.match_info().get("room") {
+        Some(_) => (vec![needed], KeyRule::AsUserOrOwner),
+        None => (vec![needed, BotAccess::OwnToken], KeyRule::Refused),
+    };
+    operations.acting((&caller, &client), &needed, rule).await
 }
 
 /// The room and the file in the path.

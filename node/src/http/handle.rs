@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use actix_web::http::{Method, StatusCode, header};
 use actix_web::{HttpRequest, HttpResponse, web};
+use madang_model::id::UserId;
 use madang_protocol::fields::Secret;
 use madang_protocol::operation::Access;
 use madang_protocol::{ApiError, ErrorKind, Request, Response, json};
@@ -96,22 +97,29 @@ async fn carry_out(
 
 /// Who asks: the token in the header, if there is one.
 pub(super) fn caller(http: &HttpRequest, remote: ClientAddress) -> Result<ClientCaller, ApiError> {
-    let source = RequestSource::of(http.headers());
+    let (source, as_user) = (RequestSource::of(http.headers()), as_user(http)?);
     let Some(value) = http.headers().get(header::AUTHORIZATION) else {
-        return Ok(ClientCaller { token: None, remote, source });
+        return Ok(ClientCaller { token: None, remote, source, as_user });
     };
     if value.as_bytes().trim_ascii().eq_ignore_ascii_case(b"bearer") {
         // A client that has no token yet, such as before it logs in.
-        return Ok(ClientCaller { token: None, remote, source });
+        return Ok(ClientCaller { token: None, remote, source, as_user });
     }
     let token = value.to_str().ok().and_then(|text| text.split_once(' ')).and_then(|(scheme, token)| {
         let token = token.trim();
         (scheme.eq_ignore_ascii_case("bearer") && !token.is_empty()).then_some(token)
     });
     match token {
-        Some(token) => Ok(ClientCaller { token: Some(Secret::new(token)), remote, source }),
+        Some(token) => Ok(ClientCaller { token: Some(Secret::new(token)), remote, source, as_user }),
         None => Err(ApiError::new(ErrorKind::Unauthenticated, "Authorization is not `Bearer <token>`")),
     }
+}
+
+/// The user in the header `Madang-User`. An empty one is refused: without the header a key has an owner's rights.
+fn as_user(http: &HttpRequest) -> Result<Option<UserId>, ApiError> {
+    let Some(value) = http.headers().get("Madang-User") else { return Ok(None) };
+    let user = UserId::typed(value.to_str().unwrap_or_default());
+    user.map(Some).map_err(|error| ApiError::bad_request(format!("header `Madang-User`: {error}")))
 }
 
 /// The fields in the path, as actix decoded them; ids have no character that would need more.

@@ -17,7 +17,7 @@ use actix_web::http::Method;
 use madang_protocol::accounts::{Connect, RenewToken};
 use madang_protocol::error::Problem;
 use madang_protocol::files::UploadedFile;
-use madang_protocol::operation::{Access, Schemas};
+use madang_protocol::operation::{Access, KeyRule, Schemas};
 use madang_protocol::{ErrorKind, Operation, Push};
 use serde_json::{Map, Value, json};
 use utoipa::ToSchema;
@@ -122,6 +122,9 @@ fn operation(route: &'static Route, example: Option<ApiExample>) -> Endpoint {
             .header("Idempotency-Key?", text("The `cid`, if the body has none. One of them is needed."))
             .returns(200, "a retry: the response to the first request, with `dup: true`", response),
     };
+    if operation.key_rule() != KeyRule::Refused {
+        endpoint = endpoint.for_named_user();
+    }
     endpoint = add_errors(add_fields(endpoint, route), &comment).described(comment.description);
     match example {
         Some(example) => endpoint.with_example(route.status, example),

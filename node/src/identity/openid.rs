@@ -217,6 +217,7 @@ impl OpenIdLogin {
         let VouchedUser { subject, user_name, display_name, .. } = user;
         Ok(VouchedIdentity {
             id: VouchedIdentity::id_of(&self.settings.issuer, &subject),
+            subject: Some(subject),
             user_name,
             display_name,
         })

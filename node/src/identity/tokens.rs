@@ -141,6 +141,7 @@ pub(super) fn identity(
     let subject = claims.sub.as_deref().ok_or(JwtError::Missing("sub"))?;
     Ok(VouchedIdentity {
         id: VouchedIdentity::id_of(issuer, subject),
+        subject: Some(subject.to_owned()),
         user_name: names::user_name(|name| claims.text(name), user_name_claim),
         display_name: names::display_name(|name| claims.text(name)),
     })

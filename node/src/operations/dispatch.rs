@@ -6,13 +6,13 @@ use std::time::Instant;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_protocol::accounts::ClientLimits;
-use madang_protocol::operation::{Access, BotAccess, for_each_operation};
+use madang_protocol::operation::{Access, BotAccess, KeyRule, for_each_operation};
 use madang_protocol::staff::tunables::ConfiguredSettings;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
-use super::access::{check_access, check_source};
+use super::access::{acting_caller, check_access, check_source};
 use super::{accounts, errors, sending, server, tunables, web_previews, webhooks};
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
@@ -71,6 +71,9 @@ pub struct Operations {
 pub(super) type ResponseFuture = BoxFuture<'static, Result<Response, ApiError>>;
 
 impl Operations {
+    /// What every token and key has.
+    pub const ANY_TOKEN: &'static [BotAccess] = &[BotAccess::Any, BotAccess::AnyKey];
+
     /// Puts the parts together.
     pub fn new(parts: OperationParts) -> Self {
         Self {
@@ -132,6 +135,18 @@ impl Operations {
         let caller = self.authenticate_for(token, needed).await?;
         let checked = self.service.check_before_command(&caller, began).await;
         checked.map(|()| caller).map_err(|error| errors::api_error(Operation::Connect, &error))
+    }
+
+    /// The caller as whom an HTTP request runs, after its token was checked for [`Self::ANY_TOKEN`]. Errors: the token may not
+    /// do this.
+    pub async fn acting(
+        &self,
+        (caller, client): (&Caller, &ClientCaller),
+        needed: &[BotAccess],
+        rule: KeyRule,
+    ) -> Result<Caller, ApiError> {
+        let caller = check_source(caller.clone(), client.source)?;
+        acting_caller(&self.service, (&caller, client.as_user.clone()), (needed, rule)).await
     }
 
     /// The error for a request on an open connection whose session has no lease.
@@ -260,20 +275,24 @@ macro_rules! define {
 for_each_operation!(define);
 
 impl Dispatch for Operations {
-    fn dispatch(&self, caller: ClientCaller, request: Request) -> ResponseFuture {
-        let Some(token) = caller.token.filter(|_| request.operation().access() != Access::Public) else {
+    fn dispatch(&self, mut client: ClientCaller, request: Request) -> ResponseFuture {
+        let Some(token) = client.token.take().filter(|_| request.operation().access() != Access::Public)
+        else {
             return self.handle_public(request);
         };
-        let (operations, source) = (self.clone(), caller.source);
+        let operations = self.clone();
         async move {
             let (operation, began) = (request.operation(), Instant::now());
+            let caller = match operation.only_reads() {
+                true => operations.authenticate_for(token.expose(), Self::ANY_TOKEN).await?,
+                false => operations.authenticate_command(token.expose(), Self::ANY_TOKEN).await?,
+            };
+            let acting =
+                operations.acting((&caller, &client), operation.bots(), operation.key_rule()).await?;
+            let response = operations.run(acting, request).await?;
             if !operation.only_reads() {
-                let caller = operations.authenticate_command(token.expose(), operation.bots()).await?;
-                return operations.run(check_source(caller, source)?, request).await;
+                return Ok(response);
             }
-            let caller = operations.authenticate_for(token.expose(), operation.bots()).await?;
-            let caller = check_source(caller, source)?;
-            let response = operations.run(caller.clone(), request).await?;
             let checked = operations.service.check_after_read(&caller, began).await;
             checked.map(|()| response).map_err(|error| errors::api_error(operation, &error))
         }

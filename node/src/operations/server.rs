@@ -19,9 +19,15 @@ pub(super) async fn user(
             what: "field `issuer`: this server has two issuers, `jwt.issuer` and `openid.issuer`: name one"
                 .into(),
         })?;
+    if !operations.issuers.has(issuer) {
+        let what = "field `issuer`: it is neither `jwt.issuer` nor `openid.issuer`, so no token would log in as this user: \
+                    set the issuer first, and write it exactly as in the settings";
+        return Err(ServiceError::BadRequest { what: what.into() });
+    }
     let identity = VouchedIdentity {
         id: VouchedIdentity::id_of(issuer, &subject),
-        user_name: user.map(|user| user.to_string()),
+        subject: Some(subject),
+        user_name: user,
         display_name: name.map(DisplayName::into_string),
     };
     operations.service.server_user(caller, &identity, custom).await

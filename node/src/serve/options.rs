@@ -248,6 +248,7 @@ pub(super) fn service(config: &Config) -> ServiceOptions {
         history_page_max: usize::try_from(limits.history_page_max).unwrap_or(usize::MAX),
         history_bytes_max: HISTORY_BYTES_MAX,
         people_list: config.safety.people_list,
+        system_name: config.product.name.clone(),
         sign_up: match config.auth.sign_up {
             SignUpRule::Open => SignUpBy::Open,
             SignUpRule::Invited => SignUpBy::Invited,

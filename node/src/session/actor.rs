@@ -165,8 +165,12 @@ impl SessionShared {
             }
             SessionEffect::Welcome { id, caller, cursor } => self.welcome(Some(id), caller, cursor),
             SessionEffect::RunPublic { id, request } => {
-                let caller =
-                    ClientCaller { token: None, remote: self.link.remote(), source: self.link.source() };
+                let caller = ClientCaller {
+                    token: None,
+                    remote: self.link.remote(),
+                    source: self.link.source(),
+                    as_user: None,
+                };
                 let answer = self.parts.public.dispatch(caller, request);
                 self.answer(id, answer, AfterAnswer::Continue, None);
             }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use madang_protocol::custom::Custom;
 use madang_protocol::messages::Event;
 use madang_service::notifications::PushOutcome;
 use madang_service::service::responses;
@@ -28,6 +29,10 @@ struct EventNotice {
 struct EventNoticeData {
     webhook: String,
     room: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room_key: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room_custom: Option<Custom>,
     events: Vec<Event>,
 }
 
@@ -51,11 +56,15 @@ impl WebhookSender {
 
     /// The signed request. Errors: its address is not allowed.
     pub(super) fn call(&self, request: WebhookRequest) -> Result<RequestBuilder, PushOutcome> {
-        let WebhookRequest { address, secret, id, webhook, room, events } = request;
+        let WebhookRequest { address, secret, id, webhook, room, events, product } = request;
+        let with_subject =
+            |event: Event| Event { subject: product.subjects.get(&event.user).cloned(), ..event };
         let data = EventNoticeData {
             webhook: webhook.to_string(),
             room: room.to_string(),
-            events: events.iter().map(|event| responses::event(event)).collect(),
+            room_key: product.room.key.clone(),
+            room_custom: product.room.custom.as_ref().and_then(|custom| Custom::stored(&custom.0)),
+            events: events.iter().map(|event| with_subject(responses::event(event))).collect(),
         };
         let body = serde_json::to_string(&EventNotice { r#type: "room.events", data });
         let body = body.map_err(|error| answer::refused(error.to_string()))?;

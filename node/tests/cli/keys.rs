@@ -91,7 +91,7 @@ fn wrong_scopes_names_and_ids_change_nothing() {
     let node = Keys::start();
     let rows: [(&[&str], i32, &str); 5] = [
         (&["create", "shop"], 2, "--scopes"),
-        (&["create", "shop", "--scopes", "read"], 2, "webhook"),
+        (&["create", "shop", "--scopes", "admin"], 2, "webhook"),
         (&["create", " ", "--scopes", "send"], 2, "one line"),
         (&["revoke", "shop"], 2, "`madang key list`"),
         (&["revoke", "01K9ZZZZZZZZZZZZZZZZZZZZZZ"], 1, "01K9ZZZZZZZZZZZZZZZZZZZZZZ"),

@@ -58,6 +58,7 @@ mod safety;
 mod saved;
 mod search;
 mod sending;
+mod server_as_member;
 mod server_keys;
 mod server_rooms;
 mod splits;

@@ -178,6 +178,20 @@ async fn an_answer_is_the_reply_within_the_filter_and_two_bots_do_not_talk_for_e
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_product_gets_the_key_and_the_data_of_the_room_and_the_subject_of_the_user() {
+    let node = TestNode::start_with(settings).await;
+    let mut shop = connected(&node, &issue(&node, "shop", &BotScope::OF_KEYS).await.token).await;
+    shop.ask("server_user", json!({ "subject": "4711", "user": "buyer" })).await;
+    let mut program = HearingProgram::of(&mut shop, PushService::start(echo).await).await;
+    let order = json!({ "key": "order-7", "title": "Order", "members": ["buyer"], "custom": { "order": 7 } });
+    shop.ask("server_room", order).await;
+    let data = program.service.next().await.json()["data"].take();
+    assert_eq!((&data["room_key"], &data["room_custom"]), (&json!("order-7"), &json!({ "order": 7 })));
+    let joined = data["events"].as_array().unwrap().iter().find(|event| event["kind"] == "joined").unwrap();
+    assert_eq!((&joined["user"], &joined["subject"]), (&json!("buyer"), &json!("4711")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_product_hears_every_room_replies_as_the_system_and_its_webhook_ends_with_its_key() {
     let node = TestNode::start_with(settings).await;
     let (mut root, _jun) = (node.newcomer("root").await, node.newcomer("jun").await);

@@ -27,7 +27,7 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     revoke_sign_up_invitation audit accounts account all_rooms inspect_room archive_any_room unarchive_any_room tunables \
     tune bots delete_bot bot_tokens revoke_bot_token webhooks delete_webhook listeners presence set_presence typing \
     unsave_message saved_messages server_keys revoke_server_key server_user server_room server_set_room commands \
-    my_webhook delete_my_webhook ask_to_stop";
+    server_rooms my_webhook delete_my_webhook ask_to_stop";
 
 /// The table of `docs/security.md` whose header begins so, with its header.
 fn table(first: &str) -> Vec<Vec<String>> {

@@ -90,7 +90,7 @@ pub(crate) async fn node_with_issuer() -> TestNode {
 }
 
 /// A device with the product's token for a subject.
-async fn device(node: &TestNode, subject: &str) -> Client {
+pub(crate) async fn device(node: &TestNode, subject: &str) -> Client {
     connected(node, &Issuer::new(Algorithm::HS256).token(subject)).await
 }
 

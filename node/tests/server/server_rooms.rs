@@ -104,7 +104,7 @@ async fn members_come_and_go_without_an_invitation_but_bans_limits_and_direct_ro
         assert_eq!(shop.refused(operation, json!({ "room": direct, "user": "jun" })).await, "conflict");
     }
     let third = json!({ "title": "one too many", "members": ["minji"] });
-    refuses(&mut shop, ("server_room", third), "too_large", "list of rooms").await;
+    refuses(&mut shop, ("server_room", third), "too_large", "list of rooms of minji").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

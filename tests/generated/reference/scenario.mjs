@@ -189,15 +189,17 @@ async function bots({ call, show, minji, jun, room, site }) {
 
 async function products(story) {
   const { show, node } = story;
-  const key = await node.operate('key', 'create', 'shop', '--scopes', 'users,rooms,send');
+  const key = await node.operate('key', 'create', 'shop', '--scopes', 'users,rooms,send,read,accounts');
   const shop = { token: key.trim() };
   await show(shop, 'server_user', { subject: '4711', user: 'hana', name: 'Hana' });
   const order = { key: 'order-7', title: 'Order 7', members: ['hana'], custom: { order: 7 } };
   const { room } = await show(shop, 'server_room', order);
   await show(shop, 'server_set_room', { room, custom: { order: 7, paid: true } });
+  await show(shop, 'server_rooms', { field: 'order', value: '7' });
   await show(shop, 'server_add_member', { room, user: 'jun', role: 'moderator' });
   await show(shop, 'server_send', { room, cid: 'paid', text: 'Order 7 is paid.' });
   await show(shop, 'server_remove_member', { room, user: 'jun' });
+  await show(shop, 'server_delete_user', { user: 'hana' });
 }
 
 async function staff({ call, show, node, minji, jun, ara, hiking: room }) {

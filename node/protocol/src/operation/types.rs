@@ -48,7 +48,8 @@ use super::super::rooms::{
 };
 use super::super::search::{FoundMessages, SearchMessages};
 use super::super::server::{
-    AddServerMember, MakeServerRoom, OfServerKey, PutServerUser, ServerKeys, ServerSend, SetServerRoom,
+    AddServerMember, MakeServerRoom, OfServerKey, PutServerUser, ServerKeys, ServerRoomsPage, ServerSend,
+    SetServerRoom,
 };
 use super::super::staff::accounts::{
     AccountWithSessions, Accounts, EndSession, FindAccounts, RenewedPassword,
@@ -79,7 +80,8 @@ pub enum Access {
     Ordered,
 }
 
-/// What a bot's token or a server key needs for an operation. Keys can use only what names something for them.
+/// What a bot's token or a server key needs for an operation. Keys can use what names something for them, and what
+/// [`KeyRule`] allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BotAccess {
     /// Any token will do.
@@ -104,6 +106,38 @@ pub enum BotAccess {
     KeySend,
     /// A server key needs the scope `webhook`.
     KeyWebhook,
+    /// A server key needs the scope `read`.
+    KeyRead,
+    /// A server key needs the scope `accounts`.
+    KeyAccounts,
+    /// It is about the caller's own session or account, so a server key cannot run it for another.
+    OwnToken,
+    /// It needs a real member, so a server key cannot run it as the room's owner.
+    AsUser,
+}
+
+/// As whom a server key can run an ordinary operation. It needs [`BotScope::for_keys`] of each scope that a bot needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeyRule {
+    /// As nobody.
+    Refused,
+    /// As the user whom the request names in the header `Madang-User`.
+    AsUser,
+    /// The same, or without the header as the owner of a room that a key has made.
+    AsUserOrOwner,
+}
+
+impl KeyRule {
+    /// The rule for a route: `needed` is what a bot needs, and `path` the route's pattern.
+    pub fn of(needed: &[BotAccess], path: &str) -> Self {
+        if needed.contains(&BotAccess::OwnToken) || needed.iter().all(|access| access.scope().is_none()) {
+            Self::Refused
+        } else if path.contains("{room}") && !needed.contains(&BotAccess::AsUser) {
+            Self::AsUserOrOwner
+        } else {
+            Self::AsUser
+        }
+    }
 }
 
 impl BotAccess {
@@ -124,6 +158,8 @@ impl BotAccess {
             Self::KeyRooms => Some(BotScope::Rooms),
             Self::KeySend => Some(BotScope::Send),
             Self::KeyWebhook => Some(BotScope::Webhook),
+            Self::KeyRead => Some(BotScope::Read),
+            Self::KeyAccounts => Some(BotScope::Accounts),
             _ => None,
         }
     }
@@ -223,6 +259,11 @@ macro_rules! define {
             /// What a bot's token or a server key needs for it: all of these.
             pub const fn bots(self) -> &'static [BotAccess] {
                 match self { $($( Self::$op => &[BotAccess::$bots $(, BotAccess::$also)*], )*)* }
+            }
+
+            /// As whom a server key can run it.
+            pub fn key_rule(self) -> KeyRule {
+                KeyRule::of(self.bots(), match self { $($( Self::$op => stringify!($route), )*)* })
             }
 
             /// Which rate limit counts it.

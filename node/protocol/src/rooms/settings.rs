@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::custom::Custom;
 use crate::fields::{RetentionDays, RetentionMessages};
 use crate::is_zero;
 use crate::json::Fields;
@@ -159,4 +160,7 @@ pub struct Changed {
     /// The retention limits that the room itself has set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retention: Option<KeptMessages>,
+    /// The new custom data, which replaces the old.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub custom: Option<Custom>,
 }

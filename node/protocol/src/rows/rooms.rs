@@ -4,6 +4,7 @@ use madang_model::id::RoomId;
 use madang_model::row::{self, Feature, Retention, Right, RoomChange, Switch};
 
 use super::{room_picture_path, same_variants, switch};
+use crate::custom::Custom;
 use crate::rooms::moderation::SetRoom;
 use crate::rooms::settings::{
     Changed, Features, FeaturesChange, KeptMessages, RetentionChange, Rights, RightsChange,
@@ -38,6 +39,7 @@ impl From<SetRoom> for RoomChange {
                 days: days.map_or(0, |days| days.get()),
                 messages: messages.map_or(0, |messages| messages.get()),
             }),
+            custom: None,
         }
     }
 }
@@ -45,8 +47,17 @@ impl From<SetRoom> for RoomChange {
 impl Changed {
     /// What changed in a room, as its event shows it.
     pub fn new(room: RoomId, change: RoomChange) -> Self {
-        let RoomChange { title, topic, picture, features, rights, slow_mode_s, places_max, retention } =
-            change;
+        let RoomChange {
+            title,
+            topic,
+            picture,
+            features,
+            rights,
+            slow_mode_s,
+            places_max,
+            retention,
+            custom,
+        } = change;
         let mut switched = FeaturesChange::default();
         for (feature, to) in &features {
             *feature_field(&mut switched, *feature) = Some(*to == Switch::On);
@@ -59,7 +70,19 @@ impl Changed {
         let rights = (!rights.is_empty()).then_some(given);
         let retention = retention.map(KeptMessages::from);
         let picture_path = picture.as_deref().and_then(|picture| room_picture_path(room, picture));
-        Self { title, topic, picture, picture_path, features, rights, slow_mode_s, places_max, retention }
+        let custom = custom.and_then(|custom| Custom::stored(&custom.0));
+        Self {
+            title,
+            topic,
+            picture,
+            picture_path,
+            features,
+            rights,
+            slow_mode_s,
+            places_max,
+            retention,
+            custom,
+        }
     }
 }
 

@@ -140,6 +140,13 @@ fn server_act(name: String, act: ServerAct, about: (Option<RoomId>, Option<UserI
         ServerAct::MessageFinished => KeyDeed::Finished,
         ServerAct::WebhookSet => KeyDeed::WebhookSet,
         ServerAct::WebhookRemoved => KeyDeed::WebhookDeleted,
+        ServerAct::MessageChanged => KeyDeed::MessageChanged,
+        ServerAct::MessageDeleted => KeyDeed::MessageDeleted,
+        ServerAct::RoomDeleted => KeyDeed::RoomDeleted,
+        ServerAct::MemberRestricted => KeyDeed::MemberRestricted,
+        ServerAct::UserSuspended => KeyDeed::UserSuspended,
+        ServerAct::UserRestored => KeyDeed::UserRestored,
+        ServerAct::UserDeleted => KeyDeed::UserDeleted,
     };
     let (room, user, seq) = about;
     Act::Server { name, deed: action, room, user, seq }

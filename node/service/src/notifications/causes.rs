@@ -111,9 +111,10 @@ impl<'a> Causes<'a> {
                 return self.in_room(entry, room, least).await;
             }
             Subject::Reports => return Ok(Some(InboxCause { entry: entry.clone(), message: None })),
-            Subject::Invitation(room) => {
-                self.membership(room).await?.map(|(_, member)| member.state == MemberState::Invited)
-            }
+            Subject::Invitation(room) => self
+                .membership(room)
+                .await?
+                .map(|(_, member)| concerned::is_open_invitation(&member, &entry.by, entry.seq)),
             Subject::ContactRequest(other) => match self.relation(other).await? {
                 Relation::RequestReceived => Some(true),
                 Relation::Contact => Some(false),

@@ -99,7 +99,7 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
         }
         EventBody::Invited { target } => {
             let member = reader.member(&event.room, target).await?;
-            let is_open = member.is_some_and(|row| row.state == MemberState::Invited);
+            let is_open = member.is_some_and(|row| is_open_invitation(&row, &event.row.user, event.seq));
             found.notices.extend(is_open.then(|| invitation(event, target)));
         }
         // The first members are invited with the room, without events of their own.
@@ -342,6 +342,12 @@ pub(super) async fn author(
     seq: u64,
 ) -> Result<Option<UserId>, ClusterError> {
     Ok(reader.event(room, seq).await?.map(|event| event.row.user.clone()))
+}
+
+/// Whether the invitation at `seq` still concerns its user. With one of the system the user has joined at once, and it is open
+/// until the user reads the room.
+pub(super) fn is_open_invitation(member: &MemberRow, by: &UserId, seq: u64) -> bool {
+    member.state == MemberState::Invited || (by.is_server() && member.read_seq <= seq)
 }
 
 fn invitation(event: &RoomEvent, user: &UserId) -> UserNotice {

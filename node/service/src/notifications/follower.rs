@@ -261,7 +261,11 @@ impl NotificationsShared {
         // It may be marked as unread again by now.
         let unread = |event: &RoomEvent, mut notices: Vec<UserNotice>| {
             let moves = |notice: &UserNotice| gathered.reads.get(&(notice.to.clone(), event.room));
-            notices.retain(|notice| !moves(notice).is_some_and(|moves| concerned::is_read_by(moves, event)));
+            // Joining answers an invitation, but not one with which the system has added the user.
+            if !matches!(event.row.body, EventBody::Invited { .. }) || !event.row.user.is_server() {
+                notices
+                    .retain(|notice| !moves(notice).is_some_and(|moves| concerned::is_read_by(moves, event)));
+            }
             notices
         };
         let mut notices = Vec::new();

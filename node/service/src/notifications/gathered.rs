@@ -80,10 +80,12 @@ impl GatheredFeed for GatheredEvents {
 impl GatheredEvents {
     /// Adds an event. Those of a room must come in their order.
     pub(super) fn keep(&mut self, event: &Arc<RoomEvent>) {
-        // Whoever writes in a room has read it, and who answers an invitation needs it no more. With a forward the marker may
+        // Whoever writes in a room has read it, and who answers an invitation needs it no more. With a forward, or a server's message, the marker may
         // have moved along, past a reaction.
         let has_read = match &event.row.body {
-            EventBody::Message { extra, .. } => Some(extra.as_deref().is_none_or(Extra::reads_room)),
+            EventBody::Message { extra, .. } => Some(
+                extra.as_deref().is_none_or(|extra: &Extra| extra.reads_room() && extra.server.is_none()),
+            ),
             body => matches!(body, EventBody::Joined | EventBody::Left).then_some(true),
         };
         if let Some(has_read) = has_read.filter(|_| !event.row.body.is_imported()) {

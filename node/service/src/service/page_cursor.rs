@@ -108,6 +108,16 @@ impl PageCursor for DirectoryEntry {
     }
 }
 
+impl PageCursor for RoomId {
+    fn write(&self) -> Vec<u8> {
+        self.0.to_vec()
+    }
+
+    fn read(bytes: &mut &[u8]) -> Option<Self> {
+        take(bytes).map(Self)
+    }
+}
+
 impl PageCursor for UserId {
     fn write(&self) -> Vec<u8> {
         self.as_str().into()

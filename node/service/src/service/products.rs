@@ -2,7 +2,9 @@
 //!
 //! Each command carries the key's name, and the rules write the audit log with it.
 
+mod acting;
 pub(crate) mod keys;
+pub(crate) mod room_terms;
 pub(crate) mod rooms;
 mod send;
 mod users;

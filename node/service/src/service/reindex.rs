@@ -1,21 +1,26 @@
 //! Updates the search index for users and open rooms that were stored by a build with other normalization
 //! rules: an older release, or one with older Unicode tables. The leader of each shard scans it once, slowly,
-//! and writes only what has changed.
+//! and writes only what has changed. In the same way it lists the rooms that server keys have made before format 12.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use madang_cluster::{Cluster, DirectoryEntry, Name};
+use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{Op, ReindexOp};
 use madang_supervision::TaskGuard;
 use tokio::time::sleep;
 
 use super::ServiceError;
+use super::products::room_terms::terms_of;
 use super::search_names::Folding;
 
 /// How often the task checks whether there is a shard to scan.
 const TURN: Duration = Duration::from_secs(1);
+/// So many turns after the switch to format 12 the shards are scanned once more, for the rooms that other nodes have made or
+/// changed before they learned of the switch.
+const AGAIN_AFTER_TURNS: u32 = 60;
 /// Names in one read.
 const NAMES_AT_ONCE: usize = 256;
 /// The pause between two reads.
@@ -35,9 +40,16 @@ impl Reindexing {
 }
 
 async fn run(cluster: Cluster) {
-    let mut done = BTreeSet::new();
+    let (mut done, mut since_switch) = (BTreeSet::new(), None::<u32>);
     loop {
         sleep(TURN).await;
+        since_switch = match cluster.supports(Since::KeysAsMembers) {
+            true => since_switch.map(|turns| turns.saturating_add(1)),
+            false => Some(0),
+        };
+        if matches!(since_switch, Some(1 | AGAIN_AFTER_TURNS)) {
+            done.clear();
+        }
         let folding = Folding::of(cluster.format_version());
         if folding == Folding::Small {
             continue;
@@ -62,6 +74,9 @@ struct ShardScan<'a> {
 
 impl ShardScan<'_> {
     async fn whole(&self) -> Result<(), ServiceError> {
+        if self.cluster.supports(Since::KeysAsMembers) {
+            self.server_rooms().await?;
+        }
         let mut last: Option<Name> = None;
         loop {
             let names =
@@ -86,6 +101,27 @@ impl ShardScan<'_> {
             }
             let Some(end) = rooms.into_iter().nth(NAMES_AT_ONCE - 1) else { return Ok(()) };
             last = Some(end);
+            sleep(PAUSE).await;
+        }
+    }
+
+    /// Lists the rooms of keys whose terms are missing or outdated.
+    async fn server_rooms(&self) -> Result<(), ServiceError> {
+        let mut last = None;
+        loop {
+            let rows = self.cluster.reader(self.shard).await?.server_rooms(last, NAMES_AT_ONCE).await?;
+            last = rows.get(NAMES_AT_ONCE - 1).map(|(room, _)| *room);
+            let mut filing = Vec::new();
+            for (room, row) in rows {
+                let terms = terms_of(row.custom.as_ref());
+                if row.is_ownerless && row.terms != terms {
+                    filing.push(self.file(ReindexOp::ServerRoom { room, custom: row.custom, terms }));
+                }
+            }
+            futures_util::future::try_join_all(filing).await?;
+            if last.is_none() {
+                return Ok(());
+            }
             sleep(PAUSE).await;
         }
     }

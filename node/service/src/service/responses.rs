@@ -34,7 +34,18 @@ pub(super) fn profile(profile: ProfileView) -> Profile {
     let picture = picture_path(&user, picture);
     let (bot, without_password) = (owner.is_some(), false);
     let custom = custom.as_deref().and_then(Custom::stored);
-    Profile { user, display_name, created_ms, deleted, picture, bot, owner, without_password, custom }
+    Profile {
+        user,
+        display_name,
+        created_ms,
+        deleted,
+        picture,
+        bot,
+        owner,
+        without_password,
+        custom,
+        subject: None,
+    }
 }
 
 /// A room, for operations that a bot or a server key may use without the scope `read`. Without that scope, messages and the

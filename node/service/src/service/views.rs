@@ -76,6 +76,10 @@ impl ShardReaders {
     pub(crate) async fn room(&self, user: &UserId, room: &RoomId) -> Result<RoomView, ServiceError> {
         let reader = self.of_room(room).await?;
         let (room_row, member_row) = self.visible_room(user, room).await?;
+        if user.is_server() {
+            let last = newest_message(reader, room, &room_row).await?;
+            return Ok(RoomView { last, ..self.room_for_server(room).await? });
+        }
         let my = match member_row {
             Some(row) => {
                 let set = self.of_user(user).await?.user_room(user, room).await?;
@@ -131,7 +135,7 @@ impl ShardReaders {
         }
     }
 
-    /// The room as a server sees it: without messages, which no key reads.
+    /// The room as a server sees it: without messages, and without a membership.
     pub(super) async fn room_for_server(&self, room: &RoomId) -> Result<RoomView, ServiceError> {
         let reader = self.of_room(room).await?;
         let room_row = reader.room(room).await?.filter(|row| row.life != RoomLife::Deleted);
@@ -190,7 +194,7 @@ impl ShardReaders {
 
     /// A room's row, and the user's row in it. Errors: [`ServiceError::NoRoom`] if the user may not see the
     /// room. Users who are not members see only open rooms, banned users not even those, and nobody sees a
-    /// deleted room.
+    /// deleted room. Server keys stand as the owner of the rooms that keys have made, and see no others.
     pub(super) async fn visible_room(
         &self,
         user: &UserId,
@@ -199,6 +203,10 @@ impl ShardReaders {
         let reader = self.of_room(room).await?;
         let room_row = reader.room(room).await?.filter(|row| row.life != RoomLife::Deleted);
         let room_row = room_row.ok_or(ServiceError::NoRoom(*room))?;
+        if user.is_server() {
+            let standing = reader.server_room(room).await?.and_then(|row| row.standing_of_keys(&room_row));
+            return Ok((room_row, Some(standing.ok_or(ServiceError::NoRoom(*room))?)));
+        }
         let member_row = reader.member(room, user).await?;
         if member_row.is_none() {
             let now_ms = self.now_ms();

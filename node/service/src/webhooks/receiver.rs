@@ -147,7 +147,15 @@ impl WebhookReceiver {
             let (address, secret, webhook, room) = (row.address.clone(), row.secret, self.webhook, self.room);
             let id = format!("{webhook}-{}", from.done_seq + 1);
             let _pending = shared.pending(&events, &row.state);
-            let request = WebhookRequest { address, secret, id, webhook, room, events };
+            let request = WebhookRequest {
+                address,
+                secret,
+                id,
+                webhook,
+                room,
+                events,
+                product: super::ProductNames::default(),
+            };
             shared.judge(shared.gateway.post(request).await)
         };
         drop(place);

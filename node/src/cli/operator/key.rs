@@ -63,6 +63,14 @@ pub(in crate::cli) enum GivenScope {
     Send,
     /// Set a webhook that receives the events of all rooms, including direct rooms
     Webhook,
+    /// Read as any user of the product or as the owner of the keys' rooms, and list these rooms
+    Read,
+    /// Send, edit and upload in the same two ways
+    Write,
+    /// Manage and moderate rooms in the same two ways
+    Moderate,
+    /// Look up, suspend and delete the product's users
+    Accounts,
 }
 
 impl From<GivenScope> for BotScope {
@@ -72,6 +80,10 @@ impl From<GivenScope> for BotScope {
             GivenScope::Rooms => Self::Rooms,
             GivenScope::Send => Self::Send,
             GivenScope::Webhook => Self::Webhook,
+            GivenScope::Read => Self::Read,
+            GivenScope::Write => Self::Write,
+            GivenScope::Moderate => Self::Moderate,
+            GivenScope::Accounts => Self::Accounts,
         }
     }
 }

@@ -105,6 +105,14 @@ impl Endpoint {
         self.parameter("header", name, schema)
     }
 
+    /// A server key can run it as a user.
+    pub(super) fn for_named_user(self) -> Self {
+        self.header(
+            "Madang-User?",
+            super::schema::text("Only with a server key: the user of the product as whom it acts."),
+        )
+    }
+
     /// Its body, by media type.
     pub(super) fn takes<const N: usize>(self, body: [(&str, Value); N]) -> Self {
         Self { request_body: Some(json!({ "required": true, "content": content(body) })), ..self }

@@ -14,11 +14,13 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
     let signed = || text("A part of a signed address.");
     let mut endpoints = vec![
         Endpoint::new("POST", "/v1/rooms/{room}/files", "upload_file")
+            .for_named_user()
             .about(FILES, "Uploads a small file to a room. A message then refers to it in `content.file`.")
             .query("name?", text("Its name for people."))
             .takes([(BYTES, binary())])
             .returns(201, "done", [(JSON, named("UploadedFile"))]),
         Endpoint::new("GET", "/v1/rooms/{room}/files/{file}", "download_file")
+            .for_named_user()
             .about(FILES, "A file of a room. `file_addresses` returns paths that need no token.")
             .or_without_bearer()
             .query("size?", word("The size of a picture.", &["small", "large", "original"]))
@@ -66,6 +68,7 @@ fn room_pictures() -> [Endpoint; 2] {
     const ROOMS: &str = Operation::SetRoom.chapter();
     [
         Endpoint::new("PUT", "/v1/rooms/{room}/picture", "set_room_picture")
+            .for_named_user()
             .about(ROOMS, "Sets a room's picture: JPEG, PNG, GIF or WebP. A small version is kept.")
             .takes([(BYTES, binary())])
             .returns(200, "done", [(JSON, named("Room"))]),
@@ -88,18 +91,18 @@ fn tus() -> [Endpoint; 6] {
     [
         describe(UPLOADS, "describe_uploads"),
         describe(UPLOAD, "describe_upload"),
-        Endpoint::new("POST", UPLOADS, "begin_upload")
+        Endpoint::new("POST", UPLOADS, "begin_upload").for_named_user()
             .about(FILES, "Begins a resumable upload with tus.")
             .header("Tus-Resumable", version())
             .header("Upload-Length", number("The size of the file in bytes."))
             .header("Upload-Metadata?", text("`filename` and `filetype`, each with its value in base64."))
             .returns(201, "`Location` is the path of the upload", []),
-        Endpoint::new("HEAD", UPLOAD, "upload_offset").about(FILES, "Returns how many bytes of an upload the node has.").returns(
+        Endpoint::new("HEAD", UPLOAD, "upload_offset").for_named_user().about(FILES, "Returns how many bytes of an upload the node has.").returns(
             200,
             "see `Upload-Offset`; once it is complete, `Madang-File` has the `UploadedFile`",
             [],
         ),
-        Endpoint::new("PATCH", UPLOAD, "continue_upload")
+        Endpoint::new("PATCH", UPLOAD, "continue_upload").for_named_user()
             .about(FILES, "Appends the body, of type `application/offset+octet-stream`, to an upload. Use a tus client.")
             .header("Tus-Resumable", version())
             .header("Upload-Offset", number("How many bytes the upload has."))
@@ -109,7 +112,7 @@ fn tus() -> [Endpoint; 6] {
                 "see `Upload-Offset`; once it is complete, `Madang-File` has the `UploadedFile`",
                 [],
             ),
-        Endpoint::new("DELETE", UPLOAD, "remove_upload")
+        Endpoint::new("DELETE", UPLOAD, "remove_upload").for_named_user()
             .about(FILES, "Cancels an upload.")
             .header("Tus-Resumable", version())
             .returns(204, "done", []),

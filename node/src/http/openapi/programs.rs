@@ -67,6 +67,8 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
     let events = [
         ("webhook", text("The id of the webhook.")),
         ("room", text("The room.")),
+        ("room_key?", text("Only for the product's webhook: the room's `key`.")),
+        ("room_custom?", named("Custom")),
         ("events", list("In order, without gaps.", named("Event"))),
     ];
     let question = [

@@ -1,7 +1,7 @@
 //! The comment of a row in the table of operations, split into what the document says about the operation.
 
 use madang_model::row::BotScope;
-use madang_protocol::operation::{Access, BotAccess};
+use madang_protocol::operation::{Access, BotAccess, KeyRule};
 use madang_protocol::{ErrorKind, Operation};
 
 /// The errors that every operation can return. A row lists one only to say when it occurs.
@@ -66,10 +66,19 @@ fn callers(operation: Operation, users: &str) -> String {
         true => "Bots cannot call it.".to_owned(),
         false => format!("A bot needs {}.", scopes(access, BotAccess::scope)),
     };
-    match access.iter().any(|access| access.admits_keys()) {
-        true => format!("{users} {bots} A server key needs {key_scopes}."),
-        false => format!("{users} {bots}"),
-    }
+    let keys = match access.iter().any(|access| access.admits_keys()) {
+        true => format!(" A server key needs {key_scopes}."),
+        false => String::new(),
+    };
+    let by_rule = scopes(access, |access| access.scope().map(BotScope::for_keys));
+    let acting = match operation.key_rule() {
+        KeyRule::Refused => String::new(),
+        KeyRule::AsUser => format!(" A server key with {by_rule} calls it as a user."),
+        KeyRule::AsUserOrOwner => {
+            format!(" A server key with {by_rule} calls it as a user or as the room's owner.")
+        }
+    };
+    format!("{users} {bots}{keys}{acting}")
 }
 
 fn scopes(access: &[BotAccess], scope_of: fn(BotAccess) -> Option<BotScope>) -> String {

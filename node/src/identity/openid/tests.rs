@@ -118,6 +118,7 @@ async fn a_login_that_began_at_one_node_ends_at_another() {
     let user = here.vouched(&cookie, now_ms()).unwrap();
     let expected = VouchedIdentity {
         id: VouchedIdentity::id_of(&provider.address, "7"),
+        subject: Some("7".to_owned()),
         user_name: Some("minji".to_owned()),
         display_name: Some("민지".to_owned()),
     };

@@ -79,7 +79,10 @@ async fn check_costs(cluster: SimCluster, table: &Table) {
     let caller = Caller::new(cluster.any().url()).await;
     let mut counts = Vec::new();
     for (world, size) in [("a", table.size), ("b", TIMES * table.size)] {
-        let (operator, scopes) = (cluster.operator(), BotScope::OF_KEYS.into_iter().collect());
+        let (operator, scopes) = (
+            cluster.operator(),
+            BotScope::OF_KEYS.into_iter().chain([BotScope::Read, BotScope::Accounts]).collect(),
+        );
         let key = create_key(&operator, format!("shop-{world}"), scopes).await.unwrap().unwrap();
         let saved = json!({ "w": world, "site": site, "shop": { "token": key.token } });
         let mut round = Round { cluster, caller: &caller, size, saved };

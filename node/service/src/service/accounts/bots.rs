@@ -230,7 +230,7 @@ impl Service {
         if scopes.is_some() {
             self.check_bot_is_on(&user).await?;
         }
-        Ok(Caller { user, session, scopes, token_until_ms: None })
+        Ok(Caller { user, session, scopes, token_until_ms: None, key: None })
     }
 
     /// Refuses whoever does not own the bot, as if there were none.

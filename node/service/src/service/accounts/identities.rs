@@ -36,6 +36,8 @@ const SESSION: &[u8] = b"madang session of an identity 1";
 pub struct VouchedIdentity {
     /// Who it is.
     pub id: IdentityId,
+    /// The issuer's id of the user. `None` for an imported one.
+    pub subject: Option<String>,
     /// What the issuer calls the user. Only a new account gets its user name from it.
     pub user_name: Option<String>,
     /// The name to show. Only a new account gets it.
@@ -108,7 +110,8 @@ impl Service {
     /// of a user creates the account.
     pub async fn authenticate_device(&self, token: &DeviceToken) -> Result<Caller, ServiceError> {
         let (identity, session, known) = (&token.identity, token.session(), &self.0.identities);
-        let caller = |user| Caller { user, session, scopes: None, token_until_ms: Some(token.until_ms) };
+        let caller =
+            |user| Caller { user, session, scopes: None, token_until_ms: Some(token.until_ms), key: None };
         self.check_format(Since::ManagedAccounts)?;
         if let Some(refusal) = known.refused.get(&(session, token.issued_ms)) {
             return Err(refusal);
@@ -199,6 +202,9 @@ impl Service {
                 Ok(()) => {
                     if account.is_none_or(|row| row.sessions.is_empty()) {
                         self.enter_default_rooms(&user).await;
+                    }
+                    if let Err(error) = self.keep_subject(&user, identity).await {
+                        tracing::debug!(%error, "a subject is stored at the next login");
                     }
                     self.0.identities.names.insert(identity.id, name);
                     return Ok(user);

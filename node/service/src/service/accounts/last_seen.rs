@@ -255,7 +255,13 @@ mod tests {
     use crate::test_values::user;
 
     fn device(number: u8) -> Caller {
-        Caller { user: user("minji"), session: SessionId([number; 16]), scopes: None, token_until_ms: None }
+        Caller {
+            user: user("minji"),
+            session: SessionId([number; 16]),
+            scopes: None,
+            token_until_ms: None,
+            key: None,
+        }
     }
 
     #[test]

@@ -124,8 +124,13 @@ mod tests {
     fn no_token_from_before_a_deletion_makes_a_new_account() {
         let until_ms = |ends: &[u64], newest_issued_ms, is_readmitted| {
             let ended = ends.iter().map(|ended_ms| (SessionId([1; 16]), *ended_ms)).collect();
-            let link =
-                AccountIdentityRow { identity: IdentityId([1; 32]), ended, newest_issued_ms, is_readmitted };
+            let link = AccountIdentityRow {
+                identity: IdentityId([1; 32]),
+                ended,
+                newest_issued_ms,
+                is_readmitted,
+                subject: None,
+            };
             tokens_until_ms(&link, 500, 600)
         };
         assert_eq!(until_ms(&[100, 500], None, false), 500, "as earlier releases left it");

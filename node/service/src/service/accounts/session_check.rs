@@ -27,7 +27,7 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
             | AccountOp::SetPassword { .. }
             | AccountOp::GivePassword { .. }
             | AccountOp::Delete { .. }
-            | AccountOp::Server(ServerAccountOp::RevokeKey { .. })
+            | AccountOp::Server(ServerAccountOp::RevokeKey { .. } | ServerAccountOp::DeleteUser { .. })
     )
 }
 

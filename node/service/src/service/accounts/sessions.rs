@@ -195,13 +195,14 @@ impl Service {
     }
 
     /// A user's profile.
-    pub async fn profile(&self, _: &Caller, request: GetProfile) -> Result<Profile, ServiceError> {
+    pub async fn profile(&self, caller: &Caller, request: GetProfile) -> Result<Profile, ServiceError> {
         let GetProfile { user } = request;
         let profile = match self.readers().profile(&user).await {
             Err(ServiceError::NoUser(_)) if user == UserId::of_webhooks() => profile_of_webhooks(),
             profile => profile?,
         };
-        Ok(responses::profile(profile))
+        let subject = if caller.is_server() { self.subject_of(&user).await? } else { None };
+        Ok(Profile { subject, ..responses::profile(profile) })
     }
 
     /// Changes the caller's display name.

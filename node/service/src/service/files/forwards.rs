@@ -22,7 +22,7 @@ impl Service {
     ) -> Result<(), ServiceError> {
         let Some(place) = place_of(quote.content_mut()) else { return Ok(()) };
         let MediaPlace::File(original) = place else { return Ok(()) };
-        let copy = copy_id(caller, &to, cid);
+        let copy = copy_id(caller, &to, &caller.stored_cid(cid));
         let readers = self.readers();
         if readers.of_room(&to).await?.file(&to, &copy).await?.is_none() {
             let row =
@@ -31,7 +31,7 @@ impl Service {
             self.check_file_sums(caller, row.details.bytes()).await?;
             self.0.files.copy_to_room(&row.details, &from, &to).await?;
             let add = FileOp::Add { file: copy, details: Box::new(row.details) };
-            self.change_room(to, &caller.user, RoomOp::File(add)).await?;
+            self.change_room_for(caller, to, RoomOp::File(add)).await?;
         }
         *original = copy;
         Ok(())
@@ -52,7 +52,7 @@ impl Service {
         } else {
             FileOp::Report { seq }
         };
-        self.change_room(room, &caller.user, RoomOp::File(op)).await
+        self.change_room_for(caller, room, RoomOp::File(op)).await
     }
 }
 

@@ -106,7 +106,7 @@ impl Service {
         }
         let complete = self.0.files.complete(file, about).await?;
         let details = Box::new(complete.details.clone());
-        self.change_room(room, &caller.user, RoomOp::File(FileOp::Add { file, details })).await?;
+        self.change_room_for(caller, room, RoomOp::File(FileOp::Add { file, details })).await?;
         self.0.files.remove_upload(&room, file).await;
         // Not read back: a node that is cut off now would not find the row.
         Ok(complete)

@@ -114,7 +114,13 @@ impl Service {
                 FoundAccount::Chosen(user) => self.assign(&author_id(&person.identity), user).await?,
                 FoundAccount::SameName(_) | FoundAccount::None => {
                     let (user_name, display_name) = (Some(person.user_name), Some(person.display_name));
-                    self.account_of(&VouchedIdentity { id: person.identity, user_name, display_name }).await?
+                    self.account_of(&VouchedIdentity {
+                        id: person.identity,
+                        subject: None,
+                        user_name,
+                        display_name,
+                    })
+                    .await?
                 }
             };
             if let Some(reason) = person.suspended_for {

@@ -1,11 +1,12 @@
 //! Changes of sent messages: editing, deleting, pinning, and forwarding to another room.
 
 use madang_model::id::{Cid, RoomId};
-use madang_model::row::{BotScope, Content, EditedTo, EventBody, Extra, Forward, MemberState};
+use madang_model::row::{BotScope, Content, EditedTo, EventBody, Extra, Forward, MemberState, Right};
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::annotations::{AtMessage, Edit, Pin};
 use madang_protocol::rows::switch;
 use madang_rules::command::{MessageOp, Refusal, RoomOp};
+use madang_rules::room::rights::RoomAction;
 
 use super::send::{NewMessage, PendingCommand};
 use crate::service::caller::Caller;
@@ -48,7 +49,41 @@ impl Service {
     /// Deletes a message for everybody. A bot's token that may not moderate deletes only the bot's own.
     pub async fn delete(&self, caller: &Caller, at: AtMessage) -> Result<Sent, ServiceError> {
         self.check_own_or_scope(caller, at, BotScope::Rooms).await?;
+        if caller.key.is_none() {
+            self.check_not_of_server(caller, at).await?;
+        }
         self.change_message(caller, at.room, MessageOp::Delete { target: at.seq }).await
+    }
+
+    /// What a server key has sent in the caller's name is not the caller's own: deleting it needs the right for others' messages.
+    async fn check_not_of_server(&self, caller: &Caller, at: AtMessage) -> Result<(), ServiceError> {
+        let readers = self.readers();
+        let reader = readers.of_room(&at.room).await?;
+        let is_of_server = match reader.event(&at.room, at.seq).await? {
+            Some(event) => {
+                event.row.user == caller.user
+                    && matches!(&event.row.body, EventBody::Message { extra: Some(extra), .. } if extra.server.is_some())
+            }
+            // Old rows may lack the message.
+            None if readers.completeness().is_stale() => {
+                return Err(ServiceError::Unavailable(
+                    "this node may be behind in the room's shard".to_owned(),
+                ));
+            }
+            None => false,
+        };
+        if !is_of_server {
+            return Ok(());
+        }
+        caller.check_scope(BotScope::Rooms)?;
+        match readers.allowed(&caller.user, &at.room, RoomAction::Use(Right::DeleteOthers)).await {
+            Err(ServiceError::Refused(refusal @ Refusal::Forbidden)) => {
+                let why =
+                    "the product's server has sent this message: deleting it needs the right `delete_others`";
+                Err(ServiceError::RefusedBecause { refusal, why })
+            }
+            allowed => allowed,
+        }
     }
 
     /// Refuses a bot's token without this scope, unless the message is the bot's own.
@@ -124,7 +159,7 @@ impl Service {
     pub async fn was_sent(&self, caller: &Caller, room: RoomId, cid: &Cid) -> Result<bool, ServiceError> {
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
-        Ok(readers.of_room(&room).await?.sent(&room, &caller.user, cid).await?.is_some())
+        Ok(readers.of_room(&room).await?.sent(&room, &caller.user, &caller.stored_cid(cid)).await?.is_some())
     }
 
     /// The result of an earlier forward with this `cid`, if there was one. For a retry whose source is
@@ -138,7 +173,9 @@ impl Service {
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         let reader = readers.of_room(&room).await?;
-        let Some(row) = reader.sent(&room, &caller.user, cid).await? else { return Ok(None) };
+        let Some(row) = reader.sent(&room, &caller.user, &caller.stored_cid(cid)).await? else {
+            return Ok(None);
+        };
         let event = reader.event(&room, row.seq).await?;
         let is_forward = event.is_some_and(|event| match &event.row.body {
             EventBody::Message { extra, .. } => extra.as_ref().is_some_and(|extra| extra.forward.is_some()),

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use madang_model::Since;
+use madang_model::id::UserId;
 use madang_model::row::{BotScope, Button, EventBody, LiveEnd, LiveState};
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::annotations::AtMessage;
@@ -65,7 +66,7 @@ impl Service {
             }
             (None, _) => return Err(Refusal::LiveEnded.into()),
         };
-        let key = if caller.is_server() { Some(self.key_name(caller, BotScope::Send).await?) } else { None };
+        let key = if caller.is_key() { Some(self.key_name(caller, BotScope::Send).await?) } else { None };
         let (mentions, end) = (extra.mentions.clone(), Box::new(LiveEnd { state, buttons, custom }));
         let op = RoomOp::Live(LiveOp::Finish { target: at.seq, text, mentions, end, key });
         sent_response("finish", self.0.rooms.decide(at.room, sender, op).await??)
@@ -136,7 +137,8 @@ impl Service {
         self.check_format(Since::LiveMessages)?;
         caller.check_scope(BotScope::Send)?;
         self.check_text("field `text`", text.len())?;
-        Ok(SentPart { writer: caller.user.clone(), offset, text, bytes_max: self.text_bytes_max() })
+        let writer = if caller.is_key() { UserId::of_server() } else { caller.user.clone() };
+        Ok(SentPart { writer, offset, text, bytes_max: self.text_bytes_max() })
     }
 
     /// The leader has one refusal for a role that may not send and for a message of somebody else. This tells them apart.
@@ -161,7 +163,7 @@ impl Service {
         let event =
             readers.of_room(&at.room).await?.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
         let is_of_server = live_content(&event)?.1.server.is_some();
-        Ok(if is_of_server { caller.is_server() } else { event.row.user == caller.user })
+        Ok(if is_of_server { caller.is_key() } else { !caller.is_key() && event.row.user == caller.user })
     }
 
     async fn request_from_leader(&self, at: AtMessage, ask: LiveAsk) -> Result<LiveAnswer, ServiceError> {
@@ -171,14 +173,15 @@ impl Service {
     /// Reads a message for a member, or for a server if a server has opened it.
     async fn live_event(&self, caller: &Caller, at: AtMessage) -> Result<Arc<RoomEvent>, ServiceError> {
         let readers = self.readers();
-        if caller.is_server() {
+        let is_outside = caller.is_server() && caller.key.is_none();
+        if is_outside {
             caller.check_scope(BotScope::Send)?;
         } else {
             readers.joined(&caller.user, &at.room).await?;
         }
         let event =
             readers.of_room(&at.room).await?.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
-        if caller.is_server() && live_content(&event)?.1.server.is_none() {
+        if is_outside && live_content(&event)?.1.server.is_none() {
             return Err(Refusal::Forbidden.into());
         }
         Ok(event)

@@ -26,7 +26,7 @@ impl Service {
     ) -> Result<(Vec<Event>, Option<String>), ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
         let (mut after, from) = match page_cursor::parse::<DirectoryEntry>(next)? {
-            Some((cid, room)) => (Cid::parse(&cid).ok(), Some(room)),
+            Some((cid, room)) => (Cid::stored(&cid).ok(), Some(room)),
             None => (None, None),
         };
         let (readers, user) = (self.readers(), &caller.user);

@@ -130,8 +130,10 @@ impl Service {
         room: RoomId,
         mut message: NewMessage,
     ) -> PendingCommand {
-        message.extra.automatic = caller.scopes.map(|_| AutomaticAuthor::Bot);
-        self.submit_as(&caller.user, room, message)
+        let is_bot = caller.key.as_ref().map_or(caller.scopes.is_some(), |key| key.is_for_bot);
+        message.extra.automatic = is_bot.then_some(AutomaticAuthor::Bot);
+        message.extra.server = caller.key.as_ref().map(|key| key.name.clone());
+        self.submit_command(caller, room, self.send_op(message))
     }
 
     /// Submits a message in the name of `user`.
@@ -141,6 +143,10 @@ impl Service {
         room: RoomId,
         message: NewMessage,
     ) -> PendingCommand {
+        PendingCommand(self.0.rooms.submit_in_order(room, user, self.send_op(message)))
+    }
+
+    fn send_op(&self, message: NewMessage) -> RoomOp {
         let NewMessage { cid, text, extra, after } = message;
         let stands_in = if (extra.thread.is_some() || !extra.reads_room())
             && self.0.cluster.supports(Since::ThreadMarkers)
@@ -151,13 +157,12 @@ impl Service {
         } else {
             StandsIn::Room
         };
-        let op = RoomOp::Send { cid, text, after, extra: extra.boxed(), stands_in };
-        PendingCommand(self.0.rooms.submit_in_order(room, user, op))
+        RoomOp::Send { cid, text, after, extra: extra.boxed(), stands_in }
     }
 
     /// Submits a command that is answered with its position in the room's log.
     pub(crate) fn submit_command(&self, caller: &Caller, room: RoomId, op: RoomOp) -> PendingCommand {
-        PendingCommand(self.0.rooms.submit_in_order(room, &caller.user, op))
+        PendingCommand(self.0.rooms.submit_in_order(room, &caller.user, caller.command(op)))
     }
 
     /// The current limit for a message's text. It is never above what every other node accepts.

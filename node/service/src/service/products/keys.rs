@@ -55,6 +55,10 @@ impl From<ServerKeyView> for ServerKeyInfo {
             (BotScope::Rooms, KeyScope::Rooms),
             (BotScope::Send, KeyScope::Send),
             (BotScope::Webhook, KeyScope::Webhook),
+            (BotScope::Read, KeyScope::Read),
+            (BotScope::Write, KeyScope::Write),
+            (BotScope::Moderate, KeyScope::Moderate),
+            (BotScope::Accounts, KeyScope::Accounts),
         ];
         let scopes =
             all.into_iter().filter_map(|(stored, named)| scopes.has(stored).then_some(named)).collect();
@@ -90,9 +94,11 @@ impl Service {
             let what = format!("the name of a key is one line of 1 to {NAME_CHARS_MAX} characters");
             return Err(ServiceError::BadRequest { what });
         }
-        if scopes == BotScopes::default() || scopes.has(BotScope::Read) {
-            let what = "a key has one or more of the scopes users, rooms, send and webhook".to_owned();
-            return Err(ServiceError::BadRequest { what });
+        if scopes == BotScopes::default() {
+            return Err(ServiceError::BadRequest { what: "a key has one or more scopes".to_owned() });
+        }
+        if scopes != BotScope::OF_KEYS.into_iter().filter(|scope| scopes.has(*scope)).collect::<BotScopes>() {
+            self.check_format(Since::KeysAsMembers)?;
         }
         let (server, session) = (UserId::of_server(), SessionId(fresh_id(self.now_ms())));
         let token = SessionToken::new(server.clone(), session);
@@ -129,6 +135,9 @@ impl Service {
 
     /// The name of the caller's key. Errors: the caller has no key, or it lacks the scope, or it has ended.
     pub(crate) async fn key_name(&self, caller: &Caller, needed: BotScope) -> Result<String, ServiceError> {
+        if let Some(key) = &caller.key {
+            return caller.check_scope(needed).map(|()| key.name.clone());
+        }
         if !caller.is_server() {
             let why = "this needs a server key: the operator makes one with `madang key create`";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });

@@ -1,13 +1,15 @@
 //! Rooms that a server makes, and members that it adds and removes.
 
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{BotScope, CustomData, MemberState, RoomLife};
 use madang_protocol::fields::{Title, Topic};
 use madang_protocol::rooms::{Room, UserInRoom};
 use madang_protocol::server::{AddServerMember, MakeServerRoom, SetServerRoom};
-use madang_rules::command::{Refusal, RoomOp, ServerRoomOp};
+use madang_rules::command::{Refusal, RoomOp, RoomSetup, ServerRoomOp};
 use madang_rules::room::keyed_room;
 
+use super::room_terms::terms_of;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, responses};
 use crate::validity;
@@ -57,7 +59,10 @@ impl Service {
         let SetServerRoom { room, title, topic, custom } = request;
         let (title, topic) = (title.map(Title::into_string), topic.map(Topic::into_string));
         let sort_title = title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
-        let change = ServerRoomOp::Change { title, topic, sort_title, custom: custom.map(CustomData::from) };
+        let custom = custom.map(CustomData::from);
+        let is_listed = custom.is_some() && self.0.cluster.supports(Since::KeysAsMembers);
+        let terms = if is_listed { terms_of(custom.as_ref()) } else { Vec::new() };
+        let change = ServerRoomOp::Change { title, topic, sort_title, custom, terms };
         self.change_as_server(&key, room, change).await?;
         self.room_for_server(caller, room).await
     }
@@ -70,10 +75,17 @@ impl Service {
     ) -> Result<(), ServiceError> {
         let (room, user, role) = (request.room, request.user, request.role.map(Into::into));
         let key = self.key_name(caller, BotScope::Rooms).await?;
+        let notify = request.notify == Some(true);
+        if notify {
+            self.check_format(Since::KeysAsMembers)?;
+            self.name_system().await;
+        }
         let readers = self.readers();
-        self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
+        self.check_limits(&readers, &user, &room, MemberState::Joined)
+            .await
+            .map_err(|error| naming(&user, error))?;
         let bot_owner = readers.profile(&user).await?.bot_owner;
-        self.change_as_server(&key, room, ServerRoomOp::AddMember { user, role, bot_owner }).await
+        self.change_as_server(&key, room, ServerRoomOp::AddMember { user, role, bot_owner, notify }).await
     }
 
     /// Removes a user like a kick: with their bots, and their webhooks stop. A repeat completes a try that broke off.
@@ -98,16 +110,24 @@ impl Service {
         room: RoomId,
         request: &MakeServerRoom,
     ) -> Result<(), ServiceError> {
-        let MakeServerRoom { key: room_key, title, topic, mut members, custom } = request.clone();
+        let MakeServerRoom { key: room_key, title, topic, mut members, custom, places_max } = request.clone();
+        let (custom, places_max) = (custom.map(CustomData::from), places_max.map(|places| places.get()));
+        if let Some(places_max) = places_max {
+            self.check_format(Since::KeysAsMembers)?;
+            self.check_places_max(places_max)?;
+        }
         let (title, topic) = (title.into_string(), topic.map_or_else(String::new, Topic::into_string));
         members.sort();
         members.dedup();
         let readers = self.readers();
         for user in &members {
-            self.check_limits(&readers, user, &room, MemberState::Joined).await?;
+            self.check_limits(&readers, user, &room, MemberState::Joined)
+                .await
+                .map_err(|error| naming(user, error))?;
         }
-        let create =
-            ServerRoomOp::Create { room_key, title, topic, members, custom: custom.map(CustomData::from) };
+        let is_listed = self.0.cluster.supports(Since::KeysAsMembers);
+        let setup = is_listed.then(|| RoomSetup { terms: terms_of(custom.as_ref()), places_max });
+        let create = ServerRoomOp::Create { room_key, title, topic, members, custom, setup };
         self.change_as_server(key, room, create).await
     }
 
@@ -117,5 +137,13 @@ impl Service {
 
     async fn change_as_server(&self, key: &str, room: RoomId, op: ServerRoomOp) -> Result<(), ServiceError> {
         self.change_room(room, &UserId::of_server(), RoomOp::ByServer { key: key.to_owned(), op }).await
+    }
+}
+
+/// Says which member is in too many rooms.
+fn naming(user: &UserId, error: ServiceError) -> ServiceError {
+    match error {
+        ServiceError::TooLarge { limit, .. } => ServiceError::TooManyRooms { user: user.clone(), limit },
+        other => other,
     }
 }

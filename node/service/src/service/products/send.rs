@@ -1,12 +1,14 @@
 //! Messages that a server sends, as the system or as a member.
 
+use madang_model::Since;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, BotScope, RoomLife};
 use madang_protocol::messages as json;
 use madang_protocol::messages::Sent;
 use madang_rules::command::Refusal;
 
-use crate::service::caller::Caller;
+use super::acting::acting;
+use crate::service::caller::{ActingKey, Caller};
 use crate::service::messages::send::NewMessage;
 use crate::service::{Service, ServiceError};
 use crate::validity::{self, AccountValidity};
@@ -20,18 +22,27 @@ impl Service {
         request: json::Send,
     ) -> Result<Sent, ServiceError> {
         let (room, mut message) = (request.room, NewMessage::from(request));
-        message.extra.server = Some(self.key_name(caller, BotScope::Send).await?);
+        let name = self.key_name(caller, BotScope::Send).await?;
+        message.extra.server = Some(name.clone());
         self.check_message(caller, &message)?;
-        let Some(user) = user else { return self.submit_as(&caller.user, room, message).sent().await };
+        let Some(user) = user else {
+            self.name_system().await;
+            return self.submit_as(&caller.user, room, message).sent().await;
+        };
         // The room does not know of suspensions: they end sessions, and here the user needs none.
         if let Err(refusal) = self.check_may_act(&user).await
             && !self.has_sent(room, &user, &message.cid).await?
         {
             return Err(refusal);
         }
-        message.extra.automatic =
-            self.readers().profile(&user).await?.bot_owner.map(|_| AutomaticAuthor::Bot);
-        match self.submit_as(&user, room, message).sent().await {
+        let is_for_bot = self.readers().profile(&user).await?.bot_owner.is_some();
+        let sending = if self.0.cluster.supports(Since::KeysAsMembers) {
+            self.submit_message(&acting(caller, user, ActingKey { name, is_for_bot }), room, message)
+        } else {
+            message.extra.automatic = is_for_bot.then_some(AutomaticAuthor::Bot);
+            self.submit_as(&user, room, message)
+        };
+        match sending.sent().await {
             // The room hides from who is not in it, but not from a server.
             Err(ServiceError::Refused(Refusal::NoRoom | Refusal::NotMember))
                 if self.has_room(&room).await? =>
@@ -62,13 +73,15 @@ impl Service {
             AccountValidity::Deleted => Err(ServiceError::NoUser(user.clone())),
             AccountValidity::Suspended => Err(ServiceError::RefusedBecause {
                 refusal: Refusal::Suspended { reason: String::new(), retry_after_ms: None },
-                why: "that user is suspended: nothing is sent in their name",
+                why: "that user is suspended: nothing is done in their name",
             }),
         }
     }
 
     async fn has_sent(&self, room: RoomId, user: &UserId, cid: &Cid) -> Result<bool, ServiceError> {
-        Ok(self.readers().of_room(&room).await?.sent(&room, user, cid).await?.is_some())
+        let is_apart = !user.is_server() && self.0.cluster.supports(Since::KeysAsMembers);
+        let cid = if is_apart { cid.of_key() } else { cid.clone() };
+        Ok(self.readers().of_room(&room).await?.sent(&room, user, &cid).await?.is_some())
     }
 
     async fn has_room(&self, room: &RoomId) -> Result<bool, ServiceError> {

@@ -1,9 +1,11 @@
 //! Users that a server makes: the same accounts to which the tokens of its product lead.
 
+use madang_model::Since;
 use madang_model::id::UserId;
 use madang_model::row::{BotScope, CustomData};
 use madang_protocol::accounts::Profile;
 use madang_protocol::custom::Custom;
+use madang_protocol::people::OfUser;
 use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 
 use crate::service::accounts::identities::TRIES;
@@ -21,6 +23,7 @@ impl Service {
     ) -> Result<Profile, ServiceError> {
         let key = self.key_name(caller, BotScope::Users).await?;
         let user = self.living_account(&key, identity).await?;
+        self.keep_subject(&user, identity).await?;
         let name = identity.display_name.clone().map(|name| {
             let names = self.folding().names(&name);
             (name, names)
@@ -30,6 +33,51 @@ impl Service {
             self.change_user(&user, AccountOp::Server(describe)).await?;
         }
         Ok(responses::profile(self.readers().profile(&user).await?))
+    }
+
+    /// Deletes the account of a user of the product. Can be repeated.
+    pub async fn server_delete_user(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<(), ServiceError> {
+        let key = self.key_over_account(caller, &user).await?;
+        let readers = self.readers();
+        if self.is_named_admin(&user).await? || readers.of_staff().await?.staff(&user).await?.is_some() {
+            return Err(Refusal::OfStaff.into());
+        }
+        self.change_user(&user, AccountOp::Server(ServerAccountOp::DeleteUser { key })).await
+    }
+
+    /// The name of the caller's key, if it may suspend and delete this user.
+    pub(in crate::service) async fn key_over_account(
+        &self,
+        caller: &Caller,
+        user: &UserId,
+    ) -> Result<String, ServiceError> {
+        let key = self.key_name(caller, BotScope::Accounts).await?;
+        self.check_format(Since::KeysAsMembers)?;
+        self.check_of_product(user).await?;
+        Ok(key)
+    }
+
+    /// What the issuer calls a user, if that is known.
+    pub(in crate::service) async fn subject_of(&self, user: &UserId) -> Result<Option<String>, ServiceError> {
+        let link = self.readers().of_user(user).await?.account_identity(user).await?;
+        Ok(link.and_then(|link| link.subject))
+    }
+
+    /// Stores the subject of a user's identity, unless it is known. The id of an identity is a hash, which does not lead back.
+    pub(in crate::service) async fn keep_subject(
+        &self,
+        user: &UserId,
+        identity: &VouchedIdentity,
+    ) -> Result<(), ServiceError> {
+        let Some(subject) = &identity.subject else { return Ok(()) };
+        if !self.0.cluster.supports(Since::KeysAsMembers) || self.subject_of(user).await?.is_some() {
+            return Ok(());
+        }
+        self.change_user(user, AccountOp::Server(ServerAccountOp::KeepSubject(subject.clone()))).await
     }
 
     /// The account that a login of this identity would open now. It is created by the same steps, so servers and logins

@@ -24,11 +24,13 @@ pub fn event(event: &RoomEvent) -> Event {
 pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
     let (overlay, mine) = (event.overlay.as_deref(), mine.get(&event.seq));
     let kind = match event.row.body.clone() {
-        EventBody::Message { cid, text, extra } => message_event((cid, text, extra), event, mine),
-        EventBody::Tombstone { cid, thread, by, deleted_ms } => {
-            deleted_event((cid, thread), (by, deleted_ms), overlay)
+        EventBody::Message { cid, text, extra } => {
+            message_event((cid.as_written(), text, extra), event, mine)
         }
-        EventBody::Edited { target, cid, now } => edit_event(target, cid, now),
+        EventBody::Tombstone { cid, thread, by, deleted_ms } => {
+            deleted_event((cid.as_written(), thread), (by, deleted_ms), overlay)
+        }
+        EventBody::Edited { target, cid, now } => edit_event(target, cid.as_ref().map(Cid::as_written), now),
         EventBody::Deleted { target } => EventKind::Deleted { target },
         EventBody::Reacted { target, emoji, to, count } => {
             reaction_event(event, target, &emoji, to == Switch::On, count)
@@ -58,7 +60,14 @@ pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
         EventBody::Listening { name } => EventKind::Listening { name },
         EventBody::Expired { after: _, before } => EventKind::Expired { before },
     };
-    Event { room: event.room, seq: event.seq, at_ms: event.row.at_ms, user: event.row.user.clone(), kind }
+    Event {
+        room: event.room,
+        seq: event.seq,
+        at_ms: event.row.at_ms,
+        user: event.row.user.clone(),
+        subject: None,
+        kind,
+    }
 }
 
 fn message_event(

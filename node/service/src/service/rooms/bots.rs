@@ -50,9 +50,9 @@ impl Service {
             BotEntry::Join | BotEntry::Link(_) => self.owner_of_caller(caller).await?,
         };
         let Some(owner) = owner.filter(|_| self.0.cluster.supports(Since::EndingRights)) else {
-            return self.change_room(room, &caller.user, entry.of_person()).await;
+            return self.change_room_for(caller, room, entry.of_person()).await;
         };
-        self.change_room(room, &caller.user, RoomOp::BotEnters { owner, entry }).await.map_err(|error| {
+        self.change_room_for(caller, room, RoomOp::BotEnters { owner, entry }).await.map_err(|error| {
             match error {
                 ServiceError::Refused(refusal @ Refusal::Banned { .. }) => ServiceError::RefusedBecause {
                     refusal,
@@ -100,7 +100,7 @@ impl Service {
         makers.push(user.clone());
         self.stop_webhooks_of(room, &makers).await?;
         for (bot, _) in self.bots_in(caller, room, user).await? {
-            unless_gone(self.change_room(room, &caller.user, RoomOp::Kick(bot)).await)?;
+            unless_gone(self.change_room_for(caller, room, RoomOp::Kick(bot)).await)?;
         }
         Ok(())
     }

@@ -43,7 +43,7 @@ impl Service {
 
     /// Declines an invitation.
     pub async fn decline(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<(), ServiceError> {
-        self.change_room(room, &caller.user, RoomOp::Decline).await
+        self.change_room_for(caller, room, RoomOp::Decline).await
     }
 
     /// Takes an invitation to a group back if its sender could not make it anew. Answers whether it did. One to a group

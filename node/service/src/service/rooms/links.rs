@@ -32,7 +32,7 @@ impl Service {
         if request.sign_up == Some(true) {
             self.check_may_make_sign_up_link(caller).await?;
             let make = NewcomerOp::MakeLink { secret, for_ms, uses_max };
-            self.change_room(room, &caller.user, RoomOp::Newcomer(make)).await?;
+            self.change_room_for(caller, room, RoomOp::Newcomer(make)).await?;
         } else {
             self.moderate(caller, room, ModerationOp::MakeLink { secret, until, uses_max, for_ms }).await?;
         }

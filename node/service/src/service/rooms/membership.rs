@@ -47,7 +47,7 @@ impl Service {
         let sort_title = self.folding().sort_title(&title);
         let invited = if kind == RoomKind::Direct { Vec::new() } else { members.clone() };
         let create = RoomOp::Create { kind, title, topic, members, sort_title };
-        self.change_room(room, &caller.user, create).await?;
+        self.change_room_for(caller, room, create).await?;
         self.wait_for_bots(&readers, room, &invited).await;
         self.changed_room(caller, room).await
     }
@@ -69,7 +69,7 @@ impl Service {
         self.check_format(Since::SelfChats)?;
         let room = direct_room(&caller.user, &caller.user);
         self.check_limits(&self.readers(), &caller.user, &room, MemberState::Joined).await?;
-        self.change_room(room, &caller.user, RoomOp::CreateSelfChat).await?;
+        self.change_room_for(caller, room, RoomOp::CreateSelfChat).await?;
         self.changed_room(caller, room).await
     }
 
@@ -95,7 +95,7 @@ impl Service {
         if self.muted_until(room, &caller.user).await?.holds(self.now_ms()) {
             self.stop_webhooks_of(room, std::slice::from_ref(&caller.user)).await?;
         }
-        self.change_room(room, &caller.user, RoomOp::Leave).await
+        self.change_room_for(caller, room, RoomOp::Leave).await
     }
 
     /// Invites a user.
@@ -121,13 +121,13 @@ impl Service {
         if is_member && self.may_restrict(caller, room, &user).await? {
             self.put_out_programs(caller, room, &user).await?;
         }
-        self.change_room(room, &caller.user, RoomOp::Kick(user.clone())).await?;
+        self.change_room_for(caller, room, RoomOp::Kick(user.clone())).await?;
         self.put_out_programs(caller, room, &user).await
     }
 
     /// Sets a member's role.
     pub async fn set_role(&self, caller: &Caller, request: SetRole) -> Result<(), ServiceError> {
-        self.change_room(request.room, &caller.user, RoomOp::SetRole(request.user, request.role.into())).await
+        self.change_room_for(caller, request.room, RoomOp::SetRole(request.user, request.role.into())).await
     }
 }
 

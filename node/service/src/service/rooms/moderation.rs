@@ -77,9 +77,8 @@ impl Service {
     /// Changes a room's title, topic or settings.
     pub async fn set_room(&self, caller: &Caller, request: SetRoom) -> Result<Room, ServiceError> {
         let (room, change) = (request.room, RoomChange::from(request));
-        let ceiling = self.0.options.room_places_max;
-        if change.places_max.is_some_and(|places| places > ceiling) {
-            return Err(ServiceError::TooLarge { what: "field `places_max`", limit: ceiling });
+        if let Some(places_max) = change.places_max {
+            self.check_places_max(places_max)?;
         }
         if change.retention.is_some() {
             self.check_format(Since::Retention)?;
@@ -88,6 +87,16 @@ impl Service {
             change.title.as_deref().map(|title| self.folding().sort_title(title)).unwrap_or_default();
         self.moderate(caller, room, ModerationOp::Change { change: Box::new(change), sort_title }).await?;
         self.changed_room(caller, room).await
+    }
+
+    /// Refuses a member limit above the highest that the settings allow.
+    pub(crate) fn check_places_max(&self, places_max: u64) -> Result<(), ServiceError> {
+        let limit = self.0.options.room_places_max;
+        if places_max > limit {
+            Err(ServiceError::TooLarge { what: "field `places_max`", limit })
+        } else {
+            Ok(())
+        }
     }
 
     /// Bans a user from a room. Their bots leave with them.
@@ -224,7 +233,7 @@ impl Service {
         room: RoomId,
         op: ModerationOp,
     ) -> Result<(), ServiceError> {
-        self.change_room(room, &caller.user, RoomOp::Moderation(op)).await
+        self.change_room_for(caller, room, RoomOp::Moderation(op)).await
     }
 }
 

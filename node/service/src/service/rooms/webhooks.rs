@@ -296,7 +296,7 @@ impl Service {
 
     async fn change_webhook(&self, caller: &Caller, room: RoomId, op: WebhookOp) -> Result<(), ServiceError> {
         self.check_format(Since::Webhooks)?;
-        self.change_room(room, &caller.user, RoomOp::Webhook(op)).await
+        self.change_room_for(caller, room, RoomOp::Webhook(op)).await
     }
 }
 

@@ -1,4 +1,4 @@
-//! Suspends users and restores them. Only for the staff.
+//! Suspends users and restores them. For the staff, and for server keys with the scope `accounts`.
 
 use madang_model::Since;
 use madang_model::id::UserId;
@@ -18,6 +18,11 @@ impl Service {
     pub async fn suspend(&self, caller: &Caller, request: Suspend) -> Result<(), ServiceError> {
         let Suspend { user, for_ms, reason } = request;
         let reason = reason.map_or_else(String::new, |text| text.into_string());
+        if caller.is_server() {
+            let key = self.key_over_account(caller, &user).await?;
+            let by = (caller.user.clone(), Authority::Named);
+            return self.suspend_with(by, Some(key), user, (for_ms.into(), reason)).await;
+        }
         self.check_staff(caller).await?;
         self.suspend_as((caller.user.clone(), self.standing(caller)), user, for_ms.into(), reason).await
     }
@@ -30,12 +35,27 @@ impl Service {
         lasting: Expiry,
         reason: String,
     ) -> Result<(), ServiceError> {
+        self.suspend_with(by, None, user, (lasting, reason)).await
+    }
+
+    /// The same, by the server key with this name if there is one.
+    async fn suspend_with(
+        &self,
+        by: (UserId, Authority),
+        key: Option<String>,
+        user: UserId,
+        (lasting, reason): (Expiry, String),
+    ) -> Result<(), ServiceError> {
         self.readers().existing(&user).await?;
         if self.is_named_admin(&user).await? {
             return Err(Refusal::OfStaff.into());
         }
         let (until, for_ms) = lasting.end(&self.0.cluster);
-        self.change_staff_as(by, StaffOp::Suspend { user: user.clone(), until, reason, for_ms }).await?;
+        let mut op = StaffOp::Suspend { user: user.clone(), until, reason, for_ms };
+        if let Some(key) = key {
+            op = StaffOp::ByKey { key, op: Box::new(op) };
+        }
+        self.change_staff_as(by, op).await?;
         self.check_suspension_has_arrived(&user).await?;
         self.0.session_ends.tell_all_nodes(&user).await;
         Ok(())
@@ -60,6 +80,11 @@ impl Service {
 
     /// Lifts a suspension. Without one this does nothing.
     pub async fn restore(&self, caller: &Caller, OfUser { user }: OfUser) -> Result<(), ServiceError> {
+        if caller.is_server() {
+            let key = self.key_over_account(caller, &user).await?;
+            let op = StaffOp::ByKey { key, op: Box::new(StaffOp::Restore(user)) };
+            return self.change_staff_as((caller.user.clone(), Authority::Named), op).await;
+        }
         self.change_staff(caller, StaffOp::Restore(user)).await
     }
 

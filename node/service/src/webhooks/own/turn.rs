@@ -1,9 +1,13 @@
 //! One turn of an own webhook in a room: it plans a request, or sends the one that is planned.
 
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
 use madang_cluster::{ClusterError, ShardReader};
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
 use madang_model::row::{MemberState, OwnDeliveryRow, OwnWebhookRow, ReceiverState, RoomLife};
 use madang_rules::command::{DeliveredUpTo, OwnWebhookOp};
+use madang_rules::event::RoomEvent;
 
 use super::backlog::WebhookTurnEnd;
 use super::{
@@ -11,7 +15,7 @@ use super::{
 };
 use crate::validity;
 use crate::webhooks::receiver::between;
-use crate::webhooks::{RequestFailure, WebhookRequest};
+use crate::webhooks::{ProductNames, RequestFailure, WebhookRequest};
 
 /// After so many events that a webhook does not hear, its position is stored without a request.
 const PASSED_MAX: u64 = 100;
@@ -91,6 +95,7 @@ impl WebhookTurn<'_> {
         let mut events = between(reader, &room, DeliveredUpTo { done_seq, until_seq }).await?;
         events.retain(|event| hearing::concerns(event, self.owner));
         let takes_reply = hearing::takes_reply(reader, &events).await?;
+        let product = self.product_names(reader, &events).await?;
         // After they are read: whoever may read the room now could read them.
         let (row, caller) = match current_webhook(self.shared.cluster(), self.owner).await? {
             Some((row, _)) if row.version.id != webhook || matches!(row.state, ReceiverState::Off { .. }) => {
@@ -108,7 +113,7 @@ impl WebhookTurn<'_> {
             let first_seq = done_seq + 1;
             let cid = Cid::parse(&format!("{webhook}-{first_seq}")).ok().filter(|_| takes_reply);
             let (address, id) = (row.address.clone(), format!("{webhook}-{room}-{first_seq}"));
-            let request = WebhookRequest { address, secret: row.secret, id, webhook, room, events };
+            let request = WebhookRequest { address, secret: row.secret, id, webhook, room, events, product };
             let replier = cid.map(|cid| WebhookReplier { caller, cid });
             let outcome = webhooks.judge(self.shared.gateway.post(request, replier).await);
             drop(places);
@@ -123,6 +128,24 @@ impl WebhookTurn<'_> {
         let next = hearing::next_request(&reader, (&room, self.owner), until_seq).await?;
         self.advance(Some(from), next).await?;
         Ok(WebhookTurnEnd::Taken)
+    }
+
+    /// Errors: also if the shard of a user does not answer. The request then waits, since the product relies on the subject.
+    async fn product_names(
+        &self,
+        reader: &ShardReader,
+        events: &[Arc<RoomEvent>],
+    ) -> Result<ProductNames, ClusterError> {
+        if !self.owner.is_server() {
+            return Ok(ProductNames::default());
+        }
+        let users: BTreeSet<UserId> = events.iter().map(|event| event.row.user.clone()).collect();
+        let mut subjects = BTreeMap::new();
+        for user in users {
+            let link = self.shared.cluster().reader_of_user(&user).await?.account_identity(&user).await?;
+            subjects.extend(link.and_then(|link| link.subject).map(|subject| (user, subject)));
+        }
+        Ok(ProductNames { room: reader.server_room(&self.room).await?.unwrap_or_default(), subjects })
     }
 
     /// Tells the staff shard how a request went, if that changes anything: all rooms of a receiver fail at once.

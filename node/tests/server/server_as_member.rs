@@ -1,0 +1,306 @@
+//! A server key runs the operations of members: as a user of the product, or as the owner of a room that a key has made.
+
+use madang_model::id::{RoomId, UserId};
+use madang_model::row::{BotScope, CustomData};
+use madang_rules::command::{Op, RoomOp, ServerRoomOp};
+use madang_test_support::ask_until;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use crate::checked_http::Http;
+use crate::client::Client;
+use crate::files::json_of;
+use crate::node::{LIMIT, TestNode};
+use crate::server_keys::{audit, connected, issue, node_with_issuer, refuses};
+
+const NEWER: [BotScope; 4] = [BotScope::Read, BotScope::Write, BotScope::Moderate, BotScope::Accounts];
+
+/// A product's server: a connection for the operations of keys, and HTTP for those of members.
+struct Backend<'n> {
+    node: &'n TestNode,
+    key: String,
+    socket: Client,
+}
+
+impl<'n> Backend<'n> {
+    async fn with(node: &'n TestNode, scopes: &[BotScope]) -> Self {
+        let key = issue(node, "shop", scopes).await.token;
+        Self { node, socket: connected(node, &key).await, key }
+    }
+
+    async fn of(node: &'n TestNode) -> Self {
+        Self::with(node, &[BotScope::OF_KEYS, NEWER].concat()).await
+    }
+
+    /// The response to a route such as `GET /v1/rooms`. An empty `user` means no header, and `null` no body.
+    async fn call(&self, user: &str, route: &str, body: Value) -> Value {
+        let (method, path) = route.split_once(' ').unwrap();
+        let method = Method::from_bytes(method.as_bytes()).unwrap();
+        let mut request = Http::new().request(method, self.node.url(path)).bearer_auth(&self.key);
+        if !user.is_empty() {
+            request = request.header("madang-user", user);
+        }
+        if !body.is_null() {
+            request = request.json(&body);
+        }
+        json_of(request.send().await.unwrap()).await
+    }
+
+    async fn ok(&self, user: &str, route: &str, body: Value) -> Value {
+        let response = self.call(user, route, body).await;
+        assert!(response.get("detail").is_none(), "{route}: {response}");
+        response
+    }
+
+    async fn is_refused(&self, user: &str, route: &str, cause: &str) {
+        let response = self.call(user, route, Value::Null).await;
+        assert!(
+            response["detail"].as_str().is_some_and(|detail| detail.contains(cause)),
+            "{route}: {response}"
+        );
+    }
+
+    /// Makes a user, and connects a device of that user.
+    async fn user(&mut self, name: &str) -> Client {
+        self.socket.ask("server_user", json!({ "subject": name, "user": name })).await;
+        crate::server_keys::device(self.node, name).await
+    }
+
+    async fn room(&mut self, fields: Value) -> String {
+        self.socket.ask("server_room", fields).await["room"].as_str().unwrap().to_owned()
+    }
+
+    async fn titles(&self, query: &str) -> Vec<String> {
+        let (mut titles, mut after) = (Vec::new(), String::new());
+        loop {
+            let page = self.ok("", &format!("GET /v1/server/rooms?limit=2{query}{after}"), Value::Null).await;
+            titles.extend(
+                page["rooms"]
+                    .as_array()
+                    .unwrap()
+                    .iter()
+                    .map(|room| room["title"].as_str().unwrap().to_owned()),
+            );
+            let Some(next) = page["next"].as_str() else { break };
+            after = format!("&after={next}");
+        }
+        titles.sort();
+        titles
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_reads_moderates_and_ends_the_rooms_of_keys_and_no_others() {
+    let node = node_with_issuer().await;
+    let (mut root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    let mut buyer = shop.user("buyer").await;
+    let room = shop.room(json!({ "title": "Order", "members": ["buyer"], "places_max": 500 })).await;
+    let at = format!("/v1/rooms/{room}");
+    let rude = buyer.send(&room, "c1", "rude").await["seq"].take();
+    let seen = shop.ok("", &format!("GET {at}"), Value::Null).await;
+    assert_eq!(
+        (&seen["places_max"], &seen["members"], &seen["last"]["text"]),
+        (&json!(500), &json!(1), &json!("rude"))
+    );
+    assert!(shop.ok("", &format!("GET {at}/messages"), Value::Null).await.to_string().contains("rude"));
+    assert!(!shop.ok("", &format!("GET {at}/members"), Value::Null).await.to_string().contains("_server"));
+    assert_eq!(shop.ok("", &format!("PATCH {at}"), json!({ "places_max": 900 })).await["places_max"], 900);
+    shop.ok("", &format!("DELETE {at}/messages/{rude}"), Value::Null).await;
+
+    let own =
+        shop.socket.ask("server_send", json!({ "room": room, "cid": "s", "text": "Refund?" })).await["seq"]
+            .take();
+    shop.ok("", &format!("PATCH {at}/messages/{own}"), json!({ "text": "Refunded" })).await;
+    assert!(buyer.ask("history", json!({ "room": room })).await.to_string().contains("Refunded"));
+    shop.ok("", &format!("POST {at}/archive"), Value::Null).await;
+    assert_eq!(buyer.refused("send", json!({ "room": room, "cid": "c2", "text": "late" })).await, "archived");
+    shop.ok("", &format!("POST {at}/bans"), json!({ "user": "buyer" })).await;
+    shop.ok("", &format!("DELETE {at}"), Value::Null).await;
+    let entries = audit(&mut root).await;
+    for deed in ["message_deleted", "message_changed", "member_restricted", "room_deleted"] {
+        let is_it =
+            |entry: &&Value| entry["deed"] == deed && entry["name"] == "shop" && entry["by"] == "_server";
+        assert_eq!(entries.iter().filter(is_it).count(), 1, "{deed}: {entries:?}");
+    }
+
+    let private = root.create_room("open", &[]).await;
+    shop.is_refused("", &format!("GET /v1/rooms/{private}/messages"), "no room").await;
+    assert_eq!(shop.call("", &format!("DELETE /v1/rooms/{private}"), Value::Null).await["status"], 404);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_beyond_its_scopes_or_its_users_is_refused_with_the_cause() {
+    let node = node_with_issuer().await;
+    let (_root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    shop.user("buyer").await;
+    let room = shop.room(json!({ "title": "Order", "members": ["buyer"] })).await;
+    let older = Backend::with(&node, &BotScope::OF_KEYS).await;
+    for (route, scope) in [
+        (format!("GET /v1/rooms/{room}/messages"), "`read`"),
+        (format!("DELETE /v1/rooms/{room}/messages/1"), "`write`"),
+        (format!("DELETE /v1/rooms/{room}"), "`moderate`"),
+    ] {
+        older.is_refused("", &route, scope).await;
+        older.is_refused("buyer", &route, scope).await;
+    }
+    older.is_refused("", "GET /v1/server/rooms", "`read`").await;
+    older.is_refused("", "DELETE /v1/server/users/buyer", "`accounts`").await;
+    shop.is_refused("", "GET /v1/rooms", "Madang-User").await;
+    shop.is_refused("root", "GET /v1/rooms", "not a user of the product").await;
+    shop.is_refused("", "DELETE /v1/server/users/root", "not a user of the product").await;
+    shop.is_refused("buyer", "GET /v1/audit", "cannot run this as a user").await;
+    shop.is_refused("buyer", "POST /v1/stream-tickets", "cannot run this as a user").await;
+    shop.is_refused("_server", "GET /v1/rooms", "header `Madang-User`").await;
+    shop.is_refused("", &format!("GET /v1/server/rooms?field=a&value={}", "x".repeat(513)), "512").await;
+    shop.is_refused("", "GET /v1/server/rooms?field=a", "give both").await;
+    assert_eq!(shop.ok("buyer", "GET /v1/rooms", Value::Null).await["rooms"][0]["room"], json!(room));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_a_key_says_as_a_user_reads_nothing_has_its_own_cids_and_is_not_the_users_to_change() {
+    let node = node_with_issuer().await;
+    let mut shop = Backend::of(&node).await;
+    let (mut buyer, mut seller) = (shop.user("buyer").await, shop.user("seller").await);
+    let room = shop.room(json!({ "title": "Order", "members": ["buyer", "seller"] })).await;
+    let messages = format!("/v1/rooms/{room}/messages");
+    let by_hand = seller.send(&room, "c1", "hello").await["seq"].take();
+    seller.send(&room, "c2", "again").await;
+    buyer
+        .ask(
+            "send",
+            json!({ "room": room, "cid": "q", "text": "when?", "mentions": { "users": ["seller"] } }),
+        )
+        .await;
+    let away = json!({ "room": room, "user": "seller", "cid": "c1", "text": "I am away" });
+    assert_eq!(shop.socket.ask("server_send", away).await["dup"], false);
+    let offer = json!({ "cid": "c2", "text": "I offer 100" });
+    let seq = shop.ok("seller", &format!("POST {messages}"), offer.clone()).await["seq"].take();
+    assert_eq!(shop.ok("seller", &format!("POST {messages}"), offer).await["dup"], true);
+    let my = seller.ask("room", json!({ "room": room })).await["my"].take();
+    assert_eq!((&my["unread"], &my["mentions"]), (&json!(1), &json!(1)));
+    let last = buyer.ask("history", json!({ "room": room, "limit": 1 })).await["events"][0].take();
+    assert_eq!(
+        (&last["user"], &last["cid"], &last["server"]),
+        (&json!("seller"), &json!("c2"), &json!(true))
+    );
+
+    refuses(&mut seller, ("delete", json!({ "room": room, "seq": seq })), "forbidden", "delete_others").await;
+    let edit = json!({ "text": "I offer 90" });
+    assert_eq!(
+        shop.call("seller", &format!("PATCH {messages}/{by_hand}"), edit.clone()).await["status"],
+        403
+    );
+    shop.ok("seller", &format!("PATCH {messages}/{seq}"), edit).await;
+    shop.ok("seller", &format!("DELETE {messages}/{seq}"), Value::Null).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_uploads_sends_and_downloads_a_file_as_the_owner() {
+    let node = node_with_issuer().await;
+    let mut shop = Backend::of(&node).await;
+    let at = format!("/v1/rooms/{}", shop.room(json!({ "title": "Order" })).await);
+    let upload = Http::new().post(node.url(&format!("{at}/files?name=invoice.txt"))).bearer_auth(&shop.key);
+    let file = json_of(upload.header("content-type", "text/plain").body("100").send().await.unwrap()).await;
+    let message = json!({ "cid": "c", "text": "", "content": { "type": "file", "file": file["file"] } });
+    shop.ok("", &format!("POST {at}/messages"), message).await;
+    let download = Http::new().get(node.url(&format!("{at}/files/{}", file["file"].as_str().unwrap())));
+    assert_eq!(download.bearer_auth(&shop.key).send().await.unwrap().text().await.unwrap(), "100");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rooms_are_found_by_their_data_as_it_changes_and_members_get_the_change() {
+    let node = node_with_issuer().await;
+    let mut shop = Backend::of(&node).await;
+    let mut agent = shop.user("agent").await;
+    let mut rooms = Vec::new();
+    for number in 0..5 {
+        let custom = json!({ "status": "open", "number": number });
+        rooms.push(
+            shop.room(json!({ "title": number.to_string(), "members": ["agent"], "custom": custom })).await,
+        );
+    }
+    agent.create_room("group", &[]).await;
+    shop.socket.ask("server_set_room", json!({ "room": rooms[1], "custom": { "status": "closed" } })).await;
+    shop.ok("", &format!("DELETE /v1/rooms/{}", rooms[2]), Value::Null).await;
+    assert_eq!(shop.titles("").await, ["0", "1", "3", "4"]);
+    assert_eq!(shop.titles("&field=status&value=open").await, ["0", "3", "4"]);
+    assert_eq!(shop.titles("&field=status&value=closed").await, ["1"]);
+    assert_eq!(shop.titles("&field=number&value=3").await, ["3"]);
+    let last = agent.ask("history", json!({ "room": rooms[1], "limit": 1 })).await["events"][0].take();
+    assert_eq!((&last["kind"], &last["custom"]), (&json!("changed"), &json!({ "status": "closed" })));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_room_from_before_format_12_is_found_too() {
+    let node = TestNode::start().await;
+    let (room, custom) = (RoomId([7; 16]), Some(CustomData(r#"{"status":"open"}"#.into())));
+    let (title, topic) = ("old".to_owned(), String::new());
+    let op = ServerRoomOp::Create { room_key: None, title, topic, members: Vec::new(), custom, setup: None };
+    let op = Op::Room { room, user: UserId::of_server(), op: RoomOp::ByServer { key: "shop".into(), op } };
+    node.cluster().propose(node.cluster().slots().of_room(&room), op).await.unwrap().unwrap();
+    let node = TestNode::start_in(node.stop().await, |_| {}).await;
+    let shop = Backend::of(&node).await;
+    ask_until("it is listed", LIMIT, async || shop.titles("&field=status&value=open").await == ["old"]).await;
+    assert_eq!(shop.titles("").await, ["old"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_looks_up_suspends_and_deletes_the_users_of_the_product() {
+    let node = node_with_issuer().await;
+    let (mut root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    let mut device = crate::server_keys::device(&node, "4711").await;
+    let user = device.ask("me", json!({})).await["user"].as_str().unwrap().to_owned();
+    assert_eq!(shop.ok("", &format!("GET /v1/users/{user}"), Value::Null).await["subject"], "4711");
+    assert_eq!(root.ask("profile", json!({ "user": user })).await.get("subject"), None);
+    shop.socket.ask("suspend", json!({ "user": user })).await;
+    shop.is_refused(&user, "GET /v1/rooms", "suspended").await;
+    shop.socket.ask("restore", json!({ "user": user })).await;
+    for _ in 0..2 {
+        shop.ok("", &format!("DELETE /v1/server/users/{user}"), Value::Null).await;
+    }
+    let gone = shop.ok("", &format!("GET /v1/users/{user}"), Value::Null).await;
+    assert_eq!((&gone["deleted"], gone.get("subject")), (&json!(true), None));
+    assert_ne!(shop.socket.ask("server_user", json!({ "subject": "4711" })).await["user"], json!(user));
+    let entries = audit(&mut root).await;
+    for deed in ["user_suspended", "user_restored", "user_deleted"] {
+        assert_eq!(
+            entries.iter().filter(|entry| entry["deed"] == deed && entry["name"] == "shop").count(),
+            1
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unknown_issuer_is_refused_and_a_wish_that_is_no_user_id_is_passed_over() {
+    let node = node_with_issuer().await;
+    let mut shop = Backend::of(&node).await.socket;
+    let issuer = format!("{}/", madang_test_support::issuer::ISSUER);
+    refuses(
+        &mut shop,
+        ("server_user", json!({ "subject": "7", "issuer": issuer })),
+        "bad_request",
+        "jwt.issuer",
+    )
+    .await;
+    let wish = json!({ "subject": "7", "user": "3f2b8c1e-5a4d-4e6f-9b7a-1c2d3e4f5a6b" });
+    assert!(shop.ask("server_user", wish).await["user"].as_str().unwrap().starts_with("3f2b8c1e"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn being_added_can_notify_in_the_name_of_the_product() {
+    let node = TestNode::start_with(|config| {
+        crate::notifications::settings(config);
+        config.product.name = "Desk".to_owned();
+    })
+    .await;
+    let (mut buyer, mut agent) = (node.newcomer("buyer").await, node.newcomer("agent").await);
+    let mut shop = Backend::of(&node).await;
+    agent.ask("subscribe", json!({ "type": "page" })).await;
+    let room = shop.room(json!({ "title": "Ticket", "members": ["buyer"] })).await;
+    buyer.send(&room, "c1", "anybody?").await;
+    shop.socket.ask("server_add_member", json!({ "room": room, "user": "agent", "notify": true })).await;
+    let notification = agent.push("notification").await;
+    assert_eq!(notification["reason"], "invitation");
+    assert!(notification.to_string().contains("Desk"), "{notification}");
+    assert_eq!(agent.ask("room", json!({ "room": room })).await["my"]["unread"], 1);
+}
