@@ -59,7 +59,9 @@ pub(super) fn decide(
     if let AccountOp::Server(op) = op {
         return server::decide(scope, (user, known), op).map(|()| None);
     }
-    if user.is_server() && !matches!(op, AccountOp::SessionSeen(_)) {
+    let is_for_server =
+        matches!(op, AccountOp::SessionSeen(_) | AccountOp::Bot(BotOp::List { .. } | BotOp::Unlist(_)));
+    if user.is_server() && !is_for_server {
         return Err(Refusal::NoUser.into());
     }
     if let Some(new) = new_account(op) {

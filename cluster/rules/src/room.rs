@@ -118,6 +118,7 @@ pub(super) fn decide(
     }
     let context = MemberContext::load(scope, room, user)?;
     match op {
+        RoomOp::ReopenDirect => membership::reopen_direct(scope, &context).map(|()| None),
         RoomOp::ByStaff(op) => by_staff(scope, context, *op),
         RoomOp::Newcomer(op) => newcomers::decide(scope, context, op).map(|()| None),
         RoomOp::BotEnters { owner, entry } => {
@@ -151,6 +152,7 @@ fn by_member(
     match op {
         RoomOp::Create { .. }
         | RoomOp::CreateSelfChat
+        | RoomOp::ReopenDirect
         | RoomOp::Webhook(_)
         | RoomOp::Import(_)
         | RoomOp::ByStaff(_)
@@ -173,6 +175,7 @@ fn by_member(
         RoomOp::MarkReceived(seq) => return receipts::receive(scope, &context, *seq).map(Some),
         RoomOp::Join => membership::join(scope, &mut context),
         RoomOp::Leave => membership::leave(scope, &mut context),
+        RoomOp::CloseDirect => membership::close_direct(scope, &mut context),
         RoomOp::Decline => membership::decline(scope, &mut context),
         RoomOp::LeaveForGood { successor } => {
             membership::leave_for_good(scope, &mut context, successor.as_ref())

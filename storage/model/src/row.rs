@@ -91,7 +91,7 @@ pub use room::{MemberRow, MemberState, Role, RoomKind, RoomRow, SentRow};
 pub use room_activity::RoomActivity;
 pub use room_settings::{Feature, Features, Right, Rights, RoomChange, RoomLife, Until};
 pub use saved::{SavedEntry, SavedRow};
-pub use server::{CustomData, ServerAct, ServerRoomRow};
+pub use server::{CustomData, ServerAct, ServerRoomRow, UserPermit};
 pub use staff::{
     AuditAction, AuditRow, Reason, ReportQuote, ReportRow, ReportState, ReportStep, ReportTarget,
     RoomAuditAction, StaffRole, StaffRow,

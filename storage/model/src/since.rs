@@ -91,7 +91,11 @@ features! {
         /// Queries for a page of a user's rooms, and for the rooms in which a user follows threads.
         LongRoomLists,
         /// Server keys run the operations of members, and find their rooms by custom data.
-        KeysAsMembers;
+        KeysAsMembers,
+        /// Permits of single users, and bots that belong to the product.
+        ClosedServers,
+        /// A user can leave a direct room.
+        ClosedDirectRooms;
 }
 
 impl Since {

@@ -66,6 +66,7 @@ pub(super) fn link(
         newest_issued_ms: None,
         is_readmitted: false,
         subject: None,
+        permits: Vec::new(),
     };
     save(scope, user, &row)
 }

@@ -2,7 +2,9 @@
 //! password and no search names.
 
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::{AccountState, CustomData, ServerAct, SessionRow, UserRow, table};
+use madang_model::row::{
+    AccountIdentityRow, AccountState, CustomData, ServerAct, SessionRow, UserRow, table,
+};
 
 use super::account_row::{end, save};
 use super::{NO_PASSWORD, deletion, identity, search_names, sign_up};
@@ -58,6 +60,23 @@ pub(super) fn decide(
             }
             deletion::delete(scope, (user, row), None, None)?;
             Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserDeleted, Some(user)))?)
+        }
+        ServerAccountOp::SetPermits { key, permits } => {
+            known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
+            let row = scope.rows.load(table::ACCOUNT_IDENTITY, user)?.ok_or(Refusal::NoUser)?;
+            if row.permits == *permits {
+                return Ok(());
+            }
+            scope.rows.save(
+                table::ACCOUNT_IDENTITY,
+                user,
+                &AccountIdentityRow { permits: permits.clone(), ..row },
+            )?;
+            Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserChanged, Some(user)))?)
+        }
+        ServerAccountOp::AuditBot { key, act } => {
+            known.ok_or(Refusal::NoUser)?;
+            Ok(scope.audit(&UserId::of_server(), audit::of_key(key, *act, Some(user)))?)
         }
         ServerAccountOp::NameSystem(name) => {
             let row = known.ok_or(Refusal::NoUser)?;

@@ -107,6 +107,10 @@ fn what_keys_do_as_members_keeps_its_bytes() {
     check(ServerAccountOp::KeepSubject("7".into()), "81a135a137");
     check(ServerAccountOp::DeleteUser { key: key() }, "81a13691a16b");
     check(ServerAccountOp::NameSystem("S".into()), "81a137a153");
+    let (permits, act) =
+        (vec![madang_model::row::UserPermit::Rename], madang_model::row::ServerAct::UserChanged);
+    check(ServerAccountOp::SetPermits { key: key(), permits }, "81a13892a16b91a133");
+    check(ServerAccountOp::AuditBot { key: key(), act }, "81a13992a16ba134");
     let setup = Some(RoomSetup { terms: vec![0], places_max: Some(5) });
     check(
         ServerRoomOp::Create {

@@ -30,6 +30,12 @@ pub enum RoomOp {
     /// Delete that room, because the account was deleted. From format 9 on.
     #[serde(rename = "149")]
     DeleteSelfChat,
+    /// Leave a direct room of two users. The other one keeps it. From format 12 on.
+    #[serde(rename = "163")]
+    CloseDirect,
+    /// Bring both users back into their direct room. From format 12 on.
+    #[serde(rename = "164")]
+    ReopenDirect,
     /// Send a message.
     #[serde(rename = "2")]
     Send {
@@ -293,6 +299,7 @@ impl RoomOp {
                 | Self::MarkReadPrivately(_)
                 | Self::MarkReceived(_)
                 | Self::Mark(..)
+                | Self::CloseDirect
                 | Self::Message(MessageOp::Delete { .. })
                 | Self::File(FileOp::Report { .. } | FileOp::Hold { .. })
         )

@@ -2,7 +2,7 @@
 //! 11 on.
 
 use madang_model::id::{IdentityId, SessionId, UserId};
-use madang_model::row::{BotScopes, CustomData, Role};
+use madang_model::row::{BotScopes, CustomData, Role, ServerAct, UserPermit};
 use serde::{Deserialize, Serialize};
 
 use super::account::serde_hash;
@@ -67,6 +67,22 @@ pub enum ServerAccountOp {
     /// Set the display name of [`UserId::of_server`]. From format 12 on.
     #[serde(rename = "7")]
     NameSystem(String),
+    /// Replace the permits of a user who has an identity. From format 12 on.
+    #[serde(rename = "8")]
+    SetPermits {
+        /// The name of the key.
+        key: String,
+        /// The permits, sorted.
+        permits: Vec<UserPermit>,
+    },
+    /// Audit what a key does to a bot with the commands of any owner. A repeat is audited again. From format 12 on.
+    #[serde(rename = "9")]
+    AuditBot {
+        /// The name of the key.
+        key: String,
+        /// What it does.
+        act: ServerAct,
+    },
 }
 
 /// What a new room of a server gets from format 12 on.

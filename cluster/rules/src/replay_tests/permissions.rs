@@ -69,6 +69,10 @@ impl<'a> Before<'a> {
             );
             return;
         }
+        if let Op::Room { user: by, op: RoomOp::ReopenDirect, .. } = op {
+            let (one, other) = room_row.pair.as_ref().unwrap();
+            return assert!([by, user].iter().all(|it| *it == one || *it == other), "{event:?}");
+        }
         if self.needs_no_role(room_row, event, op) {
             return;
         }

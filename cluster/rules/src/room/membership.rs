@@ -41,8 +41,11 @@ pub(super) fn enter(
         // The ban has expired; otherwise the command would have been refused.
         crate::room::restrictions::forget_ban(scope, context, context.user);
     }
-    // Whoever joins an empty room becomes its owner, so a room with members always has one, unless a server made it.
-    let is_first = context.room_row.joined == 0 && !server::row_of(scope, context)?.is_ownerless;
+    // Whoever joins an empty room becomes its owner, so a room with members always has one, unless a server made it or
+    // it is a direct room.
+    let is_first = context.room_row.joined == 0
+        && context.room_row.kind != RoomKind::Direct
+        && !server::row_of(scope, context)?.is_ownerless;
     let first = if is_first { Role::Owner } else { Role::Member };
     context.room_row.joined += 1;
     let seq = scope.log(context.room, &mut context.room_row, context.user, EventBody::Joined)?;
@@ -75,6 +78,36 @@ pub(super) fn leave(
         return Err(Refusal::OwnerLeaves.into());
     }
     remove(scope, context, &me, &context.user.clone(), EventBody::Left)
+}
+
+/// Leaves a direct room of two users.
+pub(super) fn close_direct(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+) -> Result<(), CommandStop> {
+    if context.room_row.pair.as_ref().is_none_or(|(one, other)| one == other) {
+        return Err(Refusal::Forbidden.into());
+    }
+    let me = context.me.clone().ok_or(Refusal::NotMember)?;
+    remove(scope, context, &me, &context.user.clone(), EventBody::Left)
+}
+
+/// Brings those of a direct room's two users back who have left it. Repeats change nothing.
+pub(super) fn reopen_direct(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+) -> Result<(), CommandStop> {
+    let pair =
+        context.room_row.pair.as_ref().filter(|(one, other)| one == context.user || other == context.user);
+    let (one, other) = pair.ok_or(Refusal::NoRoom)?;
+    context.not_blocked(scope)?;
+    for user in [one, other] {
+        let mut member = MemberContext::load(scope, context.room, user)?;
+        if member.me.is_none() {
+            enter(scope, &mut member)?;
+        }
+    }
+    Ok(())
 }
 
 /// Leaves the room because the account was deleted. An owner hands the room over to `successor`.

@@ -77,5 +77,7 @@ mod tests {
     fn the_commands_keep_their_bytes() {
         assert_eq!(rmp_serde::to_vec(&RoomOp::CreateSelfChat).unwrap(), b"\xa3148");
         assert_eq!(rmp_serde::to_vec(&RoomOp::DeleteSelfChat).unwrap(), b"\xa3149");
+        assert_eq!(rmp_serde::to_vec(&RoomOp::CloseDirect).unwrap(), b"\xa3163");
+        assert_eq!(rmp_serde::to_vec(&RoomOp::ReopenDirect).unwrap(), b"\xa3164");
     }
 }

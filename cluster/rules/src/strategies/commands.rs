@@ -144,6 +144,7 @@ fn room_op() -> impl Strategy<Value = RoomOp> {
         8 => send().boxed(),
         8 => talk().prop_map(RoomOp::Message).boxed(),
         3 => Just(RoomOp::Join),
+        1 => prop_oneof![Just(RoomOp::CloseDirect), Just(RoomOp::ReopenDirect)].boxed(),
         1 => Just(RoomOp::Leave),
         2 => user().prop_map(RoomOp::Invite),
         1 => user().prop_map(RoomOp::Kick),

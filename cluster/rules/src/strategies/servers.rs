@@ -2,8 +2,8 @@
 
 use madang_model::id::{IdentityId, LinkId, RoomId, UserId};
 use madang_model::row::{
-    BotCommand, BotScope, Button, CustomData, Extra, InThread, LiveEnd, LiveState, OwnDeliveryRow,
-    SigningSecret, WebhookVersion,
+    BotCommand, BotScope, Button, CustomData, Extra, InThread, LiveEnd, LiveState, OwnDeliveryRow, ServerAct,
+    SigningSecret, UserPermit, WebhookVersion,
 };
 use proptest::prelude::*;
 
@@ -157,6 +157,10 @@ fn account_op() -> impl Strategy<Value = Op> {
         prop_oneof![
             Just(ServerAccountOp::KeepSubject("7".into())),
             Just(ServerAccountOp::DeleteUser { key: "k".into() }),
+        ],
+        prop_oneof![
+            Just(ServerAccountOp::SetPermits { key: "k".into(), permits: vec![UserPermit::Rename] }),
+            Just(ServerAccountOp::AuditBot { key: "k".into(), act: ServerAct::UserChanged }),
         ],
     ];
     let command = BotCommand { name: "c".into(), description: String::new(), usage: None };

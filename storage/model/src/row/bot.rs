@@ -53,6 +53,8 @@ pub enum BotScope {
     Moderate,
     /// Look up, suspend and delete the product's users.
     Accounts,
+    /// Manage the bots of the product.
+    Bots,
 }
 
 impl BotScope {
@@ -72,6 +74,7 @@ impl BotScope {
             Self::Write => "write",
             Self::Moderate => "moderate",
             Self::Accounts => "accounts",
+            Self::Bots => "bots",
         }
     }
 
@@ -96,6 +99,7 @@ impl BotScope {
             Self::Write => 1 << 5,
             Self::Moderate => 1 << 6,
             Self::Accounts => 1 << 7,
+            Self::Bots => 1 << 8,
         }
     }
 }

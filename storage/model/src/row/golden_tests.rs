@@ -147,9 +147,12 @@ fn identity_rows_keep_their_bytes() {
         newest_issued_ms,
         is_readmitted,
         subject: None,
+        permits: Vec::new(),
     };
     let golden = format!("c420{}9192c410{}03", "01".repeat(32), "02".repeat(16));
     check(row(None, false), &format!("92{golden}"));
+    let permits = vec![super::UserPermit::FindPeople, super::UserPermit::CreateBots];
+    check(AccountIdentityRow { permits, ..row(None, false) }, &format!("96{golden}c0c2c092a131a135"));
     check(
         AccountIdentityRow { subject: Some("7".into()), ..row(None, false) },
         &format!("95{golden}c0c2a137"),

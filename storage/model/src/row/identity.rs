@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Row;
+use super::{Row, UserPermit};
 use crate::id::{IdentityId, SessionId, UserId};
 use crate::serialize_row;
 
@@ -45,6 +45,9 @@ pub struct AccountIdentityRow {
     /// What the issuer calls the user, until the account is deleted. From format 12 on.
     #[serde(default)]
     pub subject: Option<String>,
+    /// What the product allows this user beyond what it allows all. From format 12 on.
+    #[serde(default)]
+    pub permits: Vec<UserPermit>,
 }
 
 serialize_row! { AccountIdentityRow {
@@ -52,6 +55,7 @@ serialize_row! { AccountIdentityRow {
     newest_issued_ms if newest_issued_ms.is_some(),
     is_readmitted if *is_readmitted,
     subject if subject.is_some(),
+    permits if !permits.is_empty(),
 } }
 
 impl Row for AccountIdentityRow {}

@@ -35,6 +35,26 @@ impl ServerRoomRow {
 
 impl Row for ServerRoomRow {}
 
+/// What the product allows a user of a closed server. The serde name is the number on disk. From format 12 on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum UserPermit {
+    /// See and reach users without a shared room, and use open rooms.
+    #[serde(rename = "1")]
+    FindPeople,
+    /// Create rooms.
+    #[serde(rename = "2")]
+    CreateRooms,
+    /// Change the own display name.
+    #[serde(rename = "3")]
+    Rename,
+    /// Leave rooms.
+    #[serde(rename = "4")]
+    LeaveRooms,
+    /// Create bots and webhooks.
+    #[serde(rename = "5")]
+    CreateBots,
+}
+
 /// The audited acts of and on server keys. The serde name is the number on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ServerAct {
