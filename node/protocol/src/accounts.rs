@@ -10,6 +10,7 @@ use utoipa::ToSchema;
 use self::invitations::SignUpCode;
 use super::custom::Custom;
 use super::fields::{Check, DeviceName, DisplayName, Password, Secret};
+use super::server::Permission;
 
 /// An object without fields.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -250,9 +251,15 @@ pub struct Revoke {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GetProfile {
-    /// The user.
+    /// The user, or `_server` for the system user.
     #[schema(value_type = String)]
+    #[serde(deserialize_with = "user_or_system")]
     pub user: UserId,
+}
+
+fn user_or_system<'de, D: serde::Deserializer<'de>>(from: D) -> Result<UserId, D::Error> {
+    let text = String::deserialize(from)?;
+    UserId::stored(&text).or_else(|_| UserId::typed(&text)).map_err(serde::de::Error::custom)
 }
 
 /// The public profile of a user.
@@ -291,6 +298,9 @@ pub struct Profile {
     /// Only in the response to `profile` for a server key with the scope `accounts`: `sub` in the user's tokens.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
+    /// Only in the responses to `me` and `server_user`, on a closed server: what the user may do.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub may: Option<Vec<Permission>>,
 }
 
 /// The service returns `()` where the response is empty.

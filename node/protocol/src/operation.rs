@@ -116,7 +116,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::revoke);
-                /// Returns a user's profile.
+                /// Returns a user's profile. That of `_server` has the name of the system user, `product.name`.
                 ///
                 /// A server key with the scope `accounts` also gets the user's `subject`.
                 ///
@@ -175,8 +175,10 @@ macro_rules! for_each_operation {
                     (Session, Rooms + AsUser, Commands, Small, Hidden, Service::join);
                 /// Leaves a room, or declines an invitation.
                 ///
+                /// A direct room stays with the other user. `create_room` by either of the two brings both back, with the history.
+                ///
                 /// Who: Members and invited users.
-                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room, or if the caller owns a room
+                /// Errors: `not_found`; `forbidden`; `conflict` if it is the chat with oneself, or if the caller owns a room
                 /// that has other members and must transfer ownership first.
                 Leave "leave" [POST "/v1/rooms/{room}/leave" 200] (InRoom => Empty)
                     (Session, Rooms + AsUser, Commands, Small, Hidden, Service::leave);
@@ -863,20 +865,20 @@ macro_rules! for_each_operation {
                     (Session, Never, Commands, Large, Hidden, tunables::tune);
             }
             "Bots and webhooks" {
-                /// Creates a bot that belongs to the caller.
+                /// Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100.
                 ///
                 /// Errors: `already_exists`; `too_large` if the caller has 20 bots (`limits.bots_per_user_max`).
                 CreateBot "create_bot" [POST "/v1/me/bots" 201] (CreateBot => Profile)
-                    (Session, Never, Requests, Small, Shown, Service::create_bot);
+                    (Session, Never + KeyBots, Requests, Small, Shown, Service::create_bot);
                 /// Lists the caller's bots, oldest first.
                 Bots "bots" [GET "/v1/me/bots" 200] (Empty => Bots)
-                    (Session, Never, Commands, Small, Hidden, Service::bots);
+                    (Session, Never + KeyBots, Commands, Small, Hidden, Service::bots);
                 /// Deletes one of the caller's bots. Its messages stay.
                 ///
                 /// Who: The bot's owner.
                 /// Errors: `not_found`.
                 DeleteBot "delete_bot" [DELETE "/v1/me/bots/{bot}" 200] (OfBot => Empty)
-                    (Session, Never, Commands, Small, Hidden, Service::delete_bot);
+                    (Session, Never + KeyBots, Commands, Small, Hidden, Service::delete_bot);
                 /// Creates a token for one of the caller's bots.
                 ///
                 /// The token is shown only once. It is valid until it is revoked or the owner's password changes. A
@@ -885,19 +887,19 @@ macro_rules! for_each_operation {
                 /// Who: The bot's owner.
                 /// Errors: `not_found`; `too_large` if the bot has 20 tokens.
                 CreateBotToken "create_bot_token" [POST "/v1/me/bots/{bot}/tokens" 201] (CreateBotToken => NewBotToken)
-                    (Session, Never, Commands, Small, Hidden, Service::create_bot_token);
+                    (Session, Never + KeyBots, Commands, Small, Hidden, Service::create_bot_token);
                 /// Lists the tokens of one of the caller's bots, without their secrets.
                 ///
                 /// Who: The bot's owner.
                 /// Errors: `not_found`.
                 BotTokens "bot_tokens" [GET "/v1/me/bots/{bot}/tokens" 200] (OfBot => BotTokens)
-                    (Session, Never, Commands, Small, Hidden, Service::bot_tokens);
+                    (Session, Never + KeyBots, Commands, Small, Hidden, Service::bot_tokens);
                 /// Revokes a token of one of the caller's bots.
                 ///
                 /// Who: The bot's owner.
                 /// Errors: `not_found`.
                 RevokeBotToken "revoke_bot_token" [DELETE "/v1/me/bots/{bot}/tokens/{session}" 200] (RevokeBotToken => Empty)
-                    (Session, Never, Commands, Small, Hidden, Service::revoke_bot_token);
+                    (Session, Never + KeyBots, Commands, Small, Hidden, Service::revoke_bot_token);
                 /// Creates a webhook for a room.
                 ///
                 /// Programs post messages to the `url` in the response. If the request has an `address`, the room's

@@ -1,6 +1,7 @@
 //! Requests and responses of a product's own server, and of the keys by which it is known.
 
 use madang_model::id::{Cid, RoomId, SessionId, UserId};
+use madang_model::row::UserPermit;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -36,6 +37,41 @@ pub enum KeyScope {
     Moderate,
     /// Look up, suspend and delete the product's users.
     Accounts,
+    /// Manage the bots of the product.
+    Bots,
+}
+
+/// Something that the product can allow the users of a closed server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Permission {
+    /// Find, see and reach users without a shared room, and use open rooms.
+    FindPeople,
+    /// Create rooms, also direct ones.
+    CreateRooms,
+    /// Change the own display name.
+    Rename,
+    /// Leave rooms.
+    LeaveRooms,
+    /// Create bots and webhooks.
+    CreateBots,
+}
+
+impl Permission {
+    /// All of them.
+    pub const ALL: [Self; 5] =
+        [Self::FindPeople, Self::CreateRooms, Self::Rename, Self::LeaveRooms, Self::CreateBots];
+
+    /// How rows store it.
+    pub const fn stored(self) -> UserPermit {
+        match self {
+            Self::FindPeople => UserPermit::FindPeople,
+            Self::CreateRooms => UserPermit::CreateRooms,
+            Self::Rename => UserPermit::Rename,
+            Self::LeaveRooms => UserPermit::LeaveRooms,
+            Self::CreateBots => UserPermit::CreateBots,
+        }
+    }
 }
 
 /// The server keys.
@@ -86,6 +122,8 @@ pub struct PutServerUser {
     pub name: Option<DisplayName>,
     /// Replaces the custom data about the user. Everybody who can see the profile can see it.
     pub custom: Option<Custom>,
+    /// Replaces what this user may do on a closed server, in addition to `product.users_may`.
+    pub may: Option<Vec<Permission>>,
 }
 
 /// Makes a group that no person owns, or finds the one with this key.

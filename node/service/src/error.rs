@@ -61,14 +61,24 @@ pub enum ServiceError {
         /// How large it may be.
         limit: u64,
     },
-    /// A user whom a server adds to a room is in as many as allowed.
+    /// A user is in as many rooms as allowed.
     #[error(
-        "the list of rooms of {user} is at its limit of {limit} (`limits.rooms_per_user_max`): remove them from one"
+        "the list of rooms of {user} is at its limit of {limit} (`limits.rooms_per_user_max`): that user must leave one"
     )]
     TooManyRooms {
         /// The user.
         user: UserId,
         /// In how many rooms a user may be.
+        limit: u64,
+    },
+    /// A user has as many open invitations as allowed.
+    #[error(
+        "the list of invitations of {user} is at its limit of {limit} (`limits.invitations_per_user_max`): that user must answer one"
+    )]
+    TooManyInvitations {
+        /// The user.
+        user: UserId,
+        /// How many invitations a user may have.
         limit: u64,
     },
     /// The rate limit is reached.

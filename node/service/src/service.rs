@@ -42,6 +42,7 @@ use madang_actors::session_ends::SessionEnds;
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
 use madang_protocol::accounts::invitations::SignUpBy;
+use madang_protocol::server::Permission;
 use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 use parking_lot::Mutex;
 use tokio::sync::OnceCell;
@@ -120,6 +121,8 @@ pub struct ServiceOptions {
     pub sign_up: SignUpBy,
     /// Whether users get the list of all people.
     pub people_list: bool,
+    /// What all users may do, if the server is closed for a product.
+    pub closed: Option<Vec<Permission>>,
     /// The display name of the system user.
     pub system_name: String,
     /// How long a reported file stays after its last report was closed.

@@ -111,8 +111,24 @@ impl Operations {
         }
     }
 
-    /// Calls the handler. An operation that only reads is repeated if a shard is split under it.
+    /// Calls the handler, on a closed server after its checks. Sends need none of them, and must be queued at once.
     fn begin(&self, caller: Caller, request: Request) -> ResponseFuture {
+        let operation = request.operation();
+        if self.service.options().closed.is_none() || operation.access() == Access::Ordered {
+            return self.begin_allowed(caller, request);
+        }
+        let operations = self.clone();
+        async move {
+            let service = &operations.service;
+            let checked = service.read_across_splits(|| service.check_closed(&caller, &request)).await;
+            checked.map_err(|error| errors::api_error(operation, &error))?;
+            operations.begin_allowed(caller, request).await
+        }
+        .boxed()
+    }
+
+    /// An operation that only reads is repeated if a shard is split under it.
+    fn begin_allowed(&self, caller: Caller, request: Request) -> ResponseFuture {
         if !request.operation().only_reads() {
             return self.handle(caller, request);
         }

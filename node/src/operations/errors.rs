@@ -21,7 +21,9 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::LacksScope(_) | ServiceError::KeyLacksScope(_) => ErrorKind::Forbidden,
         ServiceError::ContentRefused(_) => ErrorKind::ContentRefused,
         ServiceError::NoUser(_) | ServiceError::NoRoom(_) | ServiceError::NoSession(_) => ErrorKind::NotFound,
-        ServiceError::TooLarge { .. } | ServiceError::TooManyRooms { .. } => ErrorKind::TooLarge,
+        ServiceError::TooLarge { .. }
+        | ServiceError::TooManyRooms { .. }
+        | ServiceError::TooManyInvitations { .. } => ErrorKind::TooLarge,
         ServiceError::RateLimited { .. } => ErrorKind::RateLimited,
         ServiceError::Overloaded => ErrorKind::Overloaded,
         ServiceError::Unavailable(_) => ErrorKind::Unavailable,

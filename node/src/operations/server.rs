@@ -13,7 +13,7 @@ pub(super) async fn user(
     caller: &Caller,
     request: PutServerUser,
 ) -> Result<Profile, ServiceError> {
-    let PutServerUser { subject, issuer, user, name, custom } = request;
+    let PutServerUser { subject, issuer, user, name, custom, may } = request;
     let issuer =
         issuer.as_deref().or(operations.issuers.only_one()).ok_or_else(|| ServiceError::BadRequest {
             what: "field `issuer`: this server has two issuers, `jwt.issuer` and `openid.issuer`: name one"
@@ -30,5 +30,5 @@ pub(super) async fn user(
         user_name: user,
         display_name: name.map(DisplayName::into_string),
     };
-    operations.service.server_user(caller, &identity, custom).await
+    operations.service.server_user(caller, &identity, custom, may).await
 }

@@ -193,6 +193,11 @@ impl RunningNode {
         tokio::time::timeout(STAFF_READ_TIMEOUT, self.service.has_admin()).await.ok()?.ok()
     }
 
+    /// Warns if a product's users are open to strangers. It gives up if the keys cannot be read soon.
+    pub async fn warn_of_open_sign_up(&self) {
+        let _ = tokio::time::timeout(STAFF_READ_TIMEOUT, self.service.warn_of_open_sign_up()).await;
+    }
+
     /// Its view of the cluster.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster

@@ -241,6 +241,19 @@ pub(super) fn passwords(config: &Config) -> PasswordOptions {
     }
 }
 
+/// Who may sign up. On a closed server nobody may.
+pub(super) fn sign_up_rule(config: &Config) -> SignUpRule {
+    if config.product.closed { SignUpRule::Closed } else { config.auth.sign_up }
+}
+
+fn sign_up_by(config: &Config) -> SignUpBy {
+    match sign_up_rule(config) {
+        SignUpRule::Open => SignUpBy::Open,
+        SignUpRule::Invited => SignUpBy::Invited,
+        SignUpRule::Closed => SignUpBy::Closed,
+    }
+}
+
 pub(super) fn service(config: &Config) -> ServiceOptions {
     let limits = &config.limits;
     ServiceOptions {
@@ -248,12 +261,9 @@ pub(super) fn service(config: &Config) -> ServiceOptions {
         history_page_max: usize::try_from(limits.history_page_max).unwrap_or(usize::MAX),
         history_bytes_max: HISTORY_BYTES_MAX,
         people_list: config.safety.people_list,
+        closed: config.product.closed.then(|| config.product.users_may.clone()),
         system_name: config.product.name.clone(),
-        sign_up: match config.auth.sign_up {
-            SignUpRule::Open => SignUpBy::Open,
-            SignUpRule::Invited => SignUpBy::Invited,
-            SignUpRule::Closed => SignUpBy::Closed,
-        },
+        sign_up: sign_up_by(config),
         sessions_max: u16::try_from(limits.sessions_per_user_max).unwrap_or(u16::MAX),
         bots_per_user_max: limits.bots_per_user_max,
         tokens_per_bot_max: limits.tokens_per_bot_max,
@@ -321,11 +331,7 @@ pub(super) fn live(config: &Config) -> LiveOptions {
 
 pub(super) fn configured(config: &Config) -> ConfiguredSettings {
     ConfiguredSettings {
-        sign_up: match config.auth.sign_up {
-            SignUpRule::Open => SignUpBy::Open,
-            SignUpRule::Invited => SignUpBy::Invited,
-            SignUpRule::Closed => SignUpBy::Closed,
-        },
+        sign_up: sign_up_by(config),
         web_previews: config.safety.web_previews,
         web_push: !config.push.contact.is_empty(),
         file_bytes_max: config.files.file_bytes_max,

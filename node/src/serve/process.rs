@@ -179,7 +179,8 @@ async fn run_node(
 
 /// Prints the banner and writes the ready file.
 async fn announce(node: &RunningNode, serve: &Serve) -> anyhow::Result<()> {
-    let has_admin = node.has_admin().await == Some(true);
+    let (has_admin, ()) = tokio::join!(node.has_admin(), node.warn_of_open_sign_up());
+    let has_admin = has_admin == Some(true);
     let (cluster, id) = node.identity();
     let config = serve.config.get();
     let data = &config.node.data_dir;
@@ -202,7 +203,7 @@ async fn announce(node: &RunningNode, serve: &Serve) -> anyhow::Result<()> {
             serve.secret_in.as_deref(),
         ),
         no_admin: (!has_admin).then(|| NoAdmin {
-            sign_up: config.auth.sign_up,
+            sign_up: super::options::sign_up_rule(&config),
             needs_secret: config.peer.secret.is_set() && serve.secret_in.is_none(),
         }),
         is_behind_proxy: !config.http.advertise.is_empty() || !config.http.trusted_proxies.is_empty(),

@@ -11,6 +11,7 @@ mod bots;
 mod buttons;
 mod checked_http;
 mod client;
+mod closed;
 mod custom_data;
 mod deletion;
 mod document;

@@ -22,7 +22,16 @@ async fn a_pair_has_one_direct_room_whoever_starts() {
     let room = hers["room"].as_str().unwrap().to_owned();
     minji.send(&room, "c1", "psst").await;
     assert_eq!(jun.hears(&room).await.1, "psst");
-    assert_eq!(minji.refused("leave", json!({ "room": room })).await, "conflict");
+    minji.ask("leave", json!({ "room": room })).await;
+    assert_eq!(minji.refused("history", json!({ "room": room })).await, "not_found");
+    assert!(jun.ask("history", json!({ "room": room })).await.to_string().contains("psst"));
+    jun.ask("leave", json!({ "room": room })).await;
+    let again = minji.ask("create_room", json!({ "kind": "direct", "with": "jun" })).await;
+    assert_eq!(
+        (&again["room"], &again["members"], &again["my"]["role"]),
+        (&json!(room), &json!(2), &json!("member"))
+    );
+    assert!(jun.ask("history", json!({ "room": room })).await.to_string().contains("psst"));
     let mut haneul = node.newcomer("haneul").await;
     assert_eq!(haneul.refused("join", json!({ "room": room })).await, "not_found");
 }

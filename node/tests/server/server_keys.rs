@@ -73,7 +73,7 @@ pub(crate) async fn audit(root: &mut Client) -> Vec<Value> {
 }
 
 /// Makes `root` an admin, and accepts the tokens of a product.
-fn with_issuer(folder: &TempDir) -> impl Fn(&mut Config) + use<> {
+pub(crate) fn with_issuer(folder: &TempDir) -> impl Fn(&mut Config) + use<> {
     let secret_file = folder.path().join("secret");
     std::fs::write(&secret_file, SECRET).unwrap();
     move |config| {

@@ -110,6 +110,8 @@ pub enum BotAccess {
     KeyRead,
     /// A server key needs the scope `accounts`.
     KeyAccounts,
+    /// A server key needs the scope `bots`.
+    KeyBots,
     /// It is about the caller's own session or account, so a server key cannot run it for another.
     OwnToken,
     /// It needs a real member, so a server key cannot run it as the room's owner.
@@ -160,6 +162,7 @@ impl BotAccess {
             Self::KeyWebhook => Some(BotScope::Webhook),
             Self::KeyRead => Some(BotScope::Read),
             Self::KeyAccounts => Some(BotScope::Accounts),
+            Self::KeyBots => Some(BotScope::Bots),
             _ => None,
         }
     }

@@ -3,6 +3,7 @@
 //! Each command carries the key's name, and the rules write the audit log with it.
 
 mod acting;
+mod closed;
 pub(crate) mod keys;
 pub(crate) mod room_terms;
 pub(crate) mod rooms;

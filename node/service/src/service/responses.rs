@@ -45,6 +45,7 @@ pub(super) fn profile(profile: ProfileView) -> Profile {
         without_password,
         custom,
         subject: None,
+        may: None,
     }
 }
 

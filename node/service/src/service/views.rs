@@ -20,7 +20,8 @@ pub(super) fn profile_of_webhooks() -> ProfileView {
     bare_profile(UserId::of_webhooks(), "Webhook".to_owned())
 }
 
-fn bare_profile(user: UserId, display_name: String) -> ProfileView {
+/// A profile that has only a name.
+pub(super) fn bare_profile(user: UserId, display_name: String) -> ProfileView {
     ProfileView {
         user,
         display_name,

@@ -71,6 +71,8 @@ pub(in crate::cli) enum GivenScope {
     Moderate,
     /// Look up, suspend and delete the product's users
     Accounts,
+    /// Manage the bots of the product
+    Bots,
 }
 
 impl From<GivenScope> for BotScope {
@@ -84,6 +86,7 @@ impl From<GivenScope> for BotScope {
             GivenScope::Write => Self::Write,
             GivenScope::Moderate => Self::Moderate,
             GivenScope::Accounts => Self::Accounts,
+            GivenScope::Bots => Self::Bots,
         }
     }
 }

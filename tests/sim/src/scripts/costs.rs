@@ -81,7 +81,10 @@ async fn check_costs(cluster: SimCluster, table: &Table) {
     for (world, size) in [("a", table.size), ("b", TIMES * table.size)] {
         let (operator, scopes) = (
             cluster.operator(),
-            BotScope::OF_KEYS.into_iter().chain([BotScope::Read, BotScope::Accounts]).collect(),
+            BotScope::OF_KEYS
+                .into_iter()
+                .chain([BotScope::Read, BotScope::Accounts, BotScope::Bots])
+                .collect(),
         );
         let key = create_key(&operator, format!("shop-{world}"), scopes).await.unwrap().unwrap();
         let saved = json!({ "w": world, "site": site, "shop": { "token": key.token } });

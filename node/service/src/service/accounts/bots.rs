@@ -1,20 +1,24 @@
-//! Bots: accounts without a password, which a user owns and gives tokens.
+//! Bots: accounts without a password, which a user owns and gives tokens. A server key owns them for the product, as
+//! [`UserId::of_server`].
 
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::{BotScope, BotScopes, SuspendedRow};
+use madang_model::row::{BotScope, BotScopes, ServerAct, SuspendedRow};
 use madang_protocol::accounts::{Empty, Profile, SessionInfo};
 use madang_protocol::bots::{
     BotToken, BotTokens, Bots, CreateBot, CreateBotToken, NewBotToken, OfBot, RevokeBotToken, Scope,
 };
 use madang_protocol::fields::{DeviceName, DisplayName};
-use madang_rules::command::{AccountOp, BotOp, Refusal};
+use madang_rules::command::{AccountOp, BotOp, Refusal, ServerAccountOp};
 
 use super::sessions::WRONG_TOKEN;
 use crate::auth::SessionToken;
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id, responses};
 use crate::validity;
+
+/// Bots of the product at most.
+const PRODUCT_BOTS_MAX: u16 = 100;
 
 /// The scopes of bots, as rows store them and as clients name them.
 const SCOPES: [(BotScope, Scope); 3] =
@@ -29,7 +33,12 @@ impl Service {
         if self.0.options.admins.contains(&bot) {
             return Err(Refusal::UserExists.into());
         }
-        let bots_max = self.0.options.bots_per_user_max;
+        let bots_max = if caller.is_server() {
+            self.check_format(Since::ClosedServers)?;
+            PRODUCT_BOTS_MAX
+        } else {
+            self.0.options.bots_per_user_max
+        };
         let list = AccountOp::Bot(BotOp::List { bot: bot.clone(), bots_max });
         match self.change_user(&caller.user, list.clone()).await {
             Err(ServiceError::Refused(Refusal::TooMany { .. })) if self.forget_strays(caller).await? => {
@@ -51,6 +60,7 @@ impl Service {
             self.change_user(&bot, AccountOp::Delete { checked: None, by: None }).await?;
         }
         listed?;
+        self.audit_bot(caller, &bot, ServerAct::UserCreated).await?;
         Ok(responses::profile(self.readers().profile(&bot).await?))
     }
 
@@ -74,6 +84,7 @@ impl Service {
     pub async fn delete_bot(&self, caller: &Caller, request: OfBot) -> Result<(), ServiceError> {
         let bot = &request.bot;
         self.check_owns(caller, bot).await?;
+        self.audit_bot(caller, bot, ServerAct::UserDeleted).await?;
         self.change_user(bot, AccountOp::Delete { checked: None, by: None }).await?;
         self.end_webhook_of_deleted(bot).await;
         self.unlist(caller, bot).await
@@ -92,6 +103,7 @@ impl Service {
             .filter_map(|(stored, named)| scopes.contains(&named).then_some(stored))
             .collect();
         self.check_owns(caller, &bot).await?;
+        self.audit_bot(caller, &bot, ServerAct::UserChanged).await?;
         let session = SessionId(validity::marked(fresh_id(self.now_ms()), &caller.session));
         let token = SessionToken::new(bot.clone(), session);
         let (token_hash, tokens_max) = (token.hash(), self.0.options.tokens_per_bot_max);
@@ -204,7 +216,17 @@ impl Service {
         if self.readers().of_user(bot).await?.session(bot, &token).await?.is_none() {
             return Err(ServiceError::NoSession(token));
         }
+        self.audit_bot(caller, bot, ServerAct::UserChanged).await?;
         self.change_user(bot, AccountOp::CloseSession(token)).await
+    }
+
+    /// Writes to the audit log, if the caller is a server key.
+    async fn audit_bot(&self, caller: &Caller, bot: &UserId, act: ServerAct) -> Result<(), ServiceError> {
+        if !caller.is_server() {
+            return Ok(());
+        }
+        let key = self.key_name(caller, BotScope::Bots).await?;
+        self.change_user(bot, AccountOp::Server(ServerAccountOp::AuditBot { key, act })).await
     }
 
     /// Refuses a bot while it, or its owner, is suspended. Its tokens work again afterwards.

@@ -130,6 +130,7 @@ mod tests {
                 newest_issued_ms,
                 is_readmitted,
                 subject: None,
+                permits: Vec::new(),
             };
             tokens_until_ms(&link, 500, 600)
         };

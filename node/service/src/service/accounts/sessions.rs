@@ -3,7 +3,7 @@
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AccountState, SessionRow, UserRow};
-use madang_protocol::accounts::invitations::SignUpCode;
+use madang_protocol::accounts::invitations::{SignUpBy, SignUpCode};
 use madang_protocol::accounts::{
     ChangePassword, Empty, GetProfile, LoggedIn, Login, Profile, Revoke, SessionInfo, Sessions, SetProfile,
     SignUp,
@@ -15,7 +15,7 @@ use madang_rules::command::{AccountOp, Refusal, RoomOp};
 use super::last_seen::SeenReason;
 use crate::auth::{Checked, PasswordForm, SessionToken};
 use crate::service::caller::Caller;
-use crate::service::views::profile_of_webhooks;
+use crate::service::views::{bare_profile, profile_of_webhooks};
 use crate::service::{Service, ServiceError, fresh_id, responses};
 
 /// The error for a wrong user name or password. It never says which of the two is wrong.
@@ -37,7 +37,10 @@ impl Service {
         let SignUp { user, password, display_name, device, invitation: ticket } = request;
         let display_name = display_name.map(DisplayName::into_string);
         let device = device.map_or_else(String::new, DeviceName::into_string);
-        self.check_is_free(&user).await?;
+        // Where nobody can sign up, the refusal does not tell whether the name is taken.
+        if self.options().sign_up != SignUpBy::Closed {
+            self.check_is_free(&user).await?;
+        }
         let needed = self.needed_ticket(&user, ticket).await?;
         // Before the invitation is used: this can fail, and another user name would take another use.
         let password_hash = self.0.passwords.hash(password.expose(), self.password_form()).await?;
@@ -186,7 +189,7 @@ impl Service {
     pub async fn me(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
         let profile = responses::profile(self.readers().profile(&caller.user).await?);
         let without_password = !profile.bot && !self.has_password(caller).await?;
-        Ok(Profile { without_password, ..profile })
+        Ok(Profile { without_password, may: self.permissions(&caller.user).await?, ..profile })
     }
 
     async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
@@ -197,6 +200,9 @@ impl Service {
     /// A user's profile.
     pub async fn profile(&self, caller: &Caller, request: GetProfile) -> Result<Profile, ServiceError> {
         let GetProfile { user } = request;
+        if user.is_server() {
+            return Ok(responses::profile(bare_profile(user, self.options().system_name.clone())));
+        }
         let profile = match self.readers().profile(&user).await {
             Err(ServiceError::NoUser(_)) if user == UserId::of_webhooks() => profile_of_webhooks(),
             profile => profile?,

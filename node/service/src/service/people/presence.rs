@@ -22,11 +22,12 @@ const READS_AT_ONCE: usize = 32;
 
 impl Service {
     /// What the caller sees of these users, in their order. Users who do not exist or block the caller are
-    /// offline, and so are those whose shard is unavailable.
+    /// offline, and so are those whose shard is unavailable, and strangers on a closed server.
     pub async fn presence(&self, caller: &Caller, request: GetPresence) -> Result<Presences, ServiceError> {
         let GetPresence { users } = request;
         let there = self.0.presence.shown(&users).await;
         let asking = &self.blockable(caller).await?;
+        let is_confined = self.is_confined(caller).await?;
         let (readers, now_ms) = (self.readers(), self.now_ms());
         let shown = users.into_iter().zip(there).map(|(user, there)| {
             let readers = &readers;
@@ -35,6 +36,9 @@ impl Service {
                 let shown = async {
                     let reader = readers.of_user(&user).await?;
                     Ok(match there {
+                        _ if is_confined && !readers.sees(&caller.user, &user).await? => {
+                            VisiblePresence::hidden()
+                        }
                         _ if blocks_any(reader, &user, asking).await? => VisiblePresence::hidden(),
                         Some(shown) => shown.at(now_ms),
                         None => {

@@ -4,6 +4,7 @@ use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{BotScope, BotScopes, SessionRow};
 use madang_protocol::accounts::Empty;
+use madang_protocol::accounts::invitations::SignUpBy;
 use madang_protocol::server::{KeyScope, OfServerKey, ServerKeyInfo, ServerKeys};
 use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 use madang_text::unicode;
@@ -59,6 +60,7 @@ impl From<ServerKeyView> for ServerKeyInfo {
             (BotScope::Write, KeyScope::Write),
             (BotScope::Moderate, KeyScope::Moderate),
             (BotScope::Accounts, KeyScope::Accounts),
+            (BotScope::Bots, KeyScope::Bots),
         ];
         let scopes =
             all.into_iter().filter_map(|(stored, named)| scopes.has(stored).then_some(named)).collect();
@@ -77,6 +79,18 @@ impl Service {
     pub async fn revoke_server_key(&self, caller: &Caller, request: OfServerKey) -> Result<(), ServiceError> {
         self.check_admin(caller).await?;
         self.revoke_key(request.id, caller.user.clone()).await
+    }
+
+    /// Logs a warning if the cluster serves a product, and yet anybody can sign up on this node.
+    pub async fn warn_of_open_sign_up(&self) {
+        if self.options().sign_up == SignUpBy::Open
+            && self.all_keys().await.is_ok_and(|keys| !keys.is_empty())
+        {
+            tracing::warn!(
+                "there is a server key, and anybody can sign up and then find and write to the product's users: set \
+                 product.closed = true, or change auth.sign_up"
+            );
+        }
     }
 
     /// Makes a server key.
@@ -104,6 +118,7 @@ impl Service {
         let token = SessionToken::new(server.clone(), session);
         let add = ServerAccountOp::AddKey { session, token_hash: token.hash(), name, scopes, by };
         self.change_user(&server, AccountOp::Server(add)).await?;
+        self.warn_of_open_sign_up().await;
         Ok(IssuedServerKey { key: self.key(session).await?, token: token.reveal() })
     }
 

@@ -81,9 +81,7 @@ impl Service {
             self.name_system().await;
         }
         let readers = self.readers();
-        self.check_limits(&readers, &user, &room, MemberState::Joined)
-            .await
-            .map_err(|error| naming(&user, error))?;
+        self.check_limits(&readers, &user, &room, MemberState::Joined).await?;
         let bot_owner = readers.profile(&user).await?.bot_owner;
         self.change_as_server(&key, room, ServerRoomOp::AddMember { user, role, bot_owner, notify }).await
     }
@@ -121,9 +119,7 @@ impl Service {
         members.dedup();
         let readers = self.readers();
         for user in &members {
-            self.check_limits(&readers, user, &room, MemberState::Joined)
-                .await
-                .map_err(|error| naming(user, error))?;
+            self.check_limits(&readers, user, &room, MemberState::Joined).await?;
         }
         let is_listed = self.0.cluster.supports(Since::KeysAsMembers);
         let setup = is_listed.then(|| RoomSetup { terms: terms_of(custom.as_ref()), places_max });
@@ -137,13 +133,5 @@ impl Service {
 
     async fn change_as_server(&self, key: &str, room: RoomId, op: ServerRoomOp) -> Result<(), ServiceError> {
         self.change_room(room, &UserId::of_server(), RoomOp::ByServer { key: key.to_owned(), op }).await
-    }
-}
-
-/// Says which member is in too many rooms.
-fn naming(user: &UserId, error: ServiceError) -> ServiceError {
-    match error {
-        ServiceError::TooLarge { limit, .. } => ServiceError::TooManyRooms { user: user.clone(), limit },
-        other => other,
     }
 }

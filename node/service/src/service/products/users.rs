@@ -6,6 +6,7 @@ use madang_model::row::{BotScope, CustomData};
 use madang_protocol::accounts::Profile;
 use madang_protocol::custom::Custom;
 use madang_protocol::people::OfUser;
+use madang_protocol::server::Permission;
 use madang_rules::command::{AccountOp, Refusal, ServerAccountOp};
 
 use crate::service::accounts::identities::TRIES;
@@ -14,15 +15,28 @@ use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, VouchedIdentity, responses};
 
 impl Service {
-    /// Creates the account of an identity, or changes its name and data. What is `None` stays as it is.
+    /// Creates the account of an identity, or changes its name, data and permissions. What is `None` stays as it is.
     pub async fn server_user(
         &self,
         caller: &Caller,
         identity: &VouchedIdentity,
         custom: Option<Custom>,
+        may: Option<Vec<Permission>>,
     ) -> Result<Profile, ServiceError> {
         let key = self.key_name(caller, BotScope::Users).await?;
+        if may.is_some() {
+            self.check_format(Since::ClosedServers)?;
+        }
         let user = self.living_account(&key, identity).await?;
+        if let Some(may) = may {
+            let permits =
+                Permission::ALL.into_iter().filter(|it| may.contains(it)).map(Permission::stored).collect();
+            self.change_user(
+                &user,
+                AccountOp::Server(ServerAccountOp::SetPermits { key: key.clone(), permits }),
+            )
+            .await?;
+        }
         self.keep_subject(&user, identity).await?;
         let name = identity.display_name.clone().map(|name| {
             let names = self.folding().names(&name);
@@ -32,7 +46,8 @@ impl Service {
             let describe = ServerAccountOp::DescribeUser { key, name, custom: custom.map(CustomData::from) };
             self.change_user(&user, AccountOp::Server(describe)).await?;
         }
-        Ok(responses::profile(self.readers().profile(&user).await?))
+        let may = self.permissions(&user).await?;
+        Ok(Profile { may, ..responses::profile(self.readers().profile(&user).await?) })
     }
 
     /// Deletes the account of a user of the product. Can be repeated.

@@ -51,6 +51,17 @@ impl Service {
             None => readers.roll(&room, limit, next).await?,
             // An empty search finds nobody.
             Some(prefix) if prefix.is_empty() => (Vec::new(), None),
+            // The cursor of a walk through all names would show those of strangers. So only ids are searched.
+            Some(prefix)
+                if room_row.joined + room_row.invited > LOOKED_AT_MAX as u64
+                    && self.is_confined(caller).await? =>
+            {
+                let after = page_cursor::parse::<UserId>(next)?;
+                let mut rows =
+                    readers.of_room(&room).await?.members(&room, &prefix, after.as_ref(), limit + 1).await?;
+                let next = page_cursor::cut(&mut rows, limit, |(user, _)| user.clone());
+                (rows, next)
+            }
             Some(prefix) => {
                 let after = page_cursor::parse_found(next, &prefix)?;
                 let (rows, next) = if room_row.joined + room_row.invited <= LOOKED_AT_MAX as u64 {

@@ -15,7 +15,7 @@ use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, fresh_id, responses};
 
 impl Service {
-    /// Creates a room, or returns the existing direct room of the pair.
+    /// Creates a room, or returns the existing direct room of the pair, with both back in it.
     pub async fn create_room(&self, caller: &Caller, request: CreateRoom) -> Result<Room, ServiceError> {
         let kind = RoomKind::from(request.kind);
         let (room, members) = match (kind, request.with) {
@@ -48,6 +48,12 @@ impl Service {
         let invited = if kind == RoomKind::Direct { Vec::new() } else { members.clone() };
         let create = RoomOp::Create { kind, title, topic, members, sort_title };
         self.change_room_for(caller, room, create).await?;
+        if kind == RoomKind::Direct
+            && self.0.cluster.supports(Since::ClosedDirectRooms)
+            && self.readers().of_room(&room).await?.room(&room).await?.is_some_and(|row| row.joined < 2)
+        {
+            self.change_room_for(caller, room, RoomOp::ReopenDirect).await?;
+        }
         self.wait_for_bots(&readers, room, &invited).await;
         self.changed_room(caller, room).await
     }
@@ -95,7 +101,10 @@ impl Service {
         if self.muted_until(room, &caller.user).await?.holds(self.now_ms()) {
             self.stop_webhooks_of(room, std::slice::from_ref(&caller.user)).await?;
         }
-        self.change_room_for(caller, room, RoomOp::Leave).await
+        let pair = self.readers().of_room(&room).await?.room(&room).await?.and_then(|row| row.pair);
+        let closes = pair.is_some_and(|(one, other)| one != other)
+            && self.0.cluster.supports(Since::ClosedDirectRooms);
+        self.change_room_for(caller, room, if closes { RoomOp::CloseDirect } else { RoomOp::Leave }).await
     }
 
     /// Invites a user.
@@ -145,6 +154,10 @@ impl Service {
         let reader = readers.of_user(user).await?;
         let row = reader.user(user).await?.filter(|row| !row.is_deleted());
         let row = row.ok_or_else(|| ServiceError::NoUser(user.clone()))?;
+        // The product's bots talk with any number of people, so their lists are not read.
+        if row.bot_owner().is_some_and(UserId::is_server) {
+            return Ok(());
+        }
         // A bot that is invited joins at once.
         let is_bot = row.bot_owner().is_some();
         let soon = |state| if is_bot { MemberState::Joined } else { state };
@@ -153,11 +166,9 @@ impl Service {
         if now == Some(MemberState::Joined) || now == Some(becomes) {
             return Ok(());
         }
-        let (what, limit) = match becomes {
-            MemberState::Joined => ("the user's list of rooms", self.0.options.rooms_per_user_max),
-            MemberState::Invited => {
-                ("the user's list of invitations", self.0.options.invitations_per_user_max)
-            }
+        let limit = match becomes {
+            MemberState::Joined => self.0.options.rooms_per_user_max,
+            MemberState::Invited => self.0.options.invitations_per_user_max,
         };
         let (counts, list, slots) = (&self.0.list_counts, (user.clone(), becomes), readers.slots());
         // Read before the list. It fails if the shard was just split.
@@ -171,7 +182,11 @@ impl Service {
             counts.keep(list, ListCount { rooms: same, slots, pos });
         }
         if same >= limit {
-            return Err(ServiceError::TooLarge { what, limit: limit as u64 });
+            let (user, limit) = (user.clone(), limit as u64);
+            return Err(match becomes {
+                MemberState::Joined => ServiceError::TooManyRooms { user, limit },
+                MemberState::Invited => ServiceError::TooManyInvitations { user, limit },
+            });
         }
         Ok(())
     }
