@@ -331,6 +331,7 @@ fn what_has_expired_is_not_given_any_more_and_nothing_older_is_promised() {
         data: None,
         mentions: Mentions::default(),
         live: None,
+        details: None,
     }));
     edit.row.body = EventBody::Edited { target: 3, cid: None, now };
     machine.logged(Arc::new(edit));

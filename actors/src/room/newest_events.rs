@@ -186,7 +186,9 @@ impl NewestEvents {
         self.oldest_seq = before;
         self.forget(self.events.partition_point(|event| event.seq < before));
         let edits = self.events.iter().filter_map(|event| match event.row.body {
-            EventBody::Edited { target, ref cid, now: Some(_) } if target < before => {
+            EventBody::Edited { target, ref cid, now: Some(ref now) }
+                if target < before && now.has_text() =>
+            {
                 let body = EventBody::Edited { target, cid: cid.clone(), now: None };
                 Some(LogChange { seq: event.seq, body: Some(body), overlay: None })
             }

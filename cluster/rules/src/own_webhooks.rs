@@ -13,8 +13,10 @@ use madang_model::row::{
 use crate::command::{OwnWebhookOp, Refusal};
 use crate::command_scope::{CommandScope, CommandStop};
 
-/// The most bots with an own webhook: every node that leads a shard reads their list.
+/// The most bots of people with an own webhook, and the most of the product: every node that leads a shard reads their list.
 pub const BOT_WEBHOOKS_MAX: u64 = 500;
+/// Once half of them are taken, a person who has so many gets no more.
+pub const BOT_WEBHOOKS_SHARE: u64 = 2;
 
 /// Applies one operation.
 pub(super) fn decide(
@@ -23,7 +25,7 @@ pub(super) fn decide(
     op: &OwnWebhookOp,
 ) -> Result<(), CommandStop> {
     match op {
-        OwnWebhookOp::Set { id, session, address, secret, key } => {
+        OwnWebhookOp::Set { id, session, address, secret, key, bot_owner } => {
             let new = OwnWebhookRow {
                 version: WebhookVersion { id: *id, changes: 0 },
                 session: *session,
@@ -32,7 +34,7 @@ pub(super) fn decide(
                 created_ms: scope.at_ms,
                 state: ReceiverState::Working,
             };
-            set(scope, owner, new, key.as_deref())?;
+            set(scope, (owner, bot_owner.as_ref()), new, key.as_deref())?;
         }
         OwnWebhookOp::Delete { key } => {
             if load(scope, owner)?.is_some() {
@@ -56,7 +58,7 @@ pub(super) fn decide(
 
 fn set(
     scope: &mut CommandScope<'_, '_>,
-    owner: &UserId,
+    (owner, bot_owner): (&UserId, Option<&UserId>),
     mut new: OwnWebhookRow,
     key: Option<&str>,
 ) -> Result<(), CommandStop> {
@@ -69,17 +71,30 @@ fn set(
         }
         // Bots cannot take the product's place.
         None if owner.is_server() => {}
-        None => {
-            let list = load_list(scope)?;
-            let of_bots = list.webhooks.iter().filter(|listed| !listed.owner.is_server());
-            if of_bots.count() as u64 >= BOT_WEBHOOKS_MAX {
-                let what = "bots with a webhook of their own".to_owned();
-                return Err(Refusal::TooMany { what, max: BOT_WEBHOOKS_MAX }.into());
-            }
-        }
+        None => check_place(&load_list(scope)?, bot_owner)?,
     }
-    save(scope, owner, Some(&new))?;
+    save(scope, owner, Some((&new, bot_owner)))?;
     Ok(audit(scope, owner, key, ServerAct::WebhookSet)?)
+}
+
+/// Refuses one more webhook of a bot. The bots of people and those of the product do not take each other's places.
+fn check_place(list: &OwnWebhooksRow, bot_owner: Option<&UserId>) -> Result<(), Refusal> {
+    let is_product = |owner: Option<&UserId>| owner.is_some_and(UserId::is_server);
+    let of_bots = list.webhooks.iter().filter(|listed| !listed.owner.is_server());
+    let alike = of_bots.filter(|listed| is_product(listed.bot_owner.as_ref()) == is_product(bot_owner));
+    let taken = alike.clone().count() as u64;
+    if taken >= BOT_WEBHOOKS_MAX {
+        let what = "bots with a webhook of their own".to_owned();
+        return Err(Refusal::TooMany { what, max: BOT_WEBHOOKS_MAX });
+    }
+    let Some(person) = bot_owner.filter(|owner| !owner.is_server()) else { return Ok(()) };
+    let own = alike.filter(|listed| listed.bot_owner.as_ref() == Some(person)).count() as u64;
+    if taken >= BOT_WEBHOOKS_MAX / 2 && own >= BOT_WEBHOOKS_SHARE {
+        let what =
+            "bots of one owner with a webhook of their own, while half of all places are taken".to_owned();
+        return Err(Refusal::TooMany { what, max: BOT_WEBHOOKS_SHARE });
+    }
+    Ok(())
 }
 
 /// Stores how a request went. After failures for a long time the webhook is off, and stays so.
@@ -103,7 +118,7 @@ fn report(
         }
         Some((why, _)) => ReceiverState::Failing { since_ms, why: why.clone() },
     };
-    save(scope, owner, Some(&OwnWebhookRow { state, ..row }))
+    save(scope, owner, Some((&OwnWebhookRow { state, ..row }, None)))
 }
 
 /// Stores how far a webhook is in a room, unless it is elsewhere by now.
@@ -141,21 +156,28 @@ fn load_list(scope: &CommandScope<'_, '_>) -> Result<OwnWebhooksRow, StorageErro
     Ok(scope.rows.load(table::OWN_WEBHOOKS, ())?.unwrap_or_default())
 }
 
-/// Writes or removes an owner's webhook, and its line in the list.
+/// Writes or removes an owner's webhook, and its line in the list. Without a bot's owner, the listed one stays.
 fn save(
     scope: &mut CommandScope<'_, '_>,
     owner: &UserId,
-    row: Option<&OwnWebhookRow>,
+    row: Option<(&OwnWebhookRow, Option<&UserId>)>,
 ) -> Result<(), StorageError> {
     let mut list = load_list(scope)?;
+    let known = list
+        .webhooks
+        .iter()
+        .find(|listed| listed.owner == *owner)
+        .and_then(|listed| listed.bot_owner.clone());
     list.webhooks.retain(|listed| listed.owner != *owner);
     match row {
-        Some(row) => {
+        Some((row, bot_owner)) => {
+            let bot_owner = bot_owner.cloned().or(known);
             let posting =
                 if matches!(row.state, ReceiverState::Off { .. }) { Switch::Off } else { Switch::On };
             let at = list.webhooks.partition_point(|listed| listed.owner < *owner);
             let OwnWebhookRow { version, created_ms, .. } = *row;
-            list.webhooks.insert(at, ListedWebhook { owner: owner.clone(), version, created_ms, posting });
+            list.webhooks
+                .insert(at, ListedWebhook { owner: owner.clone(), version, created_ms, posting, bot_owner });
             scope.rows.save(table::OWN_WEBHOOK, owner, row)?;
         }
         None => scope.rows.remove(table::OWN_WEBHOOK, owner),

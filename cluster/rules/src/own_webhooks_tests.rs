@@ -7,7 +7,7 @@ use madang_model::row::{
 };
 
 use crate::command::{Op, Outcome, OwnWebhookOp, Refusal};
-use crate::own_webhooks::BOT_WEBHOOKS_MAX;
+use crate::own_webhooks::{BOT_WEBHOOKS_MAX, BOT_WEBHOOKS_SHARE};
 use crate::test_shard::{TestShard, user};
 
 fn run(shard: &mut TestShard, owner: &UserId, op: OwnWebhookOp) -> Outcome {
@@ -21,6 +21,7 @@ fn set(number: u8, key: Option<&str>) -> OwnWebhookOp {
         address: format!("https://example.com/{number}"),
         secret: SigningSecret([number; 32]),
         key: key.map(str::to_owned),
+        bot_owner: None,
     }
 }
 
@@ -117,4 +118,26 @@ fn a_former_leader_does_not_move_a_webhook_in_a_room() {
         run(&mut shard, &bot, advance(from, to)).unwrap();
         assert_eq!(shard.load(table::OWN_DELIVERY, (&room, &bot)), Some(now));
     }
+}
+
+#[test]
+fn a_few_people_cannot_take_all_places_and_nobody_those_of_the_product() {
+    let mut shard = TestShard::default();
+    let mut set_for = |bot: &str, owner: UserId| {
+        let mut op = set(1, None);
+        if let OwnWebhookOp::Set { bot_owner, .. } = &mut op {
+            *bot_owner = Some(owner);
+        }
+        run(&mut shard, &user(bot), op)
+    };
+    for number in 0..BOT_WEBHOOKS_MAX / 2 {
+        set_for(&format!("greedy{number}"), user("minji")).unwrap();
+    }
+    let refused = set_for("more", user("minji"));
+    assert!(matches!(refused, Err(Refusal::TooMany { max: BOT_WEBHOOKS_SHARE, .. })), "{refused:?}");
+    for number in 0..BOT_WEBHOOKS_MAX / 2 {
+        set_for(&format!("bot{number}"), user(&format!("person{number}"))).unwrap();
+    }
+    assert!(matches!(set_for("late", user("jun")), Err(Refusal::TooMany { max: BOT_WEBHOOKS_MAX, .. })));
+    set_for("assistant", UserId::of_server()).unwrap();
 }

@@ -69,7 +69,7 @@ pub use contacts::{
 pub use content::{
     AutomaticAuthor, Content, Everybody, Extra, Forward, InThread, Media, MediaPlace, Mentions, Switch,
 };
-pub use event::{EditedTo, EventBody, EventRow};
+pub use event::{EditDetails, EditedTo, EventBody, EventRow};
 pub use file::{
     FileDetails, FileHash, FileKind, FilePreview, FileRow, FileState, FileTotalRow, PictureRow, PreviewSize,
     StoredFile,

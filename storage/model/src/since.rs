@@ -95,7 +95,13 @@ features! {
         /// Permits of single users, and bots that belong to the product.
         ClosedServers,
         /// A user can leave a direct room.
-        ClosedDirectRooms;
+        ClosedDirectRooms,
+        /// A live message is unread from its end on, can fail, and names who may stop it.
+        LiveEnds,
+        /// Edits change buttons and custom data, and a button can work once.
+        ChangingButtons,
+        /// Each owner of bots has a share of the account-wide webhooks.
+        WebhookShares;
 }
 
 impl Since {

@@ -38,7 +38,8 @@ fn commands_about_messages_keep_their_bytes() {
         RoomOp::Send { cid: cid.clone(), text, after: None, extra, stands_in },
         "81a13295a163a178c095a131c09203009290a131c0a132",
     );
-    let to = Box::new(EditedTo { text: "y".into(), data: Some("d".into()), mentions, live: None });
+    let to =
+        Box::new(EditedTo { text: "y".into(), data: Some("d".into()), mentions, live: None, details: None });
     check(
         RoomOp::Message(MessageOp::Edit { target: 4, cid: Some(cid), to }),
         "81a2323081a1319304a16393a179a1649290a132",

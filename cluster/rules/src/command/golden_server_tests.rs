@@ -85,12 +85,20 @@ fn commands_on_rooms_keep_their_bytes() {
             mentions: mentions.clone(),
             end,
             key: Some("k".into()),
+            removes_buttons: false,
         }),
         "81a331363181a1319504a1789290a13193a13290a27b7da16b",
     );
     check(
         LiveOp::Close { target: 4, text: "x".into(), mentions, state: LiveState::Abandoned },
         "81a1329404a1789290a131a134",
+    );
+    check(LiveOp::AskToStop { target: 4 }, "81a1339104");
+    let end = Box::new(LiveEnd { state: LiveState::Failed, buttons: Vec::new(), custom: None });
+    let (text, mentions) = (String::new(), Mentions::default());
+    check(
+        LiveOp::Finish { target: 4, text, mentions, end, key: None, removes_buttons: true },
+        "81a1319604a09290a13193a13590c0c0c3",
     );
     check(MessageOp::Press { target: 4, cid, button: "a".into() }, "81a231379304a163a161");
 }

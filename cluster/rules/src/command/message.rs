@@ -72,9 +72,7 @@ impl MessageOp {
     /// Approximate size in bytes.
     pub(super) fn approx_bytes(&self) -> usize {
         match self {
-            Self::Edit { to, .. } => {
-                to.text.len() + to.data.as_ref().map_or(0, String::len) + to.mentions.users.len() * 32
-            }
+            Self::Edit { to, .. } => to.approx_bytes() + to.mentions.users.len() * 32,
             Self::Vote { answers, .. } => answers.len(),
             Self::Press { button, .. } => button.len(),
             Self::Delete { .. } | Self::React { .. } | Self::Pin { .. } | Self::EndPoll { .. } => 0,

@@ -1,6 +1,6 @@
 //! Operations on the own webhook of a bot or of the product. From format 11 on.
 
-use madang_model::id::{LinkId, RoomId, SessionId};
+use madang_model::id::{LinkId, RoomId, SessionId, UserId};
 use madang_model::row::{OwnDeliveryRow, SigningSecret, WebhookVersion};
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +22,9 @@ pub enum OwnWebhookOp {
         secret: SigningSecret,
         /// The name of the key, for the audit log; `None`: a bot sets it.
         key: Option<String>,
+        /// Whose bot sets it, and so whose share it takes. From format 12 on.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        bot_owner: Option<UserId>,
     },
     /// Delete it.
     #[serde(rename = "2")]
@@ -86,8 +89,19 @@ mod tests {
         let (id, bytes) = (LinkId([1; 16]), format!("c410{}", "01".repeat(16)));
         let version = WebhookVersion { id, changes: 2 };
         let (session, secret) = (SessionId([1; 16]), SigningSecret([9; 32]));
-        let set = OwnWebhookOp::Set { id, session, address: "a".into(), secret, key: Some("k".into()) };
-        check(set, &format!("81a13195{bytes}{bytes}a161c420{}a16b", "09".repeat(32)));
+        let set = |bot_owner| OwnWebhookOp::Set {
+            id,
+            session,
+            address: "a".into(),
+            secret,
+            key: Some("k".into()),
+            bot_owner,
+        };
+        check(set(None), &format!("81a13195{bytes}{bytes}a161c420{}a16b", "09".repeat(32)));
+        check(
+            set(Some(user())),
+            &format!("81a13196{bytes}{bytes}a161c420{}a16ba56d696e6a69", "09".repeat(32)),
+        );
         let delete = Op::OwnWebhook { owner: user(), op: OwnWebhookOp::Delete { key: None } };
         check(delete, "81a332303092a56d696e6a6981a13291c0");
         check(OwnWebhookOp::End(version), &format!("81a13392{bytes}02"));

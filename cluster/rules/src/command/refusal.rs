@@ -250,7 +250,7 @@ pub enum Refusal {
     PollFixed,
     /// The message has no such button. From format 11 on, like all that follow.
     #[serde(rename = "160")]
-    #[error("field `button`: this message has no button with that id")]
+    #[error("field `button`: this message has no button with that id, or no longer has it")]
     NoButton,
     /// The message is still being written.
     #[serde(rename = "161")]

@@ -131,7 +131,7 @@ pub enum RoomOp {
         /// The operation.
         op: ServerRoomOp,
     },
-    /// End a message that is written live. The sender is that of the message. From format 11 on.
+    /// End a message that is written live, in the name of its sender, or ask for that. From format 11 on.
     #[serde(rename = "161")]
     Live(LiveOp),
     /// An ordinary operation that a server key runs: as the sender, or as the owner of a room that a key has made if the
@@ -250,6 +250,9 @@ pub enum StandsIn {
     /// only in its thread, read nothing of the room. Not for imports. From format 9 on.
     #[serde(rename = "3")]
     ByContent,
+    /// The same for the opening of a live message, which then counts at its end. From format 12 on.
+    #[serde(rename = "4")]
+    ByContentAtEnd,
 }
 
 impl StandsIn {

@@ -162,6 +162,7 @@ kinds! {
     "file a room": Op::Reindex(ReindexOp::Room { .. }),
     "press": Op::Room { op: RoomOp::Message(MessageOp::Press { .. }), .. },
     "finish a live message": Op::Room { op: RoomOp::Live(LiveOp::Finish { .. }), .. },
+    "stop a live message": Op::Room { op: RoomOp::Live(LiveOp::AskToStop { .. }), .. },
     "close a live message": Op::Room { op: RoomOp::Live(LiveOp::Close { .. }), .. },
     "create as a server": Op::Room { op: RoomOp::ByServer { op: ServerRoomOp::Create { .. }, .. }, .. },
     "change as a server": Op::Room { op: RoomOp::ByServer { op: ServerRoomOp::Change { .. }, .. }, .. },

@@ -25,12 +25,20 @@ pub(super) fn press(
     context.not_blocked(scope)?;
     context.live()?;
     context.not_muted()?;
-    if !message::find_alive(scope, context.room, target)?.extra.buttons.iter().any(|known| known.id == button)
-    {
-        return Err(Refusal::NoButton.into());
+    let pressed = message::find_alive(scope, context.room, target)?;
+    let once = pressed.extra.buttons.iter().find(|known| known.id == button).ok_or(Refusal::NoButton)?.once;
+    let mut changes = Vec::new();
+    if once {
+        let mut extra = pressed.extra.clone();
+        extra.buttons.retain(|known| known.id != button);
+        let body =
+            EventBody::Message { cid: pressed.cid.clone(), text: pressed.text.clone(), extra: extra.boxed() };
+        pressed.rewrite(scope, context.room, body.clone())?;
+        let overlay = message::annotations(scope, context.room, target)?;
+        changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
     }
-    let body = EventBody::Pressed { target, cid: cid.clone(), button: button.to_owned() };
-    let seq = scope.log(context.room, &mut context.room_row, context.user, body)?;
+    let body = EventBody::Pressed { target, cid: cid.clone(), button: button.to_owned(), once };
+    let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
     let sent = SentRow { seq, at_ms: context.room_row.last_event_ms, hash: Some(hash) };
     scope.rows.save(table::SENT, (context.room, context.user, cid), &sent)?;
     Ok(message::logged(&context))

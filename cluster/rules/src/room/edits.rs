@@ -4,8 +4,8 @@
 use madang_model::StorageError;
 use madang_model::id::{Cid, RoomId, UserId};
 use madang_model::row::{
-    AnnotationsRow, Content, EditMark, EditedTo, EventBody, EventRow, Everybody, Extra, Mentions, Right,
-    RoomAuditAction, SentRow, VersionRow, table,
+    AnnotationsRow, Content, EditDetails, EditMark, EditedTo, EventBody, EventRow, Everybody, Extra, LiveEnd,
+    Mentions, Right, RoomAuditAction, SentRow, VersionRow, table,
 };
 use sha2::{Digest, Sha256};
 
@@ -44,7 +44,8 @@ pub(super) fn edit(
     context.not_blocked(scope)?;
     let message = message::find_alive(scope, context.room, target)?;
     let extra = edited(&context, &message, to)?;
-    if message.text == to.text && message.extra == extra {
+    let text = if to.has_text() { to.text.clone() } else { message.text.clone() };
+    if message.text == text && message.extra == extra {
         return Ok(message::unchanged(&context));
     }
     let mut overlay = message::annotations(scope, context.room, target)?;
@@ -57,24 +58,24 @@ pub(super) fn edit(
     let is_kept = |root: &u64| has_markers && *root > context.room_row.retention.expired.through;
     let thread = message.extra.thread.map(|thread| thread.root).filter(is_kept);
     keep_version(scope, context.room, &message, overlay.edited, cid)?;
-    changes.extend(forget_edit(scope, context.room, overlay.edited, &message.extra)?);
-    mentions::change(scope, &mut context, target, (&message.extra.mentions, &to.mentions))?;
+    let last = newest_edit(scope, context.room, overlay.edited, &message.extra)?;
+    let now = logged_edit(to, text.clone(), &extra, last.as_deref());
+    let rest = last.filter(|_| to.details.is_some()).and_then(|last| end_without_content(*last));
+    changes.extend(replace_edit(scope, context.room, newest_edit_seq(overlay.edited, &message.extra), rest)?);
+    mentions::change(scope, &mut context, target, (&message.extra.mentions, &extra.mentions))?;
+    let named = extra.mentions.users.clone();
     let count = overlay.edited.map_or(1, |edited| edited.count + 1);
     overlay.edited =
         Some(EditMark { seq: context.room_row.last_seq + 1, at_ms: scope.time(&context.room_row), count });
-    let body = EventBody::Message { cid: message.cid.clone(), text: to.text.clone(), extra: extra.boxed() };
+    let body = EventBody::Message { cid: message.cid.clone(), text, extra: extra.boxed() };
     let before = message.extra.clone();
     message.rewrite(scope, context.room, body.clone())?;
     changes.push(message::save_annotations(scope, context.room, target, overlay, Some(body))?);
-    let body = EventBody::Edited {
-        target,
-        cid: cid.cloned(),
-        now: Some(Box::new(EditedTo { live: None, ..to.clone() })),
-    };
+    let body = EventBody::Edited { target, cid: cid.cloned(), now: Some(Box::new(now)) };
     let seq = scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
     scope.note_named_before(before);
     if let Some(root) = thread {
-        markers::add_followers(scope, &context, root, &to.mentions.users)?;
+        markers::add_followers(scope, &context, root, &named)?;
     }
     if let Some(cid) = cid {
         let sent = SentRow { seq, at_ms: context.room_row.last_event_ms, hash: Some(hash) };
@@ -100,6 +101,17 @@ fn edited(context: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -
     if message.extra.content == Content::System {
         context.may(RoomAction::Moderate)?;
     }
+    let buttons = to.details.as_ref().and_then(|details| details.buttons.as_ref());
+    let custom = to.details.as_ref().and_then(|details| details.custom.as_ref());
+    let extra = Extra {
+        buttons: buttons.unwrap_or(&message.extra.buttons).clone(),
+        custom: custom.or(message.extra.custom.as_ref()).cloned(),
+        ..message.extra.clone()
+    };
+    if !to.has_text() {
+        mentions::check(context, &extra.mentions)?;
+        return Ok(extra);
+    }
     mentions::check(context, &to.mentions)?;
     let content = match (&message.extra.content, &to.data) {
         (Content::Poll(_), _) => return Err(Refusal::PollFixed.into()),
@@ -112,7 +124,7 @@ fn edited(context: &MemberContext<'_>, message: &LoggedMessage, to: &EditedTo) -
         }
         (content, None) => content.clone(),
     };
-    Ok(Extra { content, mentions: to.mentions.clone(), ..message.extra.clone() })
+    Ok(Extra { content, mentions: to.mentions.clone(), ..extra })
 }
 
 /// Stores the current version before an edit with the id `cid`.
@@ -129,21 +141,75 @@ fn keep_version(
     scope.rows.save(table::VERSION, (room, message.seq, number), &version)
 }
 
-/// Removes the text from the newest edit event of a message. The end of one that was written live is such an event.
+/// What the event of an edit says. The event before it, `last`, loses its content, so this one has all that either changes.
+fn logged_edit(to: &EditedTo, text: String, extra: &Extra, last: Option<&EditedTo>) -> EditedTo {
+    let details = to.details.as_ref().and_then(|asked| {
+        let has_buttons = asked.buttons.is_some() || last.is_some_and(|last| last.buttons().is_some());
+        let has_custom = asked.custom.is_some() || last.is_some_and(|last| last.custom().is_some());
+        let buttons = has_buttons.then(|| extra.buttons.clone());
+        EditDetails { buttons, custom: extra.custom.clone().filter(|_| has_custom), ..EditDetails::default() }
+            .if_any()
+    });
+    let data = match &extra.content {
+        Content::Opaque { data, .. } if !to.has_text() => Some(data.clone()),
+        _ => to.data.clone().filter(|_| to.has_text()),
+    };
+    EditedTo { text, data, mentions: extra.mentions.clone(), live: None, details }
+}
+
+/// What stays of the end of a live message after an edit: how it ended.
+fn end_without_content(end: EditedTo) -> Option<Box<EditedTo>> {
+    let live = Some(LiveEnd { state: end.live?.state, buttons: Vec::new(), custom: None });
+    let stopped_by = end.details.and_then(|details| details.stopped_by);
+    let details = Some(EditDetails { is_without_text: true, stopped_by, ..EditDetails::default() });
+    Some(Box::new(EditedTo { text: String::new(), data: None, mentions: Mentions::default(), live, details }))
+}
+
+/// The seq of the newest edit event of a message; 0: none. The end of one that was written live is such an event.
+fn newest_edit_seq(edited: Option<EditMark>, extra: &Extra) -> u64 {
+    edited.map_or(extra.live_end_seq, |edited| edited.seq)
+}
+
+/// What that event says.
+fn newest_edit(
+    scope: &CommandScope<'_, '_>,
+    room: &RoomId,
+    edited: Option<EditMark>,
+    extra: &Extra,
+) -> Result<Option<Box<EditedTo>>, StorageError> {
+    let seq = newest_edit_seq(edited, extra);
+    if seq == 0 {
+        return Ok(None);
+    }
+    Ok(scope.rows.load(table::ROOM_LOG, (room, seq))?.and_then(|row| match row.body {
+        EventBody::Edited { now, .. } => now,
+        _ => None,
+    }))
+}
+
+/// Removes the content from the newest edit event of a message.
 pub(super) fn forget_edit(
     scope: &mut CommandScope<'_, '_>,
     room: &RoomId,
     edited: Option<EditMark>,
     extra: &Extra,
 ) -> Result<Option<LogChange>, StorageError> {
-    let seq = edited.map_or(extra.live_end_seq, |edited| edited.seq);
+    replace_edit(scope, room, newest_edit_seq(edited, extra), None)
+}
+
+fn replace_edit(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    seq: u64,
+    now: Option<Box<EditedTo>>,
+) -> Result<Option<LogChange>, StorageError> {
     if seq == 0 {
         return Ok(None);
     }
     let key = (room, seq);
     let Some(row) = scope.rows.load(table::ROOM_LOG, key)? else { return Ok(None) };
     let EventBody::Edited { target, cid, .. } = row.body else { return Ok(None) };
-    let body = EventBody::Edited { target, cid, now: None };
+    let body = EventBody::Edited { target, cid, now };
     scope.rows.save(table::ROOM_LOG, key, &EventRow { body: body.clone(), ..row })?;
     Ok(Some(LogChange { seq, body: Some(body), overlay: None }))
 }
@@ -283,5 +349,9 @@ fn edit_hash(target: u64, to: &EditedTo) -> u64 {
         hash.update(user.as_str().as_bytes());
     }
     hash.update([2, u8::from(to.mentions.everybody == Everybody::Yes)]);
+    // An edit of only the text has the same hash in every format.
+    if let Some(details) = to.details.clone().and_then(EditDetails::if_any) {
+        hash.update(rmp_serde::to_vec(&details).unwrap_or_default());
+    }
     hash_of(hash)
 }

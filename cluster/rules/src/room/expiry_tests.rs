@@ -160,7 +160,13 @@ fn what_hangs_on_a_message_goes_with_it() {
         stands_in: StandsIn::Room,
     };
     room.ok("owner", reply.clone());
-    let to = EditedTo { text: "other words".into(), data: None, mentions: Mentions::default(), live: None };
+    let to = EditedTo {
+        text: "other words".into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: None,
+        details: None,
+    };
     let edit = MessageOp::Edit { target: root, cid: Some(cid("edit")), to: Box::new(to) };
     room.ok("jun", RoomOp::Message(edit));
     room.expire(keep(3, 0));

@@ -6,12 +6,12 @@
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Content, EditedTo, EventBody, Everybody, Extra, LiveEnd, LiveState, Mentions, OpenLive, OpenLiveRow,
-    ServerAct, table,
+    Content, EditDetails, EditedTo, EventBody, Everybody, Extra, LiveEnd, LiveState, Mentions, OpenLive,
+    OpenLiveRow, ServerAct, table,
 };
 
 use super::message::LoggedMessage;
-use super::{MemberContext, markers, mentions, message, server};
+use super::{MemberContext, markers, mentions, message, server, threads};
 use crate::command::{LiveOp, Refusal, Repeat, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 
@@ -27,16 +27,31 @@ pub(super) fn decide(
 ) -> Result<Option<Reply>, CommandStop> {
     let context = MemberContext::load(scope, room, user)?;
     match op {
-        LiveOp::Finish { target, text, mentions, end, key } => {
-            let said = FinalText { text, mentions: mentions.clone(), end: LiveEnd::clone(end) };
-            finish(scope, context, *target, said, key.as_deref())
+        LiveOp::Finish { target, text, mentions, end, key, removes_buttons } => {
+            let (end, removes_buttons) = (LiveEnd::clone(end), *removes_buttons);
+            let said = FinalText { text, mentions: mentions.clone(), end, removes_buttons };
+            finish(scope, context, *target, said, key.as_deref()).map(Some)
         }
         LiveOp::Close { target, text, mentions, state } => {
             let end = LiveEnd { state: *state, buttons: Vec::new(), custom: None };
-            close(scope, context, *target, FinalText { text, mentions: mentions.clone(), end })
+            let said = FinalText { text, mentions: mentions.clone(), end, removes_buttons: false };
+            close(scope, context, *target, said).map(Some)
         }
+        LiveOp::AskToStop { target } => ask_to_stop(scope, &context, *target).map(|()| None),
     }
-    .map(Some)
+}
+
+/// Notes who wants no more of a message, unless somebody did before.
+fn ask_to_stop(
+    scope: &mut CommandScope<'_, '_>,
+    context: &MemberContext<'_>,
+    target: u64,
+) -> Result<(), CommandStop> {
+    let sender = message::find_alive(scope, context.room, target)?.user;
+    let mut row = load(scope, context.room, &sender)?;
+    let open = row.open.iter_mut().find(|open| open.seq == target).ok_or(Refusal::LiveEnded)?;
+    open.stopped_by.get_or_insert_with(|| context.user.clone());
+    Ok(scope.rows.save(table::OPEN_LIVE, (context.room, &sender), &row)?)
 }
 
 /// Refuses a send that cannot open a message.
@@ -63,7 +78,7 @@ pub(super) fn open(
     seq: u64,
 ) -> Result<(), StorageError> {
     let mut row = load(scope, context.room, context.user)?;
-    row.open.push(OpenLive { seq, at_ms: context.now_ms });
+    row.open.push(OpenLive { seq, at_ms: context.now_ms, stopped_by: None });
     scope.rows.save(table::OPEN_LIVE, (context.room, context.user), &row)
 }
 
@@ -88,6 +103,7 @@ struct FinalText<'a> {
     text: &'a str,
     mentions: Mentions,
     end: LiveEnd,
+    removes_buttons: bool,
 }
 
 /// Ends a message for its sender. A repeat gets the same answer, whatever has become of the right to send.
@@ -110,7 +126,7 @@ fn finish(
     match message.extra.live {
         None => return Err(Refusal::NotLive.into()),
         Some(LiveState::Writing) => {}
-        Some(LiveState::Finished | LiveState::Stopped) if message.text == said.text => {
+        Some(LiveState::Finished | LiveState::Stopped | LiveState::Failed) if message.text == said.text => {
             let seq = message.extra.live_end_seq;
             let end = scope.rows.load(table::ROOM_LOG, (context.room, seq))?;
             return Ok(Reply::Sent { seq, at_ms: end.ok_or(Refusal::LiveEnded)?.at_ms, dup: Repeat::Again });
@@ -156,33 +172,53 @@ fn log_end(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
     message: LoggedMessage,
-    FinalText { text, mentions, end }: FinalText<'_>,
+    FinalText { text, mentions, end, removes_buttons }: FinalText<'_>,
 ) -> Result<Reply, CommandStop> {
     if end.state == LiveState::Writing {
         return Err(Refusal::StillWriting.into());
     }
     let (target, before) = (message.seq, Extra { mentions: Mentions::default(), ..message.extra.clone() });
-    let buttons = if end.buttons.is_empty() { before.buttons.clone() } else { end.buttons };
-    let end = LiveEnd { state: end.state, buttons, custom: end.custom.or_else(|| before.custom.clone()) };
+    let mut open = load(scope, context.room, context.user)?.open.into_iter();
+    let stopped_by = open.find(|open| open.seq == target).and_then(|open| open.stopped_by);
+    let stopped_by = stopped_by.filter(|_| end.state != LiveState::Failed);
+    let end = LiveEnd {
+        state: if stopped_by.is_some() { LiveState::Stopped } else { end.state },
+        buttons: if end.buttons.is_empty() && !removes_buttons {
+            before.buttons.clone()
+        } else {
+            end.buttons
+        },
+        custom: end.custom.or_else(|| before.custom.clone()),
+    };
     forget(scope, context.room, context.user, target)?;
     mentions::change(scope, context, target, (&before.mentions, &mentions))?;
+    let live_end_seq = context.room_row.last_seq + 1;
     let extra = Extra {
         mentions: mentions.clone(),
         custom: end.custom.clone(),
         buttons: end.buttons.clone(),
         live: Some(end.state),
-        live_end_seq: context.room_row.last_seq + 1,
+        live_end_seq,
+        stopped_by: stopped_by.clone(),
         ..before.clone()
     };
     let body = EventBody::Message { cid: message.cid.clone(), text: text.to_owned(), extra: extra.boxed() };
     message.rewrite(scope, context.room, body.clone())?;
     let overlay = message::annotations(scope, context.room, target)?;
-    let changes = vec![message::save_annotations(scope, context.room, target, overlay, Some(body))?];
-    let named = mentions.users.clone();
-    let now = Some(Box::new(EditedTo { text: text.to_owned(), data: None, mentions, live: Some(end) }));
-    let body = EventBody::Edited { target, cid: None, now };
-    scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
+    let mut changes = vec![message::save_annotations(scope, context.room, target, overlay, Some(body))?];
     let thread = before.thread.filter(|thread| thread.root > context.room_row.retention.expired.through);
+    if before.counts_at_end {
+        context.room_row.last_live_seq = live_end_seq;
+        if let Some(thread) = thread {
+            changes.push(threads::note_live_end(scope, context.room, thread.root, live_end_seq)?);
+        }
+    }
+    let named = mentions.users.clone();
+    let buttons = (removes_buttons && end.buttons.is_empty()).then(Vec::new);
+    let details = EditDetails { buttons, stopped_by, ..EditDetails::default() }.if_any();
+    let now = EditedTo { text: text.to_owned(), data: None, mentions, live: Some(end), details };
+    let body = EventBody::Edited { target, cid: None, now: Some(Box::new(now)) };
+    scope.log_changing(context.room, &mut context.room_row, context.user, body, changes)?;
     scope.note_named_before(before);
     if let Some(thread) = thread {
         markers::add_followers(scope, context, thread.root, &named)?;

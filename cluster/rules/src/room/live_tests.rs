@@ -27,7 +27,7 @@ fn naming_jun() -> Mentions {
 }
 
 fn buttons(id: &str) -> Vec<Button> {
-    vec![Button { id: id.into(), label: "Label".into(), style: None }]
+    vec![Button { id: id.into(), label: "Label".into(), style: None, once: false }]
 }
 
 fn open(id: &str, extra: Extra) -> RoomOp {
@@ -39,7 +39,7 @@ fn finish_by(key: Option<&str>, target: u64, text: &str) -> RoomOp {
     let custom = Some(CustomData("{}".into()));
     let end = Box::new(LiveEnd { state: LiveState::Finished, buttons: Vec::new(), custom });
     let (text, key) = (text.to_owned(), key.map(str::to_owned));
-    RoomOp::Live(LiveOp::Finish { target, text, mentions: naming_jun(), end, key })
+    RoomOp::Live(LiveOp::Finish { target, text, mentions: naming_jun(), end, key, removes_buttons: false })
 }
 
 fn finish(text: &str) -> RoomOp {
@@ -52,7 +52,13 @@ fn close(text: &str) -> RoomOp {
 }
 
 fn edit(text: &str) -> RoomOp {
-    let to = Box::new(EditedTo { text: text.into(), data: None, mentions: Mentions::default(), live: None });
+    let to = Box::new(EditedTo {
+        text: text.into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: None,
+        details: None,
+    });
     RoomOp::Message(MessageOp::Edit { target: LIVE, cid: None, to })
 }
 
@@ -111,7 +117,8 @@ fn a_finish_is_one_edit_without_a_mark_and_only_then_mentions_count() {
         custom: Some(CustomData("{}".into())),
     };
     assert_eq!((&extra.buttons, &extra.custom), (&end.buttons, &end.custom));
-    let now = Some(Box::new(EditedTo { text, data: None, mentions: naming_jun(), live: Some(end) }));
+    let now =
+        Some(Box::new(EditedTo { text, data: None, mentions: naming_jun(), live: Some(end), details: None }));
     assert_eq!(room.entry(LIVE + 1).body, EventBody::Edited { target: LIVE, cid: None, now });
     assert!(room.overlay(LIVE).is_empty());
     assert_eq!((open_seqs(&room), room.mentions("jun"), room.unread("jun")), (None, 1, 1));
@@ -198,7 +205,7 @@ fn a_press_is_logged_once_and_is_no_message() {
     let mut room = room();
     let first = room.ok("jun", press("p", "yes"));
     assert_eq!(room.ok("jun", press("p", "yes")), again(&first));
-    let pressed = EventBody::Pressed { target: LIVE, cid: cid("p"), button: "yes".into() };
+    let pressed = EventBody::Pressed { target: LIVE, cid: cid("p"), button: "yes".into(), once: false };
     assert_eq!((room.log().pop(), room.entry(LIVE + 1).user), (Some((LIVE + 1, pressed)), user("jun")));
     assert_eq!(room.unread("bot"), 0);
     for (who, op, refusal) in [
@@ -221,4 +228,16 @@ fn a_press_ends_with_the_right_the_room_or_the_message() {
         room.ok("owner", loss);
         assert_eq!(room.run("jun", press("p", "yes")), Err(refusal));
     }
+}
+
+#[test]
+fn a_wish_to_stop_holds_for_a_leader_that_has_not_heard_of_it() {
+    let mut room = room();
+    let stop = || RoomOp::Live(LiveOp::AskToStop { target: LIVE });
+    room.ok("jun", stop());
+    room.ok("bot", stop());
+    room.ok("bot", close("so far"));
+    let (_, extra) = message(&room);
+    assert_eq!((extra.live, extra.stopped_by), (Some(LiveState::Stopped), Some(user("jun"))));
+    assert_eq!(room.run("jun", stop()), Err(Refusal::LiveEnded));
 }

@@ -9,7 +9,7 @@
 use madang_model::StorageError;
 use madang_model::id::UserId;
 use madang_model::row::{
-    Extra, MemberRow, MemberState, ReadPrivacy, Switch, ThreadMarker, UnreadCounts, table,
+    Extra, MemberRow, MemberState, ReadPrivacy, Switch, ThreadMark, ThreadMarker, UnreadCounts, table,
 };
 
 use super::member_rows::save_member;
@@ -76,19 +76,19 @@ pub(super) fn read_room_to_end(
 }
 
 /// Moves the sender's markers for the message that was logged last, which stands where its content says.
-/// `had_unread`: how many messages were behind the room's marker before it.
+/// `had_unread`: whether a message may have been unread behind the room's marker before it.
 pub(super) fn sent(
     scope: &mut CommandScope<'_, '_>,
     context: &MemberContext<'_>,
     me: &mut MemberRow,
-    (extra, had_unread): (&Extra, u64),
+    (extra, had_unread): (&Extra, bool),
 ) -> Result<(), CommandStop> {
     let seq = context.room_row.last_seq;
     if let Some(thread) = extra.thread {
         follow(me, thread.root, seq);
     }
     // With nothing to pass over, the marker moves in any case: so the counters stay exact.
-    if extra.reads_room() || had_unread == 0 {
+    if extra.reads_room() || !had_unread {
         read_room_to_end(scope, context, me)?;
     } else {
         me.markers.inexact_through = seq;
@@ -103,12 +103,12 @@ pub(super) fn sent_by_key(
     scope: &mut CommandScope<'_, '_>,
     context: &MemberContext<'_>,
     me: &mut MemberRow,
-    (extra, had_unread): (Option<&Extra>, u64),
+    (extra, had_unread): (Option<&Extra>, bool),
 ) -> Result<(), CommandStop> {
-    if had_unread == 0 {
-        read_room_to_end(scope, context, me)?;
-    } else {
+    if had_unread {
         me.markers.inexact_through = context.room_row.last_seq;
+    } else {
+        read_room_to_end(scope, context, me)?;
     }
     extra.map_or(Ok(()), |extra| add_followers_of_reply(scope, context, extra))
 }
@@ -175,7 +175,7 @@ fn advance(
 ) -> Result<(), StorageError> {
     me.markers.drop_expired(&context.room_row);
     me.markers.threads.retain(|thread| thread.follows == Switch::On || thread.read_seq > seq);
-    let passes_replies = in_threads != me.read_messages_in_threads;
+    let passes_replies = in_threads != me.read_messages_in_threads || me.is_before_live(&context.room_row);
     for thread in me.markers.threads.iter_mut().filter(|thread| thread.read_seq < seq) {
         let is_read = if passes_replies {
             newest_reply(scope, context, thread.root)?.is_none_or(|newest| newest <= thread.read_seq)
@@ -293,10 +293,11 @@ fn counters_at(
     Ok(event.map(|event| (event.messages, event.messages_in_threads)))
 }
 
+/// The seq at which the newest reply of a thread came: its own, or that of its end.
 fn newest_reply(
     scope: &CommandScope<'_, '_>,
     context: &MemberContext<'_>,
     root: u64,
 ) -> Result<Option<u64>, StorageError> {
-    Ok(message::annotations(scope, context.room, root)?.thread.map(|thread| thread.last_seq))
+    Ok(message::annotations(scope, context.room, root)?.thread.map(ThreadMark::news_seq))
 }

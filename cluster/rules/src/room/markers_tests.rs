@@ -124,7 +124,13 @@ fn a_reply_writes_only_the_rows_of_new_followers() {
     let root = say(&mut room, "owner", Extra::default());
     let reply = say(&mut room, "sora", in_thread(root, &["nobody"]));
     assert_eq!(["owner", "sora", "jun"].map(|who| followed(&room, who)), [vec![root], vec![root], vec![]]);
-    let to = Box::new(EditedTo { text: "y".into(), data: None, mentions: naming(&["jun"]), live: None });
+    let to = Box::new(EditedTo {
+        text: "y".into(),
+        data: None,
+        mentions: naming(&["jun"]),
+        live: None,
+        details: None,
+    });
     room.ok("sora", RoomOp::Message(MessageOp::Edit { target: reply, cid: None, to }));
     assert_eq!(followed(&room, "jun"), [root]);
 
@@ -142,7 +148,13 @@ fn commands_of_older_formats_begin_no_markers() {
     let root = say(&mut room, "owner", Extra::default());
     let (extra, stands_in) = (in_thread(root, &[]).boxed(), StandsIn::Thread);
     room.ok("sora", RoomOp::Send { cid: cid("old"), text: "x".into(), after: None, extra, stands_in });
-    let to = Box::new(EditedTo { text: "y".into(), data: None, mentions: naming(&["jun"]), live: None });
+    let to = Box::new(EditedTo {
+        text: "y".into(),
+        data: None,
+        mentions: naming(&["jun"]),
+        live: None,
+        details: None,
+    });
     room.ok("sora", RoomOp::Message(MessageOp::Edit { target: root + 1, cid: None, to }));
     room.ok("jun", RoomOp::MarkRead(99));
     assert!(["owner", "sora", "jun"].iter().all(|who| row(&room, who).markers.is_empty()));
@@ -214,6 +226,7 @@ fn what_moves_markers_keeps_its_bytes() {
     assert_eq!(hex(&moves), "9481a1310181a1320281a13392020381a13404");
     assert_eq!(hex(&RoomOp::Mark(MarkerMove::All(1), ReadPrivacy::Shown)), "81a33133339281a13101a131");
     assert_eq!(hex(&StandsIn::ByContent), "a133");
+    assert_eq!(hex(&StandsIn::ByContentAtEnd), "a134");
     let counts = UnreadCounts {
         last_seq: 1,
         version: 2,

@@ -41,7 +41,13 @@ fn calling(id: &str, users: &[&str], everybody: Everybody) -> RoomOp {
 }
 
 fn to(text: &str) -> Box<EditedTo> {
-    Box::new(EditedTo { text: text.into(), data: None, mentions: Mentions::default(), live: None })
+    Box::new(EditedTo {
+        text: text.into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: None,
+        details: None,
+    })
 }
 
 fn edit(target: u64, text: &str) -> RoomOp {
@@ -150,7 +156,7 @@ fn what_was_deleted_is_nowhere_any_more() {
     assert!(matches!(yard.entry(5).body, EventBody::Tombstone { by, .. } if by == user("jun")));
     let overlay = yard.overlay(5);
     assert_eq!((overlay.edited, overlay.reactions.len()), (None, 0));
-    assert_eq!(overlay.thread, Some(ThreadMark { replies: 1, last_seq: 9 }));
+    assert_eq!(overlay.thread, Some(ThreadMark { replies: 1, last_seq: 9, live_end_seq: 0 }));
     // It still counts as a message, and a retry of the send or of an edit does not restore it.
     assert_eq!(yard.room_row().messages, 3);
     assert!(is_repeat(&yard.run("jun", send("b", "first words"))));
@@ -233,7 +239,7 @@ fn a_thread_hangs_on_a_message_that_is_in_none() {
     let mut yard = talk();
     yard.ok("jun", in_thread("b", ONE));
     yard.ok("sora", in_thread("c", ONE));
-    assert_eq!(yard.overlay(ONE).thread, Some(ThreadMark { replies: 2, last_seq: 6 }));
+    assert_eq!(yard.overlay(ONE).thread, Some(ThreadMark { replies: 2, last_seq: 6, live_end_seq: 0 }));
     let EventBody::Message { extra: Some(extra), .. } = yard.entry(6).body else { panic!() };
     assert_eq!(extra.thread, Some(InThread { root: ONE, number: 2 }));
     assert_eq!(yard.run("jun", in_thread("d", 5)), Err(Refusal::NoThread));
@@ -241,7 +247,7 @@ fn a_thread_hangs_on_a_message_that_is_in_none() {
     // A thread outlives its root, but a deleted message cannot become a root.
     yard.ok("owner", delete(ONE));
     yard.ok("jun", in_thread("e", ONE));
-    assert_eq!(yard.overlay(ONE).thread, Some(ThreadMark { replies: 3, last_seq: 8 }));
+    assert_eq!(yard.overlay(ONE).thread, Some(ThreadMark { replies: 3, last_seq: 8, live_end_seq: 0 }));
     yard.ok("owner", send("f", "gone soon"));
     yard.ok("owner", delete(9));
     assert_eq!(yard.run("jun", in_thread("g", 9)), Err(Refusal::MessageGone));
@@ -367,7 +373,7 @@ fn calling_everybody_is_a_right_in_open_rooms() {
     assert_eq!(yard.run("jun", calling("b", &[], Everybody::Yes)), Err(Refusal::Forbidden));
     yard.ok("jun", send("b", "x"));
     let mentions = Mentions { users: vec![], everybody: Everybody::Yes };
-    let to = Box::new(EditedTo { text: "all".into(), data: None, mentions, live: None });
+    let to = Box::new(EditedTo { text: "all".into(), data: None, mentions, live: None, details: None });
     let edit = RoomOp::Message(MessageOp::Edit { target: 5, cid: None, to });
     assert_eq!(yard.run("jun", edit), Err(Refusal::Forbidden));
 }
@@ -395,6 +401,7 @@ fn an_opaque_message_is_edited_by_other_data_only() {
             data: data.map(Into::into),
             mentions: Mentions::default(),
             live: None,
+            details: None,
         };
         RoomOp::Message(MessageOp::Edit { target, cid: None, to: Box::new(to) })
     };

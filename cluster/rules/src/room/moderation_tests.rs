@@ -40,7 +40,8 @@ fn change(change: RoomChange) -> RoomOp {
 }
 
 fn reword(target: u64, text: &str) -> RoomOp {
-    let to = EditedTo { text: text.into(), data: None, mentions: Mentions::default(), live: None };
+    let to =
+        EditedTo { text: text.into(), data: None, mentions: Mentions::default(), live: None, details: None };
     RoomOp::Message(MessageOp::Edit { target, cid: None, to: Box::new(to) })
 }
 

@@ -94,7 +94,13 @@ fn what_is_no_answer_is_refused_and_a_poll_is_not_edited() {
     let mut yard = asked(PollChoice::One, Ballot::Open);
     yard.ok("jun", send("a", "words"));
     let at = |target| RoomOp::Message(MessageOp::Vote { target, answers: [0].into() });
-    let to = Box::new(EditedTo { text: "!".into(), data: None, mentions: Mentions::default(), live: None });
+    let to = Box::new(EditedTo {
+        text: "!".into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: None,
+        details: None,
+    });
     for (op, refusal) in [
         (vote(&[3]), Refusal::NoAnswer { answers: 3 }),
         (vote(&[0, 1]), Refusal::OneAnswer),

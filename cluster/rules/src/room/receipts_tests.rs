@@ -138,7 +138,13 @@ fn a_retry_of_what_was_acknowledged_gets_its_answer_after_a_block_too() {
     let mut yard = TestRoom::default();
     let ask = |op| Op::Room { room, user: user("jun"), op };
     let reword = |id| {
-        let to = EditedTo { text: "ho".into(), data: None, mentions: Mentions::default(), live: None };
+        let to = EditedTo {
+            text: "ho".into(),
+            data: None,
+            mentions: Mentions::default(),
+            live: None,
+            details: None,
+        };
         RoomOp::Message(MessageOp::Edit { target: 2, cid: Some(cid(id)), to: Box::new(to) })
     };
     let again = |first: Reply| match first {

@@ -47,7 +47,7 @@ pub(super) fn send(
         }
         mentions::check(&context, &extra.mentions)?;
     }
-    let had_unread = context.joined()?.unread(&context.room_row);
+    let had_unread = context.joined()?.may_have_unread(&context.room_row);
     let (seq, at_ms) = log_message(scope, &mut context, said, hash)?;
     let mut me: MemberRow = context.joined()?.clone();
     me.last_send_ms = at_ms;
@@ -117,10 +117,17 @@ fn log_message(
     said: &SendCommand<'_>,
     hash: u64,
 ) -> Result<(u64, u64), CommandStop> {
-    let (extra, changes) = match said.extra {
+    let (mut extra, changes) = match said.extra {
         Some(extra) => apply_extra(scope, context, extra)?,
         None => (None, Vec::new()),
     };
+    if let Some(extra) = &mut extra
+        && extra.is_being_written()
+        && said.stands_in == StandsIn::ByContentAtEnd
+    {
+        extra.counts_at_end = true;
+        context.room_row.last_live_seq = context.room_row.last_seq + 1;
+    }
     if said.stands_in == StandsIn::Thread || said.by_content().is_some_and(Extra::is_only_in_thread) {
         context.room_row.messages_in_threads += 1;
     }
@@ -176,7 +183,7 @@ fn apply_extra(
 impl SendCommand<'_> {
     /// The content beside the text, if that says where the message stands.
     fn by_content(&self) -> Option<&Extra> {
-        self.extra.filter(|_| self.stands_in == StandsIn::ByContent)
+        self.extra.filter(|_| matches!(self.stands_in, StandsIn::ByContent | StandsIn::ByContentAtEnd))
     }
 
     /// A hash that distinguishes a retry from another message. A forwarded message is identified by its

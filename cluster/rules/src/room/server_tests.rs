@@ -151,6 +151,7 @@ fn a_server_sends_once_also_with_its_next_key() {
             data: None,
             mentions: Mentions::default(),
             live: None,
+            details: None,
         });
         let edit = RoomOp::Message(MessageOp::Edit { target: seq, cid: None, to });
         assert_eq!(room.run("jun", edit), Err(Refusal::Forbidden));

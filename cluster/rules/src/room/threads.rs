@@ -36,6 +36,18 @@ pub(super) fn root(
     Ok(Root { seq, overlay })
 }
 
+/// Notes that the event at `seq` ends a live reply.
+pub(super) fn note_live_end(
+    scope: &mut CommandScope<'_, '_>,
+    room: &RoomId,
+    root: u64,
+    seq: u64,
+) -> Result<LogChange, StorageError> {
+    let mut overlay = message::annotations(scope, room, root)?;
+    overlay.thread = overlay.thread.map(|thread| ThreadMark { live_end_seq: seq, ..thread });
+    message::save_annotations(scope, room, root, overlay, None)
+}
+
 impl Root {
     /// Adds the reply at `seq`.
     pub(super) fn grow(
@@ -45,7 +57,8 @@ impl Root {
         seq: u64,
     ) -> Result<(InThread, LogChange), StorageError> {
         let number = self.overlay.thread.map_or(1, |thread| thread.replies + 1);
-        self.overlay.thread = Some(ThreadMark { replies: number, last_seq: seq });
+        let live_end_seq = self.overlay.thread.map_or(0, |thread| thread.live_end_seq);
+        self.overlay.thread = Some(ThreadMark { replies: number, last_seq: seq, live_end_seq });
         scope.rows.mark(table::THREAD, (room, self.seq, seq));
         let change = message::save_annotations(scope, room, self.seq, self.overlay, None)?;
         Ok((InThread { root: self.seq, number }, change))

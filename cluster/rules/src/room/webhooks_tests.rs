@@ -91,7 +91,7 @@ fn a_webhook_posts_once_and_its_words_are_nobodys() {
     // An account of an older release may have the name of all webhooks.
     room.ok("webhook", RoomOp::Join);
     let (data, mentions) = (None, Mentions::default());
-    let to = Box::new(EditedTo { text: "mine".into(), data, mentions, live: None });
+    let to = Box::new(EditedTo { text: "mine".into(), data, mentions, live: None, details: None });
     let edit = RoomOp::Message(MessageOp::Edit { target: seq, cid: None, to });
     assert_eq!(room.run("webhook", edit), Err(Refusal::Forbidden));
     let delete = RoomOp::Message(MessageOp::Delete { target: seq });

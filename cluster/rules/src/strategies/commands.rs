@@ -83,8 +83,9 @@ fn poll_seq() -> impl Strategy<Value = u64> {
 
 fn talk() -> impl Strategy<Value = MessageOp> {
     let emoji = prop_oneof!["👍", "🎉"].prop_map(|text| Emoji::parse(&text).unwrap());
-    let to = (text(), prop::option::weighted(0.1, text()), mentions())
-        .prop_map(|(text, data, mentions)| Box::new(EditedTo { text, data, mentions, live: None }));
+    let to = (text(), prop::option::weighted(0.1, text()), mentions()).prop_map(|(text, data, mentions)| {
+        Box::new(EditedTo { text, data, mentions, live: None, details: None })
+    });
     prop_oneof![
         3 => (SEQS, prop::option::of(cid()), to).prop_map(|(target, cid, to)| MessageOp::Edit { target, cid, to }),
         2 => SEQS.prop_map(|target| MessageOp::Delete { target }),

@@ -2,8 +2,8 @@
 
 use madang_model::id::{IdentityId, LinkId, RoomId, UserId};
 use madang_model::row::{
-    BotCommand, BotScope, Button, CustomData, Extra, InThread, LiveEnd, LiveState, OwnDeliveryRow, ServerAct,
-    SigningSecret, UserPermit, WebhookVersion,
+    BotCommand, BotScope, Button, CustomData, EditDetails, EditedTo, Extra, InThread, LiveEnd, LiveState,
+    OwnDeliveryRow, ServerAct, SigningSecret, UserPermit, WebhookVersion,
 };
 use proptest::prelude::*;
 
@@ -62,7 +62,7 @@ fn terms() -> impl Strategy<Value = Vec<u64>> {
 
 /// What opens a live message with a button.
 pub(super) fn opening() -> Extra {
-    let buttons = vec![Button { id: "a".into(), label: "A".into(), style: None }];
+    let buttons = vec![Button { id: "a".into(), label: "A".into(), style: None, once: false }];
     Extra { live: Some(LiveState::Writing), buttons, ..Extra::default() }
 }
 
@@ -108,8 +108,8 @@ fn send() -> impl Strategy<Value = RoomOp> {
         (mentions(), custom(), key(), live, thread).prop_map(|(mentions, custom, server, live, thread)| {
             Extra { thread, mentions, custom, server, live, ..opening() }.boxed()
         });
-    let stands_in = StandsIn::ByContent;
-    (cid(), text(), extra).prop_map(move |(cid, text, extra)| RoomOp::Send {
+    let stands_in = prop_oneof![Just(StandsIn::ByContent), Just(StandsIn::ByContentAtEnd)];
+    (cid(), text(), extra, stands_in).prop_map(|(cid, text, extra, stands_in)| RoomOp::Send {
         cid,
         text,
         after: None,
@@ -118,20 +118,31 @@ fn send() -> impl Strategy<Value = RoomOp> {
     })
 }
 
-/// What follows a send: the end of its writing, or a press.
+/// What follows a send: the end of its writing, an edit of its buttons, or a press.
 fn follow_up() -> impl Strategy<Value = RoomOp> {
     let target = || prop_oneof![2 => Just(FIRST_LIVE), 1 => SEQS];
     let finish =
         (target(), text(), mentions(), custom(), key()).prop_map(|(target, text, mentions, custom, key)| {
+            let removes_buttons = custom.is_none() && !mentions.is_empty();
             let end = Box::new(LiveEnd { state: LiveState::Finished, buttons: Vec::new(), custom });
-            RoomOp::Live(LiveOp::Finish { target, text, mentions, end, key })
+            RoomOp::Live(LiveOp::Finish { target, text, mentions, end, key, removes_buttons })
         });
     let close = (target(), text(), mentions()).prop_map(|(target, text, mentions)| {
         RoomOp::Live(LiveOp::Close { target, text, mentions, state: LiveState::Abandoned })
     });
     let press = (target(), cid(), "[ab]")
         .prop_map(|(target, cid, button)| RoomOp::Message(MessageOp::Press { target, cid, button }));
-    prop_oneof![2 => finish, 1 => close, 2 => press]
+    let stop = target().prop_map(|target| RoomOp::Live(LiveOp::AskToStop { target }));
+    let button = Button { id: "b".into(), label: "B".into(), style: None, once: true };
+    let buttons = prop::option::of(prop::collection::vec(Just(button), 0..2));
+    let details = (any::<bool>(), buttons, custom()).prop_map(|(is_without_text, buttons, custom)| {
+        Some(EditDetails { is_without_text, buttons, custom, stopped_by: None })
+    });
+    let edit = (target(), text(), mentions(), details).prop_map(|(target, text, mentions, details)| {
+        let to = Box::new(EditedTo { text, data: None, mentions, live: None, details });
+        RoomOp::Message(MessageOp::Edit { target, cid: None, to })
+    });
+    prop_oneof![4 => finish, 2 => close, 4 => press, 1 => stop, 2 => edit.boxed()]
 }
 
 fn account_op() -> impl Strategy<Value = Op> {
@@ -179,7 +190,8 @@ fn webhook_op() -> impl Strategy<Value = OwnWebhookOp> {
         move || (0..2_u64).prop_map(move |seq| OwnDeliveryRow { webhook: id, done_seq: seq, until_seq: seq });
     prop_oneof![
         3 => (session(), 0..3_u8, key()).prop_map(move |(session, n, key)| {
-            OwnWebhookOp::Set { id, session, address: "a".into(), secret: SigningSecret([n; 32]), key }
+            let bot_owner = (n == 0).then(UserId::of_server);
+            OwnWebhookOp::Set { id, session, address: "a".into(), secret: SigningSecret([n; 32]), key, bot_owner }
         }),
         1 => key().prop_map(|key| OwnWebhookOp::Delete { key }),
         1 => version().prop_map(OwnWebhookOp::End),

@@ -2,7 +2,7 @@
 
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::table::TableKey;
-use madang_model::row::{EventBody, EventRow, Everybody, Row, table};
+use madang_model::row::{EventBody, EventRow, Everybody, Row, ThreadMark, table};
 use madang_storage::{Direction, KeyRange, RoomPageLimit};
 use serde::{Deserialize, Serialize};
 
@@ -11,10 +11,13 @@ use super::query::FEW_ROWS;
 use super::read_table::reads;
 use crate::error::ClusterError;
 
-/// A message that can be unread for a user: neither deleted, nor imported, nor the user's own.
+/// A live reply is found at its end, unless a marker has passed so many later replies while it was being written.
+const PASSED_REPLIES_MAX: usize = 20;
+
+/// A message that can be unread for a user: neither deleted, nor imported, nor the user's own, nor live without words yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CountableMessage {
-    /// Its seq.
+    /// Its seq, or that of its end if it counts at its end.
     pub seq: u64,
     /// Who wrote it.
     pub by: UserId,
@@ -134,7 +137,16 @@ impl LocalReader {
         let mut found = Vec::new();
         // Retention may have removed the first ones, so that later ones took their place.
         for (seq, bytes) in page.events.iter().filter(|(seq, _)| seq - after <= items as u64) {
-            found.extend(countable(*seq, EventRow::decode(bytes)?, user));
+            let row = EventRow::decode(bytes)?;
+            if let EventBody::Edited { target, now: Some(now), .. } = &row.body {
+                if now.live.is_some() {
+                    let message = self.event_row(room, *target)?;
+                    let message = message.and_then(|message| countable(*target, message, user));
+                    found.extend(message.filter(|message| message.seq == *seq));
+                }
+            } else {
+                found.extend(countable(*seq, row, user).filter(|message| message.seq == *seq));
+            }
         }
         Ok(Some(found))
     }
@@ -148,17 +160,21 @@ impl LocalReader {
     ) -> Result<Vec<CountableMessage>, ClusterError> {
         let roots: Vec<u64> = threads.iter().map(|(root, _)| *root).collect();
         let mut found = Vec::new();
-        for ((root, after), newest) in threads.iter().zip(self.newest_reply_seqs(room, &roots)?) {
-            if newest.is_none_or(|newest| newest <= *after) {
-                continue;
-            }
+        for ((root, after), mark) in threads.iter().zip(self.thread_marks(room, &roots)?) {
+            let Some(mark) = mark.filter(|mark| mark.news_seq() > *after) else { continue };
             let behind =
                 |seq: u64| self.state().key(table::THREAD, &(room, *root, seq.saturating_add(1)).key_bytes());
-            let range = KeyRange { from: behind(*after), to: behind(through) };
-            let seqs = self.walk(&range, Direction::Ascending, replies_max, |key, _| {
-                key.last_chunk().map(|seq| u64::from_be_bytes(*seq)).ok_or_else(|| odd_key(key))
-            })?;
-            found.extend(self.countable_at(room, user, &seqs)?);
+            let replies = |from: u64, to: u64, direction: Direction, limit: usize| {
+                self.walk(&KeyRange { from: behind(from), to: behind(to) }, direction, limit, |key, _| {
+                    key.last_chunk().map(|seq| u64::from_be_bytes(*seq)).ok_or_else(|| odd_key(key))
+                })
+            };
+            let mut seqs = replies(*after, through, Direction::Ascending, replies_max)?;
+            if mark.live_end_seq > *after {
+                seqs.extend(replies(0, *after, Direction::Descending, PASSED_REPLIES_MAX)?);
+            }
+            let messages = self.countable_at(room, user, &seqs)?.into_iter();
+            found.extend(messages.filter(|message| message.seq > *after && message.seq <= through));
         }
         Ok(found)
     }
@@ -176,8 +192,8 @@ impl LocalReader {
 
     fn newest_replies(&self, room: &RoomId, roots: &[u64]) -> Result<Vec<NewestReply>, ClusterError> {
         let mut found = Vec::new();
-        for (root, seq) in roots.iter().zip(self.newest_reply_seqs(room, roots)?) {
-            let Some(seq) = seq else { continue };
+        for (root, mark) in roots.iter().zip(self.thread_marks(room, roots)?) {
+            let Some(ThreadMark { last_seq: seq, .. }) = mark else { continue };
             found.extend(self.event_row(room, seq)?.map(|row| NewestReply {
                 root: *root,
                 seq,
@@ -187,18 +203,22 @@ impl LocalReader {
         Ok(found)
     }
 
-    fn newest_reply_seqs(&self, room: &RoomId, roots: &[u64]) -> Result<Vec<Option<u64>>, ClusterError> {
+    fn thread_marks(&self, room: &RoomId, roots: &[u64]) -> Result<Vec<Option<ThreadMark>>, ClusterError> {
         let keys = roots.iter().map(|root| (room, *root));
         let rows = self.load_all(table::ANNOTATIONS, keys)?;
-        Ok(rows.into_iter().map(|row| Some(row?.thread?.last_seq)).collect())
+        Ok(rows.into_iter().map(|row| row?.thread).collect())
     }
 }
 
 fn countable(seq: u64, row: EventRow, user: &UserId) -> Option<CountableMessage> {
-    let EventBody::Message { extra, .. } = &row.body else { return None };
-    if row.user == *user || row.body.is_imported() {
+    let EventBody::Message { text, extra, .. } = &row.body else { return None };
+    let has_no_words = extra
+        .as_ref()
+        .is_some_and(|extra| extra.counts_at_end && (extra.is_being_written() || text.is_empty()));
+    if row.user == *user || row.body.is_imported() || has_no_words {
         return None;
     }
+    let seq = extra.as_ref().map_or(seq, |extra| extra.news_seq(seq));
     let thread = extra.as_ref().and_then(|extra| extra.only_thread());
     let mentions = extra.as_ref().map(|extra| &extra.mentions);
     let mentions_user =

@@ -68,6 +68,16 @@ pub struct ThreadMark {
     pub replies: u64,
     /// Seq of the newest reply.
     pub last_seq: u64,
+    /// Seq of the newest end of a reply that [counts at its end](super::Extra::counts_at_end); 0: none. From format 12 on.
+    #[serde(default, skip_serializing_if = "super::is_zero")]
+    pub live_end_seq: u64,
+}
+
+impl ThreadMark {
+    /// A marker at this seq has read all replies.
+    pub fn news_seq(self) -> u64 {
+        self.last_seq.max(self.live_end_seq)
+    }
 }
 
 /// A message as it was before an edit. The key holds room, seq and the edit's number, from 1.

@@ -11,6 +11,9 @@ pub struct Button {
     pub label: String,
     /// How it looks; `None`: plain.
     pub style: Option<ButtonStyle>,
+    /// Whether its first press removes it. From format 12 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub once: bool,
 }
 
 /// How a button stands out.

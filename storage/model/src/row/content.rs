@@ -43,6 +43,16 @@ pub struct Extra {
     /// Seq of the edit that ended its writing, assigned by the room; 0: none.
     #[serde(default)]
     pub live_end_seq: u64,
+    /// Whether it is unread from that edit on, and not from its opening; assigned by the room. From format 12 on, like
+    /// all that follow.
+    #[serde(default)]
+    pub counts_at_end: bool,
+    /// Who may stop its writing, beside its sender and moderators; `None`: whom it answers.
+    #[serde(default)]
+    pub stop_by: Option<Vec<UserId>>,
+    /// Who has stopped it, assigned by the room.
+    #[serde(default)]
+    pub stopped_by: Option<UserId>,
 }
 
 serialize_row! { Extra {
@@ -53,6 +63,9 @@ serialize_row! { Extra {
     server if server.is_some(),
     live if live.is_some(),
     live_end_seq if live.is_some(),
+    counts_at_end if *counts_at_end,
+    stop_by if stop_by.is_some(),
+    stopped_by if stopped_by.is_some(),
 } }
 
 /// What wrote a message that no person wrote.
@@ -85,6 +98,11 @@ impl Extra {
         self.live == Some(LiveState::Writing)
     }
 
+    /// The seq that a marker must reach to read the message at `seq`. It is `seq` while the message is being written.
+    pub fn news_seq(&self, seq: u64) -> u64 {
+        if self.counts_at_end { self.live_end_seq.max(seq) } else { seq }
+    }
+
     /// Whether clients show the message only in its thread. One that also answers the root stands in the room
     /// too.
     pub fn is_only_in_thread(&self) -> bool {
@@ -106,7 +124,8 @@ impl Extra {
         const BASE: usize = 32;
         let buttons: usize = self.buttons.iter().map(Button::approx_bytes).sum();
         let custom = self.custom.as_ref().map_or(0, |custom| custom.0.len());
-        BASE + self.content.approx_bytes() + self.mentions.users.len() * 16 + buttons + custom
+        let users = self.mentions.users.len() + self.stop_by.as_ref().map_or(0, Vec::len);
+        BASE + self.content.approx_bytes() + users * 16 + buttons + custom
     }
 }
 

@@ -3,10 +3,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AutomaticAuthor, ChosenAnswers, Extra, LiveEnd, Mentions, Role, RoomChange, RoomKind, Row, Switch, Until,
-    is_zero,
+    AutomaticAuthor, Button, ChosenAnswers, CustomData, Extra, LiveEnd, Mentions, Role, RoomChange, RoomKind,
+    Row, Switch, Until, is_zero,
 };
 use crate::id::{Cid, Emoji, UserId};
+use crate::serialize_row;
 
 /// One event of a room (the key holds room and seq).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -213,11 +214,14 @@ pub enum EventBody {
         cid: Cid,
         /// The button's id.
         button: String,
+        /// Whether the press has removed the button. From format 12 on.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        once: bool,
     },
 }
 
 /// The content of a message after an edit.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct EditedTo {
     /// The new text.
     pub text: String,
@@ -226,8 +230,64 @@ pub struct EditedTo {
     /// Who is mentioned.
     pub mentions: Mentions,
     /// Set by the room if the edit ends a message that was written live. From format 11 on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub live: Option<LiveEnd>,
+    /// What else it says. From format 12 on, where the command of every edit has it.
+    #[serde(default)]
+    pub details: Option<EditDetails>,
+}
+
+serialize_row! { EditedTo {
+    text, data, mentions;
+    live if live.is_some(),
+    details if details.is_some(),
+} }
+
+/// What an edit says beside its text.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EditDetails {
+    /// Whether it says nothing of text, data and mentions. A command then keeps them. An event is then the end of a live
+    /// message that was edited since.
+    pub is_without_text: bool,
+    /// The buttons from now on; `None`: they stay.
+    pub buttons: Option<Vec<Button>>,
+    /// The custom data from now on; `None`: it stays.
+    pub custom: Option<CustomData>,
+    /// Who has stopped the live message that the event ends.
+    pub stopped_by: Option<UserId>,
+}
+
+impl EditDetails {
+    /// The value to store in an event: `None` if it says nothing.
+    pub fn if_any(self) -> Option<Self> {
+        (self != Self::default()).then_some(self)
+    }
+}
+
+impl EditedTo {
+    /// Whether `text`, `data` and `mentions` mean anything.
+    pub fn has_text(&self) -> bool {
+        self.details.as_ref().is_none_or(|details| !details.is_without_text)
+    }
+
+    /// The buttons from now on; `None`: they stay.
+    pub fn buttons(&self) -> Option<&Vec<Button>> {
+        let at_end = self.live.as_ref().map(|end| &end.buttons).filter(|buttons| !buttons.is_empty());
+        at_end.or_else(|| self.details.as_ref()?.buttons.as_ref())
+    }
+
+    /// The custom data from now on; `None`: it stays.
+    pub fn custom(&self) -> Option<&CustomData> {
+        let at_end = self.live.as_ref().and_then(|end| end.custom.as_ref());
+        at_end.or_else(|| self.details.as_ref()?.custom.as_ref())
+    }
+
+    /// Approximate size in bytes, without the mentions.
+    pub fn approx_bytes(&self) -> usize {
+        let buttons: usize = self.buttons().into_iter().flatten().map(Button::approx_bytes).sum();
+        let custom = self.custom().map_or(0, |custom| custom.0.len());
+        self.text.len() + self.data.as_ref().map_or(0, String::len) + buttons + custom
+    }
 }
 
 impl EventBody {
@@ -253,11 +313,7 @@ impl EventBody {
             Self::Listening { name } => name.len(),
             Self::Pressed { button, .. } => button.len(),
             Self::Voted { counts, .. } => size_of_val(counts.as_slice()),
-            Self::Edited { now: Some(now), .. } => {
-                let beside = now.data.as_ref().map_or(0, String::len)
-                    + now.live.as_ref().map_or(0, LiveEnd::approx_bytes);
-                now.text.len() + beside + now.mentions.users.len() * 16
-            }
+            Self::Edited { now: Some(now), .. } => now.approx_bytes() + now.mentions.users.len() * 16,
             _ => 0,
         }
     }

@@ -72,7 +72,13 @@ fn what_became_of_messages_keeps_its_bytes() {
         EventBody::Tombstone { cid: cid(), thread: Some(7), by: user(), deleted_ms: 9 },
         "81a2323094a16307a36a756e09",
     );
-    let now = Box::new(EditedTo { text: "y".into(), data: None, mentions: Mentions::default(), live: None });
+    let now = Box::new(EditedTo {
+        text: "y".into(),
+        data: None,
+        mentions: Mentions::default(),
+        live: None,
+        details: None,
+    });
     event(
         EventBody::Edited { target: 4, cid: Some(cid()), now: Some(now) },
         "81a232319304a16393a179c09290a131",
@@ -85,7 +91,7 @@ fn what_became_of_messages_keeps_its_bytes() {
     let overlay = AnnotationsRow {
         edited: Some(EditMark { seq: 5, at_ms: 6, count: 1 }),
         reactions: vec![ReactionCount { emoji: emoji.clone(), count: 2 }],
-        thread: Some(ThreadMark { replies: 3, last_seq: 8 }),
+        thread: Some(ThreadMark { replies: 3, last_seq: 8, live_end_seq: 0 }),
         pinned_ms: Some(9),
         imported_reactors: Vec::new(),
         poll: None,

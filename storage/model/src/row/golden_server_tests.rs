@@ -17,13 +17,15 @@ fn messages_and_their_events_keep_their_bytes() {
     let cid = Cid::parse("c").unwrap();
     let message =
         |extra: Extra| event(EventBody::Message { cid: cid.clone(), text: "x".into(), extra: extra.boxed() });
-    let buttons = vec![Button { id: "a".into(), label: "A".into(), style: Some(ButtonStyle::Danger) }];
+    let buttons =
+        vec![Button { id: "a".into(), label: "A".into(), style: Some(ButtonStyle::Danger), once: false }];
     let end = LiveEnd { state: LiveState::Stopped, buttons: buttons.clone(), custom: custom() };
     let now = Some(Box::new(EditedTo {
         text: "y".into(),
         data: None,
         mentions: Mentions::default(),
         live: Some(end),
+        details: None,
     }));
     check(
         message(Extra { custom: custom(), ..Extra::default() }),
@@ -50,10 +52,42 @@ fn messages_and_their_events_keep_their_bytes() {
         "9501a75f736572766572020381a232319304c094a179c09290a13193a1339193a161a141a132a27b7d",
     );
     check(
-        event(EventBody::Pressed { target: 4, cid, button: "a".into() }),
+        event(EventBody::Pressed { target: 4, cid, button: "a".into(), once: false }),
         "9501a75f736572766572020381a33136309304a163a161",
     );
-    check(OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1 }] }, "9191920401");
+    check(OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1, stopped_by: None }] }, "9191920401");
+}
+
+#[test]
+fn ends_of_live_messages_and_changing_buttons_keep_their_bytes() {
+    let jun = || crate::id::UserId::parse("jun").ok();
+    let message = |extra: Extra| {
+        event(EventBody::Message { cid: Cid::parse("c").unwrap(), text: "x".into(), extra: extra.boxed() })
+    };
+    let failed =
+        Extra { live: Some(LiveState::Failed), live_end_seq: 5, counts_at_end: true, ..Extra::default() };
+    check(
+        message(Extra { stop_by: Some(Vec::new()), stopped_by: jun(), ..failed }),
+        "9501a75f736572766572020381a13193a163a1789ea131c0c09290a131c0c0c090c0a13505c390a36a756e",
+    );
+    let buttons = Some(vec![Button { id: "a".into(), label: "A".into(), style: None, once: true }]);
+    let details =
+        Some(super::EditDetails { is_without_text: true, buttons, custom: custom(), stopped_by: jun() });
+    let now = EditedTo { text: "y".into(), data: None, mentions: Mentions::default(), live: None, details };
+    check(
+        event(EventBody::Edited { target: 4, cid: None, now: Some(Box::new(now)) }),
+        "9501a75f736572766572020381a232319304c095a179c09290a131c094c39194a161a141c0c3a27b7da36a756e",
+    );
+    check(
+        event(EventBody::Pressed {
+            target: 4,
+            cid: Cid::parse("c").unwrap(),
+            button: "a".into(),
+            once: true,
+        }),
+        "9501a75f736572766572020381a33136309404a163a161c3",
+    );
+    check(OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1, stopped_by: jun() }] }, "9191930401a36a756e");
 }
 
 #[test]
@@ -100,5 +134,6 @@ fn what_keys_do_as_members_keeps_its_bytes() {
 fn a_room_with_a_server_row_writes_the_empty_fields_before_its_flag() {
     let plain = RoomRow::new(RoomKind::Group, "t".into(), String::new(), 1);
     let fields: String = plain.encode().unwrap().iter().skip(3).map(|byte| format!("{byte:02x}")).collect();
+    check(RoomRow { last_live_seq: 4, ..plain.clone() }, &format!("dc0018{fields}00929200009400000000c204"));
     check(RoomRow { has_server_row: true, ..plain }, &format!("dc0017{fields}00929200009400000000c3"));
 }

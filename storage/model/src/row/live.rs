@@ -4,6 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Button, CustomData, Row};
+use crate::id::UserId;
 
 /// How far a message is that is written live.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +21,16 @@ pub enum LiveState {
     /// It was closed because its sender fell silent, or took too long.
     #[serde(rename = "4")]
     Abandoned,
+    /// Its sender could not complete it. From format 12 on.
+    #[serde(rename = "5")]
+    Failed,
+}
+
+impl LiveState {
+    /// Whether the text may end anywhere, also inside its formatting.
+    pub fn is_broken_off(self) -> bool {
+        matches!(self, Self::Stopped | Self::Abandoned | Self::Failed)
+    }
 }
 
 /// How such a message ends, and what it has beside its text then.
@@ -51,10 +62,13 @@ pub struct OpenLiveRow {
 impl Row for OpenLiveRow {}
 
 /// A message that is being written.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenLive {
     /// Its seq.
     pub seq: u64,
     /// When it was opened, milliseconds since the epoch.
     pub at_ms: u64,
+    /// Who has first asked its sender to stop. From format 12 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stopped_by: Option<UserId>,
 }

@@ -26,6 +26,9 @@ pub struct ListedWebhook {
     pub created_ms: u64,
     /// Whether events are posted to it.
     pub posting: Switch,
+    /// Whose bot `owner` is, if that is known. From format 12 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bot_owner: Option<UserId>,
 }
 
 /// An own webhook as it was set once.
@@ -78,7 +81,13 @@ mod tests {
     fn own_webhooks_keep_their_bytes() {
         let (id, bytes) = (LinkId([1; 16]), format!("c410{}", "01".repeat(16)));
         let version = WebhookVersion { id, changes: 2 };
-        let webhooks = vec![ListedWebhook { owner: user(), version, created_ms: 3, posting: Switch::On }];
+        let webhooks = vec![ListedWebhook {
+            owner: user(),
+            version,
+            created_ms: 3,
+            posting: Switch::On,
+            bot_owner: None,
+        }];
         check(OwnWebhooksRow { webhooks }, &format!("919194a56d696e6a6992{bytes}0203a131"));
         let row = OwnWebhookRow {
             version,

@@ -1,7 +1,7 @@
 //! What a member has read: the room up to `read_seq`, and threads up to markers of their own.
 //!
 //! A reply that stands only in its thread is read by the thread's marker if the member has one. All other messages are
-//! read by the room's.
+//! read by the room's. A marker reads a live message when it reaches the event that ended it.
 
 use serde::{Deserialize, Serialize};
 
@@ -116,6 +116,7 @@ impl MemberRow {
 
     /// Whether the rows alone show that nothing is unread.
     pub fn has_read_all(&self, room: &RoomRow) -> bool {
-        self.unread(room) == 0 && self.markers.threads.iter().all(|thread| thread.read_seq >= self.read_seq)
+        !self.may_have_unread(room)
+            && self.markers.threads.iter().all(|thread| thread.read_seq >= self.read_seq)
     }
 }

@@ -68,6 +68,10 @@ pub struct RoomRow {
     /// Whether it has a [`super::ServerRoomRow`], so that lists look for none in vain. From format 11 on.
     #[serde(default)]
     pub has_server_row: bool,
+    /// Seq of the newest opening or end of a message that [counts at its end](super::Extra::counts_at_end). The counters
+    /// are not exact for a marker before it. From format 12 on.
+    #[serde(default)]
+    pub last_live_seq: u64,
 }
 
 impl RoomRow {
@@ -102,6 +106,7 @@ impl RoomRow {
             messages_in_threads: 0,
             retention: RoomRetention::default(),
             has_server_row: false,
+            last_live_seq: 0,
         }
     }
 }
@@ -112,6 +117,7 @@ serialize_row! { RoomRow {
     messages_in_threads if *messages_in_threads != 0,
     retention if !retention.is_empty(),
     has_server_row if *has_server_row,
+    last_live_seq if *last_live_seq != 0,
 } }
 
 impl Row for RoomRow {}
@@ -178,7 +184,17 @@ impl MemberRow {
         room.messages.saturating_sub(self.read_messages.max(room.retention.expired.messages))
     }
 
-    /// How many of them stand only in threads.
+    /// Whether a live message was opened or has ended behind the room's marker.
+    pub fn is_before_live(&self, room: &RoomRow) -> bool {
+        room.last_live_seq > self.read_seq.max(room.retention.expired.through)
+    }
+
+    /// Whether a message may be unread behind the room's marker.
+    pub fn may_have_unread(&self, room: &RoomRow) -> bool {
+        self.unread(room) > 0 || self.is_before_live(room)
+    }
+
+    /// How many of `unread` stand only in threads.
     pub fn unread_in_threads(&self, room: &RoomRow) -> u64 {
         let expired = room.retention.expired.messages_in_threads;
         room.messages_in_threads.saturating_sub(self.read_messages_in_threads.max(expired))
