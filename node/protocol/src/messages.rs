@@ -24,6 +24,9 @@ use super::messages::live::LiveState;
 use super::rooms::role::{Role, RoomKind};
 use super::rooms::settings::Changed;
 
+/// The most users in `stop_by`.
+const STOP_BY_MAX: usize = 20;
+
 /// Sends a message.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -54,6 +57,10 @@ pub struct Send {
     pub buttons: Option<Vec<Button>>,
     /// Whether it is a live message, whose text continues with `append` and ends with `finish`.
     pub live: Option<bool>,
+    /// With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the
+    /// message answers may.
+    #[schema(value_type = Option<Vec<String>>)]
+    pub stop_by: Option<Vec<UserId>>,
 }
 
 impl Send {
@@ -68,6 +75,9 @@ impl Check for Send {
         self.mentions.as_ref().map_or(Ok(()), Mentions::check)?;
         self.content.as_deref().map_or(Ok(()), Content::check)?;
         self.buttons.as_deref().map_or(Ok(()), check_buttons)?;
+        if self.stop_by.as_ref().is_some_and(|users| !self.is_live() || users.len() > STOP_BY_MAX) {
+            return Err(format!("field `stop_by`: up to {STOP_BY_MAX} users, and only with `live`"));
+        }
         if self.is_live() && self.content.is_some() {
             return Err("field `content`: a live message is only text".into());
         }
@@ -213,11 +223,14 @@ pub enum EventKind {
         /// Present if this event ends a live message: how it ended. The message then does not count as edited.
         #[serde(skip_serializing_if = "Option::is_none")]
         live: Option<LiveState>,
-        /// The buttons that the live message has now.
-        #[serde(skip_serializing_if = "Vec::is_empty")]
-        #[schema(required = false)]
-        buttons: Vec<Button>,
-        /// The data that the live message has now.
+        /// With `live`: the user who has stopped it.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(value_type = Option<String>)]
+        stopped_by: Option<UserId>,
+        /// The buttons that the message has now; `[]`: none. If absent, they stay.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        buttons: Option<Vec<Button>>,
+        /// The custom data that the message has now. If absent, it stays.
         #[serde(skip_serializing_if = "Option::is_none")]
         custom: Option<Custom>,
     },
@@ -269,6 +282,10 @@ pub enum EventKind {
         target: u64,
         /// The id of the button.
         button: String,
+        /// Present and true if the press has removed the button.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        once: bool,
     },
     /// The room was created.
     Created {

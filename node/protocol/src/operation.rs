@@ -159,7 +159,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members with the right `describe` change the title, topic and picture. Admins change the other
                 /// fields, but cannot change a right from or to a role above their own.
-                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if
+                /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if
                 /// `places_max` is above `limits.room_places_max`.
                 SetRoom "set_room" [PATCH "/v1/rooms/{room}" 200] (SetRoom => Room)
                     (Session, Rooms, Commands, Small, Shown, Service::set_room);
@@ -187,8 +187,8 @@ macro_rules! for_each_operation {
                 /// Who: Members with the right `invite`.
                 /// Errors: `not_found`; `forbidden` if the caller lacks the right or is blocked by the user; `banned`
                 /// if the user is banned from the room; `archived`; `conflict` if the room is full or is a direct room;
-                /// `too_large` if the user has too many pending invitations; `muted` if the user is a bot whose owner
-                /// is muted in the room.
+                /// `too_large` if the user has too many pending invitations; `muted` if the caller is muted in the room,
+                /// or the user is a bot whose owner is.
                 Invite "invite" [POST "/v1/rooms/{room}/invite" 200] (UserInRoom => Empty)
                     (Session, Rooms + AsUser, Requests, Small, Hidden, Service::invite);
                 /// Removes a member from a room, together with that member's bots.
@@ -240,7 +240,7 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`; `forbidden`.
                 Bans "bans" [GET "/v1/rooms/{room}/bans" 200] (BansPage => Bans)
                     (Session, Rooms, Commands, Pages(100), Hidden, Service::bans);
-                /// Mutes a member, who can then read but not send.
+                /// Mutes a member, who can then read, delete and moderate, but not send, pin, invite or change the room.
                 ///
                 /// The mute continues if the member leaves or is invited again. It ends if the member becomes the
                 /// owner.
@@ -258,7 +258,7 @@ macro_rules! for_each_operation {
                 /// Creates an invitation link to a room.
                 ///
                 /// Who: Members with the right `invite`. With `sign_up`, the caller must also be a staff admin.
-                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
+                /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
                 /// room has 50 links; `link_expired` if the link ended before it could be returned.
                 CreateLink "create_link" [POST "/v1/rooms/{room}/links" 201] (CreateLink => LinkInfo)
                     (Session, Rooms + AsUser, Commands, Small, Hidden, Service::create_link);
@@ -367,6 +367,7 @@ macro_rules! for_each_operation {
                 /// Edits one of the caller's messages.
                 ///
                 /// Pages and resumed connections show only the current text. An opaque message stays opaque.
+                /// A change of only `buttons` or `custom` is an edit like any other.
                 ///
                 /// Who: The sender, with the right `send`. A message with `server` is edited only by a server key, which
                 /// edits no others.
@@ -417,7 +418,7 @@ macro_rules! for_each_operation {
                 /// Pins or unpins a message.
                 ///
                 /// Who: Members with the right `pin`.
-                /// Errors: `not_found`; `forbidden`; `gone`; `archived`; `too_large` if the room has 50 pins.
+                /// Errors: `not_found`; `muted`; `forbidden`; `gone`; `archived`; `too_large` if the room has 50 pins.
                 Pin "pin" [POST "/v1/rooms/{room}/messages/{seq}/pin" 200] (Pin => Sent)
                     (Session, Rooms, Commands, Small, Hidden, Service::pin);
                 /// Lists the pinned messages of a room, newest pin first.
@@ -455,7 +456,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: The poll's sender, and moderators and above. A bot also needs the scope `rooms` to end somebody
                 /// else's poll.
-                /// Errors: `not_found`; `forbidden`; `gone`; `archived`; `bad_request` if the message is not a poll.
+                /// Errors: `not_found`; `muted`; `forbidden`; `gone`; `archived`; `bad_request` if the message is not a poll.
                 EndPoll "end_poll" [POST "/v1/rooms/{room}/messages/{seq}/end-poll" 200] (AtMessage => Sent)
                     (Session, Send, Commands, Small, Hidden, Service::end_poll);
                 /// Returns a page of the replies in a thread. Paging works as in `history`.
@@ -906,7 +907,7 @@ macro_rules! for_each_operation {
                 /// events are also posted to that address. The `url` and the `secret` are shown only once.
                 ///
                 /// Who: Admins and the owner of the room. With an `address`, a bot also needs the scope `read`.
-                /// Errors: `not_found`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
+                /// Errors: `not_found`; `muted`; `forbidden`; `archived`; `conflict` if it is a direct room; `too_large` if the
                 /// room has 20 webhooks.
                 CreateWebhook "create_webhook" [POST "/v1/rooms/{room}/webhooks" 201] (CreateWebhook => NewWebhook)
                     (Session, Rooms + Send + OwnToken, Requests, Small, Shown, webhooks::create);
@@ -928,7 +929,7 @@ macro_rules! for_each_operation {
                 /// retried at once. From then on, the caller counts as the webhook's creator.
                 ///
                 /// Who: Admins and the owner of the room.
-                /// Errors: `not_found`; `forbidden`; `conflict` if it is a direct room.
+                /// Errors: `not_found`; `muted`; `forbidden`; `conflict` if it is a direct room.
                 ResumeWebhook "resume_webhook" [POST "/v1/rooms/{room}/webhooks/{webhook}/resume" 200] (OfWebhook => Empty)
                     (Session, Rooms + OwnToken, Commands, Small, Hidden, Service::resume_webhook);
                 /// Lists the webhooks that receive a room's events.
@@ -1059,7 +1060,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: Members of the room.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `cid_conflict`; `bad_request` if the
-                /// message has no such button.
+                /// message has no such button, or no longer has it.
                 Press "press" [POST "/v1/rooms/{room}/messages/{seq}/presses" 200] (PressButton => Sent)
                     (Session, Never, Commands, Small, Hidden, Service::press);
                 /// Sets the commands of the calling bot, replacing its earlier ones.
@@ -1112,10 +1113,11 @@ macro_rules! for_each_operation {
                 ///
                 /// Only now is the message indexed for search, notifications are sent, and the `mentions` of the
                 /// original `send` take effect. The message is not marked as edited. A retry returns the same response.
+                /// It is taken also while `append` is `overloaded`.
                 ///
                 /// Who: The sender of the message, with the right `send`.
                 /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `wrong_offset`; `live_ended`;
-                /// `bad_request` if it is not a live message.
+                /// `bad_request` if it is not a live message, or would be empty without being `failed` or stopped.
                 Finish "finish" [POST "/v1/rooms/{room}/messages/{seq}/finish" 200] (FinishMessage => Sent)
                     (Session, Send + KeySend, Commands, Small, Shown, Service::finish);
                 /// Returns the text that a live message has so far.
@@ -1128,10 +1130,12 @@ macro_rules! for_each_operation {
                 ///
                 /// The response to the sender's next `append` has `stop_asked`, and the sender should then call
                 /// `finish`. After 5 seconds the server ends the message itself. In both cases `live` becomes
-                /// `stopped`. The request is lost if the room's leader changes.
+                /// `stopped`. `stopped_by` names the first who asked.
                 ///
-                /// Who: Members of the room.
-                /// Errors: `not_found`; `forbidden`; `gone`; `live_ended`; `bad_request` if it is not a live message.
+                /// Who: With the right `send`: the sender, moderators, and the users in `stop_by`. Without `stop_by`, the
+                /// other user of a direct room, or the author of the message in `reply`, or else of the thread's root.
+                /// Errors: `not_found`; `forbidden`; `gone`; `muted`; `archived`; `live_ended`; `bad_request` if it is
+                /// not a live message.
                 AskToStop "ask_to_stop" [POST "/v1/rooms/{room}/messages/{seq}/stop" 200] (AtMessage => Empty)
                     (Session, Send, Commands, Small, Hidden, Service::ask_to_stop);
             }

@@ -94,6 +94,9 @@ mod tests {
             custom: crate::custom::Custom::stored(r#"{"b":1.50,"a":[]}"#),
             buttons: Vec::new(),
             live: None,
+            live_end_seq: None,
+            stop_by: None,
+            stopped_by: None,
         }));
         let changed = EventKind::Changed(Changed {
             title: Some("T".into()),

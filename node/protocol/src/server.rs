@@ -229,13 +229,34 @@ pub struct ServerSend {
     pub buttons: Option<Vec<Button>>,
     /// Whether it is a live message, whose text continues with `append` and ends with `finish`.
     pub live: Option<bool>,
+    /// With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the
+    /// message answers may.
+    #[schema(value_type = Option<Vec<String>>)]
+    pub stop_by: Option<Vec<UserId>>,
 }
 
 impl ServerSend {
     /// Who says it, and what.
     pub fn into_parts(self) -> (Option<UserId>, Send) {
-        let Self { room, user, cid, text, after, reply, thread, mentions, custom, buttons, live } = self;
-        (user, Send { room, cid, text, after, content: None, reply, thread, mentions, custom, buttons, live })
+        let Self { room, user, cid, text, after, reply, thread, mentions, custom, buttons, live, stop_by } =
+            self;
+        (
+            user,
+            Send {
+                room,
+                cid,
+                text,
+                after,
+                content: None,
+                reply,
+                thread,
+                mentions,
+                custom,
+                buttons,
+                live,
+                stop_by,
+            },
+        )
     }
 }
 

@@ -30,7 +30,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use crate::error::ServiceError;
-pub(crate) use holder::live_content;
+pub(crate) use holder::{check_may_write, live_content};
 use machine::LiveMachine;
 pub(crate) use wire::{LiveAnswer, LiveAsk, LiveRequest, SentPart};
 use wire::{LiveFailure, LiveOutcome};
@@ -105,6 +105,13 @@ struct LiveShared {
     started: Instant,
 }
 
+impl LiveShared {
+    async fn screen(&self, sender: &UserId, room: RoomId, text: &str) -> Result<(), ServiceError> {
+        self.filter.check(text).map_err(|why| ServiceError::ContentRefused(why.to_owned()))?;
+        self.filter.ask_hook(sender.clone(), room, text.to_owned()).await
+    }
+}
+
 impl LiveMessages {
     /// Starts to hold the texts of the shards that this node leads. Must be called on a tokio runtime.
     pub fn start(
@@ -140,8 +147,9 @@ impl LiveMessages {
         self.0.machine.lock().metrics()
     }
 
-    pub(crate) fn filter(&self) -> &dyn LiveFilter {
-        &*self.0.filter
+    /// Refuses a whole text that does not pass the rules or the hook.
+    pub(crate) async fn screen(&self, sender: &UserId, room: RoomId, text: &str) -> Result<(), ServiceError> {
+        self.0.screen(sender, room, text).await
     }
 
     /// Counts a part towards its sender's pace.

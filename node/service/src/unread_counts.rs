@@ -1,6 +1,6 @@
 //! The one place where the unread messages of a room and its threads are counted.
 //!
-//! The rows' counters cost nothing, but know nothing of deletions, blocks and the markers of threads. Where one of
+//! The rows' counters cost nothing, but know nothing of deletions, blocks, live messages and the markers of threads. Where one of
 //! these may matter, the messages behind the markers are looked at, up to a bound.
 
 use std::collections::{BTreeSet, VecDeque};
@@ -211,8 +211,9 @@ impl RoomCount<'_> {
         counters: &UnreadCounts,
     ) -> Result<Vec<CountableMessage>, ServiceError> {
         let threads = counters.threads.iter().map(|thread| (thread.root, thread.read_seq));
-        let may_have_replies =
-            |(_, read_seq): &(u64, u64)| counters.unread_in_threads > 0 || *read_seq < self.row.read_seq;
+        let may_have_replies = |(_, read_seq): &(u64, u64)| {
+            counters.unread_in_threads > 0 || *read_seq < self.row.read_seq.max(self.head.last_live_seq)
+        };
         let threads: Vec<(u64, u64)> = threads.filter(may_have_replies).collect();
         if threads.is_empty() {
             return Ok(Vec::new());
@@ -260,13 +261,14 @@ impl RoomCount<'_> {
         let markers = &self.row.markers;
         // A deletion and an edit are events that are no messages.
         let is_exact = events == counters.unread
+            && !self.row.is_before_live(self.head)
             && self.blocked.is_empty()
             && markers.inexact_through == 0
             && (markers.threads.is_empty() || counters.unread_in_threads == 0)
             && self.row.mentions.len() < UNREAD_MENTIONS_MAX
             && self.head.calls.iter().filter(|seq| **seq > after).count() < EVERYBODY_MENTIONS_MAX;
         match usize::try_from(events) {
-            Ok(events) if counters.unread > 0 && !is_exact && events <= EVENTS_MAX => {
+            Ok(events) if self.row.may_have_unread(self.head) && !is_exact && events <= EVENTS_MAX => {
                 let counted = self.events_counted.fetch_add(events, Ordering::Relaxed);
                 (counted < ALL_EVENTS_MAX).then_some((after, events))
             }

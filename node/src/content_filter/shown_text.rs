@@ -181,7 +181,8 @@ impl<'a> From<&'a SetServerRoom> for ShownText<'a> {
 
 impl<'a> From<&'a Edit> for ShownText<'a> {
     fn from(edit: &'a Edit) -> Self {
-        Self::new(WordUse::Message, Some(edit.room), [Some(edit.text.as_str())])
+        Self::new(WordUse::Message, Some(edit.room), [edit.text.as_deref()])
+            .with_labels(edit.buttons.as_deref())
     }
 }
 

@@ -97,6 +97,51 @@ async fn buttons_are_for_bots_and_servers_pass_the_filter_and_are_not_forwarded(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_edit_replaces_or_removes_buttons_and_custom_data() {
+    let node = TestNode::start_with(|config| config.safety.words = vec!["casino".to_owned()]).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut ci = bot(&node, &mut minji, "ci").await;
+    let room = minji.create_room("group", &["ci"]).await;
+    let seq = ci.ask("send", question(&room, "c1", &buttons())).await["seq"].take();
+    let edit = |field: &str, value: Value| json!({ "room": room, "seq": seq, field: value });
+    refuses(&mut ci, ("edit", edit("cid", json!("e1"))), "bad_request", "`text`").await;
+    let forbidden = json!([{ "id": "a", "label": "casino" }]);
+    assert_eq!(ci.refused("edit", edit("buttons", forbidden)).await, "content_refused");
+    refuses(&mut minji, ("edit", edit("buttons", buttons())), "forbidden", "only bots").await;
+
+    ci.ask("edit", edit("custom", json!({ "state": "shipped" }))).await;
+    let said = events(&mut minji, &room, "message").await.remove(0);
+    assert_eq!((&said["text"], &said["buttons"]), (&json!("Ship?"), &buttons()));
+    ci.ask("edit", edit("buttons", json!([]))).await;
+    ci.ask("edit", edit("text", json!("Shipped"))).await;
+    let newest = events(&mut minji, &room, "edited").await.pop().unwrap();
+    let told = json!([newest["text"], newest["buttons"], newest["custom"]]);
+    assert_eq!(told, json!(["Shipped", [], { "state": "shipped" }]), "it has what the older edits have lost");
+    let press = json!({ "room": room, "seq": seq, "cid": "p1", "button": "yes" });
+    refuses(&mut minji, ("press", press), "bad_request", "no longer").await;
+    assert!(events(&mut minji, &room, "pressed").await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_button_that_works_once_goes_with_its_first_press() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let mut ci = bot(&node, &mut minji, "ci").await;
+    let room = minji.create_room("group", &["ci"]).await;
+    let both =
+        json!([{ "id": "refund", "label": "Refund", "once": true }, { "id": "help", "label": "Help" }]);
+    let seq = ci.ask("send", question(&room, "c1", &both)).await["seq"].take();
+    assert_eq!(events(&mut minji, &room, "message").await[0]["buttons"], both);
+    let press = |cid: &str| json!({ "room": room, "seq": seq, "cid": cid, "button": "refund" });
+    minji.ask("press", press("p1")).await;
+    assert_eq!(minji.ask("press", press("p1")).await["dup"], true);
+    refuses(&mut minji, ("press", press("p2")), "bad_request", "no longer").await;
+    let pressed = events(&mut ci, &room, "pressed").await;
+    assert_eq!((pressed.len(), &pressed[0]["once"]), (1, &json!(true)));
+    assert_eq!(events(&mut minji, &room, "message").await[0]["buttons"], json!([both[1]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_room_has_the_commands_of_the_bots_that_are_in_it() {
     let node = TestNode::start().await;
     let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);

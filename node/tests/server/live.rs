@@ -71,7 +71,7 @@ async fn room_with(minji: &mut Client, others: &mut [&mut Client]) -> String {
     room
 }
 
-async fn start(change: impl FnOnce(&mut Config)) -> (TestNode, String, [Client; 3]) {
+pub(crate) async fn start(change: impl FnOnce(&mut Config)) -> (TestNode, String, [Client; 3]) {
     let node = TestNode::start_with(change).await;
     let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
     let mut sora = node.newcomer("sora").await;
@@ -219,6 +219,13 @@ async fn with_a_hook_no_part_is_shown_and_the_whole_text_is_asked_about() {
         }
     }
     assert_eq!(asked, [json!(["jun", room, "so bad"]), json!(["jun", room, "so basic"])]);
+
+    for (text, end) in [("so far", "so far"), ("so bad", "")] {
+        let closed = OpenMessage::open(&mut jun, &room, &text.replace(' ', "-"), "").await;
+        jun.ask("append", closed.part(0, text)).await;
+        minji.ask("ask_to_stop", closed.at()).await;
+        assert_eq!(closed.end(&mut minji).await, json!(["stopped", end]));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -257,7 +264,8 @@ async fn it_is_forwarded_only_once_it_has_ended_with_a_text() {
     let (_node, room, [mut minji, mut jun, _]) = start(|_| {}).await;
     let forward = |seq: u64| json!({ "room": room, "cid": "f1", "from_room": room, "from_seq": seq });
     let empty = OpenMessage::open(&mut jun, &room, "c1", "").await;
-    jun.ask("finish", empty.part(0, "")).await;
+    refuses(&mut jun, ("finish", empty.part(0, "")), "bad_request", "`failed`").await;
+    jun.ask("finish", json!({ "room": room, "seq": empty.seq, "offset": 0, "failed": true })).await;
     assert_eq!(minji.refused("forward", forward(empty.seq)).await, "bad_request");
 
     let message = OpenMessage::open(&mut jun, &room, "c2", "I agree").await;
@@ -273,9 +281,12 @@ async fn its_notification_hides_a_spoiler_that_was_broken_off() {
     let (_node, room, [mut minji, mut jun, mut sora]) = start(crate::notifications::settings).await;
     minji.ask("subscribe", json!({ "type": "page" })).await;
     let message = OpenMessage::open(&mut jun, &room, "c1", "it was ").await;
-    sora.ask("ask_to_stop", message.at()).await;
+    minji.ask("ask_to_stop", message.at()).await;
     jun.ask("finish", message.part(7, "||the but")).await;
     assert_eq!(minji.push("notification").await["text"], "it was ▒▒▒");
+    let forward = json!({ "room": room, "cid": "f1", "from_room": room, "from_seq": message.seq });
+    let seq = sora.ask("forward", forward).await["seq"].as_u64().unwrap();
+    assert_eq!(shown(&mut minji, &room, seq).await["text"], "it was ||the but||");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -24,13 +24,16 @@ use serde_json::json;
 use crate::client::Client;
 use crate::node::{LIMIT, TestNode};
 use history::History;
+use steps::FIRST_LIVE_SEED;
 
 /// So many histories take their steps together, and share the wait for the inboxes.
-const AT_ONCE: usize = 11;
+const AT_ONCE: usize = 15;
 const HISTORIES: u64 = 8;
 /// They run unless a seed is named: an edit names whom everybody included; a forward reads a reaction; an entry
 /// that came with an edit falls back to a later reply.
 const KEPT_SEEDS: [u64; 3] = [1013, 1094, 2015];
+/// So many histories with live messages run with them.
+const LIVE_HISTORIES: u64 = 4;
 const STEPS: u64 = 40;
 /// So many of the cases may be left to other seeds.
 const MISSED_MAX: usize = 4;
@@ -51,7 +54,8 @@ const CASES: &[(&str, &[&str])] = &[
     ("entry removed by", &["delete", "edit", "react", "block", "leave", "delete_room"]),
     ("entry", &["falls back", "begins by an edit", "is stronger than its cause", "is unwanted"]),
     ("unread", &["reply before the room's marker", "message of a blocked user", "deleted message"]),
-    ("marker", &["of a thread that is not followed"]),
+    ("marker", &["of a thread that is not followed", "between an opening and its end"]),
+    ("step", &["finish"]),
 ];
 
 /// Tells when the inboxes have followed all that was answered so far, also if that changed none of them.
@@ -113,13 +117,17 @@ async fn all_numbers_are_those_of_a_plain_model_after_random_histories() {
         config.notifications.later_ms = 100;
         config.limits.sign_ups_per_minute = 0;
         config.limits.commands_per_second = 0;
+        config.limits.live_idle_ms = 3_600_000;
     })
     .await;
     let mut barrier = InboxBarrier::new(&node).await;
     // A node that has just started reads the logs first, room by room.
     barrier.pass().await;
     let (mut failed, mut reached) = (Vec::new(), BTreeSet::new());
-    let kept = KEPT_SEEDS.into_iter().filter(|_| std::env::var_os("MADANG_UNREAD_SEED").is_none());
+    let kept = KEPT_SEEDS
+        .into_iter()
+        .chain(FIRST_LIVE_SEED..FIRST_LIVE_SEED + LIVE_HISTORIES)
+        .filter(|_| std::env::var_os("MADANG_UNREAD_SEED").is_none());
     for seeds in (first..first + count).chain(kept).collect::<Vec<_>>().chunks(AT_ONCE) {
         let mut histories = join_all(seeds.iter().map(|seed| History::begin(&node, *seed))).await;
         for _ in 0..steps {

@@ -169,7 +169,7 @@ async function bots({ call, show, minji, jun, room, site }) {
   const offer = await call(chef, 'send', { room, cid: 'c1', text: 'Noodles today', buttons });
   await show(jun, 'press', { room, seq: offer.seq, cid: 'j2', button: 'order' });
 
-  const { seq } = await call(chef, 'send', { room, cid: 'c2', text: '', live: true });
+  const { seq } = await call(chef, 'send', { room, cid: 'c2', text: '', live: true, stop_by: ['jun'] });
   await show(chef, 'append', { room, seq, offset: 0, text: 'Boil the ' });
   await show(jun, 'live_text', { room, seq });
   await show(jun, 'ask_to_stop', { room, seq });

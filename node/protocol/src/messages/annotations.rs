@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::Event;
+use super::buttons::{Button, check_buttons};
 use super::content::{Content, Mentions, check_base64};
+use crate::custom::Custom;
 use crate::fields::{Check, PageLimit};
 
 /// Sends a copy of an existing message to another room, or to the same.
@@ -38,8 +40,8 @@ pub struct Edit {
     pub room: RoomId,
     /// The seq of the message.
     pub seq: u64,
-    /// The new text.
-    pub text: String,
+    /// The new text. It may be left out with `buttons` or `custom`: then text, mentions and data stay.
+    pub text: Option<String>,
     /// An id that the client chooses for this edit, unique as for `send`. A retry with the same id never overwrites a
     /// newer edit.
     #[schema(value_type = Option<String>)]
@@ -49,12 +51,29 @@ pub struct Edit {
     pub mentions: Option<Mentions>,
     /// The new data of an opaque message, base64.
     pub data: Option<String>,
+    /// Up to 10 buttons in place of the old ones, from bots and server keys. If absent, they stay; `[]` removes them.
+    pub buttons: Option<Vec<Button>>,
+    /// Custom data in place of the old. If absent, it stays.
+    pub custom: Option<Custom>,
 }
 
 impl Check for Edit {
     fn check(&self) -> Result<(), String> {
         self.mentions.as_ref().map_or(Ok(()), Mentions::check)?;
+        self.buttons.as_deref().map_or(Ok(()), check_buttons)?;
+        let needs_text = self.mentions.is_some()
+            || self.data.is_some()
+            || (self.buttons.is_none() && self.custom.is_none());
+        if self.text.is_none() && needs_text {
+            return Err(
+                "field `text`: it is missing; only an edit of just `buttons` or `custom` needs none".into()
+            );
+        }
         self.data.as_ref().map_or(Ok(()), |data| check_base64("data", data))
+    }
+
+    fn custom(&mut self) -> Option<&mut Custom> {
+        self.custom.as_mut()
     }
 }
 

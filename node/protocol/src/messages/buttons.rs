@@ -24,6 +24,10 @@ pub struct Button {
     /// How it is highlighted. Absent for a plain button.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub style: Option<ButtonStyle>,
+    /// Whether its first press removes it, for everybody.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub once: bool,
 }
 
 /// How a button is highlighted: `primary` for the usual choice, `danger` for an action that is hard to undo.
@@ -90,7 +94,8 @@ mod tests {
 
     #[test]
     fn buttons_are_few_and_each_has_its_own_id_and_a_line_to_read() {
-        let button = |id: &str, label: &str| Button { id: id.into(), label: label.into(), style: None };
+        let button =
+            |id: &str, label: &str| Button { id: id.into(), label: label.into(), style: None, once: false };
         let many = |number: usize| (0..number).map(|id| button(&id.to_string(), "Yes")).collect::<Vec<_>>();
         assert_eq!(check_buttons(&many(10)), Ok(()));
         assert_eq!(check_buttons(&[button(&"i".repeat(64), &"네".repeat(80))]), Ok(()));

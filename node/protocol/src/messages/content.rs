@@ -253,6 +253,17 @@ pub struct Message {
     /// Present if it is or was a live message: its state.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub live: Option<LiveState>,
+    /// The seq of the event that has ended a live message. A read marker or a receipt covers the message from there on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub live_end_seq: Option<u64>,
+    /// The users who may stop a live message, if its sender has named them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Vec<String>>)]
+    pub stop_by: Option<Vec<UserId>>,
+    /// The user who has stopped a live message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub stopped_by: Option<UserId>,
 }
 
 /// The webhook that posted a message.

@@ -9,8 +9,8 @@ use super::buttons::{Button, check_buttons};
 use crate::custom::Custom;
 use crate::fields::Check;
 
-/// The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`, or
-/// `abandoned` because its sender sent no more parts.
+/// The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`,
+/// `abandoned` because its sender sent no more parts, or `failed` because its sender could not complete it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum LiveState {
@@ -22,6 +22,8 @@ pub enum LiveState {
     Stopped,
     /// Its sender fell silent, and the server closed it.
     Abandoned,
+    /// Its sender could not complete it.
+    Failed,
 }
 
 /// Adds text to a live message.
@@ -64,10 +66,13 @@ pub struct FinishMessage {
     pub offset: u64,
     /// The last part.
     pub text: Option<String>,
-    /// Up to 10 buttons below the message, from bots and server keys.
+    /// Up to 10 buttons below the message, from bots and server keys. If absent, those of the `send` stay; `[]` removes
+    /// them.
     pub buttons: Option<Vec<Button>>,
     /// Custom data that the sender attaches to the message.
     pub custom: Option<Custom>,
+    /// True ends the message as `failed`. Its text may then be empty.
+    pub failed: Option<bool>,
 }
 
 /// The text of a live message so far.

@@ -15,7 +15,7 @@ use crate::messages::polls::{PollContent, PollResult};
 use crate::messages::reading::{ReadMark, ThreadReadMark};
 
 same_variants!(row::ButtonStyle, ButtonStyle: Primary, Danger);
-same_variants!(row::LiveState, LiveState: Writing, Finished, Stopped, Abandoned);
+same_variants!(row::LiveState, LiveState: Writing, Finished, Stopped, Abandoned, Failed);
 
 impl Message {
     /// A message as it was sent, without its later edits, reactions and replies.
@@ -31,7 +31,10 @@ impl Message {
             buttons,
             server,
             live,
-            live_end_seq: _,
+            live_end_seq,
+            counts_at_end: _,
+            stop_by,
+            stopped_by,
         } = extra;
         let bot = automatic == Some(AutomaticAuthor::Bot);
         let imported = automatic == Some(AutomaticAuthor::Import);
@@ -66,6 +69,9 @@ impl Message {
             custom: custom.and_then(|custom| Custom::stored(&custom.0)),
             buttons: buttons.into_iter().map(Button::from).collect(),
             live: live.map(LiveState::from),
+            live_end_seq: (live_end_seq > 0).then_some(live_end_seq),
+            stop_by,
+            stopped_by,
         }
     }
 }
@@ -145,14 +151,14 @@ impl From<Custom> for CustomData {
 }
 
 impl From<Button> for row::Button {
-    fn from(Button { id, label, style }: Button) -> Self {
-        Self { id, label, style: style.map(Into::into) }
+    fn from(Button { id, label, style, once }: Button) -> Self {
+        Self { id, label, style: style.map(Into::into), once }
     }
 }
 
 impl From<row::Button> for Button {
-    fn from(row::Button { id, label, style }: row::Button) -> Self {
-        Self { id, label, style: style.map(Into::into) }
+    fn from(row::Button { id, label, style, once }: row::Button) -> Self {
+        Self { id, label, style: style.map(Into::into), once }
     }
 }
 

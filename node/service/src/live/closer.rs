@@ -11,10 +11,10 @@ use madang_model::Since;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::command::{LiveOp, Op, RoomOp};
 
-use super::LiveShared;
 use super::holder::live_content;
 use super::machine::LiveDue;
 use super::wire::{LiveAsk, LiveRequest};
+use super::{LiveChecks, LiveShared};
 
 /// How often the open messages are looked at.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -22,6 +22,9 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 const READ_AT_ONCE: usize = 32;
 /// Messages that are being closed at the same time. Each shard has its [`shard_share`].
 const CLOSED_AT_ONCE: usize = 512;
+
+/// So long a hook has for the text of a message that is being closed.
+const HOOK_WITHIN: Duration = Duration::from_secs(2);
 
 /// A message about which something must be done.
 struct DueMessage {
@@ -61,8 +64,12 @@ impl LiveShared {
             let senders = reader.open_live(after, READ_AT_ONCE).await?;
             has_open |= !senders.is_empty();
             for ((room, sender), open) in &senders {
-                for seq in open.iter().map(|open| open.seq) {
-                    let due = self.machine.lock().due(*room, seq, self.started.elapsed());
+                for message in open {
+                    let (seq, now) = (message.seq, self.started.elapsed());
+                    if message.stopped_by.is_some() {
+                        self.machine.lock().ask_to_stop(*room, seq, now);
+                    }
+                    let due = self.machine.lock().due(*room, seq, now);
                     if due != LiveDue::Nothing {
                         found.push(DueMessage { room: *room, seq, sender: sender.clone(), due });
                     }
@@ -83,6 +90,16 @@ impl LiveShared {
         Ok(has_open)
     }
 
+    /// With a hook no part was shown. Returns the text that is held, if the hook allows it.
+    async fn passed_by_hook(&self, sender: &UserId, room: RoomId, seq: u64) -> Option<String> {
+        if self.filter.checks() != LiveChecks::AtEnd {
+            return None;
+        }
+        let text = self.machine.lock().text_beyond_shown(room, seq)?;
+        tokio::time::timeout(HOOK_WITHIN, self.screen(sender, room, &text)).await.ok()?.ok()?;
+        Some(text)
+    }
+
     async fn settle(
         &self,
         shard: ShardId,
@@ -99,6 +116,7 @@ impl LiveShared {
                 return Ok(());
             }
         };
+        let text = self.passed_by_hook(&sender, room, seq).await.unwrap_or(text);
         let event = reader.event(&room, seq).await?;
         let content = event.as_deref().and_then(|event| live_content(event).ok());
         let mentions = content.map(|(_, extra)| extra.mentions.clone()).unwrap_or_default();

@@ -19,6 +19,7 @@ use madang_rules::event::RoomEvent;
 use super::LiveShared;
 use super::machine::LoggedOpening;
 use super::wire::{LiveAsk, LiveFailure, LiveOutcome, LiveRequest};
+use crate::error::ServiceError;
 use crate::validity::{self, AccountValidity};
 
 /// The logged text of a live message, open or ended, and the rest of its content.
@@ -65,7 +66,7 @@ impl LiveShared {
             may_write(&reader, room, &head, member.as_ref(), now_ms).await?;
         }
         let age = Duration::from_millis(now_ms.saturating_sub(event.row.at_ms));
-        let opening = LoggedOpening { text, age, last_seq: head.last_seq };
+        let opening = LoggedOpening { sender: &event.row.user, text, age, last_seq: head.last_seq };
         let mut machine = self.machine.lock();
         let (answer, part) = machine.on(request, opening, self.started.elapsed())?;
         // Under the lock, so that parts leave in their order.
@@ -121,7 +122,18 @@ async fn joined(
     }
 }
 
-/// Refuses a sender who could not send a message now, slow mode aside.
+/// Refuses a member who could not send a message now, slow mode aside.
+pub(crate) async fn check_may_write(
+    reader: &ShardReader,
+    room: &RoomId,
+    head: &RoomRow,
+    member: &MemberRow,
+    now_ms: u64,
+) -> Result<(), ServiceError> {
+    Ok(may_write(reader, room, head, Some(member), now_ms).await?)
+}
+
+/// The same for a sender, who needs no row if it is the server.
 async fn may_write(
     reader: &ShardReader,
     room: &RoomId,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use madang_actors::live_parts::LivePart;
-use madang_model::id::RoomId;
+use madang_model::id::{RoomId, UserId};
 use madang_model::row::LiveState;
 
 use super::screened_text::ScreenedText;
@@ -16,6 +16,8 @@ use super::{LiveFilter, LiveMetrics};
 pub(super) const MESSAGES_MAX: usize = 50_000;
 /// Once their texts have so many bytes, a node takes no more parts.
 pub(super) const BYTES_MAX: usize = 64 << 20;
+/// A sender who holds less than this fraction of a limit is served until the limit is reached.
+const SMALL_SHARE: usize = 512;
 /// A sender who is asked to stop has so long to finish.
 const STOP_WITHIN: Duration = Duration::from_secs(5);
 /// No message is written for longer.
@@ -30,6 +32,7 @@ const ACCOUNT_BELIEVED_FOR: Duration = Duration::from_secs(1);
 /// What the rows say of a message that is being written.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LoggedOpening<'a> {
+    pub(super) sender: &'a UserId,
     pub(super) text: &'a str,
     pub(super) age: Duration,
     /// The newest seq of its room.
@@ -52,10 +55,19 @@ pub(super) struct LiveMachine {
     filter: Arc<dyn LiveFilter>,
     held: BTreeMap<(RoomId, u64), HeldMessage>,
     bytes: usize,
+    shares: BTreeMap<UserId, HeldShare>,
     forgot_at: Duration,
 }
 
+/// What is held for one sender.
+#[derive(Clone, Copy, Default)]
+struct HeldShare {
+    messages: usize,
+    bytes: usize,
+}
+
 struct HeldMessage {
+    sender: UserId,
     text: ScreenedText,
     last_part_at: Duration,
     asked_about_at: Duration,
@@ -67,7 +79,14 @@ struct HeldMessage {
 
 impl LiveMachine {
     pub(super) fn new(idle: Duration, filter: Arc<dyn LiveFilter>) -> Self {
-        Self { idle, filter, held: BTreeMap::new(), bytes: 0, forgot_at: Duration::ZERO }
+        Self {
+            idle,
+            filter,
+            held: BTreeMap::new(),
+            bytes: 0,
+            shares: BTreeMap::new(),
+            forgot_at: Duration::ZERO,
+        }
     }
 
     pub(super) fn metrics(&self) -> LiveMetrics {
@@ -97,7 +116,14 @@ impl LiveMachine {
         now: Duration,
     ) -> Result<(LiveAnswer, Option<LivePart>), LiveFailure> {
         let LiveRequest { room, seq, ref ask } = *request;
-        self.hold(room, seq, opening, now)?;
+        let share = self.shares.get(opening.sender).copied().unwrap_or_default();
+        let has_no_bytes = is_used_up(share.bytes, self.bytes, BYTES_MAX);
+        if !self.holds(room, seq) {
+            if has_no_bytes || is_used_up(share.messages, self.held.len(), MESSAGES_MAX) {
+                return Ok((self.answer_unheld(ask, opening)?, None));
+            }
+            self.hold(room, seq, opening, now);
+        }
         let message = self.held.get_mut(&(room, seq)).ok_or(LiveFailure::Full)?;
         message.asked_about_at = now;
         let offset = message.text.shown().len();
@@ -114,13 +140,16 @@ impl LiveMachine {
                 message.last_part_at = now;
                 whole
             }
-            LiveAsk::Append(part) if self.bytes >= BYTES_MAX && !part.text.is_empty() => {
+            LiveAsk::Append(part) if has_no_bytes && !part.text.is_empty() => {
                 return Err(LiveFailure::Full);
             }
             LiveAsk::Append(part) => {
-                self.bytes -= message.text.len();
+                let before = message.text.len();
                 let appended = message.text.append(part, &*self.filter);
-                self.bytes += message.text.len();
+                self.bytes = self.bytes + message.text.len() - before;
+                if let Some(share) = self.shares.get_mut(&message.sender) {
+                    share.bytes = share.bytes + message.text.len() - before;
+                }
                 appended?;
                 message.last_part_at = now;
                 String::new()
@@ -131,6 +160,19 @@ impl LiveMachine {
         let part = new.map(|new| LivePart { room, seq, offset, text: new.to_owned(), after_seq });
         let (length, stop_asked) = (message.text.len() as u64, message.stop_asked_at.is_some());
         Ok((LiveAnswer { length, stop_asked, text }, part))
+    }
+
+    /// The rows say that a reader wants no more of a message.
+    pub(super) fn ask_to_stop(&mut self, room: RoomId, seq: u64, now: Duration) {
+        if let Some(message) = self.held.get_mut(&(room, seq)) {
+            message.stop_asked_at.get_or_insert(now);
+        }
+    }
+
+    /// The whole text of a message, if listeners have not seen all of it.
+    pub(super) fn text_beyond_shown(&self, room: RoomId, seq: u64) -> Option<String> {
+        let text = &self.held.get(&(room, seq))?.text;
+        (text.len() > text.shown().len()).then(|| text.whole().to_owned())
     }
 
     /// Looks at an open message of a shard that this node leads. To be called for each about once a second.
@@ -152,25 +194,31 @@ impl LiveMachine {
         if now >= self.forgot_at + FORGET_EVERY {
             self.forgot_at = now;
             self.held.retain(|_, message| now < message.asked_about_at + FORGET_AFTER);
-            self.bytes = self.held.values().map(|message| message.text.len()).sum();
+            self.shares.clear();
+            for message in self.held.values() {
+                self.shares.entry(message.sender.clone()).or_default().add(message.text.len());
+            }
+            self.bytes = self.shares.values().map(|share| share.bytes).sum();
         }
     }
 
-    fn hold(
-        &mut self,
-        room: RoomId,
-        seq: u64,
-        opening: LoggedOpening<'_>,
-        now: Duration,
-    ) -> Result<(), LiveFailure> {
-        if self.holds(room, seq) {
-            return Ok(());
-        }
-        if self.held.len() >= MESSAGES_MAX || self.bytes >= BYTES_MAX {
-            return Err(LiveFailure::Full);
-        }
+    /// Without a place for it, a message takes no parts, but can be read and finished.
+    fn answer_unheld(&self, ask: &LiveAsk, opening: LoggedOpening<'_>) -> Result<LiveAnswer, LiveFailure> {
+        let text = match ask {
+            LiveAsk::Append(_) | LiveAsk::Stop => return Err(LiveFailure::Full),
+            LiveAsk::Whole(part) => {
+                ScreenedText::new(opening.text, self.filter.checks()).ending_with(part)?
+            }
+            LiveAsk::Shown => opening.text.to_owned(),
+        };
+        Ok(LiveAnswer { length: opening.text.len() as u64, stop_asked: false, text })
+    }
+
+    fn hold(&mut self, room: RoomId, seq: u64, opening: LoggedOpening<'_>, now: Duration) {
         self.bytes += opening.text.len();
+        self.shares.entry(opening.sender.clone()).or_default().add(opening.text.len());
         let message = HeldMessage {
+            sender: opening.sender.clone(),
             text: ScreenedText::new(opening.text, self.filter.checks()),
             last_part_at: now,
             asked_about_at: now,
@@ -180,6 +228,18 @@ impl LiveMachine {
             account_read_at: None,
         };
         self.held.insert((room, seq), message);
-        Ok(())
     }
+}
+
+impl HeldShare {
+    fn add(&mut self, bytes: usize) {
+        self.messages += 1;
+        self.bytes += bytes;
+    }
+}
+
+/// Whether a sender who holds `own` of `all` gets no more. The last quarter of the limit is kept for small senders. Of the
+/// rest, nobody gets more than what then remains for the others.
+fn is_used_up(own: usize, all: usize, max: usize) -> bool {
+    all >= max || (own >= max / SMALL_SHARE && own + all >= max - max / 4)
 }

@@ -45,6 +45,7 @@ impl LiveFilter for FakeLiveFilter {
 struct LiveScript {
     machine: LiveMachine,
     filter: Arc<FakeLiveFilter>,
+    sender: UserId,
     opening: &'static str,
     age: Duration,
     now: Duration,
@@ -76,6 +77,7 @@ impl LiveScript {
         Self {
             machine,
             filter,
+            sender: UserId::parse("ci").unwrap(),
             opening,
             age: Duration::ZERO,
             now: Duration::ZERO,
@@ -85,7 +87,7 @@ impl LiveScript {
     }
 
     fn ask(&mut self, ask: LiveAsk) -> LiveOutcome {
-        let opening = LoggedOpening { text: self.opening, age: self.age, last_seq: 7 };
+        let opening = LoggedOpening { sender: &self.sender, text: self.opening, age: self.age, last_seq: 7 };
         let (answer, part) =
             self.machine.on(&LiveRequest { room: ROOM, seq: self.seq, ask }, opening, self.now)?;
         if let Some(part) = part {
@@ -189,12 +191,13 @@ fn a_message_is_closed_when_idle_or_old_or_not_finished_after_a_stop() {
 fn a_full_node_refuses_until_it_has_forgotten_what_nobody_asks_about() {
     let mut script = LiveScript::new(LiveChecks::None, "");
     for seq in 1..=MESSAGES_MAX as u64 {
-        script.seq = seq;
+        (script.seq, script.sender) = (seq, UserId::parse(&format!("bot{seq}")).unwrap());
         script.append(0, "").unwrap();
     }
     assert_eq!(script.due_at(9), LiveDue::Nothing);
     script.seq = 0;
     assert_eq!(script.append(0, ""), Err(LiveFailure::Full));
+    assert_eq!(script.ask(LiveAsk::Whole(part(0, "done"))).unwrap().text, "done");
     script.machine.forget(Duration::from_secs(10));
     assert!(script.machine.holds(ROOM, MESSAGES_MAX as u64) && !script.machine.holds(ROOM, 1));
     let all = SentPart { bytes_max: usize::MAX, ..part(0, &"a".repeat(BYTES_MAX)) };
@@ -202,6 +205,22 @@ fn a_full_node_refuses_until_it_has_forgotten_what_nobody_asks_about() {
     assert_eq!(script.append(BYTES_MAX, "a"), Err(LiveFailure::Full));
     script.machine.forget(Duration::from_secs(19));
     assert_eq!(script.append(0, ""), Ok(0));
+}
+
+#[test]
+fn a_sender_cannot_take_the_share_of_others_and_can_always_finish() {
+    for text in [String::new(), "a".repeat(16_000)] {
+        let mut script = LiveScript::new(LiveChecks::None, "");
+        while script.append(0, &text).is_ok() {
+            script.seq += 1;
+            script.heard.clear();
+        }
+        let held = script.machine.metrics();
+        assert!(held.held < MESSAGES_MAX as u64 / 2 && held.held_bytes < BYTES_MAX as u64 / 2, "{held:?}");
+        assert_eq!(script.ask(LiveAsk::Whole(part(0, "done"))).unwrap().text, "done");
+        script.sender = UserId::parse("assistant").unwrap();
+        assert_eq!(script.append(0, "mine"), Ok(4));
+    }
 }
 
 proptest! {

@@ -38,6 +38,11 @@ impl ScreenedText {
         self.text.len()
     }
 
+    /// The text that is held, shown or not.
+    pub(super) fn whole(&self) -> &str {
+        &self.text
+    }
+
     pub(super) fn shown(&self) -> &str {
         self.text.get(..self.shown).unwrap_or_default()
     }

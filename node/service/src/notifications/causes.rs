@@ -202,7 +202,10 @@ impl<'a> Causes<'a> {
         };
         let judged = JudgedEntry { entry, reader, id, room, member, is_in_thread, least };
         let mut own = match reader.event(id, entry.seq).await? {
-            Some(event) => self.cause(&judged, &event).await?,
+            Some(event) => {
+                let ended = concerned::live_message_ended_by(reader, &event).await?;
+                self.cause(&judged, ended.as_ref().unwrap_or(&event)).await?
+            }
             None => None,
         };
         if let Some(own) = &mut own {
@@ -262,7 +265,8 @@ impl<'a> Causes<'a> {
     }
 
     fn has_read(&self, member: &MemberRow, event: &RoomEvent) -> bool {
-        member.has_read(event.seq, concerned::only_thread(event)) || concerned::is_read_by(self.read, event)
+        member.has_read(concerned::news_seq(event), concerned::only_thread(event))
+            || concerned::is_read_by(self.read, event)
     }
 
     /// The entry for one event alone, if it concerns the user.

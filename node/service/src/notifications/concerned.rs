@@ -32,6 +32,8 @@ pub(super) struct Concerned {
     pub(super) notices: Vec<UserNotice>,
     /// All other members too.
     pub(super) everybody: Option<ToEverybody>,
+    /// The live message that the event ends.
+    pub(super) ended: Option<Arc<RoomEvent>>,
 }
 
 /// A message that concerns all members.
@@ -87,7 +89,7 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
             let plain = Extra::default();
             let extra = extra.as_deref().unwrap_or(&plain);
             let reasons = by_content(reader, &event.room, extra).await?;
-            return of_message(reader, Arc::clone(event), reasons, everybody(&room, extra)).await;
+            found = of_message(reader, Arc::clone(event), reasons, everybody(&room, extra)).await?;
         }
         EventBody::Edited { target, now: Some(now), .. } if room.pair.is_none() => {
             return new_in_edit(reader, event, *target, &now.mentions).await;
@@ -110,11 +112,11 @@ pub(super) async fn find(reader: &ShardReader, event: &Arc<RoomEvent>) -> Result
         }
         _ => {}
     }
-    Ok(found)
+    Ok(Concerned { ended, ..found })
 }
 
 /// The live message that this event ends, as if it were sent now.
-async fn live_message_ended_by(
+pub(super) async fn live_message_ended_by(
     reader: &ShardReader,
     event: &RoomEvent,
 ) -> Result<Option<Arc<RoomEvent>>, ClusterError> {
@@ -171,7 +173,8 @@ async fn of_message(
     reasons.retain(|_, reason| Some(*reason) > to_all);
     let (subject, named) = (subject_of(&message), reasons.keys().cloned().collect());
     let notices = to_members(reader, &message, &subject, reasons).await?;
-    Ok(Concerned { notices, everybody: to_all.map(|reason| ToEverybody { message, subject, reason, named }) })
+    let everybody = to_all.map(|reason| ToEverybody { message, subject, reason, named });
+    Ok(Concerned { notices, everybody, ended: None })
 }
 
 /// Those whom a message mentions since an edit, and did not before.
@@ -261,18 +264,23 @@ impl ToEverybody {
 }
 
 fn is_unread(row: &MemberRow, event: &RoomEvent) -> bool {
-    row.state == MemberState::Joined && !row.has_read(event.seq, only_thread(event))
+    row.state == MemberState::Joined && !row.has_read(news_seq(event), only_thread(event))
 }
 
 /// Whether one of these moves of read markers has read the event.
 pub(super) fn is_read_by(moves: &[MarkerMove], event: &RoomEvent) -> bool {
-    let thread = only_thread(event);
+    let (thread, news) = (only_thread(event), news_seq(event));
     moves.iter().any(|moved| match *moved {
-        MarkerMove::All(seq) => event.seq <= seq,
-        MarkerMove::Room(seq) => event.seq <= seq && thread.is_none(),
-        MarkerMove::Thread { root, seq } => event.seq <= seq && thread == Some(root),
+        MarkerMove::All(seq) => news <= seq,
+        MarkerMove::Room(seq) => news <= seq && thread.is_none(),
+        MarkerMove::Thread { root, seq } => news <= seq && thread == Some(root),
         MarkerMove::Unread(_) => false,
     })
+}
+
+/// The seq that a marker must reach to read an event.
+pub(super) fn news_seq(event: &RoomEvent) -> u64 {
+    extra_of(event).map_or(event.seq, |extra| extra.news_seq(event.seq))
 }
 
 fn extra_of(event: &RoomEvent) -> Option<&Extra> {
@@ -356,7 +364,9 @@ fn invitation(event: &RoomEvent, user: &UserId) -> UserNotice {
 
 fn notice(event: &RoomEvent, to: UserId, subject: Subject, reason: Reason) -> UserNotice {
     let by = event.row.user.clone();
-    UserNotice { to, subject, reason, by, seq: event.seq, at_ms: event.row.at_ms, is_hot: false }
+    // A home drops a plain message whose seq is not above the last one that has rung.
+    let seq = if reason == Reason::Message { news_seq(event) } else { event.seq };
+    UserNotice { to, subject, reason, by, seq, at_ms: event.row.at_ms, is_hot: false }
 }
 
 #[cfg(test)]

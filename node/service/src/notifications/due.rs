@@ -99,8 +99,9 @@ impl NotificationsShared {
         let queued = InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On };
         let least = least_reason(callee.room.as_ref().map(|room| room.notify).unwrap_or_default());
         Ok(causes.judge(&queued, least).await?.filter(|cause| {
-            let has_rung =
-                cause.entry.seq != seq && shown.is_some_and(|shown| shown.entry.seq >= cause.entry.seq);
+            let is_queued =
+                cause.entry.seq == seq || cause.message.as_deref().map(concerned::news_seq) == Some(seq);
+            let has_rung = !is_queued && shown.is_some_and(|shown| shown.entry.seq >= cause.entry.seq);
             let rings = decide(self.facts(callee, cause.entry.reason), self.options.later).ring != Ring::No;
             cause.is_unread() && !has_rung && rings
         }))

@@ -270,7 +270,7 @@ impl NotificationsShared {
         };
         let mut notices = Vec::new();
         for (at, (event, one)) in found.into_iter().enumerate() {
-            notices.extend(unread(event, one.notices));
+            notices.extend(unread(one.ended.as_ref().unwrap_or(event), one.notices));
             if let Some((everybody, stands_for_older)) = one.everybody.zip(newest.get(&at).copied()) {
                 let (first, last) = everybody.pages(&reader, None, PAGES_WITH_EVENT).await?;
                 notices.extend(unread(&everybody.message, first));

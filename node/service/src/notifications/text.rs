@@ -101,9 +101,9 @@ pub(super) fn mentions_by_name(text: &str, mut names: Vec<(UserId, String)>) -> 
     shown
 }
 
-/// A live message that was stopped or abandoned may end inside a spoiler. Hides all from the first mark that may open one.
+/// A live message that was broken off may end inside a spoiler. Hides all from the first mark that may open one.
 pub(super) fn without_open_spoiler(text: &str, live: Option<LiveState>) -> String {
-    let is_broken_off = matches!(live, Some(LiveState::Stopped | LiveState::Abandoned));
+    let is_broken_off = live.is_some_and(LiveState::is_broken_off);
     match first_opening(text) {
         Some(first) if is_broken_off => [text.get(..first).unwrap_or_default(), HIDDEN].concat(),
         _ => text.to_owned(),
@@ -187,7 +187,7 @@ mod tests {
 
     #[test]
     fn a_spoiler_that_was_broken_off_is_hidden_to_the_end() {
-        for live in [LiveState::Stopped, LiveState::Abandoned] {
+        for live in [LiveState::Stopped, LiveState::Abandoned, LiveState::Failed] {
             for (text, shown) in
                 [("범인은 ||집사", "범인은 ▒▒▒"), ("||a|| and ||b|", "▒▒▒"), ("a || b ||", "a || b ||")]
             {

@@ -35,9 +35,7 @@ pub(super) fn text(text: &str) -> usize {
 pub(super) fn event(event: &RoomEvent) -> usize {
     let (said, buttons): (&str, Option<&Vec<Button>>) = match &event.row.body {
         EventBody::Message { text, extra, .. } => (text.as_str(), extra.as_ref().map(|extra| &extra.buttons)),
-        EventBody::Edited { now: Some(now), .. } => {
-            (now.text.as_str(), now.live.as_ref().map(|end| &end.buttons))
-        }
+        EventBody::Edited { now: Some(now), .. } => (now.text.as_str(), now.buttons()),
         _ => ("", None),
     };
     let of_buttons =
@@ -78,7 +76,8 @@ mod tests {
     #[test]
     fn buttons_weigh_what_json_makes_of_them() {
         let weight = |id: &str, label: &str| {
-            let buttons = vec![Button { id: id.to_owned(), label: label.to_owned(), style: None }];
+            let buttons =
+                vec![Button { id: id.to_owned(), label: label.to_owned(), style: None, once: false }];
             let extra = Some(Box::new(Extra { buttons, ..Extra::default() }));
             let body = EventBody::Message { cid: Cid::parse("c").unwrap(), text: "Ship?".to_owned(), extra };
             let user = UserId::parse("minji").unwrap();

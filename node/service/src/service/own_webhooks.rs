@@ -40,7 +40,9 @@ impl Service {
         // One that has ended goes first, so that the new one does not go on in its place.
         current_webhook(&self.0.cluster, &caller.user).await?;
         let (id, secret) = (LinkId(fresh_id(self.now_ms())), SigningSecret(rand::random()));
-        let set = OwnWebhookOp::Set { id, session: caller.session, address, secret, key };
+        let has_share = key.is_none() && self.0.cluster.supports(Since::WebhookShares);
+        let bot_owner = if has_share { self.owner_of_caller(caller).await? } else { None };
+        let set = OwnWebhookOp::Set { id, session: caller.session, address, secret, key, bot_owner };
         self.change_own_webhook(caller, set).await?;
         tokio::time::sleep(CLOCKS_DIFFER_BY).await;
         Ok(MyWebhook {

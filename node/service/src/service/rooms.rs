@@ -12,6 +12,7 @@ pub(crate) mod member_pages;
 pub(crate) mod members;
 pub(crate) mod membership;
 pub(crate) mod moderation;
+mod mutes;
 pub(crate) mod picture;
 pub(crate) mod preferences;
 pub(crate) mod room_list;

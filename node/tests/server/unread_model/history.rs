@@ -89,12 +89,18 @@ impl History {
                 if form == Form::Poll {
                     fields["content"] = json!({ "type": "poll", "answers": ["yes", "no"] });
                 }
+                if form == Form::Writing {
+                    fields["live"] = json!(true);
+                }
                 ("send", fields)
             }
             Act::Forward(from, seq) => {
                 ("forward", json!({ "cid": text, "from_room": rooms[from].id, "from_seq": seq }))
             }
             Act::Edit(seq, ref all) => ("edit", json!({ "seq": seq, "text": text, "mentions": named(all) })),
+            Act::Finish(seq) => {
+                ("finish", json!({ "seq": seq, "offset": rooms[step.room].message(seq).text.len() }))
+            }
             Act::Delete(seq) => ("delete", json!({ "seq": seq })),
             Act::React(seq, emoji, on) => ("react", json!({ "seq": seq, "emoji": emoji, "on": on })),
             Act::Vote(seq) => ("vote", json!({ "seq": seq, "answers": [self.model.steps % 2] })),
@@ -229,7 +235,7 @@ impl History {
                 counts(user, unread.iter().filter(|one| one.only_in() == Some(*root)));
             [*root, covered(room, Some(*root), member.threads[root]), unread, mentions]
         };
-        let read_seq = unread.iter().map(|message| message.seq - 1).fold(member.marker, u64::min);
+        let read_seq = unread.iter().map(|message| message.news() - 1).fold(member.marker, u64::min);
         let threads = member.followed.iter().map(thread).collect();
         let expected = shape(read_seq, member.marker, counts(user, unread.iter()), threads);
 

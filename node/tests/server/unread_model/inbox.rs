@@ -40,7 +40,7 @@ pub(super) struct Cause {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct Entry {
     pub(super) cause: Cause,
-    /// The seq at which the cause came: its own, or that of an edit.
+    /// The seq at which the cause came: its own, or that of an edit or of its end.
     pub(super) came: Option<u64>,
     pub(super) reason: Reason,
     pub(super) is_unread: bool,
@@ -80,7 +80,8 @@ impl Model {
             }
             let Some(member) = member else { continue };
             for message in room.messages.iter().filter(|message| !message.is_deleted) {
-                if let Some((tag, reason)) = self.reason(user, index, message) {
+                if let Some((tag, reason)) = self.reason(user, index, message).filter(|_| message.has_words())
+                {
                     add(tag, reason, message.user, Some(message.seq), member.has_read(message));
                 }
                 for reaction in message.reactions.iter().filter(|_| message.user == user) {

@@ -45,7 +45,7 @@ impl Model {
     pub(super) fn unread<'a>(&self, user: User, room: &'a Room) -> Vec<&'a Message> {
         let counts = |message: &&Message| {
             !room.members[&user].has_read(message)
-                && !message.is_deleted
+                && message.has_words()
                 && message.user != user
                 && !self.blocks.contains(&(user, message.user))
         };
@@ -124,6 +124,7 @@ impl Model {
                 self.rooms[index].add(Message { form: Form::Forward, text, ..new });
             }
             Act::Edit(target, ref mentions) => self.edit(index, target, mentions, new),
+            Act::Finish(target) => self.finish(index, target, seq),
             Act::Delete(target) => room.message_mut(target).is_deleted = true,
             Act::React(target, emoji, on) => {
                 let reactions = &mut room.message_mut(target).reactions;
@@ -157,6 +158,23 @@ impl Model {
         }
         for user in USERS {
             self.begin(user, Some(seq), |cause| (cause.tag.room(), cause.seq) == (Some(index), Some(seq)));
+        }
+    }
+
+    fn finish(&mut self, index: usize, target: u64, end: u64) {
+        let room = &mut self.rooms[index];
+        let message = room.message_mut(target);
+        (message.form, message.end) = (Form::Text, end);
+        let Message { user: sender, thread, mentions, .. } = message.clone();
+        if let Some(root) = thread {
+            room.follow(root, &mentions.users);
+        }
+        let has_passed = room.members.iter().any(|(user, member)| *user != sender && member.marker >= target);
+        if has_passed {
+            self.reach("marker between an opening and its end");
+        }
+        for user in USERS {
+            self.begin(user, Some(end), |cause| (cause.tag.room(), cause.seq) == (Some(index), Some(target)));
         }
     }
 

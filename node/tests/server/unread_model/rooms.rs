@@ -28,6 +28,8 @@ pub(super) enum Form {
     Text,
     Poll,
     Forward,
+    /// A live message that has not ended. Then it is a text.
+    Writing,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -51,9 +53,21 @@ pub(super) struct Message {
     pub(super) mentions: Mentions,
     pub(super) reactions: Vec<Reaction>,
     pub(super) is_deleted: bool,
+    /// The seq of the event that ended its writing; 0: none.
+    pub(super) end: u64,
 }
 
 impl Message {
+    /// The seq that a marker must reach to read it.
+    pub(super) fn news(&self) -> u64 {
+        self.seq.max(self.end)
+    }
+
+    /// Whether it has words that can be unread.
+    pub(super) fn has_words(&self) -> bool {
+        !self.is_deleted && self.form != Form::Writing
+    }
+
     /// The root, if it stands only in its thread.
     pub(super) fn only_in(&self) -> Option<u64> {
         self.thread.filter(|root| self.reply != Some(*root))
@@ -76,7 +90,7 @@ impl Member {
     }
 
     pub(super) fn has_read(&self, message: &Message) -> bool {
-        message.seq <= *message.only_in().and_then(|root| self.threads.get(&root)).unwrap_or(&self.marker)
+        message.news() <= *message.only_in().and_then(|root| self.threads.get(&root)).unwrap_or(&self.marker)
     }
 
     pub(super) fn follow(&mut self, root: u64) {
@@ -168,7 +182,7 @@ impl Room {
             self.follow(root, &users);
             self.member(message.user).read_thread(root, message.seq);
         }
-        let newest_message = self.messages.last().map_or(0, |last| last.seq);
+        let newest_message = self.messages.iter().map(Message::news).max().unwrap_or(0);
         let sender = self.member(message.user);
         let reads_room = message.only_in().is_none() && message.form != Form::Forward;
         if reads_room || newest_message <= sender.marker {

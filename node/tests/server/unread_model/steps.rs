@@ -20,6 +20,7 @@ pub(super) enum Act {
     /// From which room, and what.
     Forward(usize, u64),
     Edit(u64, Mentions),
+    Finish(u64),
     Delete(u64),
     React(u64, &'static str, bool),
     Vote(u64),
@@ -78,12 +79,19 @@ const WEIGHTS: &[(&str, usize)] = &[
     ("remove_contact", 5),
 ];
 
-/// Its numbers are the same in every version of `rand`.
-pub(super) struct Dice(Xoshiro256PlusPlus);
+/// Seeds from this one on also write live messages. The histories of lower ones stay as they are.
+pub(super) const FIRST_LIVE_SEED: u64 = 5_000;
+const LIVE_WEIGHTS: &[(&str, usize)] = &[("open", 40), ("finish", 70), ("mark_read", 25)];
+
+/// Its numbers are the same in every version of `rand`. It has the weights that its seed adds.
+pub(super) struct Dice(Xoshiro256PlusPlus, &'static [(&'static str, usize)]);
 
 impl Dice {
     pub(super) fn new(seed: u64) -> Self {
-        Self(Xoshiro256PlusPlus::seed_from_u64(seed))
+        Self(
+            Xoshiro256PlusPlus::seed_from_u64(seed),
+            if seed >= FIRST_LIVE_SEED { LIVE_WEIGHTS } else { &[] },
+        )
     }
 
     fn one_in(&mut self, times: u32) -> bool {
@@ -108,7 +116,8 @@ impl Dice {
 
     pub(super) fn step(&mut self, model: &Model) -> Step {
         loop {
-            let kinds = WEIGHTS.iter().flat_map(|(kind, weight)| std::iter::repeat_n(*kind, *weight));
+            let kinds =
+                WEIGHTS.iter().chain(self.1).flat_map(|(kind, weight)| std::iter::repeat_n(*kind, *weight));
             let (kind, user) = (self.pick(kinds).unwrap(), self.pick(USERS).unwrap());
             let other = self.pick(USERS.into_iter().filter(|other| *other != user)).unwrap();
             // Busy rooms get busier, so that things meet each other.
@@ -131,11 +140,21 @@ impl Dice {
             |fits: &dyn Fn(&Message) -> bool| self.message(room, |one| !one.is_deleted && fits(one));
         Some(match kind {
             "send" if may_write => self.send(room, user),
+            "open"
+                if may_write
+                    && room.messages.iter().filter(|one| !one.has_words() && !one.is_deleted).count() < 5 =>
+            {
+                let Act::Send { reply, thread, mentions, .. } = self.send(room, user) else { return None };
+                Act::Send { form: Form::Writing, reply, thread, mentions }
+            }
+            "finish" if may_write => {
+                Act::Finish(live(&|one| one.user == user && one.form == Form::Writing)?.seq)
+            }
             "forward" if may_write => {
                 let rooms =
                     model.rooms.iter().enumerate().filter(|(_, from)| from.members.contains_key(&user));
                 let (index, from) = self.pick(rooms)?;
-                Act::Forward(index, self.message(from, |one| !one.is_deleted && one.form != Form::Poll)?.seq)
+                Act::Forward(index, self.message(from, |one| one.has_words() && one.form != Form::Poll)?.seq)
             }
             "edit" if may_write => {
                 let target = live(&|one| one.user == user && one.form == Form::Text)?.seq;

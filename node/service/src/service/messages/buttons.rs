@@ -1,6 +1,7 @@
-//! Presses of the buttons on a message.
+//! The buttons on a message: who may send them, and presses.
 
 use madang_model::Since;
+use madang_model::row::Button;
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::buttons::PressButton;
 use madang_rules::command::{MessageOp, Refusal};
@@ -9,6 +10,18 @@ use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
 
 impl Service {
+    /// Refuses buttons that the caller may not send, or the cluster cannot store yet.
+    pub(super) fn check_buttons(&self, caller: &Caller, buttons: &[Button]) -> Result<(), ServiceError> {
+        if !buttons.is_empty() && caller.scopes.is_none() {
+            let why = "only bots and servers send `buttons`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
+        if buttons.iter().any(|button| button.once) {
+            self.check_format(Since::ChangingButtons)?;
+        }
+        Ok(())
+    }
+
     /// Presses a button, once for each `cid`. It is an event of the room's log, by which the bot hears of it.
     pub async fn press(&self, caller: &Caller, request: PressButton) -> Result<Sent, ServiceError> {
         let PressButton { room, seq, cid, button } = request;

@@ -1,7 +1,10 @@
 //! Changes of sent messages: editing, deleting, pinning, and forwarding to another room.
 
+use madang_model::Since;
 use madang_model::id::{Cid, RoomId};
-use madang_model::row::{BotScope, Content, EditedTo, EventBody, Extra, Forward, MemberState, Right};
+use madang_model::row::{
+    BotScope, Content, EditDetails, EditedTo, EventBody, Extra, Forward, LiveState, MemberState, Right,
+};
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::annotations::{AtMessage, Edit, Pin};
 use madang_protocol::rows::switch;
@@ -39,8 +42,20 @@ impl Quote {
 impl Service {
     /// Edits a message of the caller. `cid` identifies the edit: a retry of it never overwrites a newer one.
     pub async fn edit(&self, caller: &Caller, request: Edit) -> Result<Sent, ServiceError> {
-        let Edit { room, seq, text, cid, mentions, data } = request;
-        let to = EditedTo { text, data, mentions: mentions.map(Into::into).unwrap_or_default(), live: None };
+        let Edit { room, seq, text, cid, mentions, data, buttons, custom } = request;
+        let details = EditDetails {
+            is_without_text: text.is_none(),
+            buttons: buttons.map(|buttons| buttons.into_iter().map(Into::into).collect()),
+            custom: custom.map(Into::into),
+            stopped_by: None,
+        };
+        if details != EditDetails::default() {
+            self.check_format(Since::ChangingButtons)?;
+        }
+        self.check_buttons(caller, details.buttons.as_deref().unwrap_or_default())?;
+        let details = self.0.cluster.supports(Since::ChangingButtons).then_some(details);
+        let (text, mentions) = (text.unwrap_or_default(), mentions.map(Into::into).unwrap_or_default());
+        let to = EditedTo { text, data, mentions, live: None, details };
         self.check_text("field `text`", to.text.len())?;
         self.check_text("field `data`", to.data.as_ref().map_or(0, String::len))?;
         self.change_message(caller, room, MessageOp::Edit { target: seq, cid, to: Box::new(to) }).await
@@ -136,6 +151,8 @@ impl Service {
             let what = "field `from_seq`: only text and media can be forwarded".to_owned();
             return Err(ServiceError::BadRequest { what });
         }
+        let text =
+            if said.live.is_some_and(LiveState::is_broken_off) { with_spoiler_closed(text) } else { text };
         let first = Forward { room: from.room, seq: from.seq, user: row.user, at_ms: row.at_ms };
         // A message that was already forwarded keeps its original author.
         Ok(Quote { text, content: said.content, first: said.forward.unwrap_or(first) })
@@ -196,6 +213,16 @@ impl Service {
         room: RoomId,
         op: MessageOp,
     ) -> Result<Sent, ServiceError> {
-        self.submit_command(caller, room, RoomOp::Message(op)).sent().await
+        let op = RoomOp::Message(op);
+        self.check_not_muted(caller, &room, &op).await?;
+        self.submit_command(caller, room, op).sent().await
     }
+}
+
+/// Closes a spoiler inside which a live message was broken off. A forward does not say that it was.
+fn with_spoiler_closed(text: String) -> String {
+    const MARK: &str = "||";
+    let opens =
+        text.rsplit_once(MARK).is_some_and(|(_, rest)| rest.starts_with(|c: char| !c.is_ascii_whitespace()));
+    if opens && text.matches(MARK).count() % 2 == 1 { [text.trim_end(), MARK].concat() } else { text }
 }

@@ -6,15 +6,16 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use madang_model::Since;
 use madang_model::id::UserId;
-use madang_model::row::{BotScope, Button, EventBody, LiveEnd, LiveState};
+use madang_model::row::{Blocked, BotScope, Button, EventBody, LiveEnd, LiveState, MemberRow, RoomRow};
 use madang_protocol::messages::Sent;
 use madang_protocol::messages::annotations::AtMessage;
 use madang_protocol::messages::live::{AppendPart, FinishMessage, PartAppended, TextSoFar};
 use madang_rules::command::{LiveOp, Refusal, RoomOp};
 use madang_rules::event::RoomEvent;
+use madang_rules::room::rights::{RoomAction, allows};
 
 use super::send::sent_response;
-use crate::live::{LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, live_content};
+use crate::live::{LiveAnswer, LiveAsk, LiveMetrics, LiveRequest, SentPart, check_may_write, live_content};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, json_size};
 
@@ -34,13 +35,15 @@ impl Service {
 
     /// Ends a live message of the caller, and logs its whole text. A repeat gets the same answer.
     pub async fn finish(&self, caller: &Caller, request: FinishMessage) -> Result<Sent, ServiceError> {
-        let FinishMessage { room, seq, offset, text, buttons, custom } = request;
+        let FinishMessage { room, seq, offset, text, buttons, custom, failed } = request;
         let (at, last, custom) = (AtMessage { room, seq }, text.unwrap_or_default(), custom.map(Into::into));
-        let buttons: Vec<Button> = buttons.into_iter().flatten().map(Into::into).collect();
-        if !buttons.is_empty() && caller.scopes.is_none() {
-            let why = "only bots and servers send `buttons`";
-            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        let (has_failed, has_ends) = (failed == Some(true), self.0.cluster.supports(Since::LiveEnds));
+        if has_failed {
+            self.check_format(Since::LiveEnds)?;
         }
+        let removes_buttons = has_ends && buttons.as_ref().is_some_and(Vec::is_empty);
+        let buttons: Vec<Button> = buttons.into_iter().flatten().map(Into::into).collect();
+        self.check_buttons(caller, &buttons)?;
         let part = self.sent_part(caller, offset, last.clone())?;
         let whole = match self.request_as_writer(caller, at, LiveAsk::Whole(part)).await {
             Ok(whole) => Some(whole),
@@ -51,13 +54,23 @@ impl Service {
         let (logged, extra) = live_content(&event)?;
         let sender = &event.row.user;
         let (text, state) = match (whole, extra.live) {
+            (Some(LiveAnswer { text, .. }), _) if has_failed => {
+                // It ends in any case: if the whole text does not pass, with what was shown.
+                let passes = self.0.live.screen(sender, at.room, &text).await.is_ok();
+                let text =
+                    if passes { text } else { self.request_from_leader(at, LiveAsk::Shown).await?.text };
+                (text, LiveState::Failed)
+            }
             (Some(LiveAnswer { text, stop_asked, .. }), _) => {
-                let filter = self.0.live.filter();
-                filter.check(&text).map_err(|why| ServiceError::ContentRefused(why.to_owned()))?;
-                filter.ask_hook(sender.clone(), at.room, text.clone()).await?;
+                if text.is_empty() && !stop_asked && has_ends {
+                    let what = "field `text`: a message has at least one byte; finish it with `failed`, or delete it";
+                    return Err(ServiceError::BadRequest { what: what.to_owned() });
+                }
+                self.0.live.screen(sender, at.room, &text).await?;
                 (text, if stop_asked { LiveState::Stopped } else { LiveState::Finished })
             }
             // A repeat, which the room's log answers.
+            (None, Some(LiveState::Failed)) if has_failed => (logged.to_owned(), LiveState::Failed),
             (None, Some(state @ (LiveState::Finished | LiveState::Stopped)))
                 if usize::try_from(offset).ok().and_then(|offset| logged.get(offset..))
                     == Some(last.as_str()) =>
@@ -68,15 +81,60 @@ impl Service {
         };
         let key = if caller.is_key() { Some(self.key_name(caller, BotScope::Send).await?) } else { None };
         let (mentions, end) = (extra.mentions.clone(), Box::new(LiveEnd { state, buttons, custom }));
-        let op = RoomOp::Live(LiveOp::Finish { target: at.seq, text, mentions, end, key });
+        let op = RoomOp::Live(LiveOp::Finish { target: at.seq, text, mentions, end, key, removes_buttons });
         sent_response("finish", self.0.rooms.decide(at.room, sender, op).await??)
     }
 
-    /// Asks the sender of a live message to finish it. Any member may.
+    /// Asks the sender of a live message to finish it.
     pub async fn ask_to_stop(&self, caller: &Caller, at: AtMessage) -> Result<(), ServiceError> {
         self.check_format(Since::LiveMessages)?;
-        self.readers().joined(&caller.user, &at.room).await?;
-        self.request_from_leader(at, LiveAsk::Stop).await.map(drop)
+        let readers = self.readers();
+        let me = readers.joined(&caller.user, &at.room).await?;
+        let reader = readers.of_room(&at.room).await?;
+        let head = reader.room(&at.room).await?.ok_or(ServiceError::NoRoom(at.room))?;
+        let event = reader.event(&at.room, at.seq).await?.ok_or(Refusal::NoMessage)?;
+        if !live_content(&event)?.1.is_being_written() {
+            return Err(Refusal::LiveEnded.into());
+        }
+        check_may_write(reader, &at.room, &head, &me, self.now_ms()).await?;
+        if !Box::pin(self.may_stop(caller, (&head, &me), &event)).await? {
+            let why = "only its sender, moderators, and the users in `stop_by` or else whom it answers stop a live message";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
+        if !self.0.cluster.supports(Since::LiveEnds) {
+            return self.request_from_leader(at, LiveAsk::Stop).await.map(drop);
+        }
+        self.change_room(at.room, &caller.user, RoomOp::Live(LiveOp::AskToStop { target: at.seq })).await?;
+        // So that the next part learns of it. If this fails, the leader finds the wish in its rows.
+        let _ = self.request_from_leader(at, LiveAsk::Stop).await;
+        Ok(())
+    }
+
+    async fn may_stop(
+        &self,
+        caller: &Caller,
+        (head, me): (&RoomRow, &MemberRow),
+        event: &RoomEvent,
+    ) -> Result<bool, ServiceError> {
+        let (extra, sender, user) = (live_content(event)?.1, &event.row.user, &caller.user);
+        let moderates = allows(head, me, RoomAction::Moderate) && caller.check_scope(BotScope::Rooms).is_ok();
+        if sender == user || moderates {
+            return Ok(true);
+        }
+        let readers = self.readers();
+        let is_named = match (&extra.stop_by, extra.reply.or(extra.thread.map(|thread| thread.root))) {
+            (Some(users), _) => users.contains(user),
+            (None, Some(seq)) if head.pair.is_none() => {
+                let answered = readers.of_room(&event.room).await?.event(&event.room, seq).await?;
+                answered.is_some_and(|answered| answered.row.user == *user)
+            }
+            (None, _) => head.pair.is_some(),
+        };
+        if !is_named || sender.is_server() {
+            return Ok(is_named);
+        }
+        let block = readers.of_user(sender).await?.block(sender, user).await?;
+        Ok(block.is_none_or(|row| row.blocked != Blocked::Yes))
     }
 
     /// The text of a live message so far, or its whole text if it has ended.

@@ -10,7 +10,7 @@ use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra, InThread, LiveState};
 use madang_protocol::messages::{History, Page, Sent};
 use madang_protocol::{Operation, messages as json};
-use madang_rules::command::{Refusal, Repeat, Reply, RoomOp, StandsIn};
+use madang_rules::command::{Repeat, Reply, RoomOp, StandsIn};
 
 use super::history_page;
 use crate::service::caller::Caller;
@@ -45,6 +45,7 @@ impl From<json::Send> for NewMessage {
             custom,
             buttons,
             live: _,
+            stop_by,
         } = request;
         let extra = Extra {
             content: content.map_or(Content::Text, |content| (*content).into()),
@@ -54,6 +55,7 @@ impl From<json::Send> for NewMessage {
             custom: custom.map(Into::into),
             buttons: buttons.into_iter().flatten().map(Into::into).collect(),
             live,
+            stop_by,
             ..Extra::default()
         };
         Self { cid, text, extra, after }
@@ -103,10 +105,10 @@ impl Service {
         if extra.custom.is_some() || !extra.buttons.is_empty() || extra.live.is_some() {
             self.check_format(Since::Products)?;
         }
-        if !extra.buttons.is_empty() && caller.scopes.is_none() {
-            let why = "only bots and servers send `buttons`";
-            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        if extra.stop_by.is_some() {
+            self.check_format(Since::LiveEnds)?;
         }
+        self.check_buttons(caller, &extra.buttons)?;
         match &extra.content {
             Content::Text if extra.live.is_some() => {}
             _ if extra.live.is_some() => {
@@ -148,7 +150,9 @@ impl Service {
 
     fn send_op(&self, message: NewMessage) -> RoomOp {
         let NewMessage { cid, text, extra, after } = message;
-        let stands_in = if (extra.thread.is_some() || !extra.reads_room())
+        let stands_in = if extra.live.is_some() && self.0.cluster.supports(Since::LiveEnds) {
+            StandsIn::ByContentAtEnd
+        } else if (extra.thread.is_some() || !extra.reads_room())
             && self.0.cluster.supports(Since::ThreadMarkers)
         {
             StandsIn::ByContent

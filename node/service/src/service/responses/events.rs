@@ -40,7 +40,7 @@ pub(crate) fn event_for(event: &RoomEvent, mine: &MyReactions) -> Event {
             EventKind::Voted { target, answers, counts, voters }
         }
         EventBody::PollEnded { target } => EventKind::PollEnded { target },
-        EventBody::Pressed { target, cid: _, button } => EventKind::Pressed { target, button },
+        EventBody::Pressed { target, cid: _, button, once } => EventKind::Pressed { target, button, once },
         EventBody::Created { kind, title } => EventKind::Created { room_kind: kind.into(), title },
         EventBody::Joined => EventKind::Joined {},
         EventBody::Left => EventKind::Left {},
@@ -103,16 +103,16 @@ fn deleted_event(
 
 /// An edit. It has its text only as long as it is the newest edit.
 fn edit_event(target: u64, cid: Option<Cid>, now: Option<Box<EditedTo>>) -> EventKind {
-    let (text, data, mentions, end) = match now.map(|now| *now) {
-        Some(EditedTo { text, data, mentions, live }) => (Some(text), data, Mentions::stored(mentions), live),
-        None => (None, None, None, None),
+    let edit = now.as_deref();
+    let live = edit.and_then(|edit| edit.live.as_ref()).map(|end| end.state.into());
+    let stopped_by = edit.and_then(|edit| edit.details.as_ref()?.stopped_by.clone());
+    let buttons = edit.and_then(EditedTo::buttons).map(|all| all.iter().cloned().map(Into::into).collect());
+    let custom = edit.and_then(EditedTo::custom).and_then(|custom| Custom::stored(&custom.0));
+    let (text, data, mentions) = match now.map(|now| *now).filter(EditedTo::has_text) {
+        Some(EditedTo { text, data, mentions, .. }) => (Some(text), data, Mentions::stored(mentions)),
+        None => (None, None, None),
     };
-    let (live, buttons, custom) = match end {
-        Some(end) => (Some(end.state.into()), end.buttons.into_iter().map(Into::into).collect(), end.custom),
-        None => (None, Vec::new(), None),
-    };
-    let custom = custom.and_then(|custom| Custom::stored(&custom.0));
-    EventKind::Edited { target, cid, text, data, mentions, live, buttons, custom }
+    EventKind::Edited { target, cid, text, data, mentions, live, stopped_by, buttons, custom }
 }
 
 /// A reaction, with the number of such reactions on the message. The event itself counts only one spelling of

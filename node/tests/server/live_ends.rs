@@ -1,0 +1,116 @@
+//! The end of a live message: when it is unread, who may bring it about, and what a later edit leaves of it.
+
+use serde_json::{Value, json};
+
+use crate::client::Client;
+use crate::live::start;
+use crate::polls::shown;
+use crate::server_keys::{product, refuses};
+use crate::server_rooms::events;
+
+/// Opens a live message with these fields too, and returns its seq.
+async fn open(sender: &mut Client, room: &str, cid: &str, mut fields: Value) -> u64 {
+    (fields["room"], fields["cid"]) = (json!(room), json!(cid));
+    (fields["text"], fields["live"]) = (json!(""), json!(true));
+    sender.ask("send", fields).await["seq"].as_u64().unwrap()
+}
+
+async fn finish(sender: &mut Client, room: &str, seq: u64) -> Value {
+    sender.ask("finish", json!({ "room": room, "seq": seq, "offset": 0, "text": "Done" })).await["seq"].take()
+}
+
+async fn counts(member: &mut Client, room: &str) -> [u64; 3] {
+    let my = member.ask("room", json!({ "room": room })).await["my"].take();
+    ["unread", "mentions", "unread_in_threads"].map(|name| my[name].as_u64().unwrap_or(0))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn it_is_unread_and_notifies_at_its_end_though_the_marker_has_passed_its_opening() {
+    let (_node, room, [mut minji, mut jun, _]) = start(crate::notifications::settings).await;
+    minji.ask("subscribe", json!({ "type": "page" })).await;
+    let seq = open(&mut jun, &room, "c1", json!({ "mentions": { "users": ["minji"] } })).await;
+    assert_eq!(counts(&mut minji, &room).await, [0, 0, 0], "it has no words yet");
+    minji.send(&room, "c1", "meanwhile").await;
+    let end = finish(&mut jun, &room, seq).await;
+    assert_eq!(counts(&mut minji, &room).await, [1, 1, 0]);
+    assert_eq!(minji.push("notification").await["seq"], seq);
+    assert_eq!(minji.ask("inbox", json!({})).await["unread"], 1);
+    assert_eq!(shown(&mut minji, &room, seq).await["live_end_seq"], end);
+    assert_eq!(minji.ask("mark_read", json!({ "room": room, "seq": end })).await["unread"], 0);
+    assert_eq!(minji.ask("inbox", json!({})).await["unread"], 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn in_a_followed_thread_only_the_marker_of_the_thread_reads_its_end() {
+    let (_node, room, [mut minji, mut jun, _]) = start(|_| {}).await;
+    let root = minji.send(&room, "c1", "How?").await["seq"].take();
+    let seq = open(&mut jun, &room, "c1", json!({ "thread": root })).await;
+    minji.ask("mark_read", json!({ "room": room, "seq": seq })).await;
+    let end = finish(&mut jun, &room, seq).await;
+    assert_eq!(counts(&mut minji, &room).await, [1, 0, 1]);
+    minji.ask("mark_read", json!({ "room": room, "seq": end, "scope": "room" })).await;
+    assert_eq!(counts(&mut minji, &room).await, [1, 0, 1]);
+    minji.ask("mark_read", json!({ "room": room, "seq": end, "thread": root })).await;
+    assert_eq!(counts(&mut minji, &room).await, [0, 0, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_one_ends_at_once_and_is_no_news_without_words() {
+    let (_node, room, [mut minji, mut jun, _]) = start(|_| {}).await;
+    let seq = open(&mut jun, &room, "c1", json!({})).await;
+    let fail = json!({ "room": room, "seq": seq, "offset": 0, "failed": true });
+    assert_eq!(jun.ask("finish", fail.clone()).await["dup"], false);
+    assert_eq!(jun.ask("finish", fail).await["dup"], true);
+    assert_eq!(shown(&mut minji, &room, seq).await["live"], "failed");
+    assert_eq!(counts(&mut minji, &room).await, [0, 0, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn it_is_stopped_by_whom_it_answers_or_names_and_says_by_whom() {
+    let (_node, room, [mut minji, mut jun, mut sora]) = start(|_| {}).await;
+    let at = |seq: u64| json!({ "room": room, "seq": seq });
+    let question = sora.send(&room, "c1", "How?").await["seq"].take();
+    let to_nobody = open(&mut jun, &room, "c1", json!({})).await;
+    let to_others = open(&mut jun, &room, "c2", json!({ "reply": question, "stop_by": [] })).await;
+    for seq in [to_nobody, to_others] {
+        refuses(&mut sora, ("ask_to_stop", at(seq)), "forbidden", "`stop_by`").await;
+        minji.ask("ask_to_stop", at(seq)).await;
+    }
+    let ways = [json!({ "reply": question }), json!({ "thread": question }), json!({ "stop_by": ["sora"] })];
+    for (number, fields) in ways.into_iter().enumerate() {
+        let seq = open(&mut jun, &room, &format!("way{number}"), fields).await;
+        sora.ask("ask_to_stop", at(seq)).await;
+        let end = finish(&mut jun, &room, seq).await;
+        let ends = events(&mut minji, &room, "edited").await;
+        let end = ends.iter().find(|event| event["seq"] == end).unwrap();
+        assert_eq!(json!([end["live"], end["stopped_by"]]), json!(["stopped", "sora"]));
+    }
+    let seq = open(&mut jun, &room, "c3", json!({ "stop_by": ["sora"] })).await;
+    assert_eq!(shown(&mut sora, &room, seq).await["stop_by"], json!(["sora"]));
+    jun.ask("block", json!({ "user": "sora" })).await;
+    assert_eq!(sora.refused("ask_to_stop", at(seq)).await, "forbidden");
+    let plain = json!({ "room": room, "cid": "c4", "text": "a", "stop_by": [] });
+    refuses(&mut jun, ("send", plain), "bad_request", "only with `live`").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_an_edit_the_log_still_tells_how_it_ended_and_what_it_has() {
+    let (node, room, [mut minji, mut jun, _]) = start(|_| {}).await;
+    let seq = open(&mut jun, &room, "c1", json!({})).await;
+    let end = json!({ "room": room, "seq": seq, "offset": 0, "text": "One", "custom": { "tokens": 1 } });
+    jun.ask("finish", end).await;
+    for text in ["Two", "Three"] {
+        jun.ask("edit", json!({ "room": room, "seq": seq, "text": text })).await;
+    }
+    let edits = events(&mut minji, &room, "edited").await;
+    let told: Value = edits.iter().map(|edit| json!([edit["live"], edit["text"], edit["custom"]])).collect();
+    assert_eq!(told, json!([["finished", null, null], [null, null, null], [null, "Three", { "tokens": 1 }]]));
+    assert_eq!(counts(&mut minji, &room).await, [1, 0, 0]);
+
+    let (mut shop, buttons) = (product(&node).await, json!([{ "id": "wait", "label": "Wait" }]));
+    let opening = json!({ "room": room, "cid": "s1", "text": "a", "live": true, "buttons": buttons });
+    let seq = shop.ask("server_send", opening).await["seq"].as_u64().unwrap();
+    shop.ask("finish", json!({ "room": room, "seq": seq, "offset": 1, "buttons": [] })).await;
+    assert_eq!(events(&mut minji, &room, "edited").await[3]["buttons"], json!([]));
+    assert_eq!(shown(&mut minji, &room, seq).await.get("buttons"), None);
+}
