@@ -1,6 +1,7 @@
-//! The background tasks of a shard's leader: it delivers the outbox, deletes obsolete rows and old messages, and
+//! The background tasks of a shard's leader: it delivers the outbox, deletes obsolete rows and old messages, bounds the audit log, and
 //! corrects timestamps.
 
+pub(crate) mod audit_log;
 pub(crate) mod expiry_count;
 pub(crate) mod outbox;
 pub(crate) mod retention;

@@ -6,8 +6,8 @@
 use madang_model::StorageError;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    AuditAction, ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RoomLife,
-    ServerAct, Switch, WebhookVersion, table,
+    AuditAction, ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, ReceiverState, RefusedReply,
+    RoomLife, ServerAct, Switch, WebhookVersion, table,
 };
 
 use crate::command::{OwnWebhookOp, Refusal};
@@ -33,6 +33,8 @@ pub(super) fn decide(
                 secret: *secret,
                 created_ms: scope.at_ms,
                 state: ReceiverState::Working,
+                pause: None,
+                refused_reply: None,
             };
             set(scope, (owner, bot_owner.as_ref()), new, key.as_deref())?;
         }
@@ -52,8 +54,32 @@ pub(super) fn decide(
         }
         OwnWebhookOp::Recover(version) => report(scope, owner, *version, None)?,
         OwnWebhookOp::Advance { room, from, to } => advance(scope, (room, owner), *from, to)?,
+        OwnWebhookOp::Pause { version, for_ms } => {
+            let at_ms = scope.at_ms;
+            amend(scope, owner, *version, |row| {
+                if row.paused_for_ms(at_ms) < *for_ms {
+                    row.pause = Some((at_ms, at_ms.saturating_add(*for_ms)));
+                }
+            })?;
+        }
+        OwnWebhookOp::RefuseReply { version, room, why } => {
+            let refused = RefusedReply { at_ms: scope.at_ms, room: *room, why: why.clone() };
+            amend(scope, owner, *version, |row| row.refused_reply = Some(refused))?;
+        }
     }
     Ok(())
+}
+
+/// Changes what the list does not have of a webhook, unless it was set again.
+fn amend(
+    scope: &mut CommandScope<'_, '_>,
+    owner: &UserId,
+    version: WebhookVersion,
+    change: impl FnOnce(&mut OwnWebhookRow),
+) -> Result<(), StorageError> {
+    let Some(mut row) = load(scope, owner)?.filter(|row| row.version == version) else { return Ok(()) };
+    change(&mut row);
+    scope.rows.save(table::OWN_WEBHOOK, owner, &row)
 }
 
 fn set(

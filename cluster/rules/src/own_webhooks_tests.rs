@@ -141,3 +141,36 @@ fn a_few_people_cannot_take_all_places_and_nobody_those_of_the_product() {
     assert!(matches!(set_for("late", user("jun")), Err(Refusal::TooMany { max: BOT_WEBHOOKS_MAX, .. })));
     set_for("assistant", UserId::of_server()).unwrap();
 }
+
+#[test]
+fn a_pause_is_shortened_only_by_a_new_address_or_a_clock_that_was_ahead() {
+    let (mut shard, bot) = (TestShard::default(), user("helper"));
+    run(&mut shard, &bot, set(1, None)).unwrap();
+    shard.now = 100_000;
+    for for_ms in [5_000, 1_000] {
+        run(&mut shard, &bot, OwnWebhookOp::Pause { version: version(1, 0), for_ms }).unwrap();
+    }
+    run(&mut shard, &bot, OwnWebhookOp::Recover(version(1, 0))).unwrap();
+    let row = stored(&shard, &bot).unwrap();
+    assert_eq!([99_990, 102_000, 105_000, 7].map(|now_ms| row.paused_for_ms(now_ms)), [5_010, 3_000, 0, 0]);
+    run(&mut shard, &bot, set(2, None)).unwrap();
+    run(&mut shard, &bot, OwnWebhookOp::Pause { version: version(1, 0), for_ms: 5_000 }).unwrap();
+    assert_eq!(stored(&shard, &bot).unwrap().pause, None);
+}
+
+#[test]
+fn only_the_entries_of_keys_leave_the_main_part_of_the_audit_log() {
+    use madang_model::row::AuditRow;
+
+    let mut shard = TestShard::default();
+    for (number, owner) in [(1, UserId::of_server()), (2, user("root")), (3, UserId::of_server())] {
+        run(&mut shard, &owner, set(number, Some("shop"))).unwrap();
+    }
+    let step =
+        crate::command::SweepOp::Audit { moved: vec![(0, 1), (0, 2), (0, 3)], removed: vec![(0, 1), (0, 2)] };
+    for _ in 0..2 {
+        shard.apply(Op::Sweep(step.clone())).unwrap();
+        let has = |part| [1, 2, 3].map(|number| shard.load(table::AUDIT, (part, number)).is_some());
+        assert_eq!((has(0), has(AuditRow::KEYS_PART)), ([false, true, false], [false, false, true]));
+    }
+}

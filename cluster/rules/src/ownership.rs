@@ -64,7 +64,7 @@ pub fn slot_of_op(op: &Op) -> Option<Slot> {
             SweepOp::Account { user, .. } => Some(Slot::of_user(user)),
             SweepOp::Rows { under, .. } | SweepOp::Done { under } => slot_of_row(table::id::SWEEP, under),
             // Each of its rows is judged alone.
-            SweepOp::CorrectTimes { .. } | SweepOp::TimesCorrected => None,
+            SweepOp::CorrectTimes { .. } | SweepOp::TimesCorrected | SweepOp::Audit { .. } => None,
         },
         // It checks the slot of each of its users.
         Op::Notifications(_) => None,

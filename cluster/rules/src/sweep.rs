@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use madang_model::id::{LinkId, RoomId, UserId};
+use madang_model::row::AuditRow;
 use madang_model::row::table::{self, DeletedWith};
 
 use super::account::deletion;
@@ -21,11 +22,31 @@ pub(super) fn decide(scope: &mut CommandScope<'_, '_>, op: &SweepOp) -> Result<(
         SweepOp::Files { room, files } => room::sweep_files(scope, room, files),
         SweepOp::ReportedFile { room, file, needed } => room::review_reported(scope, room, file, *needed),
         SweepOp::Expire { room, default } => room::expire(scope, room, *default),
+        SweepOp::Audit { moved, removed } => audit(scope, moved, removed),
         SweepOp::TimesCorrected => {
             time::end_correction(scope);
             Ok(())
         }
     }
+}
+
+/// Moves entries of server keys to their part of the audit log, and removes entries of that part.
+fn audit(
+    scope: &mut CommandScope<'_, '_>,
+    moved: &[(u64, u64)],
+    removed: &[(u64, u64)],
+) -> Result<(), CommandStop> {
+    let apart = |(at_ms, number): (u64, u64)| (at_ms | AuditRow::KEYS_PART, number);
+    for position in moved.iter().copied() {
+        if let Some(row) = scope.rows.load(table::AUDIT, position)?.filter(AuditRow::is_of_key) {
+            scope.rows.remove(table::AUDIT, position);
+            scope.rows.save(table::AUDIT, apart(position), &row)?;
+        }
+    }
+    for position in removed.iter().copied() {
+        scope.rows.remove(table::AUDIT, apart(position));
+    }
+    Ok(())
 }
 
 /// Completes a sweep, unless a deleted room still has members.

@@ -43,6 +43,7 @@ pub use notifications::CalleeSettings;
 pub use rooms::{DirectoryEntry, SharedRooms};
 pub use servers::OpenLiveEntry;
 pub use siblings::SiblingReaders;
+pub(crate) use staff::audit_between;
 pub use staff::{AuditPosition, ReportPosition};
 pub use unread::{CountableMessage, CountedPart, NewestReply};
 pub use webhooks::WebhookPosition;

@@ -9,7 +9,7 @@ use crate::integrity::{disk_check, replica_check};
 use crate::leader_tasks::outbox::Delivering;
 use crate::leader_tasks::sweeper::Sweeping;
 use crate::leader_tasks::task::LeaderTask;
-use crate::leader_tasks::{retention, task};
+use crate::leader_tasks::{audit_log, retention, task};
 use crate::membership::{
     clock_comparison, discovery, format_version, introduction, leader_news, meta_follower, old_copy,
 };
@@ -68,6 +68,7 @@ pub(super) fn start_others(parts: &NodeParts) {
 fn start_of_shard(router: &Arc<ClusterRouter>, shard: ShardId) {
     start(router, Delivering::NAME, router, move |router, stop| task::run::<Delivering>(router, shard, stop));
     start(router, Sweeping::NAME, router, move |router, stop| task::run::<Sweeping>(router, shard, stop));
+    start(router, "audit log", router, move |router, stop| audit_log::run(router, shard, stop));
     start(router, "remote feed", router, move |router, stop| remote_feed::run(router, shard, stop));
 }
 

@@ -295,7 +295,7 @@ pub struct Profile {
     /// Custom data about the user, set with a server key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub custom: Option<Custom>,
-    /// Only in the response to `profile` for a server key with the scope `accounts`: `sub` in the user's tokens.
+    /// Only in `me`, and in `profile` for a server key with the scope `accounts`: `sub` in the user's tokens.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
     /// Only in the responses to `me` and `server_user`, on a closed server: what the user may do.

@@ -103,6 +103,7 @@ impl<'de> Deserialize<'de> for Custom {
         }
         // Refuses what readers would fail on or disagree about: half a character, a field twice, `1e999`.
         json::parse_strict(text.as_bytes()).map_err(de::Error::custom)?;
+        let text = if text.len() > CUSTOM_BYTES_MAX { unescaped(&text) } else { text };
         RawValue::from_string(text).map(Self).map_err(de::Error::custom)
     }
 }
@@ -137,6 +138,19 @@ fn compact(json: &str) -> (String, usize) {
         text.push(c);
     }
     (text, deepest)
+}
+
+/// Valid JSON whose strings have only the escapes that JSON requires. Some libraries escape all but ASCII.
+fn unescaped(json: &str) -> String {
+    let (mut text, mut rest) = (String::with_capacity(json.len()), json);
+    while let Some((before, from_quote)) = rest.find('"').and_then(|at| rest.split_at_checked(at)) {
+        let mut strings = serde_json::Deserializer::from_str(from_quote).into_iter::<String>();
+        let Some(Ok(string)) = strings.next() else { break };
+        text.push_str(before);
+        text.push_str(&serde_json::Value::String(string).to_string());
+        rest = from_quote.get(strings.byte_offset()..).unwrap_or_default();
+    }
+    text + rest
 }
 
 #[cfg(test)]
@@ -192,6 +206,15 @@ mod tests {
                 assert!(error.message.contains("`custom`") && error.message.contains(named), "{error}");
             }
         }
+    }
+
+    #[test]
+    fn escapes_do_not_count_against_the_limit() {
+        let with = |letter: &str, count| format!(r#"{{"a":"{}\"","n":1.50}}"#, letter.repeat(count));
+        for read in sent(&format!(r#""custom":{}"#, with(r"\ud55c", 700))) {
+            assert_eq!(read, Ok(Some(with("한", 700))));
+        }
+        assert!(sent(&format!(r#""custom":{}"#, with(r"\ud55c", 1_400))).iter().all(Result::is_err));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Requests and responses of reports, staff and the audit log.
 
 pub mod accounts;
+pub mod audit;
 pub mod rooms;
 pub mod suspension;
 pub mod tunables;
@@ -229,18 +230,6 @@ pub struct StaffMember {
 pub struct Staff {
     /// The members.
     pub staff: Vec<StaffMember>,
-}
-
-/// Asks for a page of the audit log.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub struct AuditPage {
-    /// Entries on the page, 1 to 200; 50 if absent.
-    #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
-    pub limit: Option<PageLimit<200>>,
-    /// `next` of the previous page.
-    #[serde(default, deserialize_with = "crate::json::unless_empty")]
-    pub next: Option<String>,
 }
 
 /// An action of a moderator or a member of the staff.
@@ -482,4 +471,3 @@ impl Check for ReportsPage {}
 impl Check for MoveReport {}
 impl Check for OfReport {}
 impl Check for Appoint {}
-impl Check for AuditPage {}

@@ -145,6 +145,21 @@ pub struct MyWebhook {
     /// What went wrong last.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
+    /// The last reply that was refused and dropped since the webhook was set. It does not change `state`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refused_reply: Option<DroppedReply>,
+}
+
+/// A reply of a webhook that did not become a message.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+pub struct DroppedReply {
+    /// When it was refused.
+    pub at_ms: u64,
+    /// The room that it was for.
+    #[schema(value_type = String)]
+    pub room: RoomId,
+    /// The message of the error.
+    pub why: String,
 }
 
 impl Check for SetMyWebhook {

@@ -4,7 +4,7 @@
 //! Absent on purpose: sockets, which belong to the node, and decisions about rooms and accounts, which the
 //! rules make.
 //!
-//! Reading order: [`auth`] (passwords and tokens), `error`, [`caller`], `readers` with `unread_counts` and `room_summary`
+//! Reading order: [`auth`] (passwords and tokens), `error`, [`caller`], [`shares`], `readers` with `unread_counts` and `room_summary`
 //! (reads that operations and notifications share), [`files`] (uploaded files), `shard_follower` (the events of a shard),
 //! [`search`], [`notifications`], [`webhooks`] (posts events to programs), [`live`] (messages that are being written), and
 //! on top [`service`].
@@ -22,6 +22,7 @@ mod room_summary;
 pub mod search;
 pub mod service;
 mod shard_follower;
+pub mod shares;
 mod splits;
 #[cfg(test)]
 mod test_values;

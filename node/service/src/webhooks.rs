@@ -27,9 +27,14 @@ use parking_lot::Mutex;
 use tokio::sync::{AcquireError, Semaphore, SemaphorePermit};
 
 use crate::notifications::PushOutcome;
+use crate::shares::UserShares;
 use crate::work_times::{PendingWork, WorkTimes};
 
-pub use own::{OwnWebhookGateway, WebhookReplier};
+pub use own::{OwnWebhookAnswer, OwnWebhookGateway, WebhookReplier};
+
+/// The webhooks of one person, or one webhook of the product, have at most this part of a node's requests, so that slow ones
+/// do not hold up the others. All bots together leave as much to the product and to the webhooks of rooms.
+const SHARE_OF_PLACES: usize = 4;
 
 /// Sends requests to receivers. The node implements it.
 pub trait WebhookGateway: Send + Sync + 'static {
@@ -96,6 +101,8 @@ struct WebhooksShared {
     options: WebhookOptions,
     /// Requests that may still begin. Never closed.
     places: Semaphore,
+    /// How many of them each user may have.
+    shares: UserShares,
     /// Requests that wait for a place or for their response.
     work: WorkTimes,
     taken: AtomicU64,
@@ -146,7 +153,9 @@ impl WebhookDelivery {
     pub fn start(cluster: Cluster, gateway: Arc<dyn WebhookGateway>, options: WebhookOptions) -> Self {
         let (work, taken, failed) = Default::default();
         let places = Semaphore::new(options.requests_max);
-        let shared = Arc::new(WebhooksShared { cluster, gateway, options, places, work, taken, failed });
+        let shares = UserShares::new(options.requests_max.div_ceil(SHARE_OF_PLACES));
+        let shared =
+            Arc::new(WebhooksShared { cluster, gateway, options, places, shares, work, taken, failed });
         let (supervisor, weak) = (shared.cluster.supervisor().clone(), Arc::downgrade(&shared));
         let tasks =
             shared.cluster.known_shards().for_each(shared.cluster.supervisor(), move |shard| {

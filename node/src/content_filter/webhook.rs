@@ -10,6 +10,7 @@
 use std::time::Duration;
 
 use madang_model::id::{RoomId, UserId};
+use madang_service::shares::UserShares;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 
@@ -76,6 +77,8 @@ pub(super) struct Webhook {
     url: reqwest::Url,
     timeout: Duration,
     under_way: Semaphore,
+    /// Each user has half of them at most. The system has no such limit.
+    shares: UserShares,
 }
 
 impl Webhook {
@@ -91,12 +94,21 @@ impl Webhook {
             || crate::outgoing_http::builder().redirect(reqwest::redirect::Policy::none()).no_proxy();
         let anew = client().pool_max_idle_per_host(0).build()?;
         let client = client().pool_idle_timeout(IDLE_MAX).build()?;
-        Ok(Self { client, anew, url, timeout, under_way: Semaphore::new(settings.hook_concurrency_max) })
+        let shares = UserShares::new(settings.hook_concurrency_max.div_ceil(2));
+        Ok(Self {
+            client,
+            anew,
+            url,
+            timeout,
+            shares,
+            under_way: Semaphore::new(settings.hook_concurrency_max),
+        })
     }
 
     /// Sends a question and waits for the answer. The time limit includes waiting for other requests.
     pub(super) async fn ask(&self, question: &HookQuestion<'_>) -> Result<HookVerdict, WebhookError> {
         let asked = async {
+            let _own = if question.user.is_server() { None } else { self.shares.place(question.user).await };
             // The semaphore is never closed.
             let _turn = self.under_way.acquire().await;
             match self.ask_by(&self.client, question).await {

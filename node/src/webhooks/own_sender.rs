@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use madang_model::id::RoomId;
 use madang_protocol::request::IncomingObject;
-use madang_protocol::{ApiError, Operation, Request};
+use madang_protocol::{ApiError, ErrorKind, Operation, Request};
 use madang_service::notifications::PushOutcome;
-use madang_service::webhooks::{OwnWebhookGateway, WebhookReplier, WebhookRequest};
+use madang_service::webhooks::{OwnWebhookAnswer, OwnWebhookGateway, WebhookReplier, WebhookRequest};
 use reqwest::{Response, StatusCode};
 use serde_json::value::{RawValue, to_raw_value};
 use tokio_util::sync::CancellationToken;
@@ -23,6 +24,13 @@ use crate::push_services::answer;
 const REPLY_BYTES_MAX: usize = 256 * 1024;
 /// The fields of a send that an answer may have. Others are left out: it replies only as itself, and in that room.
 const REPLY_FIELDS: [&str; 6] = ["text", "reply", "thread", "mentions", "custom", "buttons"];
+/// The most of a refusal that is stored.
+const WHY_CHARS_MAX: usize = 300;
+/// The statuses after which Standard Webhooks ask a sender to slow down …
+const THROTTLING: [StatusCode; 3] =
+    [StatusCode::TOO_MANY_REQUESTS, StatusCode::BAD_GATEWAY, StatusCode::GATEWAY_TIMEOUT];
+/// … and the shortest pause after them.
+const THROTTLED_FOR: Duration = Duration::from_secs(1);
 
 /// The way to all own webhooks. Cheap to clone.
 #[derive(Clone)]
@@ -48,27 +56,33 @@ impl OwnWebhookSender {
         &self,
         request: WebhookRequest,
         replier: Option<WebhookReplier>,
-    ) -> Result<PushOutcome, PushOutcome> {
+    ) -> Result<OwnWebhookAnswer, PushOutcome> {
         let (room, call) = (request.room, self.sender.call(request)?);
         let response = call.send().await.map_err(answer::no_answer)?;
-        let Some(replier) = replier.filter(|_| response.status() == StatusCode::OK) else {
-            return Ok(answer::read_for_user(response).await?.standard_outcome());
+        let status = response.status();
+        let Some(replier) = replier.filter(|_| status == StatusCode::OK) else {
+            let mut answer = answer::read_for_user(response).await?;
+            if THROTTLING.contains(&status) {
+                answer.retry_after = answer.retry_after.max(Some(THROTTLED_FOR));
+            }
+            return Ok(answer.standard_outcome().into());
         };
         let (body, user) = (body_of(response).await?, replier.caller.user.clone());
-        match self.reply(&body, room, replier).await {
-            Ok(()) => {}
+        let refused_reply = match self.reply(&body, room, replier).await {
+            Ok(()) => None,
             // The reply is stored nowhere else: the receiver is asked again.
             Err(error) if error.kind.is_temporary() => {
-                return Ok(answer::later(
+                return Err(answer::later(
                     None,
                     format!("its reply could not be sent yet: {}", error.message),
                 ));
             }
             Err(error) => {
-                tracing::info!(%user, %room, why = ?error.kind, "the reply of a webhook is refused")
+                tracing::info!(%user, %room, why = ?error.kind, "the reply of a webhook is refused");
+                Some(error.message.chars().take(WHY_CHARS_MAX).collect())
             }
-        }
-        Ok(PushOutcome::Taken)
+        };
+        Ok(OwnWebhookAnswer { outcome: PushOutcome::Taken, refused_reply })
     }
 
     /// Sends the reply like any request of the bot or key: with its scopes, its pace and the content filter.
@@ -82,18 +96,21 @@ impl OwnWebhookSender {
 }
 
 impl OwnWebhookGateway for OwnWebhookSender {
-    fn post(&self, request: WebhookRequest, replier: Option<WebhookReplier>) -> BoxFuture<'_, PushOutcome> {
-        self.exchange(request, replier).map(|outcome| outcome.unwrap_or_else(|failure| failure)).boxed()
+    fn post(
+        &self,
+        request: WebhookRequest,
+        replier: Option<WebhookReplier>,
+    ) -> BoxFuture<'_, OwnWebhookAnswer> {
+        self.exchange(request, replier).map(|outcome| outcome.unwrap_or_else(Into::into)).boxed()
     }
 }
 
-/// The body of an answer; empty if it is too long for a reply.
+/// The body of an answer. Reading ends once it is too long for a reply.
 async fn body_of(mut response: Response) -> Result<Vec<u8>, PushOutcome> {
     let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await.map_err(answer::no_answer)? {
-        if body.len() + chunk.len() > REPLY_BYTES_MAX {
-            return Ok(Vec::new());
-        }
+    while body.len() <= REPLY_BYTES_MAX
+        && let Some(chunk) = response.chunk().await.map_err(answer::no_answer)?
+    {
         body.extend_from_slice(&chunk);
     }
     Ok(body)
@@ -105,6 +122,10 @@ fn reply_in(
     operation: Operation,
     (room, cid): (&str, &str),
 ) -> Result<Option<Request>, ApiError> {
+    if body.len() > REPLY_BYTES_MAX && body.trim_ascii_start().starts_with(b"{") {
+        let message = format!("the response has more than {REPLY_BYTES_MAX} bytes; send a shorter reply");
+        return Err(ApiError::new(ErrorKind::TooLarge, message));
+    }
     // The values stay text, so that `custom` is stored as it was written.
     let mut fields: BTreeMap<String, Box<RawValue>> = serde_json::from_slice(body).unwrap_or_default();
     if !fields.contains_key("text") {
@@ -141,6 +162,8 @@ mod tests {
         for body in [r#"{"text":""}"#, r#"{"text":5}"#, r#"{"text":"hi","custom":[1]}"#] {
             assert!(read(body).is_err(), "{body}");
         }
+        let endless = format!(r#"{{"text":"{}"#, "x".repeat(REPLY_BYTES_MAX));
+        assert_eq!(read(&endless).unwrap_err().kind, ErrorKind::TooLarge);
         let body = r#"{"text":"hi","thread":4,"room":"other","cid":"mine","user":"jun","ok":true}"#;
         let Ok(Some(Request::Send(send))) = read(body) else { panic!("{:?}", read(body)) };
         assert_eq!((send.room.to_string().as_str(), send.cid.as_str()), (ROOM, "c1"));

@@ -169,6 +169,8 @@ async fn an_answer_is_the_reply_within_the_filter_and_two_bots_do_not_talk_for_e
     minji.send(&room, "m2", "bye").await;
     second.hears(&room, &["hello", "re hello", "bye", "re bye"]).await;
     assert_eq!(said_in(&mut minji, &room).await, ["hello", "re hello", "of a bot", "bye", "re bye"]);
+    let told = two.ask("my_webhook", json!({})).await;
+    assert_eq!((&told["state"], &told["refused_reply"]["room"]), (&json!("working"), &json!(room)));
     let last = minji.ask("history", json!({ "room": room, "limit": 1 })).await["events"][0].take();
     assert_eq!(
         (&last["user"], &last["bot"], &last["custom"]),
@@ -404,10 +406,13 @@ async fn bots_that_do_not_answer_do_not_hold_up_the_product() {
     let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}/events", silent.local_addr().unwrap());
     for bot in bots {
-        new_bot(&node, &mut minji, bot).await.ask("set_my_webhook", json!({ "url": url })).await;
+        // One person's bots would have one place together.
+        let mut owner = node.newcomer(&format!("{bot}owner")).await;
+        new_bot(&node, &mut owner, bot).await.ask("set_my_webhook", json!({ "url": url })).await;
+        let room = group(&mut owner, &[bot]).await;
+        owner.send(&room, "m1", "for the bot").await;
     }
-    let room = group(&mut minji, &bots).await;
-    minji.send(&room, "m1", "for the bots").await;
+    let room = group(&mut minji, &[]).await;
     let mut unanswered = Vec::new();
     for _ in 0..3 {
         unanswered.push(timeout(LIMIT, silent.accept()).await.unwrap().unwrap());
@@ -418,6 +423,27 @@ async fn bots_that_do_not_answer_do_not_hold_up_the_product() {
     minji.send(&room, "m2", "order").await;
     program.hears(&room, &["order"]).await;
     drop(unanswered);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pause_that_the_receiver_asks_for_is_stored_for_all_shards_and_ends_with_a_new_address() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let mut bot = new_bot(&node, &mut minji, "helper").await;
+    let (room, other) = (group(&mut minji, &["helper"]).await, group(&mut minji, &["helper"]).await);
+    let busy = |_: &Received| (429, vec![("retry-after", "3600".to_owned())], String::new());
+    let mut first = HearingProgram::of(&mut bot, PushService::start(busy).await).await;
+    minji.send(&room, "m1", "one").await;
+    first.service.next().await;
+    state_is(&mut bot, "failing").await;
+    let staff = node.cluster().reader(node.cluster().slots().staff_shard()).await.unwrap();
+    let row = staff.own_webhook(&madang_model::id::UserId::parse("helper").unwrap()).await.unwrap().unwrap();
+    assert!(row.paused_for_ms(node.cluster().now_ms()) > 3_000_000);
+    minji.send(&other, "m1", "two").await;
+    let mut second = HearingProgram::of(&mut bot, PushService::that_says(204).await).await;
+    second.hears(&room, &["one"]).await;
+    second.hears(&other, &["two"]).await;
+    assert!(first.service.is_quiet());
 }
 
 #[tokio::test(flavor = "multi_thread")]

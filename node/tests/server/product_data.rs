@@ -138,3 +138,60 @@ async fn an_export_has_the_data_of_its_user_and_what_was_written_live_or_by_a_se
     assert_eq!(of("message").into_iter().map(summary).collect::<Vec<_>>(), expected);
     assert!(!text.contains("of the system"), "{text}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_retry_may_have_the_fields_of_custom_in_another_order() {
+    let node = TestNode::start_with(settings).await;
+    let mut minji = node.newcomer("minji").await;
+    let room = minji.create_room("group", &[]).await;
+    let send = async |text: &str, custom: &str| {
+        let request =
+            Http::new().post(node.url(&format!("/v1/rooms/{room}/messages"))).bearer_auth(&minji.token);
+        let body = format!(r#"{{"cid":"c","text":"{text}","custom":{custom}}}"#);
+        crate::files::json_of(
+            request.header("content-type", "application/json").body(body).send().await.unwrap(),
+        )
+        .await
+    };
+    let first = send("hi", r#"{"b":1,"a":{"y":2,"x":3}}"#).await;
+    let again = send("hi", r#"{"a":{"x":3,"y":2},"b":1}"#).await;
+    assert_eq!((&again["seq"], &again["dup"]), (&first["seq"], &json!(true)));
+    for (text, custom) in [("hi", r#"{"a":{"x":3,"y":2},"b":2}"#), ("ho", r#"{"a":{"x":3,"y":2},"b":1}"#)] {
+        assert!(send(text, custom).await.to_string().contains("cid_conflict"), "{text} {custom}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_entries_of_keys_leave_the_main_part_of_the_audit_log_and_are_found_by_filters() {
+    let node = TestNode::start_with(|config| {
+        crate::server_keys::with_root(config);
+        (config.limits.sends_per_second, config.limits.commands_per_second) = (10_000, 100_000);
+        (config.limits.bot_commands_per_second, config.limits.room_sends_per_second) = (0, 0);
+        config.raft.shards = 1;
+    })
+    .await;
+    let (mut root, _minji) = (node.newcomer("root").await, node.newcomer("minji").await);
+    let mut shop = product(&node).await;
+    let room = shop.ask("server_room", order("minji")).await["room"].take();
+    root.ask("suspend", json!({ "user": "minji", "reason": "spam" })).await;
+    for number in 0..500 {
+        shop.ask("server_send", json!({ "room": room, "cid": format!("c{number}"), "text": "paid" })).await;
+    }
+    ask_until("the entries are moved", LIMIT, async || {
+        let reader = node.cluster().reader(node.cluster().slots().staff_shard()).await.unwrap();
+        reader.audit(None, 200).await.unwrap().len() < 100
+    })
+    .await;
+    let staff = root.ask("audit", json!({ "by": "staff", "user": "minji" })).await;
+    assert_eq!((&staff["entries"][0]["act"], &staff["next"]), (&json!("suspended"), &Value::Null));
+    let (mut page, mut count) = (json!({ "by": "keys", "limit": 200 }), 0);
+    loop {
+        let mut found = root.ask("audit", page.clone()).await;
+        count += found["entries"].as_array().unwrap().len();
+        page["next"] = found["next"].take();
+        if page["next"].is_null() {
+            break;
+        }
+    }
+    assert_eq!(count, 501);
+}

@@ -237,6 +237,8 @@ async fn a_deleted_user_is_made_anew_unless_the_operator_deleted_the_account() {
     let node = node_with_issuer().await;
     let mut shop = product(&node).await;
     shop.ask("server_user", json!({ "subject": "7", "user": "buyer", "custom": { "tier": 1 } })).await;
+    // The export has this as its profile.
+    assert_eq!(device(&node, "7").await.ask("me", json!({})).await["subject"], "7");
     let token = Issuer::new(Algorithm::HS256).token("7");
     let request = Http::new().post(node.url("/v1/me/delete")).bearer_auth(&token).json(&json!({}));
     assert_eq!(request.send().await.unwrap().status(), StatusCode::OK);

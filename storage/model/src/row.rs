@@ -82,7 +82,9 @@ pub use notification::{
     RoomNotifications, ShownInNotification,
 };
 pub use outbox::{Effect, EffectTarget, OutboxRow};
-pub use own_webhook::{ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, WebhookVersion};
+pub use own_webhook::{
+    ListedWebhook, OwnDeliveryRow, OwnWebhookRow, OwnWebhooksRow, RefusedReply, WebhookVersion,
+};
 pub use poll::{Ballot, ChosenAnswers, Poll, PollChoice, PollTally, VoteRow};
 pub use presence::{PresenceRow, Status, Visibility};
 pub use read_markers::{ReadMarkers, ThreadCounts, ThreadMarker, UnreadCounts};

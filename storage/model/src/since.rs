@@ -101,7 +101,11 @@ features! {
         /// Edits change buttons and custom data, and a button can work once.
         ChangingButtons,
         /// Each owner of bots has a share of the account-wide webhooks.
-        WebhookShares;
+        WebhookShares,
+        /// An account-wide webhook stores the pause that its receiver has asked for, and its last refused reply.
+        WebhookPauses,
+        /// The audit log keeps the entries of server keys apart, and removes the oldest.
+        BoundedAudit;
 }
 
 impl Since {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::slots::Slot;
 
-/// An operation on an own webhook. A repeat of any of them changes nothing.
+/// An operation on an own webhook. A repeat of any of them changes nothing but a time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OwnWebhookOp {
     /// Make it, or give it another address. One that is off begins anew.
@@ -58,6 +58,24 @@ pub enum OwnWebhookOp {
         /// How far it is now.
         to: OwnDeliveryRow,
     },
+    /// The receiver has asked for a pause, in all rooms. A longer one goes on. From format 12 on.
+    #[serde(rename = "7")]
+    Pause {
+        /// To which the request was sent.
+        version: WebhookVersion,
+        /// How long, from the time of the command.
+        for_ms: u64,
+    },
+    /// A reply was refused for good. From format 12 on.
+    #[serde(rename = "8")]
+    RefuseReply {
+        /// To which the request was sent.
+        version: WebhookVersion,
+        /// The room that the reply was for.
+        room: RoomId,
+        /// The error, for people to read.
+        why: String,
+    },
 }
 
 impl OwnWebhookOp {
@@ -72,7 +90,9 @@ impl OwnWebhookOp {
     /// Approximate size in bytes, beside what every command has.
     pub fn approx_bytes(&self) -> usize {
         match self {
-            Self::Set { address: text, .. } | Self::Fail { why: text, .. } => text.len(),
+            Self::Set { address: text, .. }
+            | Self::Fail { why: text, .. }
+            | Self::RefuseReply { why: text, .. } => text.len(),
             _ => 0,
         }
     }
@@ -108,6 +128,9 @@ mod tests {
         let fail = OwnWebhookOp::Fail { version, why: "w".into(), off_after_ms: 7 };
         check(fail, &format!("81a1349392{bytes}02a17707"));
         check(OwnWebhookOp::Recover(version), &format!("81a13592{bytes}02"));
+        check(OwnWebhookOp::Pause { version, for_ms: 7 }, &format!("81a1379292{bytes}0207"));
+        let refuse = OwnWebhookOp::RefuseReply { version, room: RoomId([1; 16]), why: "w".into() };
+        check(refuse, &format!("81a1389392{bytes}02{bytes}a177"));
         let to = OwnDeliveryRow { webhook: id, done_seq: 4, until_seq: 5 };
         let advance = OwnWebhookOp::Advance { room: RoomId([1; 16]), from: None, to };
         check(advance, &format!("81a13693{bytes}c093{bytes}0405"));

@@ -78,6 +78,14 @@ pub enum SweepOp {
         /// On: it is kept as by [`FileOp::Hold`](super::FileOp::Hold). Off: it lives as long as its message.
         needed: Switch,
     },
+    /// Keep the entries of server keys in the audit log apart and few. Other entries never change. Only from format 12 on.
+    #[serde(rename = "160")]
+    Audit {
+        /// The times and numbers of entries that go to the part of keys; at most [`Self::ROWS_MAX`].
+        moved: Vec<(u64, u64)>,
+        /// Those of entries that are removed from that part; as many at most.
+        removed: Vec<(u64, u64)>,
+    },
 }
 
 /// One step of the deletion of an account.
@@ -125,6 +133,7 @@ impl SweepOp {
             Self::CorrectTimes { keys, .. } => keys.iter().map(|key| key.len() + 2).sum(),
             Self::TimesCorrected | Self::Expire { .. } | Self::ReportedFile { .. } => 0,
             Self::Files { files, .. } => files.len() * size_of::<FileId>(),
+            Self::Audit { moved, removed } => (moved.len() + removed.len()) * size_of::<(u64, u64)>(),
             Self::Account { step, .. } => step.approx_bytes(),
         }
     }

@@ -47,6 +47,7 @@ fn lengths_keep_their_bytes() {
 fn setting_times_right_keeps_its_bytes() {
     check(SweepOp::CorrectTimes { table: 3, keys: vec![Bytes::from_static(&[8])] }, "81a134920391c40108");
     check(SweepOp::TimesCorrected, "a135");
+    check(SweepOp::Audit { moved: vec![(1, 2)], removed: Vec::new() }, "81a3313630929192010290");
 }
 
 #[test]

@@ -87,6 +87,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
             [table::id::OWN_WEBHOOKS, table::id::AUDIT].contains(&table)
                 || (table == table::id::OWN_WEBHOOK && key == owner.key_bytes())
         }
+        Op::Sweep(SweepOp::Audit { .. }) => table == table::id::AUDIT,
         Op::NameIdentity { identity, .. } => table == table::id::IDENTITY && key == identity.0,
         Op::Noticed(_) => table == table::id::SHARD && key == NOTICED_KEY,
         Op::Sweep(SweepOp::TimesCorrected) | Op::OutboxDone(_) | Op::Split(_) | Op::Meta(_) => false,

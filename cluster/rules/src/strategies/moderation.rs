@@ -144,5 +144,6 @@ pub(super) fn sweep() -> impl Strategy<Value = SweepOp> {
         1 => under().prop_map(|under| SweepOp::Done { under }),
         2 => set_right(),
         1 => Just(SweepOp::TimesCorrected),
+        1 => (0..4_u64, 0..4_u64).prop_map(|entry| SweepOp::Audit { moved: vec![entry], removed: vec![(entry.0, 1)] }),
     ]
 }

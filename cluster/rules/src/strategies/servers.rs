@@ -198,6 +198,8 @@ fn webhook_op() -> impl Strategy<Value = OwnWebhookOp> {
         1 => (version(), 0..500_u64)
             .prop_map(|(version, off_after_ms)| OwnWebhookOp::Fail { version, why: "w".into(), off_after_ms }),
         1 => version().prop_map(OwnWebhookOp::Recover),
+        1 => (version(), 0..500_u64).prop_map(|(version, for_ms)| OwnWebhookOp::Pause { version, for_ms }),
+        1 => (version(), room()).prop_map(|(version, room)| OwnWebhookOp::RefuseReply { version, room, why: "w".into() }),
         2 => (room(), prop::option::of(place()), place()).prop_map(|(room, from, to)| OwnWebhookOp::Advance { room, from, to }),
     ]
 }

@@ -5,7 +5,7 @@ use madang_model::id::{ReportId, UserId};
 use madang_model::row::{
     AuditRow, DefaultRoomsRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, table,
 };
-use madang_storage::{Direction, KeyRange, prefix_end};
+use madang_storage::{Direction, KeyRange};
 
 use super::LocalReader;
 use super::local::{odd_key, text_id};
@@ -45,7 +45,8 @@ reads! {
         scope: of_staff(), many_rows: true,
         read: |local| queue(local, *state, *after, *limit);
 
-    /// This shard's part of the audit log, newest first, before `before`.
+    /// This shard's part of the audit log, newest first, before `before`. Its time chooses between the main part and
+    /// [`AuditRow::KEYS_PART`], which exists only from format 12 on.
     pub fn audit(before: Option<AuditPosition>, limit: usize) -> Vec<(AuditPosition, AuditRow)>,
         wire: "5" Audit { before: Option<AuditPosition>, limit: usize } => "5" Audit,
         scope: of_shard(), many_rows: true,
@@ -134,14 +135,23 @@ pub(crate) fn audit(
     before: Option<AuditPosition>,
     limit: usize,
 ) -> Result<Vec<(AuditPosition, AuditRow)>, ClusterError> {
-    let before = before.map(|(at_ms, number)| [at_ms.to_be_bytes(), number.to_be_bytes()].concat());
+    let before = before.unwrap_or((AuditRow::KEYS_PART, 0));
+    audit_between(local, ((before.0 & AuditRow::KEYS_PART, 0), before), Direction::Descending, limit)
+}
+
+/// The entries from `from` on and before `to`.
+pub(crate) fn audit_between(
+    local: &LocalReader,
+    (from, to): (AuditPosition, AuditPosition),
+    direction: Direction,
+    limit: usize,
+) -> Result<Vec<(AuditPosition, AuditRow)>, ClusterError> {
     let whole = local.state().key(table::AUDIT, &[]);
-    let to = match before {
-        Some(before) => [whole.as_slice(), &before].concat(),
-        None => prefix_end(&whole),
+    let key_of = |(at_ms, number): AuditPosition| {
+        [whole.as_slice(), &at_ms.to_be_bytes(), &number.to_be_bytes()].concat()
     };
-    let range = KeyRange { from: whole.clone(), to };
-    local.walk(&range, Direction::Descending, limit, |key, bytes| {
+    let range = KeyRange { from: key_of(from), to: key_of(to) };
+    local.walk(&range, direction, limit, |key, bytes| {
         let key = key.get(whole.len()..).unwrap_or_default();
         let (at_ms, number) = key.split_first_chunk::<8>().ok_or_else(|| odd_key(key))?;
         let number: [u8; 8] = number.try_into().map_err(|_| odd_key(key))?;

@@ -54,14 +54,14 @@ use super::super::server::{
 use super::super::staff::accounts::{
     AccountWithSessions, Accounts, EndSession, FindAccounts, RenewedPassword,
 };
+use super::super::staff::audit::AuditPage;
 use super::super::staff::rooms::{
     AllRooms, DefaultRooms, FindAllRooms, InspectRoom, InspectedRoom, SetDefaultRoom,
 };
 use super::super::staff::suspension::{Suspend, Suspensions, SuspensionsPage};
 use super::super::staff::tunables::{TuneSetting, TunedSettings};
 use super::super::staff::{
-    Appoint, Audit, AuditPage, MakeReport, MoveReport, OfReport, Report, Reported, Reports, ReportsPage,
-    Staff,
+    Appoint, Audit, MakeReport, MoveReport, OfReport, Report, Reported, Reports, ReportsPage, Staff,
 };
 use super::super::web_previews::{GetWebPreview, WebPreview};
 use super::super::webhooks::{

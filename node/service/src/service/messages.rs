@@ -3,6 +3,7 @@
 pub(crate) mod annotations;
 mod buttons;
 pub(crate) mod changes;
+mod custom_retry;
 mod history_page;
 pub(crate) mod live;
 pub(crate) mod mentions;

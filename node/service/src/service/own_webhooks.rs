@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use madang_model::Since;
 use madang_model::id::{LinkId, UserId};
-use madang_model::row::{BotScope, OwnWebhookRow, SigningSecret};
+use madang_model::row::{BotScope, OwnWebhookRow, RefusedReply, SigningSecret};
 use madang_protocol::accounts::Empty;
-use madang_protocol::webhooks::{MyWebhook, SetMyWebhook};
+use madang_protocol::webhooks::{DroppedReply, MyWebhook, SetMyWebhook};
 use madang_rules::command::{Op, OwnWebhookOp, Refusal};
 use madang_supervision::TaskGuard;
 
@@ -90,14 +90,16 @@ impl Service {
     }
 
     async fn view_own_webhook(&self, caller: &Caller) -> Result<MyWebhook, ServiceError> {
-        let Some((OwnWebhookRow { address, created_ms, state, .. }, _)) =
+        let Some((OwnWebhookRow { address, created_ms, state, refused_reply, .. }, _)) =
             current_webhook(&self.0.cluster, &caller.user).await?
         else {
             let why = "there is no webhook: none was set, or the token or key that set it has ended";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::NoWebhook, why });
         };
         let (state, since_ms, why) = responses::receiver_state(state);
-        Ok(MyWebhook { url: address, secret: None, created_ms, state, since_ms, why })
+        let refused_reply =
+            refused_reply.map(|RefusedReply { at_ms, room, why }| DroppedReply { at_ms, room, why });
+        Ok(MyWebhook { url: address, secret: None, created_ms, state, since_ms, why, refused_reply })
     }
 
     async fn change_own_webhook(&self, caller: &Caller, op: OwnWebhookOp) -> Result<(), ServiceError> {

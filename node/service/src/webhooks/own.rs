@@ -23,20 +23,35 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
-use super::{WebhookDelivery, WebhookRequest, WebhooksShared};
+use super::{SHARE_OF_PLACES, WebhookDelivery, WebhookRequest, WebhooksShared};
 use crate::caller::Caller;
 use crate::notifications::PushOutcome;
 use crate::validity::{self, AccountValidity};
-
-/// One webhook has at most this part of a node's requests, so that a slow one does not hold up the others. All bots
-/// together leave as much to the product and to the webhooks of rooms.
-const SHARE_OF_PLACES: usize = 4;
 
 /// Sends requests to own webhooks. The node implements it.
 pub trait OwnWebhookGateway: Send + Sync + 'static {
     /// Sends one request, once, and then the reply in its answer, if there is a `replier`. A reply that may succeed later
     /// counts as a failure of the request.
-    fn post(&self, request: WebhookRequest, replier: Option<WebhookReplier>) -> BoxFuture<'_, PushOutcome>;
+    fn post(
+        &self,
+        request: WebhookRequest,
+        replier: Option<WebhookReplier>,
+    ) -> BoxFuture<'_, OwnWebhookAnswer>;
+}
+
+/// How a request to an own webhook went.
+#[derive(Debug)]
+pub struct OwnWebhookAnswer {
+    /// Whether it was taken. A wait in it holds for all rooms of the webhook.
+    pub outcome: PushOutcome,
+    /// Why its reply was dropped, for people to read.
+    pub refused_reply: Option<String>,
+}
+
+impl From<PushOutcome> for OwnWebhookAnswer {
+    fn from(outcome: PushOutcome) -> Self {
+        Self { outcome, refused_reply: None }
+    }
 }
 
 /// Who sends the reply to a request.
@@ -72,14 +87,7 @@ struct OwnWebhooksShared {
 struct KnownWebhooks {
     /// It has all that were set before this time.
     read_at: Instant,
-    by_owner: BTreeMap<UserId, KnownWebhook>,
-}
-
-#[derive(Clone)]
-struct KnownWebhook {
-    listed: ListedWebhook,
-    /// Its requests that may still begin on this node. Never closed.
-    places: Arc<Semaphore>,
+    by_owner: BTreeMap<UserId, ListedWebhook>,
 }
 
 impl WebhookDelivery {
@@ -106,25 +114,20 @@ impl OwnWebhooksShared {
     async fn list(&self, since: Instant) -> Result<Arc<KnownWebhooks>, ClusterError> {
         let _reading = self.reading.acquire().await;
         let before = self.known.lock().clone();
-        if let Some(known) = before.as_ref().filter(|known| known.read_at >= since) {
-            return Ok(Arc::clone(known));
+        if let Some(known) = before.filter(|known| known.read_at >= since) {
+            return Ok(known);
         }
         let (cluster, read_at) = (self.cluster(), Instant::now());
         let list = validity::current(cluster, cluster.slots().staff_shard()).await?.own_webhooks().await?;
-        let places_max = self.webhooks.options.requests_max.div_ceil(SHARE_OF_PLACES);
-        let posted = list.webhooks.into_iter().filter(|listed| listed.posting == Switch::On).map(|listed| {
-            let kept = before.as_ref().and_then(|before| before.by_owner.get(&listed.owner));
-            let places =
-                kept.map_or_else(|| Arc::new(Semaphore::new(places_max)), |kept| Arc::clone(&kept.places));
-            (listed.owner.clone(), KnownWebhook { listed, places })
-        });
+        let posted = list.webhooks.into_iter().filter(|listed| listed.posting == Switch::On);
+        let posted = posted.map(|listed| (listed.owner.clone(), listed));
         let known = Arc::new(KnownWebhooks { read_at, by_owner: posted.collect() });
         *self.known.lock() = Some(Arc::clone(&known));
         Ok(known)
     }
 
     /// An owner's webhook in the newest list that was read.
-    fn known(&self, owner: &UserId) -> Option<KnownWebhook> {
+    fn known(&self, owner: &UserId) -> Option<ListedWebhook> {
         self.known.lock().as_ref()?.by_owner.get(owner).cloned()
     }
 }

@@ -126,7 +126,11 @@ impl WebhookReceiver {
         from: DeliveredUpTo,
     ) -> Result<NextStep, ClusterError> {
         // Before the events are read: those who wait for a place hold none.
-        let place = shared.place().await;
+        let share = match self.maker(reader).await? {
+            Some(maker) => shared.shares.place(&maker).await,
+            None => None,
+        };
+        let place = (share, shared.place().await);
         let mut events = between(reader, &self.room, from).await?;
         events.retain(|event| concerns(event, row, self.webhook));
         let now = reader.webhook_target(&self.room, &self.webhook).await?;
@@ -168,7 +172,7 @@ impl WebhookReceiver {
             return Ok(if next.is_some() { NextStep::Now } else { NextStep::EventsOrChange });
         };
         self.propose(shared, WebhookOp::Fail { webhook: self.webhook, why, off_after_ms }).await?;
-        let pause = pause_after(self.failures).max(wait);
+        let pause = with_jitter(pause_after(self.failures).max(wait), self.room);
         self.failures = self.failures.saturating_add(1);
         self.again_at = Instant::now() + pause;
         Ok(NextStep::Pause(FIRST_PAUSE))
@@ -180,15 +184,19 @@ impl WebhookReceiver {
         if is_here { Ok(()) } else { Err(ClusterError::just_split()) }
     }
 
+    /// Who made the webhook; `None`: it was deleted.
+    async fn maker(&self, reader: &ShardReader) -> Result<Option<UserId>, ClusterError> {
+        let webhooks = reader.webhooks(&self.room).await?.webhooks;
+        Ok(webhooks.into_iter().find(|known| known.id == self.webhook).map(|known| known.by))
+    }
+
     /// A receiver hears a room only as long as its maker can read it.
     async fn why_it_cannot_hear(
         &self,
         shared: &WebhooksShared,
         reader: &ShardReader,
     ) -> Result<Option<&'static str>, ClusterError> {
-        let webhooks = reader.webhooks(&self.room).await?.webhooks;
-        let Some(maker) = webhooks.into_iter().find(|known| known.id == self.webhook).map(|known| known.by)
-        else {
+        let Some(maker) = self.maker(reader).await? else {
             return Ok(Some("it was deleted"));
         };
         if reader.member(&self.room, &maker).await?.is_none_or(|row| row.state != MemberState::Joined) {
@@ -277,6 +285,12 @@ pub(super) fn pause_after(failures: u32) -> Duration {
     FIRST_PAUSE.saturating_mul(1 << failures.min(16)).min(PAUSE_MAX)
 }
 
+/// A pause that is up to an eighth longer, so that rooms that have failed together do not come back together. The end of a
+/// room's id is random.
+pub(super) fn with_jitter(pause: Duration, RoomId([.., random]): RoomId) -> Duration {
+    pause.saturating_add(pause / 2_048 * u32::from(random))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -286,5 +300,11 @@ mod tests {
         let seconds: Vec<u64> = (0..12).map(|failures| pause_after(failures).as_secs()).collect();
         assert_eq!(seconds, [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600, 600]);
         assert_eq!(pause_after(u32::MAX), PAUSE_MAX);
+    }
+
+    #[test]
+    fn jitter_only_lengthens_a_pause() {
+        let pause = |byte| with_jitter(Duration::from_millis(2_048), RoomId([byte; 16])).as_millis();
+        assert_eq!([0, 100, 255].map(pause), [2_048, 2_148, 2_303]);
     }
 }

@@ -28,7 +28,7 @@ section! {
         /// How long the moderation hook may take to respond.
         hook_timeout_ms: u64 = 1_000, number("milliseconds", 10, 60_000), Restart;
         /// The maximum number of concurrent requests to the moderation hook. Further ones wait for up to
-        /// `hook_timeout_ms`.
+        /// `hook_timeout_ms`. One user may have half of them.
         hook_concurrency_max: usize = 64, number("requests", 1, 10_000), Restart;
         /// What happens to a message if the moderation hook does not respond. `open` accepts it, and `closed` refuses
         /// it as unavailable.

@@ -4,7 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{ReceiverState, Row, SigningSecret, Switch};
-use crate::id::{LinkId, SessionId, UserId};
+use crate::id::{LinkId, RoomId, SessionId, UserId};
+use crate::serialize_row;
 
 /// Who has an own webhook. In the staff shard; the leaders of all shards read it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +42,7 @@ pub struct WebhookVersion {
 }
 
 /// The own webhook of a bot or of the product. In the staff shard.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct OwnWebhookRow {
     /// Which it is.
     pub version: WebhookVersion,
@@ -55,9 +56,43 @@ pub struct OwnWebhookRow {
     pub created_ms: u64,
     /// Whether it works.
     pub state: ReceiverState,
+    /// When the receiver last asked for a pause, and until when, milliseconds since the epoch. From format 12 on.
+    #[serde(default)]
+    pub pause: Option<(u64, u64)>,
+    /// The last reply that was dropped. From format 12 on.
+    #[serde(default)]
+    pub refused_reply: Option<RefusedReply>,
 }
 
+serialize_row! { OwnWebhookRow {
+    version, session, address, secret, created_ms, state;
+    pause if pause.is_some(),
+    refused_reply if refused_reply.is_some(),
+} }
+
 impl Row for OwnWebhookRow {}
+
+impl OwnWebhookRow {
+    /// How long the pause still lasts. One that begins further in the future than it is long was stored while the clock was
+    /// ahead, and is over.
+    pub fn paused_for_ms(&self, now_ms: u64) -> u64 {
+        let holds = |(since_ms, until_ms): &(u64, u64)| {
+            since_ms.saturating_sub(now_ms) <= until_ms.saturating_sub(*since_ms)
+        };
+        self.pause.filter(holds).map_or(0, |(_, until_ms)| until_ms.saturating_sub(now_ms))
+    }
+}
+
+/// A reply of an own webhook that was refused for good.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefusedReply {
+    /// When, milliseconds since the epoch.
+    pub at_ms: u64,
+    /// The room that it was for.
+    pub room: RoomId,
+    /// The error, for people to read.
+    pub why: String,
+}
 
 /// How far an own webhook is in one room's log. In the room's shard, from the first request about the room on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,7 +131,14 @@ mod tests {
             secret: SigningSecret([9; 32]),
             created_ms: 3,
             state: ReceiverState::Working,
+            pause: None,
+            refused_reply: None,
         };
+        let refused_reply = Some(RefusedReply { at_ms: 6, room: RoomId([1; 16]), why: "w".into() });
+        check(
+            OwnWebhookRow { pause: Some((4, 5)), refused_reply, ..row.clone() },
+            &format!("9892{bytes}02{bytes}a161c420{}03a1319204059306{bytes}a177", "09".repeat(32)),
+        );
         check(row, &format!("9692{bytes}02{bytes}a161c420{}03a131", "09".repeat(32)));
         check(OwnDeliveryRow { webhook: id, done_seq: 4, until_seq: 5 }, &format!("93{bytes}0405"));
     }

@@ -160,6 +160,35 @@ pub struct AuditRow {
 
 impl Row for AuditRow {}
 
+impl AuditRow {
+    /// Set in the time of an entry's key once it was moved to the part of the log that has only entries of server keys. Each
+    /// entry is first written to the main part. From format 12 on.
+    pub const KEYS_PART: u64 = 1 << 63;
+
+    /// Whether a server key has acted. Creating and revoking a key are acts of an operator.
+    pub fn is_of_key(&self) -> bool {
+        self.by.is_server()
+    }
+
+    /// Whether the user has acted, or is the one whom the action concerns.
+    pub fn names(&self, wanted: &UserId) -> bool {
+        let concerned = match &self.act {
+            AuditAction::Appointed { user, .. }
+            | AuditAction::Suspended { user, .. }
+            | AuditAction::Restored { user }
+            | AuditAction::AccountDeleted { user }
+            | AuditAction::SessionEnded { user }
+            | AuditAction::PasswordRenewed { user }
+            | AuditAction::Readmitted { user } => Some(user),
+            AuditAction::Room { user, .. } | AuditAction::Server { user, .. } => user.as_ref(),
+            AuditAction::Report { .. }
+            | AuditAction::Invited { .. }
+            | AuditAction::InvitationRevoked { .. } => None,
+        };
+        self.by == *wanted || concerned == Some(wanted)
+    }
+}
+
 /// The audited actions. The serde name is the number on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AuditAction {

@@ -25,7 +25,7 @@ tables! {
     /// The applied raft position, the membership, counters, and the state of META.
     SHARD = 1: &[u8] => TypeByKey, slot: Group;
     OUTBOX = 10: u64 => OutboxRow, slot: Group;
-    /// By time and number.
+    /// By time and number. The entries of server keys are moved to [`AuditRow::KEYS_PART`].
     AUDIT = 48: (u64, u64) => AuditRow, slot: Group;
 
     // Rooms and their messages. A number after the room is a seq.

@@ -189,7 +189,8 @@ impl Service {
     pub async fn me(&self, caller: &Caller, _: Empty) -> Result<Profile, ServiceError> {
         let profile = responses::profile(self.readers().profile(&caller.user).await?);
         let without_password = !profile.bot && !self.has_password(caller).await?;
-        Ok(Profile { without_password, may: self.permissions(&caller.user).await?, ..profile })
+        let subject = self.subject_of(&caller.user).await?;
+        Ok(Profile { without_password, subject, may: self.permissions(&caller.user).await?, ..profile })
     }
 
     async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {

@@ -10,8 +10,9 @@ use madang_model::id::{Cid, Emoji, RoomId, UserId};
 use madang_model::row::{AutomaticAuthor, ChosenAnswers, Content, Extra, InThread, LiveState};
 use madang_protocol::messages::{History, Page, Sent};
 use madang_protocol::{Operation, messages as json};
-use madang_rules::command::{Repeat, Reply, RoomOp, StandsIn};
+use madang_rules::command::{Refusal, Repeat, Reply, RoomOp, StandsIn};
 
+use super::custom_retry::CustomRetry;
 use super::history_page;
 use crate::service::caller::Caller;
 use crate::service::readers::ShardReaders;
@@ -76,12 +77,17 @@ pub(crate) struct OwnReaction {
 
 /// A submitted command. Its order among the caller's other commands is fixed; the answer comes later.
 #[must_use = "only the answer tells whether the message was stored"]
-pub struct PendingCommand(OrderedCommand);
+pub struct PendingCommand(OrderedCommand, Option<Box<CustomRetry>>);
 
 impl PendingCommand {
     /// Waits for the answer: the message is on stable storage, or an error.
     pub async fn sent(self) -> Result<Sent, ServiceError> {
-        sent_response("send", self.0.answered().await??)
+        let Self(command, retry) = self;
+        let reply = match (command.answered().await?, retry) {
+            (Err(Refusal::CidConflict), Some(retry)) => Box::pin(retry.answer()).await?,
+            (outcome, _) => outcome?,
+        };
+        sent_response("send", reply)
     }
 }
 
@@ -145,7 +151,12 @@ impl Service {
         room: RoomId,
         message: NewMessage,
     ) -> PendingCommand {
-        PendingCommand(self.0.rooms.submit_in_order(room, user, self.send_op(message)))
+        self.submit_op(user, room, self.send_op(message))
+    }
+
+    fn submit_op(&self, user: &UserId, room: RoomId, op: RoomOp) -> PendingCommand {
+        let retry = CustomRetry::of(self, room, user, &op);
+        PendingCommand(self.0.rooms.submit_in_order(room, user, op), retry)
     }
 
     fn send_op(&self, message: NewMessage) -> RoomOp {
@@ -166,7 +177,7 @@ impl Service {
 
     /// Submits a command that is answered with its position in the room's log.
     pub(crate) fn submit_command(&self, caller: &Caller, room: RoomId, op: RoomOp) -> PendingCommand {
-        PendingCommand(self.0.rooms.submit_in_order(room, &caller.user, caller.command(op)))
+        self.submit_op(&caller.user, room, caller.command(op))
     }
 
     /// The current limit for a message's text. It is never above what every other node accepts.

@@ -1,26 +1,24 @@
-//! Reports, the staff that handles them, and the audit log.
+//! Reports, and the staff that handles them.
 
 use std::borrow::Cow;
 
-use madang_cluster::{AuditPosition, LogPage, ReportPosition};
+use madang_cluster::{LogPage, ReportPosition};
 use madang_model::Since;
-use madang_model::id::{ReportId, RoomId, ShardId, UserId};
+use madang_model::id::{ReportId, RoomId, UserId};
 use madang_model::row::{
-    AuditRow, Content, EventBody, Extra, MediaPlace, MemberState, NotificationReason, NotificationSubject,
-    ReportQuote, ReportRow, ReportState, ReportTarget, StaffRole,
+    Content, EventBody, Extra, MediaPlace, MemberState, NotificationReason, NotificationSubject, ReportQuote,
+    ReportRow, ReportState, ReportTarget, StaffRole,
 };
 use madang_protocol::accounts::Empty;
 use madang_protocol::fields::Note;
 use madang_protocol::staff::{
-    Appoint, Audit, AuditEntry, AuditPage, MakeReport, MoveReport, OfReport, Report, Reported, Reports,
-    ReportsPage, Staff, StaffMember,
+    Appoint, MakeReport, MoveReport, OfReport, Report, Reported, Reports, ReportsPage, Staff, StaffMember,
 };
 use madang_protocol::{Operation, staff as json};
 use madang_rules::command::{Authority, Op, Refusal, Reply, StaffOp, StaffRoomOp};
 use sha2::{Digest, Sha256};
 
 use crate::service::caller::Caller;
-use crate::service::page_cursor::AuditCursor;
 use crate::service::{Service, ServiceError, json_size, page_cursor};
 use crate::splits;
 
@@ -156,34 +154,6 @@ impl Service {
         self.change_staff(caller, StaffOp::Appoint { user, role }).await
     }
 
-    /// The audit log of the whole cluster, newest first. Only for the staff.
-    pub async fn audit(&self, caller: &Caller, request: AuditPage) -> Result<Audit, ServiceError> {
-        let limit = Operation::Audit.page_items(request.limit);
-        let before = page_cursor::parse::<AuditCursor>(request.next.as_deref())?;
-        self.check_staff(caller).await?;
-        let readers = &self.readers();
-        let of_shard = |shard: ShardId| async move {
-            let before = before.map(|before| before_in(shard, before));
-            let rows = readers.of(shard).await?.audit(before, limit + 1).await?;
-            Ok(rows.into_iter().map(|(at, row)| (at.0, shard.0, at.1, row)).collect::<Vec<_>>())
-        };
-        let mut found: Vec<_> = readers.of_each_shard(of_shard).await?.into_iter().flatten().collect();
-        found.sort_unstable_by_key(|(at_ms, shard, number, _)| std::cmp::Reverse((*at_ms, *shard, *number)));
-        let next = page_cursor::cut(&mut found, limit, |&(at_ms, shard, number, _)| AuditCursor {
-            at_ms,
-            shard,
-            number,
-        });
-        let entries = found
-            .into_iter()
-            .map(|(at_ms, _, _, AuditRow { by, act })| AuditEntry { at_ms, by, act: act.into() })
-            .collect();
-        let (stale, partial) = readers.stale_and_partial();
-        Ok(Audit { entries, next, stale, partial })
-    }
-}
-
-impl Service {
     pub(crate) async fn staff_reader(&self) -> Result<madang_cluster::ShardReader, ServiceError> {
         Ok(self.0.cluster.reader(self.0.cluster.slots().staff_shard()).await?)
     }
@@ -300,16 +270,6 @@ impl Service {
     }
 }
 
-/// The position in a shard's audit log of the entries behind `cursor`.
-fn before_in(shard: ShardId, cursor: AuditCursor) -> AuditPosition {
-    match shard.0.cmp(&cursor.shard) {
-        std::cmp::Ordering::Equal => (cursor.at_ms, cursor.number),
-        // Within one millisecond, the greater shard comes first.
-        std::cmp::Ordering::Less => (cursor.at_ms.saturating_add(1), 0),
-        std::cmp::Ordering::Greater => (cursor.at_ms, 0),
-    }
-}
-
 /// The id of a report: the first half of a hash over reporter and target, so that a repeated report is the
 /// same.
 fn report_id(by: &UserId, target: &ReportTarget) -> ReportId {
@@ -364,14 +324,6 @@ fn cut(text: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn pages_of_the_audit_log_meet_without_gap_or_repeat() {
-        let cursor = AuditCursor { at_ms: 5, shard: 1, number: 7 };
-        assert_eq!(before_in(ShardId(1), cursor), (5, 7));
-        assert_eq!(before_in(ShardId(0), cursor), (6, 0));
-        assert_eq!(before_in(ShardId(2), cursor), (5, 0));
-    }
 
     #[test]
     fn one_report_for_each_reporter_and_target() {

@@ -1,6 +1,7 @@
 //! The rooms of a shard that may have events for own webhooks, and when each has its turn. Pure.
 //!
-//! Invariant: a webhook has at most one turn at a time in a room. A room that fails holds up no other.
+//! Invariant: a webhook has at most one turn at a time in a room. A room that fails holds up no other, unless the receiver
+//! asks for a pause. Then no turn begins until it is over, and after it one at a time: each success allows one more.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -9,7 +10,7 @@ use madang_actors::options::shard_share;
 use madang_model::id::{RoomId, UserId};
 use tokio::time::Instant;
 
-use crate::webhooks::receiver::{CLUSTER_AGAIN_AFTER, pause_after};
+use crate::webhooks::receiver::{CLUSTER_AGAIN_AFTER, pause_after, with_jitter};
 
 /// The rooms in which one webhook has a turn at the same time. Each shard has its [`shard_share`].
 const ROOMS_AT_ONCE: usize = 256;
@@ -23,8 +24,10 @@ pub(super) enum WebhookTurnEnd {
     Planned,
     /// A request was taken; more may wait.
     Taken,
-    /// A request failed, and the receiver has asked to wait so long.
+    /// A request failed, and the receiver has asked to wait so long, in all rooms.
     Failed(Duration),
+    /// Nothing was sent: an earlier pause, perhaps of another shard, lasts so long.
+    Paused(Duration),
     /// The owner is suspended.
     Held,
     /// The cluster could not be asked, or its answer may be outdated.
@@ -42,6 +45,16 @@ struct OwnerBacklog {
     rooms: BTreeMap<RoomId, WaitingRoom>,
     /// The rooms that have no turn now, by when it comes.
     due: BTreeSet<(Instant, RoomId)>,
+    /// `None`: the receiver has asked for no pause.
+    throttle: Option<WebhookThrottle>,
+}
+
+#[derive(Clone, Copy)]
+struct WebhookThrottle {
+    /// No turn begins before.
+    until: Instant,
+    /// The turns that may run at the same time.
+    at_once: usize,
 }
 
 #[derive(Clone, Copy)]
@@ -88,6 +101,7 @@ impl WebhookBacklog {
     /// Ends all pauses of a webhook: it has a new address.
     pub(super) fn hurry(&mut self, owner: &UserId, now: Instant) {
         if let Some(backlog) = self.owners.get_mut(owner) {
+            backlog.throttle = None;
             backlog.hurry(now);
         }
     }
@@ -112,7 +126,7 @@ impl WebhookBacklog {
     pub(super) fn end(&mut self, owner: &UserId, room: RoomId, end: WebhookTurnEnd, now: Instant) {
         let Some(backlog) = self.owners.get_mut(owner) else { return };
         let Some(WaitingRoom { failures, turn }) = backlog.rooms.remove(&room) else { return };
-        let (more, pause) = (failures.saturating_add(1), pause_after(failures));
+        let (more, pause) = (failures.saturating_add(1), with_jitter(pause_after(failures), room));
         match (end, turn) {
             (WebhookTurnEnd::Idle, TurnState::Running) => {}
             (WebhookTurnEnd::Idle | WebhookTurnEnd::Planned, _)
@@ -124,10 +138,20 @@ impl WebhookBacklog {
                     // The receiver is back.
                     backlog.hurry(now);
                 }
+                if let Some(throttle) = backlog.throttle.as_mut().filter(|throttle| throttle.until <= now) {
+                    throttle.at_once = throttle.at_once.saturating_add(1);
+                }
                 backlog.put(room, 0, TurnState::Due(now));
             }
             (WebhookTurnEnd::Failed(wait), _) => {
-                backlog.put(room, more, TurnState::Due(now + pause.max(wait)))
+                if !wait.is_zero() {
+                    backlog.pause(now + with_jitter(wait, room));
+                }
+                backlog.put(room, more, TurnState::Due(now + pause));
+            }
+            (WebhookTurnEnd::Paused(wait), _) => {
+                backlog.pause(now + wait);
+                backlog.put(room, failures, TurnState::Due(now));
             }
             (WebhookTurnEnd::Held, _) => backlog.put(room, more, TurnState::Held(now + pause)),
             (WebhookTurnEnd::Broken, _) => {
@@ -143,7 +167,18 @@ impl WebhookBacklog {
 impl OwnerBacklog {
     /// The room whose turn is next, if one more may run.
     fn next(&self, rooms_at_once: usize) -> Option<(Instant, RoomId)> {
-        self.due.first().copied().filter(|_| self.rooms.len() < self.due.len() + rooms_at_once)
+        let (at, room) = *self.due.first()?;
+        let (at, at_once) = match self.throttle {
+            Some(WebhookThrottle { until, at_once }) => (at.max(until), at_once.min(rooms_at_once)),
+            None => (at, rooms_at_once),
+        };
+        (self.rooms.len() < self.due.len() + at_once).then_some((at, room))
+    }
+
+    /// A longer pause goes on.
+    fn pause(&mut self, until: Instant) {
+        let until = self.throttle.map_or(until, |before| before.until.max(until));
+        self.throttle = Some(WebhookThrottle { until, at_once: 1 });
     }
 
     fn failures(&self, room: RoomId) -> u32 {
@@ -176,7 +211,10 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     fn room(number: u8) -> RoomId {
-        RoomId([number; 16])
+        let mut id = [number; 16];
+        // Without jitter.
+        id[15] = 0;
+        RoomId(id)
     }
 
     fn begun(backlog: &mut WebhookBacklog, now: Instant) -> Vec<u8> {
@@ -214,11 +252,28 @@ mod tests {
     }
 
     #[test]
+    fn a_pause_that_was_asked_for_holds_in_all_rooms_and_then_the_rate_grows_with_each_success() {
+        let (mut backlog, bot, now) = (WebhookBacklog::new(8), user("helper"), Instant::now());
+        (1..=3).for_each(|number| backlog.wake(&bot, room(number), now));
+        assert_eq!(begun(&mut backlog, now), [1, 2, 3]);
+        backlog.end(&bot, room(1), WebhookTurnEnd::Failed(5 * SECOND), now);
+        backlog.end(&bot, room(2), WebhookTurnEnd::Paused(SECOND), now);
+        backlog.end(&bot, room(3), WebhookTurnEnd::Taken, now);
+        backlog.wake(&bot, room(4), now);
+        backlog.wake(&user("other"), room(9), now);
+        assert_eq!(begun(&mut backlog, now + 4 * SECOND), [9]);
+        let over = now + 5 * SECOND;
+        assert_eq!((backlog.next_at(), begun(&mut backlog, over)), (Some(over), vec![2]));
+        backlog.end(&bot, room(2), WebhookTurnEnd::Taken, over);
+        assert_eq!(begun(&mut backlog, over), [3, 4]);
+    }
+
+    #[test]
     fn events_end_the_pause_of_a_suspension_and_a_success_those_of_failures() {
         let (mut backlog, bot, now) = (WebhookBacklog::new(8), user("helper"), Instant::now());
         let ends = [
             WebhookTurnEnd::Failed(Duration::ZERO),
-            WebhookTurnEnd::Failed(60 * SECOND),
+            WebhookTurnEnd::Failed(Duration::ZERO),
             WebhookTurnEnd::Held,
         ];
         for (number, end) in (1..=3).zip(ends) {
@@ -229,7 +284,8 @@ mod tests {
         }
         assert_eq!(begun(&mut backlog, now), [3]);
         assert_eq!(backlog.next_at(), Some(now + SECOND));
-        assert_eq!(begun(&mut backlog, now + SECOND), [1]);
+        assert_eq!(begun(&mut backlog, now + SECOND), [1, 2]);
+        backlog.end(&bot, room(2), WebhookTurnEnd::Failed(Duration::ZERO), now + SECOND);
         backlog.end(&bot, room(1), WebhookTurnEnd::Taken, now + SECOND);
         assert_eq!(begun(&mut backlog, now + SECOND), [1, 2]);
     }

@@ -191,7 +191,7 @@ fn owners(list: &KnownWebhooks) -> Vec<UserId> {
 
 /// Whose webhooks are new in `newer`, or were set again.
 fn set_since(newer: &KnownWebhooks, older: &KnownWebhooks) -> Vec<UserId> {
-    let version = |list: &KnownWebhooks, owner: &UserId| list.by_owner.get(owner).map(|it| it.listed.version);
+    let version = |list: &KnownWebhooks, owner: &UserId| list.by_owner.get(owner).map(|it| it.version);
     newer.by_owner.keys().filter(|owner| version(newer, owner) != version(older, owner)).cloned().collect()
 }
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use madang_cluster::{ClusterError, LogPage, ShardReader};
+use madang_cluster::{Cluster, ClusterError, LogPage, ShardReader};
 use madang_model::id::{RoomId, UserId};
-use madang_model::row::{AutomaticAuthor, EventBody, ListedWebhook};
+use madang_model::row::{AutomaticAuthor, EventBody, ListedWebhook, MemberState};
 use madang_rules::command::DeliveredUpTo;
 use madang_rules::event::RoomEvent;
 
@@ -80,19 +80,18 @@ pub(super) async fn beginning(
 /// What the next request behind `done_seq` covers, without the events before it that the webhook does not hear. It is empty
 /// if nothing waits.
 pub(super) async fn next_request(
-    reader: &ShardReader,
+    (cluster, reader): (&Cluster, &ShardReader),
     (room, owner): (&RoomId, &UserId),
     done_seq: u64,
 ) -> Result<DeliveredUpTo, ClusterError> {
-    let mut search = RequestSearch::behind(done_seq);
-    while search.goes_on() {
-        let page = reader.events(room, LogPage::After(search.read_seq), EVENTS_MAX, BYTES_MAX).await?;
-        if page.events.is_empty() {
-            break;
-        }
-        search.look_at(&page.events, owner);
+    let search = RequestSearch::behind(done_seq).run(reader, room, owner).await?;
+    if !search.is_outside {
+        return Ok(search.found);
     }
-    Ok(search.found)
+    // An import brings a bot back without an event. Only the bot's own list of rooms tells when.
+    let listed = cluster.reader_of_user(owner).await?.user_room(owner, room).await?;
+    let entered_seq = listed.filter(|row| row.state == Some(MemberState::Joined)).map(|row| row.room_seq);
+    Ok(RequestSearch { entered_seq, ..RequestSearch::behind(done_seq) }.run(reader, room, owner).await?.found)
 }
 
 fn is_joining(event: &RoomEvent, owner: &UserId) -> bool {
@@ -107,12 +106,30 @@ struct RequestSearch {
     is_outside: bool,
     /// Retention has removed events, perhaps the one by which the bot went. Then its joining is still to come.
     has_gap: bool,
+    /// The bot is known to be inside right after this seq.
+    entered_seq: Option<u64>,
 }
 
 impl RequestSearch {
     fn behind(seq: u64) -> Self {
         let found = DeliveredUpTo { done_seq: seq, until_seq: seq };
-        Self { found, read_seq: seq, is_outside: false, has_gap: false }
+        Self { found, read_seq: seq, is_outside: false, has_gap: false, entered_seq: None }
+    }
+
+    async fn run(
+        mut self,
+        reader: &ShardReader,
+        room: &RoomId,
+        owner: &UserId,
+    ) -> Result<Self, ClusterError> {
+        while self.goes_on() {
+            let page = reader.events(room, LogPage::After(self.read_seq), EVENTS_MAX, BYTES_MAX).await?;
+            if page.events.is_empty() {
+                break;
+            }
+            self.look_at(&page.events, owner);
+        }
+        Ok(self)
     }
 
     fn goes_on(&self) -> bool {
@@ -139,6 +156,9 @@ impl RequestSearch {
 
     fn choose(&mut self, events: &[Arc<RoomEvent>], owner: &UserId) {
         for event in events {
+            if let Some(seq) = self.entered_seq.filter(|seq| self.is_outside && seq + 1 == event.seq) {
+                (self.found, self.is_outside) = (DeliveredUpTo { done_seq: seq, until_seq: seq }, false);
+            }
             let is_empty = self.is_empty();
             let passed = DeliveredUpTo { done_seq: event.seq, until_seq: event.seq };
             if self.is_outside {
@@ -178,15 +198,17 @@ mod tests {
     }
 
     /// `m`: a person writes; `b`: the bot writes; `k`: it is kicked; `j`: it joins; `-`: removed by retention.
+    /// `i`: an import brings it back after a person has written.
     fn found(log: &str, page_events: usize) -> (u64, u64) {
         let left = log.chars().zip(1_u64..).filter(|(letter, _)| *letter != '-');
         let events = left.map(|(letter, seq)| match letter {
-            'm' => event(seq, user("minji"), message(None)),
+            'm' | 'i' => event(seq, user("minji"), message(None)),
             'b' => event(seq, user("helper"), message(Some(AutomaticAuthor::Bot))),
             'k' => event(seq, user("minji"), EventBody::Kicked { target: user("helper") }),
             _ => event(seq, user("helper"), EventBody::Joined),
         });
         let mut search = RequestSearch::behind(0);
+        search.entered_seq = log.find('i').map(|at| at as u64 + 1);
         let events: Vec<_> = events.collect();
         for page in events.chunks(page_events) {
             if search.goes_on() {
@@ -205,6 +227,8 @@ mod tests {
             ("bkmm", (1, 1)),
             ("kmmjm", (4, 5)),
             ("kmjkmj", (6, 6)),
+            ("kmimm", (3, 5)),
+            ("kikm", (2, 2)),
         ] {
             assert_eq!(found(log, EVENTS_MAX), expected, "{log}");
         }

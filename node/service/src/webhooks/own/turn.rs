@@ -2,19 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use madang_cluster::{ClusterError, ShardReader};
+use madang_model::Since;
 use madang_model::id::{Cid, RoomId, ShardId, UserId};
-use madang_model::row::{MemberState, OwnDeliveryRow, OwnWebhookRow, ReceiverState, RoomLife};
+use madang_model::row::{ListedWebhook, MemberState, OwnDeliveryRow, OwnWebhookRow, ReceiverState, RoomLife};
 use madang_rules::command::{DeliveredUpTo, OwnWebhookOp};
 use madang_rules::event::RoomEvent;
 
 use super::backlog::WebhookTurnEnd;
-use super::{
-    KnownWebhook, OwnWebhooksShared, OwnerValidity, WebhookReplier, current_webhook, hearing, propose,
-};
+use super::{OwnWebhooksShared, OwnerValidity, WebhookReplier, current_webhook, hearing, propose};
 use crate::validity;
-use crate::webhooks::receiver::between;
+use crate::webhooks::receiver::{between, with_jitter};
 use crate::webhooks::{ProductNames, RequestFailure, WebhookRequest};
 
 /// After so many events that a webhook does not hear, its position is stored without a request.
@@ -40,19 +40,21 @@ struct WebhookTurn<'t> {
     shard: ShardId,
     owner: &'t UserId,
     room: RoomId,
-    webhook: KnownWebhook,
+    webhook: ListedWebhook,
 }
 
 impl WebhookTurn<'_> {
     async fn take(&self) -> Result<WebhookTurnEnd, ClusterError> {
         let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
         let stored = reader.own_delivery(&self.room, self.owner).await?;
-        let done_seq = match stored.filter(|row| row.webhook == self.webhook.listed.version.id) {
+        let done_seq = match stored.filter(|row| row.webhook == self.webhook.version.id) {
             Some(row) if row.until_seq > row.done_seq => return self.deliver(&reader, row).await,
             Some(row) => row.done_seq,
-            None => hearing::beginning(&reader, &self.room, &self.webhook.listed).await?,
+            None => hearing::beginning(&reader, &self.room, &self.webhook).await?,
         };
-        let next = hearing::next_request(&reader, (&self.room, self.owner), done_seq).await?;
+        let next =
+            hearing::next_request((self.shared.cluster(), &reader), (&self.room, self.owner), done_seq)
+                .await?;
         if next.until_seq == next.done_seq && next.done_seq < done_seq + PASSED_MAX {
             return Ok(WebhookTurnEnd::Idle);
         }
@@ -87,7 +89,8 @@ impl WebhookTurn<'_> {
     ) -> Result<WebhookTurnEnd, ClusterError> {
         let (room, webhooks) = (self.room, &self.shared.webhooks);
         // Before the events are read: those who wait for a place hold none.
-        let own = self.webhook.places.acquire().await;
+        let person = self.webhook.bot_owner.as_ref().filter(|owner| !owner.is_server());
+        let own = webhooks.shares.place(person.unwrap_or(self.owner)).await;
         let of_bots =
             if self.owner.is_server() { None } else { Some(self.shared.places_of_bots.acquire().await) };
         let places = (own, of_bots, webhooks.place().await);
@@ -106,6 +109,10 @@ impl WebhookTurn<'_> {
             // It may have been set with another key just before this one ended. The next list tells.
             None => return Ok(WebhookTurnEnd::Broken),
         };
+        let paused_for_ms = row.paused_for_ms(self.shared.cluster().now_ms());
+        if paused_for_ms > 0 {
+            return Ok(WebhookTurnEnd::Paused(with_jitter(Duration::from_millis(paused_for_ms), room)));
+        }
         let Some(reader) = self.reader_if_it_hears().await? else { return Ok(WebhookTurnEnd::Idle) };
         // Retention may have removed them all.
         if !events.is_empty() {
@@ -115,9 +122,13 @@ impl WebhookTurn<'_> {
             let (address, id) = (row.address.clone(), format!("{webhook}-{room}-{first_seq}"));
             let request = WebhookRequest { address, secret: row.secret, id, webhook, room, events, product };
             let replier = cid.map(|cid| WebhookReplier { caller, cid });
-            let outcome = webhooks.judge(self.shared.gateway.post(request, replier).await);
+            let answer = self.shared.gateway.post(request, replier).await;
+            let outcome = webhooks.judge(answer.outcome);
             drop(places);
             let wait = outcome.as_ref().err().map(|failure| failure.wait);
+            if let Err(error) = self.note(&row, wait.unwrap_or_default(), answer.refused_reply).await {
+                tracing::debug!(%error, "a pause or a refused reply of an own webhook is not stored");
+            }
             if let Err(error) = self.report(&row, outcome).await {
                 tracing::debug!(%error, "the state of an own webhook is stored with its next request");
             }
@@ -125,7 +136,8 @@ impl WebhookTurn<'_> {
                 return Ok(WebhookTurnEnd::Failed(wait));
             }
         }
-        let next = hearing::next_request(&reader, (&room, self.owner), until_seq).await?;
+        let next =
+            hearing::next_request((self.shared.cluster(), &reader), (&room, self.owner), until_seq).await?;
         self.advance(Some(from), next).await?;
         Ok(WebhookTurnEnd::Taken)
     }
@@ -146,6 +158,25 @@ impl WebhookTurn<'_> {
             subjects.extend(link.and_then(|link| link.subject).map(|subject| (user, subject)));
         }
         Ok(ProductNames { room: reader.server_room(&self.room).await?.unwrap_or_default(), subjects })
+    }
+
+    /// Stores a pause, for the other shards and for later leaders, or a refused reply, for the webhook's owner.
+    async fn note(
+        &self,
+        row: &OwnWebhookRow,
+        wait: Duration,
+        refused_reply: Option<String>,
+    ) -> Result<(), ClusterError> {
+        let (cluster, version) = (self.shared.cluster(), row.version);
+        let op = match refused_reply {
+            _ if !cluster.supports(Since::WebhookPauses) => return Ok(()),
+            Some(why) => OwnWebhookOp::RefuseReply { version, room: self.room, why },
+            None if wait.is_zero() => return Ok(()),
+            None => {
+                OwnWebhookOp::Pause { version, for_ms: u64::try_from(wait.as_millis()).unwrap_or(u64::MAX) }
+            }
+        };
+        propose(cluster, self.owner, op).await
     }
 
     /// Tells the staff shard how a request went, if that changes anything: all rooms of a receiver fail at once.
@@ -172,7 +203,7 @@ impl WebhookTurn<'_> {
 
     async fn advance(&self, from: Option<OwnDeliveryRow>, to: DeliveredUpTo) -> Result<(), ClusterError> {
         let DeliveredUpTo { done_seq, until_seq } = to;
-        let to = OwnDeliveryRow { webhook: self.webhook.listed.version.id, done_seq, until_seq };
+        let to = OwnDeliveryRow { webhook: self.webhook.version.id, done_seq, until_seq };
         propose(self.shared.cluster(), self.owner, OwnWebhookOp::Advance { room: self.room, from, to }).await
     }
 }

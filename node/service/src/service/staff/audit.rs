@@ -1,0 +1,116 @@
+//! Reads the audit log. Each shard has a main part, and a part to which its leader moves the entries of server keys.
+
+use std::cmp::Reverse;
+
+use madang_cluster::AuditPosition;
+use madang_model::Since;
+use madang_model::id::ShardId;
+use madang_model::row::AuditRow;
+use madang_protocol::Operation;
+use madang_protocol::staff::audit::{AuditActor, AuditPage};
+use madang_protocol::staff::{Audit, AuditEntry};
+
+use crate::service::caller::Caller;
+use crate::service::page_cursor::AuditCursor;
+use crate::service::{Service, ServiceError, page_cursor};
+
+/// The entries of each part that a page with a filter looks at.
+const FILTERED_MAX: usize = 1_000;
+
+/// Time, shard and number: the order of the whole log.
+type AuditOrder = (u64, u16, u64);
+
+impl Service {
+    /// The audit log of the whole cluster, newest first. Only for the staff.
+    pub async fn audit(&self, caller: &Caller, request: AuditPage) -> Result<Audit, ServiceError> {
+        let AuditPage { by, user, limit, next } = request;
+        let limit = Operation::Audit.page_items(limit);
+        let before = page_cursor::parse::<AuditCursor>(next.as_deref())?;
+        self.check_staff(caller).await?;
+        let read_max = if by.is_some() || user.is_some() { FILTERED_MAX } else { limit + 1 };
+        let reads_keys = by != Some(AuditActor::Staff) && self.0.cluster.supports(Since::BoundedAudit);
+        // In this order an entry that is moved meanwhile is read twice, and never missed.
+        let parts: &[u64] = if reads_keys { &[0, AuditRow::KEYS_PART] } else { &[0] };
+        let readers = &self.readers();
+        let of_shard = |shard: ShardId| async move {
+            let (at_ms, number) = before.map_or((u64::MAX, 0), |before| before_in(shard, before));
+            let (reader, mut lists) = (readers.of(shard).await?, Vec::new());
+            for part in parts {
+                let rows =
+                    reader.audit(Some((at_ms.min(!AuditRow::KEYS_PART) | part, number)), read_max).await?;
+                let ordered =
+                    rows.into_iter().map(|(at, row)| ((at.0 & !AuditRow::KEYS_PART, shard.0, at.1), row));
+                lists.push(ordered.collect::<Vec<_>>());
+            }
+            Ok(lists)
+        };
+        let lists: Vec<_> = readers.of_each_shard(of_shard).await?.into_iter().flatten().collect();
+        let is_wanted = |row: &AuditRow| {
+            by.is_none_or(|by| row.is_of_key() == (by == AuditActor::Keys))
+                && user.as_ref().is_none_or(|user| row.names(user))
+        };
+        let (found, next) = merged(lists, (read_max, limit), is_wanted);
+        let entry = |((at_ms, ..), AuditRow { by, act }): (AuditOrder, AuditRow)| AuditEntry {
+            at_ms,
+            by,
+            act: act.into(),
+        };
+        let next =
+            next.map(|(at_ms, shard, number)| page_cursor::text(&AuditCursor { at_ms, shard, number }));
+        let (stale, partial) = readers.stale_and_partial();
+        Ok(Audit { entries: found.into_iter().map(entry).collect(), next, stale, partial })
+    }
+}
+
+/// A page from lists that are each newest first, and the position before which the next one begins. A list of `read_max`
+/// entries may go on, so the page ends with it at the latest.
+fn merged<T>(
+    lists: Vec<Vec<(AuditOrder, T)>>,
+    (read_max, limit): (usize, usize),
+    is_wanted: impl Fn(&T) -> bool,
+) -> (Vec<(AuditOrder, T)>, Option<AuditOrder>) {
+    let read_to = lists.iter().filter_map(|list| list.get(read_max - 1)).map(|(order, _)| *order).max();
+    let mut found: Vec<_> = lists.into_iter().flatten().collect();
+    found.retain(|(order, row)| Some(*order) >= read_to && is_wanted(row));
+    found.sort_unstable_by_key(|(order, _)| Reverse(*order));
+    found.dedup_by_key(|(order, _)| *order);
+    if found.len() <= limit {
+        return (found, read_to);
+    }
+    found.truncate(limit);
+    let next = found.last().map(|(order, _)| *order);
+    (found, next)
+}
+
+/// The position in a shard's audit log of the entries behind `cursor`.
+fn before_in(shard: ShardId, cursor: AuditCursor) -> AuditPosition {
+    match shard.0.cmp(&cursor.shard) {
+        std::cmp::Ordering::Equal => (cursor.at_ms, cursor.number),
+        // Within one millisecond, the greater shard comes first.
+        std::cmp::Ordering::Less => (cursor.at_ms.saturating_add(1), 0),
+        std::cmp::Ordering::Greater => (cursor.at_ms, 0),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pages_of_the_audit_log_meet_without_gap_or_repeat() {
+        let cursor = AuditCursor { at_ms: 5, shard: 1, number: 7 };
+        assert_eq!(before_in(ShardId(1), cursor), (5, 7));
+        assert_eq!(before_in(ShardId(0), cursor), (6, 0));
+        assert_eq!(before_in(ShardId(2), cursor), (5, 0));
+    }
+
+    #[test]
+    fn a_page_ends_where_a_list_may_go_on_and_has_a_moved_entry_once() {
+        let list =
+            |times: &[u64]| -> Vec<(AuditOrder, u64)> { times.iter().map(|at| ((*at, 0, 0), *at)).collect() };
+        let lists = || vec![list(&[9, 8, 6]), list(&[8, 2])];
+        assert_eq!(merged(lists(), (3, 5), |at| at % 2 == 0), (list(&[8, 6]), Some((6, 0, 0))));
+        assert_eq!(merged(lists(), (3, 2), |_| true), (list(&[9, 8]), Some((8, 0, 0))));
+        assert_eq!(merged(lists(), (4, 4), |_| true), (list(&[9, 8, 6, 2]), None));
+    }
+}
