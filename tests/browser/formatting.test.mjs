@@ -122,4 +122,41 @@ test('a long message shows its beginning, and the rest when somebody asks for it
   assert.deepEqual([...haru.problems, ...phone.problems], []);
 });
 
+test('tables and code scroll sideways on a phone, and rules, tasks and deep headings are drawn', async (t) => {
+  const { host, rooms, browser, url, guest } = people;
+  const command = `madang ${'--flag '.repeat(15)}end`;
+  const text = [
+    '#### 요금',
+    '| Subscription | Attachments | Notifications | Administrators | Price |',
+    '|---|---|---|---|--:|',
+    '| <b>Team</b> | yes | yes | 3 | **9** |',
+    '---',
+    '- [x] 가입',
+    '1. 실행',
+    '   ```sh',
+    `   ${command}`,
+    '   ```',
+  ].join('\n');
+  await host.post(`rooms/${rooms[0]}/messages`, { cid: 'table', text });
+  const phone = await personAt(browser, url, { phone: true, locale: 'en-US', token: guest.token });
+  t.after(() => phone.context.close());
+  await phone.openRoom(ROOM);
+  const bubble = phone.page.locator('.message .bubble', { has: phone.page.locator('table') });
+  await bubble.scrollIntoViewIfNeeded();
+  assert.equal(await bubble.locator('.heading[data-level="4"]').textContent(), '요금');
+  assert.deepEqual(await bubble.locator('td').allTextContents(), ['<b>Team</b>', 'yes', 'yes', '3', '9']);
+  assert.equal(await bubble.locator('hr').count(), 1);
+  assert.equal(await bubble.getByRole('img', { name: 'Done', exact: true }).count(), 1);
+  assert.equal(await bubble.locator('li pre').textContent(), command);
+  for (const wide of ['.table', 'pre']) {
+    const scrolled = await bubble.locator(wide).evaluate((el) => {
+      el.scrollLeft = 40;
+      return el.scrollLeft;
+    });
+    assert.ok(scrolled > 0, `${wide} scrolls`);
+  }
+  await checkView(phone, 'formatted-table-phone', { phone: true });
+  assert.deepEqual(phone.problems, []);
+});
+
 const seqOf = (bubble) => bubble.evaluate((el) => el.closest('.message').dataset.seq);

@@ -19,12 +19,12 @@ export async function checkView(person, name, { phone = false } = {}) {
   }
 }
 
-/** Nothing may overflow the page sideways. */
+/** Nothing may overflow the page sideways. Code and tables scroll within their frames. */
 export async function fits({ page }) {
   const width = await page.evaluate(() => document.documentElement.clientWidth);
   const out = await page.evaluate(() =>
     [...document.querySelectorAll('#app *, dialog *')]
-      .filter((el) => el.checkVisibility() && !el.closest('.sr-only, .icon'))
+      .filter((el) => el.checkVisibility() && !el.closest('.sr-only, .icon, .bubble :is(pre, .table) > *'))
       .filter((el) => el.getBoundingClientRect().right > document.documentElement.clientWidth + 1)
       .map((el) => `${el.tagName}.${el.className}`),
   );

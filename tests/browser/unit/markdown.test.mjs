@@ -10,6 +10,7 @@ import { charactersLeft } from '../../../node/web/js/text/length.js';
 import { parseMarkdown } from '../../../node/web/js/text/markdown.js';
 import { leavesOf, plainText, plainWithMarks } from '../../../node/web/js/text/plain-text.js';
 import { shortened } from '../../../node/web/js/text/shortened.js';
+import { shownText } from '../../../node/web/js/text/unfinished.js';
 import { highlighterModule } from '../highlighter.mjs';
 
 /** The same texts in each run. */
@@ -26,12 +27,16 @@ function shown(nodes) {
       if (node.type === 'link') return `<a ${node.href}>${node.text}</>`;
       if (node.type === 'named') return `<a ${node.href} ${node.leadsTo}>${shown(node.children)}</>`;
       if (node.type === 'heading') return `<h${node.level}>${shown(node.children)}</>`;
+      if (node.type === 'rule') return '<hr>';
+      if (node.type === 'table') return `<table ${node.aligns}>${shown(node.children)}</>`;
+      if (node.type === 'row') return `(${node.children.map((cell) => shown(cell.children)).join('¦')})`;
       if (node.type === 'list') return `<ul>${node.items.map(item).join('')}</>`;
       return node.type === 'paragraph' ? shown(node.children) : `<${node.type}>${shown(node.children)}</>`;
     })
     .join('');
 }
-const item = (node) => `(${node.marker.text} ${shown(node.children)}${node.list ? shown([node.list]) : ''})`;
+const box = ({ done }) => (done === undefined ? '' : `<done ${done}>`);
+const item = (node) => `(${node.marker.text} ${box(node)}${shown(node.children)}${shown(node.blocks)})`;
 const formats = (rows) => {
   for (const [text, wanted] of rows) assert.equal(shown(parseMarkdown(text)), wanted, text);
 };
@@ -63,11 +68,15 @@ test('what people type without meaning a mark stays as it is', () =>
     '>_<',
     '12. 23. 수요일',
     '#공지 #2 ## 셋',
-    '#### 넷',
+    '####### 일곱',
     'a || b || c',
     'if (a||b||c)',
     '[공지] (내일)',
-    '위\n---\n아래',
+    '---',
+    '위\n--\n-_-\n--- 아래',
+    '국어 | 영어\n수학 | 과학',
+    'a | b | c\n--|--',
+    '[x] 끝',
     '&lt;b&gt; <b>x</b>',
     '**한쪽만',
     '@min_ji_ 안녕 _끝',
@@ -82,6 +91,48 @@ test('lists, quotes and blocks of code', () =>
     ['```a b\nc```', '<pre >a b\nc</>'],
     ['```\n끝이 없다', '```\n끝이 없다'],
   ]));
+
+test('rules, deep headings and tasks', () =>
+  formats([
+    ['위\n---\n가운데\n\n***\n아래', '위<hr>가운데<hr>아래'],
+    ['#### 넷\n###### 여섯', '<h4>넷</><h6>여섯</>'],
+    [
+      '- [ ] 우유\n- [x] **빵**\n1. [X] 끝',
+      '<ul>(- <done false>우유)(- <done true><strong>빵</>)(1. <done true>끝)</>',
+    ],
+    ['- [x](https://a.kr)\n- [ ]', '<ul>(- <a https://a.kr a.kr>x</>)(- [ ])</>'],
+  ]));
+
+test('a table keeps every cell, and a bar within code or a spoiler ends none', () =>
+  formats([
+    [
+      '값:\n| a | b | c |\n|:--|:-:|--:|\n| 1 | | **3** |\n끝',
+      '값:<table start,center,end>(a¦b¦c)(1¦¦<strong>3</>)</>끝',
+    ],
+    ['a | b\n--- | ---\n1 |\n1 | 2 | <b>3</b>', '<table start,start>(a¦b)(1)(1¦2¦<b>3</b>)</>'],
+    ['| | b |\n|-|-|\n| `x|y` | x \\| y |', '<table start,start>(¦b)(<code>x|y</>¦x | y)</>'],
+    [
+      '|a|b|\n|-|-|\n| ||x|y|| |https://a.kr|',
+      '<table start,start>(a¦b)(<spoiler>x|y</>¦<a https://a.kr>https://a.kr</>)</>',
+    ],
+    ['> |a|\n> |-|\n> |1|', '<quote><table start>(a)(1)</></>'],
+  ]));
+
+test('code, tables and further text stand within the item that they are indented under', () =>
+  formats([
+    ['1. 설치\n   ```sh\n   a\n\n     - b\n   ```\n   끝\n2. 실행', '<ul>(1. 설치<pre sh>a\n\n  - b</>끝)(2. 실행)</>'],
+    ['1. 설치\n\n   ```\n   a\n   ```\n\n밖', '<ul>(1. 설치<pre >a</>)</>밖'],
+    ['- a\n  - b\n    ```\n    c\n    ```\n  ```\n  d\n  ```', '<ul>(- a<ul>(- b<pre >c</>)</><pre >d</>)</>'],
+    ['- ```js\n  a\n  ```\n- ```b```', '<ul>(- <pre js>a</>)(- <code>b</>)</>'],
+    ['1. a\n   |b|\n   |-|\n2. c | d', '<ul>(1. a<table start>(b)</>)(2. c | d)</>'],
+  ]));
+
+test('code within a list grows as code', () => {
+  for (const end of ['', '\n', '\n   ``', '\n   ```']) {
+    const text = shownText({ live: 'writing', text: `1. a\n   \`\`\`js\n   b${end}` });
+    assert.equal(shown(parseMarkdown(text)), '<ul>(1. a<pre js>b</>)</>');
+  }
+});
 
 test('web addresses are links, also without https', () =>
   formats([
@@ -147,10 +198,22 @@ const PARTS = [...'*_~`\\>-\n @1.ab가나(), ^#|[]', '**', '~~', '```', '- ', '>
 const LINK_ENDS = ['](https://b.kr)', '](mailto:a@b.kr)', '](javascript:a)', '[a](https://b.kr)'];
 const textOf = (parts) =>
   fc.array(fc.constantFrom(...parts), { maxLength: 60, size: 'max' }).map((some) => some.join(''));
-const anyText = textOf([...PARTS, ...LINK_ENDS]);
+const BLOCK_PARTS = [
+  '\n---\n',
+  '\n|a|b|\n|-|:-:|\n',
+  ' | ',
+  '\\|',
+  '\n- [ ] ',
+  '\n1. ',
+  '\n   ',
+  '\n  ```\n',
+  '\n#### ',
+];
+const ALL_PARTS = [...PARTS, ...LINK_ENDS, ...BLOCK_PARTS];
+const anyText = textOf(ALL_PARTS);
 
 /** All nodes of a tree, and the same tree with its spoilers open. */
-const inside = (node) => [...(node.children ?? []), ...(node.items ?? []), ...(node.list ? [node.list] : [])];
+const inside = (node) => [...(node.children ?? []), ...(node.items ?? []), ...(node.blocks ?? [])];
 const nodesOf = (nodes) => nodes.flatMap((node) => [node, ...nodesOf(inside(node))]);
 function opened(blocks) {
   for (const node of nodesOf(blocks)) if (node.type === 'spoiler') node.type = 'em';
@@ -177,8 +240,14 @@ test('no text is lost, changed or moved, whatever the marks', () => {
         end = at + part.length;
       }
       hidden += text.slice(end);
-      assert.match(hidden, /^(?:[*_~`\\>\s#|[]|```[a-z][\w.#-]*)*$/i);
-      assert.equal(hidden.split('[').length - 1, leaves.filter(({ at, address }) => at === null && address).length);
+      assert.match(hidden, /^(?:[*_~`\\>\s#|[\]:-]|```[a-z][\w.#-]*)*$/i);
+      const nodes = nodesOf(parseMarkdown(text));
+      const tasks = nodes.filter(({ done }) => done !== undefined).length;
+      const named = leaves.filter(({ at, address }) => at === null && address).length;
+      assert.equal(hidden.split('[').length - 1, named + tasks);
+      assert.equal(hidden.split(']').length - 1, tasks);
+      if (!nodes.some(({ type }) => type === 'rule' || type === 'table'))
+        assert.doesNotMatch(hidden.replace(/```[a-z][\w.#-]*/gi, ''), /[:-]/);
     }),
     SEED,
   );
@@ -199,7 +268,7 @@ test('every link leads to the web or to mail, and has nothing else to click in i
 test('the plain text has nothing of a spoiler, and the server hides at least as much', () => {
   let spoilers = 0;
   fc.assert(
-    fc.property(textOf([...PARTS, ...Array(6).fill('||')]), (text) => {
+    fc.property(textOf([...PARTS, ...BLOCK_PARTS, ...Array(6).fill('||')]), (text) => {
       const shownAt = new Set(leavesOf(parseMarkdown(text)).map(({ at }) => at));
       // As `without_spoilers` in node/service/src/notifications/text.rs.
       const { index, 0: onServer = '' } = /\|\|(?=\S)[\s\S]*\S\|\|/.exec(text) ?? {};
@@ -289,7 +358,37 @@ test('the time grows no faster than the text', () => {
   assert.ok(user < 3_000_000, `${user} µs`);
 });
 
+test('whatever is repeated, sixteen times the text takes about sixteen times the work', () => {
+  const some = (minLength) =>
+    fc.array(fc.constantFrom(...ALL_PARTS), { minLength, maxLength: 3 }).map((all) => all.join(''));
+  const cpuOf = (text, times) => {
+    const before = process.cpuUsage();
+    for (let run = 0; run < times; run++) plainText(text);
+    const { user, system } = process.cpuUsage(before);
+    return user + system;
+  };
+  const examples = [
+    ['', '> \n', ''],
+    ['` ', 'a', '`'],
+    ['- a', '\n', 'b'],
+    ['- a\n', '  ```\n', ''],
+    ['', '|a|b|\n|-|\n', ''],
+    ['|a|\n|-|\n', '|a', ''],
+    [`${'|a'.repeat(200)}\n${'|-'.repeat(200)}\n`, '|\n', ''],
+  ];
+  fc.assert(
+    fc.property(some(0), some(1), some(0), (start, unit, end) => {
+      const textWith = (chars) => `${start}${unit.repeat(chars / unit.length)}${end}`;
+      // Work that grows with the square would take sixteen times as long. A garbage collection spoils only one try.
+      const isLinear = () => cpuOf(textWith(CHARS_MAX), 1) < 5 * cpuOf(textWith(CHARS_MAX / 16), 16) + 10_000;
+      assert.ok(isLinear() || isLinear() || isLinear());
+    }),
+    { ...SEED, numRuns: 150, examples, endOnFailure: true },
+  );
+});
+
 test('lists show the text without its marks, and find the same words in it', () => {
+  assert.equal(plainText('|a|b|\n|-|-|\n|1| ||2|| |\n---\n- [x] 끝'), 'a · b\n1 · ▒▒▒\n—\n• ☑ 끝');
   assert.equal(plainText('# 길\n[지도](https://a.kr/x) ||끝||'), '길\n지도 (a.kr) ▒▒▒');
   assert.equal(plainText('**공지** `내일`\n- 쉼\n1. ~~끝~~'), '공지 내일\n• 쉼\n1. 끝');
   const found = plainWithMarks('**굵**은 글씨, *글씨*', [

@@ -204,7 +204,7 @@ const namedOf = ({ at, name, href, leadsTo }, offset) => ({
 function codeOf(text, { at, end, size }, offset) {
   const start = offset + at + size;
   const code = text.slice(at + size, end - size);
-  return /^ .*\S.* $/.test(code)
+  return code.startsWith(' ') && code.endsWith(' ') && code.trim() !== ''
     ? { type: 'code', at: start + 1, text: code.slice(1, -1) }
     : { type: 'code', at: start, text: code };
 }

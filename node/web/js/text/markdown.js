@@ -2,6 +2,7 @@
 // a part of the message, with its place in it, so that what was found there can be marked.
 
 import { parseInline } from './inline.js';
+import { table as tableAt } from './table.js';
 
 const FENCE = '```';
 const LANGUAGE = /^[a-z][\w+#.-]*$/i;
@@ -10,17 +11,21 @@ const QUOTE = /^> /;
 /** Dates are no lists: `12. 23. 수요일`. */
 const ITEM = /^([ \t]*)([-*]|\d{1,3}\.)[ \t]+(?=\S)(?![-*][ \t]|\d+\.)/;
 /** Without the space it is a tag: `#공지`. */
-const HEADING = /^(#{1,3}) +(?=\S)/;
+const HEADING = /^(#{1,6}) +(?=\S)/;
+const TASK = /^\[([ xX])\] +(?=\S)/;
+const RULE = /^ {0,3}(?:-{3,}|\*{3,}|_{3,})\s*$/;
 const DEPTH_MAX = 4;
 const BLANK = /^\s*$/;
 
 /**
  * Returns a list of blocks:
  * - `{ type: 'paragraph', children }`, with the nodes of text/inline.js
- * - `{ type: 'heading', level, children }`, of level 1 to 3
+ * - `{ type: 'heading', level, children }`, of level 1 to 6
  * - `{ type: 'code', language, lines, source }`, with texts as lines, and all of them as one string
  * - `{ type: 'quote', children }`, with blocks
- * - `{ type: 'list', items }`, each with its `marker`, `children` and perhaps a `list` of its own
+ * - `{ type: 'list', items }`, each with its `marker`, `children` and further `blocks`. A task has `done`.
+ * - `{ type: 'table', aligns, children }`, with rows of cells (text/table.js)
+ * - `{ type: 'rule' }`
  */
 export function parseMarkdown(text) {
   return blocks(text, linesOf(text), true);
@@ -51,7 +56,9 @@ function blocks(text, lines, mayQuote) {
       codeBlock(lines, at, fenceEnds) ??
       (mayQuote ? quote(text, lines, at) : null) ??
       heading(lines, at) ??
-      list(text, lines, at) ??
+      rule(lines, at) ??
+      list(lines, at, fenceEnds) ??
+      table(lines, at) ??
       [];
     if (block) {
       flush();
@@ -91,10 +98,13 @@ function endsOfFences(lines) {
   return ends;
 }
 
-/** Code may begin right behind its fence and end right before it. Without an end it is text. */
-function codeBlock(lines, at, ends) {
+/**
+ * Code may begin right behind its fence and end right before it. Without an end it is text. In a list the fence stands
+ * behind a `margin`, which is no part of the code.
+ */
+function codeBlock(lines, at, ends, margin = 0) {
   const { text, from } = lines[at];
-  const start = text.length - text.trimStart().length;
+  const start = margin || indentOf(lines[at]);
   if (!text.startsWith(FENCE, start)) return null;
   const inside = start + FENCE.length;
   const end = text.trimEnd().length - FENCE.length;
@@ -107,11 +117,14 @@ function codeBlock(lines, at, ends) {
   if (last === undefined) return null;
   const language = text.slice(inside).trim();
   const named = LANGUAGE.test(language) && last > at + 1;
-  const part = (line) => ({ at: line.from, text: line.text });
+  const part = (line) => {
+    const cut = Math.min(margin, indentOf(line));
+    return { at: line.from + cut, text: line.text.slice(cut) };
+  };
   const body = lines.slice(at + 1, last).map(part);
   if (!named && language !== '') body.unshift({ at: from + inside, text: text.slice(inside) });
   const tail = lines[last].text.trimEnd().slice(0, -FENCE.length);
-  if (!BLANK.test(tail)) body.push({ at: lines[last].from, text: tail });
+  if (!BLANK.test(tail)) body.push(part({ from: lines[last].from, text: tail }));
   return body.length === 0 ? null : [code(named ? language : '', body), last + 1];
 }
 
@@ -138,31 +151,69 @@ function quote(text, lines, at) {
     .slice(at, end)
     .map((line) => ({ from: Math.min(line.from + 2, line.to), to: line.to, text: line.text.slice(2) }));
   const children = blocks(text, inner, false);
-  return children.length === 0 ? null : [{ type: 'quote', children }, end];
+  if (children.length > 0) return [{ type: 'quote', children }, end];
+  return [{ type: 'paragraph', children: paragraph(text, lines.slice(at, end)) }, end];
 }
 
-/** Deeper indents make inner lists. An indented line without a marker goes on with the item before it. */
-function list(text, lines, at) {
+const table = (lines, at) =>
+  tableAt(lines, at, ({ text }) => [ITEM, HEADING, QUOTE].some((start) => start.test(text)) || text.includes(FENCE));
+
+/** A message of one line has nothing to divide. */
+const rule = (lines, at) => (lines.length > 1 && RULE.test(lines[at].text) ? [{ type: 'rule' }, at + 1] : null);
+
+/** Deeper indents make inner lists. What is indented and has no marker belongs to an item, also after a blank line. */
+function list(lines, at, fenceEnds) {
   if (!ITEM.test(lines[at].text)) return null;
   const root = { type: 'list', items: [] };
   const path = [{ list: root, indent: indentOf(lines[at]) }];
   let end = at;
-  for (; end < lines.length; end++) {
-    const line = lines[end];
-    const [start, , marker] = ITEM.exec(line.text) ?? [];
-    const from = line.from + (start?.length ?? indentOf(line));
-    if (marker !== undefined) {
-      const item = {
-        marker: { at: line.from + indentOf(line), text: marker },
-        children: parseInline(text.slice(from, line.to), from),
-      };
-      listFor(path, indentOf(line)).items.push(item);
-    } else if (indentOf(line) >= 2 && !BLANK.test(line.text)) {
-      const { children } = path.at(-1).list.items.at(-1);
-      children.push({ type: 'text', at: line.from - 1, text: '\n' }, ...parseInline(text.slice(from, line.to), from));
-    } else break;
+  while (end < lines.length) {
+    let next = end;
+    while (lines[next] && BLANK.test(lines[next].text)) next++;
+    if (next === lines.length) break;
+    if (ITEM.test(lines[next].text) && (next === end || indentOf(lines[next]) >= 2))
+      end = addItem(path, lines, next, fenceEnds);
+    else if (indentOf(lines[next]) >= 2) end = addToItem(path, lines, next, fenceEnds);
+    else break;
   }
   return [root, end];
+}
+
+/** Returns the index of the next line. */
+function addItem(path, lines, at, fenceEnds) {
+  const { text, from } = lines[at];
+  const [start, indent, marker] = ITEM.exec(text);
+  const [box = '', tick] = TASK.exec(text.slice(start.length)) ?? [];
+  const inside = start.length + box.length;
+  // Code of one line stays within the line of its item.
+  const [code, next] = (!text.includes(FENCE, inside + 1) && codeBlock(lines, at, fenceEnds, inside)) || [];
+  listFor(path, indent.length).items.push({
+    marker: { at: from + indent.length, text: marker },
+    ...(box && { done: tick !== ' ' }),
+    children: code ? [] : parseInline(text.slice(inside), from + inside),
+    blocks: code ? [code] : [],
+  });
+  return next ?? at + 1;
+}
+
+/** Text goes on with the line before it. A block belongs to the last item that is indented less. Returns as `addItem`. */
+function addToItem(path, lines, at, fenceEnds) {
+  const { text, from } = lines[at];
+  const indent = indentOf(lines[at]);
+  const [block, next] = codeBlock(lines, at, fenceEnds, indent) ?? table(lines, at) ?? [];
+  const follows = !block && !BLANK.test(lines[at - 1].text);
+  while (!follows && path.length > 1 && indent <= path.at(-1).indent) path.pop();
+  const item = path.at(-1).list.items.at(-1);
+  if (block) {
+    item.blocks.push(block);
+    return next;
+  }
+  const children = parseInline(text.slice(indent), from + indent);
+  const last = item.blocks.at(-1);
+  if (follows && (last === undefined || last.type === 'paragraph'))
+    (last ?? item).children.push({ type: 'text', at: from - 1, text: '\n' }, ...children);
+  else item.blocks.push({ type: 'paragraph', children });
+  return at + 1;
 }
 
 const indentOf = ({ text }) => text.length - text.trimStart().length;
@@ -173,7 +224,7 @@ function listFor(path, indent) {
   const { list, indent: known } = path.at(-1);
   if (indent <= known || path.length === DEPTH_MAX) return list;
   const inner = { type: 'list', items: [] };
-  list.items.at(-1).list = inner;
+  list.items.at(-1).blocks.push(inner);
   path.push({ list: inner, indent });
   return inner;
 }

@@ -4,6 +4,7 @@ import { parseMarkdown } from './markdown.js';
 
 const BETWEEN = { at: null, text: '\n' };
 const SPACE = { at: null, text: ' ' };
+const BETWEEN_CELLS = { at: null, text: ' · ' };
 /** Stands for a spoiler of any length, as in the notifications that the server writes. */
 export const HIDDEN = '▒▒▒';
 
@@ -27,15 +28,21 @@ function leavesIn(node) {
         { at: null, text: ` (${node.leadsTo})`, href: node.href, address: node.href },
       ];
     case 'quote':
+    case 'table':
       return leavesOf(node.children);
+    case 'row':
+      return node.children.flatMap((cell, index) => [...(index > 0 ? [BETWEEN_CELLS] : []), ...leavesIn(cell)]);
+    case 'rule':
+      return [{ at: null, text: '—' }];
     case 'list':
       return node.items.flatMap((item, index) => [
         ...(index > 0 ? [BETWEEN] : []),
         // A bullet is as long as the mark that stands for it.
         { ...item.marker, text: bulletOf(item) },
         SPACE,
+        ...(item.done === undefined ? [] : [{ at: null, text: `${boxOf(item)} ` }]),
         ...item.children.flatMap(leavesIn),
-        ...(item.list ? [BETWEEN, ...leavesIn(item.list)] : []),
+        ...item.blocks.flatMap((block) => [BETWEEN, ...leavesIn(block)]),
       ]);
     default:
       if (node.lines) return node.lines.flatMap((line, index) => (index > 0 ? [BETWEEN, line] : [line]));
@@ -45,6 +52,8 @@ function leavesIn(node) {
 
 /** Numbers stay as they are typed. */
 export const bulletOf = ({ marker }) => (/\d/.test(marker.text) ? marker.text : '•');
+
+export const boxOf = ({ done }) => (done ? '☑' : '☐');
 
 export const plainText = (text) =>
   leavesOf(parseMarkdown(text))

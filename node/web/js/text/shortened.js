@@ -5,7 +5,7 @@ const LINE_CHARS = 40;
 const CHARS_MAX = 500;
 /** A rest shorter than this is no reason to cut. */
 const REST_MIN = 250;
-const INLINE = new Set(['strong', 'em', 'del', 'spoiler', 'named']);
+const INLINE = new Set(['strong', 'em', 'del', 'spoiler', 'named', 'cell']);
 
 /** Returns the first blocks of a tree (text/markdown.js) that fit, or null if all of them do. */
 export function shortened(blocks) {
@@ -29,8 +29,7 @@ function partOf(node, room) {
   if (node.text !== undefined) return cut(node, room);
   if (!INLINE.has(node.type)) room.left -= LINE_CHARS;
   const part = { ...node };
-  for (const name of ['children', 'lines', 'items']) if (node[name]) part[name] = take(node[name], room);
-  if (node.list) part.list = room.left > 0 ? partOf(node.list, room) : undefined;
+  for (const name of ['children', 'lines', 'items', 'blocks']) if (node[name]) part[name] = take(node[name], room);
   return part;
 }
 

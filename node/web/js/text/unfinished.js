@@ -14,9 +14,12 @@ const closed = (text) => withClosedCode(text) ?? withClosedSpoiler(text) ?? text
 function withClosedCode(text) {
   if (!text.includes('```')) return null;
   // The closing fence may be there in part.
-  const whole = `${text.replace(/\n`{0,2}$/, '')}\n\`\`\``;
-  return parseMarkdown(whole).at(-1).type === 'code' ? whole : null;
+  const whole = `${text.replace(/\n[ \t]*`{0,2}$/, '')}\n\`\`\``;
+  return endsWithCode(parseMarkdown(whole).at(-1)) ? whole : null;
 }
+
+const endsWithCode = (block) =>
+  block?.type === 'list' ? endsWithCode(block.items.at(-1).blocks.at(-1)) : block?.type === 'code';
 
 function withClosedSpoiler(text) {
   if (!text.includes('||') || (text.endsWith('||') && plainText(text).endsWith(HIDDEN))) return null;

@@ -19,7 +19,8 @@ export function codeBlock({ language, lines, source }, { isGrowing }) {
     'div',
     { class: 'code' },
     h('div', { class: 'code-head' }, h('span', {}, language), button),
-    h('pre', {}, code),
+    // It takes the focus, so that the keyboard can scroll it.
+    h('pre', { tabindex: 0 }, code),
   );
 }
 

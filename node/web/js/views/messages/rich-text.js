@@ -5,7 +5,7 @@ import { t } from '../../i18n/index.js';
 import { splitMentions } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
 import { parseMarkdown } from '../../text/markdown.js';
-import { bulletOf, HIDDEN } from '../../text/plain-text.js';
+import { boxOf, bulletOf, HIDDEN } from '../../text/plain-text.js';
 import { shortened } from '../../text/shortened.js';
 import { shownText } from '../../text/unfinished.js';
 import { personDialog } from '../people/person-card.js';
@@ -75,6 +75,15 @@ const namedLink = ({ href, leadsTo }, name) =>
     h('span', { class: 'leads-to', dir: 'ltr' }, `(${leadsTo})`),
   );
 
+/** The box of a task takes the place of a bullet, and follows a number. */
+function markers(item) {
+  const bullet = h('span', { class: 'marker' }, bulletOf(item));
+  if (item.done === undefined) return [bullet];
+  const label = t(item.done ? 'message.taskDone' : 'message.taskOpen');
+  const box = h('span', { class: 'marker', role: 'img', 'aria-label': label }, boxOf(item));
+  return bulletOf(item) === '•' ? [box] : [bullet, box];
+}
+
 function drawer(app, message, state, spoiler) {
   const { mentions } = message;
   const users = new Set(mentions?.users ?? []);
@@ -114,17 +123,29 @@ function drawer(app, message, state, spoiler) {
     if (node.type === 'heading')
       return h('p', { class: 'heading', data: { level: node.level } }, h('strong', {}, node.children.flatMap(inline)));
     if (node.type === 'quote') return h('blockquote', {}, blocks(node.children));
+    if (node.type === 'rule') return h('hr');
+    if (node.type === 'table') return table(node);
     if (node.type === 'list') return h('ul', {}, node.items.map(item));
     return h('p', {}, node.children.flatMap(inline));
   }
 
   const item = (node) =>
-    h(
-      'li',
-      {},
-      h('span', { class: 'marker' }, bulletOf(node)),
-      h('div', {}, node.children.flatMap(inline), node.list && block(node.list)),
-    );
+    h('li', {}, markers(node), h('div', {}, node.children.flatMap(inline), node.blocks.map(block)));
+
+  /** It takes the focus, so that the keyboard can scroll it. */
+  function table({ aligns, children: rows }) {
+    const row = ({ children: cells }, index) =>
+      h(
+        'tr',
+        {},
+        cells.map(({ children }, column) => {
+          const tag = index === 0 && children.length > 0 ? 'th' : 'td';
+          return h(tag, { data: { align: aligns[column] ?? 'start' } }, children.flatMap(inline));
+        }),
+      );
+    const props = { class: 'table', tabindex: 0, role: 'group', 'aria-label': t('message.table') };
+    return h('div', props, h('table', {}, h('tbody', {}, rows.map(row))));
+  }
 
   /** A single paragraph needs no element. */
   function blocks(nodes) {

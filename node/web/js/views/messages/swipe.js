@@ -15,6 +15,9 @@ export function onSwipe(list, actionOf) {
     end();
     const row = target.closest('.message[data-status=logged]:not(.tile)');
     if (pointerType !== 'touch' || !isPrimary || row === null || target.closest('input, video, .voice')) return;
+    // Wide code and tables scroll instead.
+    const wide = target.closest('pre, .table');
+    if (wide?.scrollWidth > wide?.clientWidth) return;
     swipe = { row, x: clientX, y: clientY, action: actionOf(row), sign: null, by: 0 };
   });
 
