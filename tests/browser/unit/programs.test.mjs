@@ -23,6 +23,24 @@ test('a press is no line, and leaves no gap', () => {
   assert.deepEqual([events, through], [[asked], 2]);
 });
 
+/** The state of Minji, who has the room open at a page of history, and then receives `pushed`. */
+function shownTo(events, pushed = []) {
+  const room = 'R';
+  return [
+    { type: 'room_opened', room },
+    { type: 'page_loaded', room, where: 'first', events, more: false, newest: true },
+    ...pushed.map((event) => ({ type: 'event_heard', event: { room, ...event } })),
+  ]
+    .reduce(reduce, { ...EMPTY, me: { user: 'minji' } })
+    .timelines.get(room);
+}
+
+test('a change of nothing but the data of programs is no line', () => {
+  const changed = (seq, more) => ({ seq, at_ms: seq, user: '_server', kind: 'changed', custom: { a: seq }, ...more });
+  const { events, through } = shownTo([changed(1), changed(2, { title: 'T' })], [changed(3, { custom: null })]);
+  assert.deepEqual([events.map(({ seq }) => seq), through], [[2], 3]);
+});
+
 test('only a slash at the start begins a command, and a space ends its name', () => {
   const typed = ['/', '/he', '/날ㅆ', 'a /he', '/help ', '/usr/bin'];
   assert.deepEqual(typed.map(typedCommand), ['', 'he', '날ㅆ', null, null, null]);

@@ -32,8 +32,17 @@ const SHOWN_EVENTS = new Set([
   'listening',
 ]);
 
+const FIELDS_OF_ALL = new Set(['room', 'seq', 'at_ms', 'user', 'kind']);
+
+/** A room's `custom` is for programs. */
+const changesOnlyCustom = (event) =>
+  event.kind === 'changed' &&
+  Object.keys(event).every((name) => name === 'custom' || FIELDS_OF_ALL.has(name)) &&
+  'custom' in event;
+
 /** Unknown kinds make no row, and neither do events that only change a message. */
-export const makesRow = (event) => event.kind === 'message' || SHOWN_EVENTS.has(event.kind);
+export const makesRow = (event) =>
+  event.kind === 'message' || (SHOWN_EVENTS.has(event.kind) && !changesOnlyCustom(event));
 /** Replies that stand only in their thread are not part of the window, because a busy thread would fill it. */
 const standsHere = (event) => makesRow(event) && !isOnlyInThread(event);
 
