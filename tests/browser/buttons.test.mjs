@@ -58,6 +58,29 @@ test('a press by keyboard or finger reaches the bot once, and is no line in the 
   assert.equal(await lines(), known + 1);
 });
 
+test('buttons change with an edit, one that works once goes for everybody, and the choice stays in view', async () => {
+  const buttons = [
+    { id: 'refund', label: 'Refund', once: true },
+    { id: 'keep', label: 'Keep it' },
+  ];
+  const { seq } = await bot.post(`rooms/${room}/messages`, { cid: 'refund', text: 'It came broken?', buttons });
+  const [mine, theirs] = [minji, phone].map(({ page }) => page.locator(`.message[data-seq="${seq}"]`));
+  const button = (row, name) => row.getByRole('button', { name, exact: true });
+  await button(theirs, 'Refund').waitFor();
+  await button(mine, 'Refund').click();
+  await mine.getByText('Your choice: Refund').waitFor();
+  for (const row of [mine, theirs]) await button(row, 'Refund').waitFor({ state: 'detached' });
+  assert.equal(await button(theirs, 'Keep it').count(), 1);
+  assert.equal(await theirs.locator('.pressed-note').count(), 0);
+
+  await bot.patch(`rooms/${room}/messages/${seq}`, { buttons: [{ id: 'rate', label: 'Rate us' }] });
+  await button(mine, 'Rate us').waitFor();
+  await bot.patch(`rooms/${room}/messages/${seq}`, { text: 'Refunded.', buttons: [] });
+  await mine.getByText('Refunded.').waitFor();
+  assert.equal(await mine.locator('.message-buttons').count(), 0);
+  await mine.getByText('Your choice: Refund').waitFor();
+});
+
 test('a slash lists the commands of the bots in the room', async () => {
   const commands = [
     { name: 'help', description: 'What I can do' },

@@ -48,7 +48,7 @@ async function answer(t, cid, more = {}) {
   return {
     append,
     leave,
-    finish: (text = '') => bot.post(`${messages}/${seq}/finish`, { offset, text }).finally(leave),
+    finish: (text = '', end = {}) => bot.post(`${messages}/${seq}/finish`, { offset, text, ...end }).finally(leave),
     row: ({ page }, within = '.room-column') => page.locator(`${within} .message[data-seq="${seq}"]`),
   };
 }
@@ -135,6 +135,31 @@ test('who comes in the middle, on a phone, sees what is there but no spoiler, an
   assert.doesNotMatch(await phone.page.locator('#app').textContent(), /집사|열쇠/);
   await phone.shot('live-stopped-phone-ko');
   assert.deepEqual(phone.problems, []);
+});
+
+test('a message that failed says so, in place of its text if it has none', async (t) => {
+  for (const text of ['', 'The first half']) {
+    const live = await answer(t, `fails-${text.length}`);
+    await live.finish(text, { failed: true });
+    const note = live.row(minji).locator(text ? '.live-end' : '.bubble');
+    await note.getByText('This message failed').waitFor();
+  }
+});
+
+test('an answer is unread for who saw only its opening, until its end is shown', async (t) => {
+  const { page } = minji;
+  const my = async () => (await scene.host.get(`rooms/${scene.rooms[0]}`)).my;
+  await scene.host.post('rooms', { kind: 'group', title: `Other ${run}` });
+  const live = await answer(t, 'away');
+  await live.row(minji).getByText('Writing…').waitFor();
+  await minji.openRoom(`Other ${run}`);
+  await live.finish('It is on its way.');
+  await page.locator('.room-item', { hasText: TITLE }).locator('.badge').waitFor();
+  assert.equal((await my()).unread, 1);
+  await minji.openRoom(TITLE);
+  await minji.hears('It is on its way.');
+  await page.locator('.divider').waitFor();
+  await until('it is read', async () => (await my()).unread === 0);
 });
 
 test('a reply grows in its thread, and is marked when its sender goes away', async (t) => {

@@ -3,13 +3,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
+import { useLanguage } from '../../../node/web/js/i18n/index.js';
+import { readThrough } from '../../../node/web/js/state/messages.js';
 import { messageRights } from '../../../node/web/js/state/permissions.js';
 import { linkIn } from '../../../node/web/js/state/web-previews.js';
 import { EMPTY, reduce } from '../../../node/web/js/store.js';
 import { keepLiveTexts } from '../../../node/web/js/sync/live.js';
+import { createReadMarks } from '../../../node/web/js/sync/read-marks.js';
 import { parseMarkdown } from '../../../node/web/js/text/markdown.js';
 import { plainText } from '../../../node/web/js/text/plain-text.js';
 import { shownText } from '../../../node/web/js/text/unfinished.js';
+import { rowsOf } from '../../../node/web/js/views/messages/rows.js';
 
 const room = 'R';
 const event = (seq, kind, more) => ({ room, seq, at_ms: seq, user: 'bot', kind, ...more });
@@ -126,3 +130,45 @@ test('a message that is being written has no preview, and is neither edited nor 
   assert.deepEqual(offered('writing'), [false, false, false]);
   assert.deepEqual(offered('finished'), [true, true, true]);
 });
+
+const ending = (seq, target) => event(seq, 'edited', { target, text: 'Here it is.', live: 'finished' });
+
+test('the end of a live message is marked as read when somebody sees it, although the marker has passed its opening', () => {
+  const { store, heard } = opened([writing(1)]);
+  const my = { state: 'joined', read_seq: 1, unread: 0 };
+  store.state = { ...store.state, rooms: new Map([[room, { room, my, last_seq: 1, last: writing(1) }]]) };
+  const marked = [];
+  let isSeen = false;
+  const call = (op, { seq }) => new Promise(() => op === 'mark_read' && marked.push(seq));
+  const { markRead } = createReadMarks(store, call, { isOutdated: () => false, sees: () => isSeen, onStale() {} });
+  heard(ending(2, 1));
+  markRead();
+  assert.deepEqual(marked, []);
+  isSeen = true;
+  markRead();
+  assert.deepEqual(marked, [2]);
+});
+
+test('a message that ended after the marker is new, and reading it passes no unseen row', () => {
+  const { store } = opened([message(1, { live: 'finished' }), message(2), ending(3, 1), message(4)]);
+  const { events } = store.state.timelines.get(room);
+  assert.deepEqual(
+    [1, 2, 4].map((seq) => readThrough(events, seq)),
+    [1, 3, 4],
+  );
+  globalThis.document ??= { documentElement: {} };
+  useLanguage('en');
+  const rows = rowsOf(store.state, { room, events, waiting: [], divider: 2 });
+  assert.deepEqual(rows.map(({ key }) => key).slice(1), ['divider', '1', '2', '4']);
+});
+
+test('a thread that is opened after the end of its live reply is read past that end', () => {
+  const { store } = opened([message(1)]);
+  store.state = { ...store.state, rooms: new Map([[room, { room, my: { unread: 1 }, last_seq: 3 }]]) };
+  store.dispatch({ type: 'thread_opened', room, seq: 1 });
+  store.dispatch(replies([message(2, { thread: 1, live: 'finished' })]));
+  assert.equal(readThrough(store.state.thread.events, 2), 3);
+});
+
+test('a message that failed keeps its open spoiler hidden', () =>
+  assert.doesNotMatch(plainText(shownText({ live: 'failed', text: '범인은 ||집사' })), /집사/));

@@ -41,6 +41,19 @@ test('a change of nothing but the data of programs is no line', () => {
   assert.deepEqual([events.map(({ seq }) => seq), through], [[2], 3]);
 });
 
+test('a message keeps what the user has pressed, and not what others have', () => {
+  const buttons = ['yes', 'no'].map((id) => ({ id, label: id.toUpperCase() }));
+  const asked = { seq: 1, user: 'bot', kind: 'message', text: 'Refund?', buttons };
+  const press = (seq, user, button) => ({ seq, user, kind: 'pressed', target: 1, button });
+  const presses = [press(2, 'minji', 'yes'), press(3, 'haru', 'no')];
+  const pressed = (...log) => shownTo(...log).events[0].pressed;
+  assert.deepEqual(pressed([asked], presses), { label: 'YES' });
+  assert.deepEqual(pressed([asked], [{ ...presses[0], once: true }]), { label: 'YES' });
+  assert.deepEqual(pressed([asked, ...presses]), { label: 'YES' });
+  assert.deepEqual(pressed([{ ...asked, buttons: undefined }, ...presses]), { label: undefined });
+  assert.equal(pressed([asked], [press(2, 'haru', 'no')]), undefined);
+});
+
 test('only a slash at the start begins a command, and a space ends its name', () => {
   const typed = ['/', '/he', '/날ㅆ', 'a /he', '/help ', '/usr/bin'];
   assert.deepEqual(typed.map(typedCommand), ['', 'he', '날ㅆ', null, null, null]);

@@ -6,7 +6,38 @@ import { applyToMessage } from '../sdk.js';
 export const isWriting = (message) => message?.live === 'writing' && !message.deleted;
 
 /** Returns a message after an event, and everything else as it is. */
-const afterEvent = (row, event, me) => (row?.kind === 'message' ? applyToMessage(row, event, me) : row);
+const afterEvent = (row, event, me) =>
+  row?.kind === 'message' ? applyToMessage(noted(row, event, me), event, me) : row;
+
+const isEnd = (event) => event.kind === 'edited' && event.live !== undefined;
+const isOwnPress = (event, me) => event.kind === 'pressed' && event.user === me;
+
+/**
+ * Adds to a message what only an event about it tells: the `end_seq` of one that was written live, and the button that the
+ * user `pressed` last, with its label if it was still there.
+ */
+function noted(message, event, me) {
+  if (isEnd(event)) return { ...message, end_seq: event.seq };
+  if (!isOwnPress(event, me)) return message;
+  return { ...message, pressed: { label: message.buttons?.find(({ id }) => id === event.button)?.label } };
+}
+
+/** The same for a page of history, whose messages show all other effects of its events. */
+export function withNotes(page, me) {
+  const about = page.filter((event) => isEnd(event) || isOwnPress(event, me));
+  const note = (message, event) => (event.target === message.seq ? noted(message, event, me) : message);
+  return page.map((event) => (event.kind === 'message' ? about.reduce(note, event) : event));
+}
+
+/** The marker must reach this for a row to be read. A message that was written live is news at its end. */
+export const newsAt = ({ seq, end_seq }) => end_seq ?? seq;
+
+/** How far the marker may move when the rows up to `seq` were seen: to their ends, but not past the next row. */
+export function readThrough(events, seq) {
+  const next = events.find((event) => event.seq > seq)?.seq ?? Infinity;
+  const ends = events.filter((event) => event.seq <= seq && newsAt(event) < next).map(newsAt);
+  return Math.max(seq, ...ends);
+}
 
 /** Returns a list of messages after an event. The array stays the same if the event is about none of them. */
 export function applyToEvents(events, event, me) {

@@ -3,7 +3,7 @@
 // messages.
 
 import { roomReadSeq } from '../sdk.js';
-import { applyToEvents } from './messages.js';
+import { applyToEvents, newsAt, withNotes } from './messages.js';
 import { unreadInRoom } from './rooms.js';
 import { isOnlyInThread } from './thread.js';
 
@@ -124,7 +124,8 @@ export const timelines = {
   page_loaded(state, { room, where, events, more, newest = false }) {
     const timeline = get(state, room);
     if (timeline === undefined) return state;
-    const page = { events: events.filter(standsHere), from: events[0]?.seq ?? 0, through: lastOf(events) };
+    const rows = withNotes(events, state.me?.user).filter(standsHere);
+    const page = { events: rows, from: events[0]?.seq ?? 0, through: lastOf(events) };
     const known =
       where === 'missed' || where === 'newer' ? withMissedEvents(timeline, events, state.me?.user) : timeline;
     const { my, last_seq = 0 } = state.rooms.get(room) ?? {};
@@ -252,11 +253,11 @@ export function isBehind(state, room) {
 export function reachesUnread({ events, from, older }, my) {
   const unread = unreadInRoom(my);
   if (!older || unread === 0 || from <= roomReadSeq(my) + 1) return true;
-  const after = events.filter((event) => event.kind === 'message' && event.seq > roomReadSeq(my));
+  const after = events.filter((event) => event.kind === 'message' && newsAt(event) > roomReadSeq(my));
   // An older server does not say how many unread messages stand only in threads.
   return after.length === my.unread || after.filter((event) => isUnread(event, my)).length === unread;
 }
 
 /** Whether the room shows it as a new message. */
 export const isUnread = (event, my) =>
-  event.kind === 'message' && event.seq > roomReadSeq(my) && !isOnlyInThread(event);
+  event.kind === 'message' && newsAt(event) > roomReadSeq(my) && !isOnlyInThread(event);

@@ -136,7 +136,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     if (place !== null && !known.get(room)?.read_version) return;
     const marker = markerOf(my, place) ?? roomReadSeq(my);
     // Messages that count for nothing are passed too, so that the server need not look at them again and again.
-    if (seq <= marker || (my.unread === 0 && !(last?.seq > marker))) return;
+    if (seq <= marker || (my.unread === 0 && !(last?.seq > marker) && !hasEndAfter(room, place, marker))) return;
     sent.set(place, seq);
     const answer = place === null ? readRoom(room, seq) : call('mark_read', { room, seq, thread: place });
     const done = answer.then(
@@ -144,6 +144,12 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
       ({ temporary }) => temporary && sent.delete(place),
     );
     reporting = Promise.all([reporting, done]).then(() => {});
+  }
+
+  /** Whether a live message has ended since the marker was set, which may have passed its opening. */
+  function hasEndAfter(room, place, marker) {
+    const { events = [] } = (place === null ? store.state.timelines.get(room) : store.state.thread) ?? {};
+    return events.some(({ end_seq }) => end_seq > marker);
   }
 
   /** A node of an older release knows no `scope`, and no threads to leave unread. */

@@ -4,7 +4,7 @@
 import { parseMarkdown } from './markdown.js';
 import { HIDDEN, plainText } from './plain-text.js';
 
-const BROKEN_OFF = new Set(['writing', 'stopped', 'abandoned']);
+const BROKEN_OFF = new Set(['writing', 'stopped', 'abandoned', 'failed']);
 
 /** The text of a message as the page formats it. */
 export const shownText = ({ text, live, edited }) => (BROKEN_OFF.has(live) && !edited ? closed(text) : text);

@@ -6,8 +6,11 @@ export default {
   'live.stopAsked': 'Stopping…',
   'live.stopped': 'Stopped',
   'live.abandoned': 'The sender didn’t finish this message',
+  'live.failed': 'This message failed',
   'buttons.title': 'Buttons of this message',
   'buttons.pressed': 'You pressed “{label}”.',
+  'buttons.yours': 'Your choice: {label}',
+  'buttons.yoursGone': 'You’ve pressed a button here',
   'commands.choose': 'Commands',
 
   'server.name': 'System',

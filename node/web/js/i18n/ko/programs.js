@@ -6,8 +6,11 @@ export default {
   'live.stopAsked': '멈추고 있어요.',
   'live.stopped': '중간에 멈췄어요',
   'live.abandoned': '끝까지 쓰지 못한 메시지예요',
+  'live.failed': '오류로 쓰지 못한 메시지예요',
   'buttons.title': '이 메시지의 버튼',
   'buttons.pressed': '“{label}” 버튼을 눌렀어요.',
+  'buttons.yours': '내 선택: {label}',
+  'buttons.yoursGone': '이 메시지의 버튼을 눌렀어요',
   'commands.choose': '명령어',
 
   'server.name': '시스템',

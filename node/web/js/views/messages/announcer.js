@@ -3,7 +3,7 @@
 import { h } from '../../dom.js';
 import { isWriting } from '../../state/messages.js';
 import { authorName } from '../../state/profiles.js';
-import { endText } from './live.js';
+import { endAfterText } from './live.js';
 import { previewText } from './message-content.js';
 
 export function createAnnouncer() {
@@ -16,7 +16,10 @@ export function createAnnouncer() {
     writing = new Set(events.filter(isWriting).map(({ seq }) => seq));
     const words = news
       .filter((message) => !isWriting(message) && !message.deleted && message.user !== state.me?.user)
-      .flatMap((message) => [`${authorName(state, message)}: ${previewText(message, state)}`, endText(message) ?? []])
+      .flatMap((message) => [
+        `${authorName(state, message)}: ${previewText(message, state)}`,
+        endAfterText(message) ?? [],
+      ])
       .flat();
     if (words.length > 0) el.textContent = words.join('\n');
   }

@@ -17,6 +17,13 @@ export function messageButtons(app, message) {
   );
 }
 
+/** What the user has pressed last. It stays when the buttons are gone. */
+export function pressedNote({ pressed, deleted }) {
+  if (pressed === undefined || deleted) return null;
+  const text = pressed.label === undefined ? t('buttons.yoursGone') : t('buttons.yours', pressed);
+  return h('small', { class: 'pressed-note' }, text);
+}
+
 function oneButton(app, { room, seq }, { id, label, style }, index) {
   // A press that got no answer may have arrived. The next one is its repeat.
   let cid = null;

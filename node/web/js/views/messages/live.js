@@ -67,6 +67,12 @@ export function stopButton(app, message) {
 
 /** Why the text breaks off, or null if it does not. */
 export const endText = ({ live, deleted }) =>
-  !deleted && (live === 'stopped' || live === 'abandoned') ? t(`live.${live}`) : null;
+  !deleted && ['stopped', 'abandoned', 'failed'].includes(live) ? t(`live.${live}`) : null;
 
-export const endNote = (message) => endText(message) && h('small', { class: 'live-end' }, endText(message));
+/** Then the reason stands in place of the text. */
+export const endedEmpty = (message) => endText(message) !== null && message.text.trim() === '';
+
+/** The reason that follows the text, or null. */
+export const endAfterText = (message) => (endedEmpty(message) ? null : endText(message));
+
+export const endNote = (message) => endAfterText(message) && h('small', { class: 'live-end' }, endText(message));

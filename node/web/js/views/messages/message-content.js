@@ -15,7 +15,7 @@ import { plainText } from '../../text/plain-text.js';
 import { shownText } from '../../text/unfinished.js';
 import { messageFile } from '../files/message-file.js';
 import { pollView } from '../polls/poll.js';
-import { liveBubble } from './live.js';
+import { endedEmpty, endText, liveBubble } from './live.js';
 import { richText } from './rich-text.js';
 
 /** One to three emoji without text are shown large. */
@@ -37,6 +37,7 @@ export function previewText(message, state) {
   if (message.deleted) return t('message.deleted');
   if (isFolded(state, message)) return t('message.blocked');
   if (isWriting(message)) return t('live.writing');
+  if (endedEmpty(message)) return endText(message);
   const type = message.content?.type ?? 'text';
   if (type === 'opaque') return t('content.opaque');
   const text = withNames({ ...message, text: plainOf(message) }, state.names);
@@ -55,6 +56,7 @@ export function bubble(app, message, state, unfolded) {
   const type = message.content?.type ?? 'text';
   if (type === 'opaque') return h('div', { class: 'bubble deleted' }, t('content.opaque'));
   if (isWriting(message)) return liveBubble(app, message, state, unfolded);
+  if (endedEmpty(message)) return h('div', { class: 'bubble deleted' }, endText(message));
   if (message.poll)
     return h('div', { class: 'bubble' }, pollView(app, message, richText(app, message, state, unfolded)));
   const large = type === 'text' && !message.live && EMOJI_ONLY.test(message.text);
@@ -206,6 +208,7 @@ export function contentSignature(message, room, state) {
     isWriting(message) || withNames(message, state.names),
     message.live,
     message.buttons,
+    message.pressed,
     content,
     edited,
     deleted,

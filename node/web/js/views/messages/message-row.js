@@ -8,7 +8,7 @@ import { drawnUpload, opener } from '../files/message-file.js';
 import { pictureView } from '../files/picture.js';
 import { personAvatar } from '../people/person-avatar.js';
 import { personDialog } from '../people/person-card.js';
-import { messageButtons } from './buttons.js';
+import { messageButtons, pressedNote } from './buttons.js';
 import { endNote, stopButton } from './live.js';
 import { messageMenu } from './message-actions.js';
 import { blockedBubble, bubble, marks, quote, reactions, threadLink } from './message-content.js';
@@ -35,6 +35,7 @@ export function messageRow(app, place, row, state) {
       ),
       endNote(message),
       !row.folded && messageButtons(app, message),
+      !row.folded && pressedNote(message),
       !row.folded && webCard(app, room, message, state),
       drawnUpload(app, room, row),
       reactions(app, room, message),

@@ -3,6 +3,7 @@
 import { dayOf, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
+import { newsAt } from '../../state/messages.js';
 import { notReadIn, receiptsAt } from '../../state/presence.js';
 import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread } from '../../state/thread.js';
@@ -26,7 +27,7 @@ export function rowsOf(state, { room, events, waiting, divider, root = null, ear
       day = dayOf(event.at_ms);
       rows.push({ key: `day-${day}`, type: 'day', at_ms: event.at_ms, today: dayOf(Date.now()) });
     }
-    if (!marked && event.seq > divider && event.kind === 'message' && event.user !== me) {
+    if (!marked && newsAt(event) > divider && event.kind === 'message' && event.user !== me) {
       marked = true;
       rows.push({ key: 'divider', type: 'divider' });
     }

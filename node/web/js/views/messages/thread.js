@@ -3,6 +3,7 @@
 import { h, iconButton, reconcile } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { draftKey, draftTarget } from '../../state/drafts.js';
+import { readThrough } from '../../state/messages.js';
 import { may } from '../../state/permissions.js';
 import { actionButton } from '../shared/form.js';
 import { createAnnouncer } from './announcer.js';
@@ -99,12 +100,16 @@ export function threadView(app, id, seq) {
     noteShown();
   }
 
-  /** The thread is read up to the last reply that begins above the lower edge. */
+  /** The thread is read up to the last reply that begins above the lower edge. A live one needs its end in view. */
   function noteShown() {
     const { bottom, height } = scroll.getBoundingClientRect();
     const isShown = (row) => Number(row.dataset.seq) > seq && row.getBoundingClientRect().top < bottom;
     const last = [...list.querySelectorAll('[data-seq]')].findLast(isShown);
-    if (last !== undefined && height > 0) app.sync.readMarks.shown(Number(last.dataset.seq), seq);
+    if (last === undefined || height === 0) return;
+    const [{ events }, at] = [drawn.thread, Number(last.dataset.seq)];
+    const reply = events.find((event) => event.seq === at);
+    const isWhole = !reply?.live || last.getBoundingClientRect().bottom <= bottom + 1;
+    app.sync.readMarks.shown(isWhole ? readThrough(events, at) : at, seq);
   }
 
   /** Reads out the next reply of somebody else, but not pages of earlier ones. */

@@ -3,6 +3,7 @@
 import { h, icon, reconcile } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { roomReadSeq } from '../../sdk.js';
+import { newsAt, readThrough } from '../../state/messages.js';
 import { unreadInRoom } from '../../state/rooms.js';
 import { isOnlyInThread } from '../../state/thread.js';
 import { createAnnouncer } from './announcer.js';
@@ -183,10 +184,12 @@ export function timelineView(app, id) {
     const known = Math.max(seenSeq, readSeq);
     if (log.from > known + 1) return;
     const { top: upper, bottom: lower } = scroll.getBoundingClientRect();
-    const rows = numbered().filter((row) => row.dataset.seq > known);
+    const { events } = drawn.log;
+    const news = new Set(events.filter((event) => newsAt(event) > known).map(({ seq }) => seq));
+    const rows = numbered().filter((row) => news.has(Number(row.dataset.seq)));
     const last = rows.findLast((row) => row.getBoundingClientRect().bottom <= lower);
     if (last === undefined || upper - rows[0].getBoundingClientRect().top > scroll.clientHeight) return;
-    seenSeq = Number(last.dataset.seq);
+    seenSeq = Math.max(known, readThrough(events, Number(last.dataset.seq)));
     app.sync.readMarks.shown(seenSeq);
   }
 
