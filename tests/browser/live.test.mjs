@@ -115,7 +115,7 @@ test('who has scrolled up a little keeps their place when a message above the vi
 });
 
 test('who comes in the middle, on a phone, sees what is there but no spoiler, and stops it', async (t) => {
-  const live = await answer(t, 'late');
+  const live = await answer(t, 'late', { stop_by: [id('haru')] });
   await live.append('범인은 ||집사');
   const look = { phone: true, locale: 'ko-KR', token: scene.guest.token };
   const phone = await personAt(scene.browser, scene.url, look);
@@ -135,6 +135,17 @@ test('who comes in the middle, on a phone, sees what is there but no spoiler, an
   assert.doesNotMatch(await phone.page.locator('#app').textContent(), /집사|열쇠/);
   await phone.shot('live-stopped-phone-ko');
   assert.deepEqual(phone.problems, []);
+});
+
+test('a member is not offered to stop the answer to somebody else', async (t) => {
+  const live = await answer(t, 'theirs', { stop_by: [id('minji')] });
+  const guest = await personAt(scene.browser, scene.url, { token: scene.guest.token });
+  t.after(() => guest.context.close());
+  await guest.openRoom(TITLE);
+  await live.row(guest).waitFor();
+  await live.row(minji).locator('[data-do=stop]').waitFor();
+  assert.equal(await live.row(guest).locator('[data-do=stop]').count(), 0);
+  await live.finish('Done.');
 });
 
 test('a message that failed says so, in place of its text if it has none', async (t) => {

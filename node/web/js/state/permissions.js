@@ -27,15 +27,19 @@ const FIXED = {
 const IN_ARCHIVE = new Set(['delete_others', 'moderate', 'roles', 'links', 'archive', 'hand_over', 'delete_room']);
 /** Actions in a direct room. It has no moderation. */
 const IN_DIRECT = new Set(['send', 'pin', 'mention_room']);
+/** What a mute takes away. */
+const SPEAKING = new Set(['send', 'invite', 'pin', 'describe', 'mention_room', 'configure']);
 
 export const RIGHTS = Object.keys(SETTABLE);
 export const ROLES = Object.keys(RANK);
 
 export const rankOf = (role) => RANK[role] ?? 0;
 
-export function may(room, what) {
+export const isMuted = (room, now_ms = Date.now()) => room?.my?.muted_until_ms > now_ms;
+
+export function may(room, what, now_ms = Date.now()) {
   const { my, kind, archived, rights } = room;
-  if (my?.state !== 'joined') return false;
+  if (my?.state !== 'joined' || (SPEAKING.has(what) && isMuted(room, now_ms))) return false;
   if (kind === 'direct') return IN_DIRECT.has(what);
   if (archived && !IN_ARCHIVE.has(what)) return false;
   return rankOf(my.role) >= rankOf(FIXED[what] ?? rights?.[what] ?? SETTABLE[what]);
@@ -46,15 +50,25 @@ export function readOnlyReason(room, now_ms) {
   if (room.my?.state !== 'joined') return null;
   if (room.archived) return { why: 'archived' };
   const { muted_until_ms } = room.my;
-  if (muted_until_ms > now_ms)
+  if (isMuted(room, now_ms))
     return muted_until_ms < Number.MAX_SAFE_INTEGER
       ? { why: 'muted', until_ms: muted_until_ms }
       : { why: 'mutedForGood' };
-  return may(room, 'send') ? null : { why: 'role' };
+  return may(room, 'send', now_ms) ? null : { why: 'role' };
 }
 
 /** Moderating a member needs a higher role than theirs. */
 export const mayActOn = (room, what, role) => may(room, what) && rankOf(room.my.role) > rankOf(role);
+
+/**
+ * Whether the user `me` may ask to stop a live message: its sender, moderators, and those whom its `stop_by` names. Without
+ * that list it is who is answered: the other one in a direct room, or the author of the message `answered`.
+ */
+export function mayStop(room, message, me, answered) {
+  if (!isWriting(message) || room === undefined || !may(room, 'send')) return false;
+  if (message.user === me || may(room, 'moderate')) return true;
+  return message.stop_by?.includes(me) ?? (room.kind === 'direct' || answered?.user === me);
+}
 
 /** What the user `me` may do with a message. */
 export function messageRights(room, message, me) {

@@ -264,7 +264,7 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
     if (readOnlyNote.textContent !== words) readOnlyNote.textContent = words;
     clearTimeout(readOnlyTimer);
     const wait_ms = reason?.until_ms - Date.now();
-    if (wait_ms < TIMER_MAX_MS) readOnlyTimer = setTimeout(() => updateReadOnly(app.store.state), wait_ms + 1);
+    if (wait_ms < TIMER_MAX_MS) readOnlyTimer = setTimeout(app.store.paint, wait_ms + 1);
   }
 
   return {

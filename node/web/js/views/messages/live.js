@@ -3,7 +3,6 @@
 
 import { h, icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { isWriting } from '../../state/messages.js';
 import { actionButton } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
 import { richText } from './rich-text.js';
@@ -51,7 +50,6 @@ function extend(node, wanted) {
 
 /** It takes the place of the time, so nothing moves when it goes. */
 export function stopButton(app, message) {
-  if (!isWriting(message)) return null;
   const stop = async () => {
     try {
       await app.call('ask_to_stop', { room: message.room, seq: message.seq });

@@ -17,7 +17,7 @@ function signatureOf(row, state) {
   if (row.type === 'replies') return `${row.n}${row.earlier}`;
   if (row.type === 'event') return eventText(row.event, state);
   if (row.type === 'album') return row.parts.map((part) => `${part.key}${signatureOf(part, state)}`).join();
-  return `${row.folded}${row.first}${row.last}${row.named}${row.namesake}${row.name}${row.picture}${row.status}${row.error}${row.at_ms}${row.reached}${contentSignature(row.event, state.open, state)}`;
+  return `${row.folded}${row.first}${row.last}${row.named}${row.namesake}${row.name}${row.picture}${row.status}${row.error}${row.at_ms}${row.reached}${row.mayStop}${row.mayPress}${contentSignature(row.event, state.open, state)}`;
 }
 
 function drawRow(app, place, row, state, tiles) {

@@ -3,10 +3,11 @@
 import { dayOf, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
-import { newsAt } from '../../state/messages.js';
+import { isWriting, newsAt } from '../../state/messages.js';
+import { isMuted, mayStop } from '../../state/permissions.js';
 import { notReadIn, receiptsAt } from '../../state/presence.js';
 import { authorName, SYSTEM } from '../../state/profiles.js';
-import { isOnlyInThread } from '../../state/thread.js';
+import { isOnlyInThread, messageAt } from '../../state/thread.js';
 import { makesRow } from '../../state/timeline.js';
 
 /** Messages of one author within this time form a group. */
@@ -38,8 +39,20 @@ export function rowsOf(state, { room, events, waiting, divider, root = null, ear
   }
   for (const entry of waiting)
     if (root !== null || !isOnlyInThread(entry.extra ?? {})) rows.push(outgoing(entry, room, me));
+  addRights(rows, state, room);
   if (root === null) addReceipts(rows, state, room, events);
   return withAlbums(grouped(rows, state));
+}
+
+/** Adds to the messages of programs whether the user may stop them and press their buttons. */
+function addRights(rows, state, id) {
+  const room = state.rooms.get(id);
+  for (const row of rows) {
+    const { event } = row;
+    if (event?.buttons) row.mayPress = !isMuted(room);
+    if (isWriting(event))
+      row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
+  }
 }
 
 /** Adds to each message how many have not read it, and to the newest one of the user who has. */

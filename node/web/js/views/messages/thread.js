@@ -4,7 +4,7 @@ import { h, iconButton, reconcile } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { draftKey, draftTarget } from '../../state/drafts.js';
 import { readThrough } from '../../state/messages.js';
-import { may } from '../../state/permissions.js';
+import { isMuted, may } from '../../state/permissions.js';
 import { actionButton } from '../shared/form.js';
 import { createAnnouncer } from './announcer.js';
 import { composerView } from './composer.js';
@@ -84,6 +84,8 @@ export function threadView(app, id, seq) {
     alsoLine.hidden = draftTarget(state, draftKey(id, seq)) !== null || !may(state.rooms.get(id), 'send');
     const { thread, names, rooms, outbox, webPreviews } = state;
     const parts = { thread, names, webPreviews, saved: state.saved, room: rooms.get(id), waiting: outbox.get(id) };
+    // A mute ends without an event.
+    parts.isMuted = isMuted(parts.room);
     if (Object.keys(parts).every((part) => parts[part] === drawn[part])) return;
     // The end stays in view for users who are there. Others keep their place.
     const atEnd = drawn.thread === undefined || anchor.isAtEnd();

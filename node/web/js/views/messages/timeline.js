@@ -4,6 +4,7 @@ import { h, icon, reconcile } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { roomReadSeq } from '../../sdk.js';
 import { newsAt, readThrough } from '../../state/messages.js';
+import { isMuted } from '../../state/permissions.js';
 import { unreadInRoom } from '../../state/rooms.js';
 import { isOnlyInThread } from '../../state/thread.js';
 import { createAnnouncer } from './announcer.js';
@@ -88,6 +89,8 @@ export function timelineView(app, id) {
     if (log === undefined || me === null) return;
     const room = { waiting: outbox.get(id), room: rooms.get(id), receipts: receipts.get(id) };
     const parts = { log, names, webPreviews, saved: state.saved, ...room };
+    // A mute ends without an event.
+    parts.isMuted = isMuted(parts.room);
     if (Object.keys(parts).every((part) => parts[part] === drawn[part])) return;
     // The server's first page replaces what the browser had kept. The room opens only then, unless the user has scrolled.
     if (drawn.log?.restored && !log.restored && drawn.log.following) positioned = false;

@@ -1,0 +1,45 @@
+// What the page offers to a muted member, and to whom it offers to stop a live message.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { may, mayStop, messageRights } from '../../../node/web/js/state/permissions.js';
+
+/** @type {(my?: object, more?: object) => object} */
+const roomOf = (my, more) => ({ kind: 'group', my: { state: 'joined', role: 'member', ...my }, ...more });
+const MUTED = { muted_until_ms: Number.MAX_SAFE_INTEGER };
+
+test('a muted member is offered nothing that others would see, until the mute is over', () => {
+  const message = { user: 'minji', text: 'a' };
+  const offered = (muted_until_ms) => {
+    const room = roomOf({ role: 'admin', muted_until_ms });
+    const { reply, react, thread, edit, pin } = messageRights(room, message, 'minji');
+    return new Set([
+      reply,
+      react,
+      thread,
+      edit,
+      pin,
+      ...['describe', 'configure', 'invite'].map((what) => may(room, what)),
+    ]);
+  };
+  assert.deepEqual(offered(MUTED.muted_until_ms), new Set([false]));
+  assert.deepEqual(offered(1), new Set([true]));
+});
+
+test('a live message is stopped by its sender, by moderators, and by those whom it is for', () => {
+  const named = { stop_by: ['minji'] };
+  const rows = [
+    ['a bystander', false, roomOf(), {}, { user: 'haru' }],
+    ['who is answered', true, roomOf(), {}, { user: 'minji' }],
+    ['in a direct room', true, roomOf({}, { kind: 'direct' }), {}],
+    ['who is named', true, roomOf(), named],
+    ['who is answered, if others are named', false, roomOf(), { stop_by: ['haru'] }, { user: 'minji' }],
+    ['the sender', true, roomOf(), { user: 'minji', stop_by: [] }],
+    ['a moderator', true, roomOf({ role: 'moderator' }), { stop_by: [] }],
+    ['who is muted', false, roomOf(MUTED), named],
+    ['who may not send', false, roomOf({}, { rights: { send: 'moderator' } }), named],
+    ['after the end', false, roomOf(), { ...named, live: 'finished' }],
+  ];
+  for (const [who, wanted, room, more, answered] of rows)
+    assert.equal(mayStop(room, { user: 'bot', live: 'writing', ...more }, 'minji', answered), wanted, who);
+});
