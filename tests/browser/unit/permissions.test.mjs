@@ -1,8 +1,8 @@
-// What the page offers to a muted member, and to whom it offers to stop a live message.
+// What the page offers to a muted member and on a closed server, and to whom it offers to stop a live message.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { may, mayStop, messageRights } from '../../../node/web/js/state/permissions.js';
+import { allows, may, mayStop, mayWriteTo, messageRights } from '../../../node/web/js/state/permissions.js';
 
 /** @type {(my?: object, more?: object) => object} */
 const roomOf = (my, more) => ({ kind: 'group', my: { state: 'joined', role: 'member', ...my }, ...more });
@@ -42,4 +42,16 @@ test('a live message is stopped by its sender, by moderators, and by those whom 
   ];
   for (const [who, wanted, room, more, answered] of rows)
     assert.equal(mayStop(room, { user: 'bot', live: 'writing', ...more }, 'minji', answered), wanted, who);
+});
+
+test('a closed server allows what the profile lists, and the direct rooms that are there', () => {
+  const rooms = new Map([['R', roomOf({}, { kind: 'direct', peer: { user: 'haru' } })]]);
+  const offered = (me) => [
+    allows({ me }, 'rename'),
+    mayWriteTo({ me, rooms }, 'jun'),
+    mayWriteTo({ me, rooms }, 'haru'),
+  ];
+  assert.deepEqual(offered({}), [true, true, true]);
+  assert.deepEqual(offered({ may: [] }), [false, false, true]);
+  assert.deepEqual(offered({ may: ['create_rooms'] }), [false, true, true]);
 });

@@ -87,3 +87,16 @@ export function messageRights(room, message, me) {
     report: !message.deleted && !own,
   };
 }
+
+/**
+ * Whether the server lets the user do this at all. Only on a closed server the profile has a list.
+ * @param {{ me: { may?: string[] } | null }} state
+ * @param {'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots'} what
+ */
+export const allows = ({ me }, what) => me?.may?.includes(what) ?? true;
+
+export const directRoomWith = ({ rooms }, user) =>
+  [...rooms.values()].find((room) => room.kind === 'direct' && room.my && room.peer?.user === user);
+
+/** Who may make no rooms still has the direct rooms that are there. */
+export const mayWriteTo = (state, user) => allows(state, 'create_rooms') || directRoomWith(state, user) !== undefined;

@@ -12,7 +12,9 @@ export function createOwnProfile(store, call, client) {
     if (profile.user === store.state.me?.user) store.dispatch({ type: 'me_loaded', profile });
   };
 
-  function changed(profile) {
+  /** Only `me` is sure to say what the user may do. */
+  function changed(answer) {
+    const profile = { may: store.state.me?.may, ...answer };
     store.dispatch({ type: 'me_loaded', profile });
     tabs.postMessage(profile);
   }

@@ -3,6 +3,7 @@
 export default {
   'start.welcome': 'Welcome',
   'start.welcomeText': 'Make a room, then invite people to it with a link.',
+  'start.waitText': 'Your conversations will appear here.',
   'start.firstRoom': 'Create your first room',
   'start.alone': 'You’re the only one here.',
   'start.invitePeople': 'Invite people',

@@ -3,6 +3,7 @@
 export default {
   'start.welcome': '환영해요',
   'start.welcomeText': '대화방을 만들고 링크로 사람들을 초대해 보세요.',
+  'start.waitText': '대화가 시작되면 여기에 보여요.',
   'start.firstRoom': '첫 대화방 만들기',
   'start.alone': '아직 혼자 있어요.',
   'start.invitePeople': '사람들 초대하기',

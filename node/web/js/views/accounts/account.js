@@ -3,6 +3,7 @@
 import { webPreviewsShown } from '../../browser-storage.js';
 import { h, icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { allows } from '../../state/permissions.js';
 import { notificationSettingsDialog } from '../notifications/settings.js';
 import { unreadActions } from '../rooms/unread-rooms.js';
 import { openDialog } from '../shared/dialog.js';
@@ -112,14 +113,15 @@ function profileSection(app) {
       h('div', {}, h('strong', {}, display_name), h('small', {}, `@${user}`)),
     ),
     picture.buttons,
-    form({
-      fields: name.el,
-      submit: t('action.save'),
-      action: async () => {
-        await app.ownProfile.rename(name.input.value.trim());
-        toast(t('account.saved'));
-      },
-    }),
+    allows(app.store.state, 'rename') &&
+      form({
+        fields: name.el,
+        submit: t('action.save'),
+        action: async () => {
+          await app.ownProfile.rename(name.input.value.trim());
+          toast(t('account.saved'));
+        },
+      }),
   );
 }
 

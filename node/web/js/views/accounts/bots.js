@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
+import { allows } from '../../state/permissions.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton, field, form } from '../shared/form.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -11,17 +12,24 @@ import { toast } from '../shared/toast.js';
 const SCOPES = ['read', 'send', 'rooms'];
 
 export function botsSection(app) {
+  const mayCreate = allows(app.store.state, 'create_bots');
   const list = pagedList({
-    load: () => app.call('bots').then(({ bots }) => ({ rows: bots, next: null })),
+    async load() {
+      const { bots } = await app.call('bots');
+      // Bots that are there can still be managed.
+      if (bots.length > 0) section.hidden = false;
+      return { rows: bots, next: null };
+    },
     row: (bot, reload) => botRow(app, bot, reload),
   });
   const create = () => createDialog(app, list.reload);
   const make = h('button', { type: 'button', data: { do: 'create-bot' }, onclick: create }, t('bots.create'));
-  return h(
+  const section = h(
     'section',
-    {},
-    h('details', {}, h('summary', {}, t('bots.title')), list.el, h('div', { class: 'actions' }, make)),
+    { hidden: !mayCreate },
+    h('details', {}, h('summary', {}, t('bots.title')), list.el, mayCreate && h('div', { class: 'actions' }, make)),
   );
+  return section;
 }
 
 function botRow(app, { user, display_name }, reload) {

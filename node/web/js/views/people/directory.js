@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { mayWriteTo } from '../../state/permissions.js';
 import { openDirectRoom } from '../rooms/new-room.js';
 import { actionButton } from '../shared/form.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -65,7 +66,7 @@ function rowButtons(app, user, leave) {
   return h(
     'div',
     { class: 'row-actions' },
-    actionButton(t('directory.chat'), write, props, toast),
+    mayWriteTo(app.store.state, user) && actionButton(t('directory.chat'), write, props, toast),
     personButton(app, user, name),
   );
 }

@@ -1,6 +1,7 @@
 // Finds people by what is typed of their id or name: those whom the page knows at once, all others on the server.
 
 import { matching, serverPrefixes } from '../../name-match.js';
+import { allows } from '../../state/permissions.js';
 
 const namesOf = ({ user, name }) => [name, user];
 
@@ -10,8 +11,12 @@ export function findKnown(people, typed) {
   return matching(people, typed, namesOf);
 }
 
+/** Who may not find people searches only among those whom the page knows. */
+const findUsers = async (app, prefix) =>
+  allows(app.store.state, 'find_people') ? app.call('find_users', { prefix }) : { users: [] };
+
 /** Asks the server, and returns `{ people, partial }`. `search(prefix)` resolves like the operation `find_users`. */
-export async function findOnServer(app, typed, search = (prefix) => app.call('find_users', { prefix })) {
+export async function findOnServer(app, typed, search = (prefix) => findUsers(app, prefix)) {
   const pages = await Promise.all(serverPrefixes(typed).map(search));
   const [whole = [], open = []] = pages.map(({ users }) => users);
   const partial = pages.some((page) => page.partial);

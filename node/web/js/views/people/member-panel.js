@@ -3,7 +3,7 @@
 import { h, icon, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { membersByPresence } from '../../state/people.js';
-import { may, mayActOn, ROLES, rankOf } from '../../state/permissions.js';
+import { allows, may, mayActOn, mayWriteTo, ROLES, rankOf } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { roomFilesPanel } from '../files/room-files.js';
 import { pictureLink } from '../messages/message-content.js';
@@ -208,6 +208,7 @@ function memberActions(app, about, member, name) {
       t('person.title'),
     ),
     kind !== 'direct' &&
+      mayWriteTo(app.store.state, user) &&
       actionButton(t('people.message'), () => openDirectRoom(app, user), { data: { do: 'message' } }, toast),
     ...(joined && mayActOn(about, 'roles', role)
       ? ROLES.filter((each) => each !== role && rankOf(each) < rankOf(about.my.role)).map((each) =>
@@ -230,6 +231,7 @@ function leaveSection(app, about) {
   const { room, kind } = about;
   const hide = () => hideRoom(app, room);
   if (kind === 'direct') return [actionButton(t('room.hide'), hide, { data: { do: 'hide', focus: 'hide' } }, toast)];
+  if (!allows(app.store.state, 'leave_rooms')) return [];
   if (mustHandOver(about))
     return [
       h('p', { class: 'hint' }, t('room.ownerLeaves')),

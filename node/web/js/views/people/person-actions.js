@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { mayWriteTo } from '../../state/permissions.js';
 import { openDirectRoom } from '../rooms/new-room.js';
 import { selfChatButton } from '../rooms/self-chat.js';
 import { actionButton } from '../shared/form.js';
@@ -44,7 +45,9 @@ export function personActions(app, user, close) {
     t('message.report'),
   );
   if (blocks.has(user)) return { first: [block('unblock', false)], more: [report] };
-  const write = button(t('people.message'), 'message', () => openDirectRoom(app, user).then(close));
+  const write =
+    mayWriteTo(app.store.state, user) &&
+    button(t('people.message'), 'message', () => openDirectRoom(app, user).then(close));
   const relation = contacts.get(user)?.state ?? 'none';
   const first = {
     asking: () => [change('accept', 'accept_contact', { class: 'primary' }), change('decline', 'decline_contact')],
@@ -54,5 +57,5 @@ export function personActions(app, user, close) {
     none: () => (bots.has(user) ? [write] : [change('ask', 'request_contact', { class: 'primary' }), write]),
   }[relation]();
   const remove = relation === 'contact' && change('remove', 'remove_contact');
-  return { first, more: [remove, report, block('block', true)].filter(Boolean) };
+  return { first: first.filter(Boolean), more: [remove, report, block('block', true)].filter(Boolean) };
 }

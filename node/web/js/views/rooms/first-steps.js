@@ -2,7 +2,7 @@
 
 import { h, logo } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { may } from '../../state/permissions.js';
+import { allows, may } from '../../state/permissions.js';
 import { hasNoRooms } from '../../state/rooms.js';
 import { inviteDialog } from './invite.js';
 import { newRoomDialog } from './new-room.js';
@@ -14,20 +14,28 @@ export function firstStepsView(app) {
   admin.append(h('a', { href: 'staff', data: { do: 'first-admin' } }, t('start.appoint')));
   const button = (name, text, open, props) =>
     h('button', { type: 'button', data: { do: name }, onclick: () => open(app), ...props }, text);
+  const text = h('p');
+  const create = button('first-room', t('start.firstRoom'), newRoomDialog, { class: 'primary' });
+  const browse = button('first-browse', t('rooms.browse'), browseDialog);
   const el = h(
     'div',
     { class: 'first-steps', hidden: true },
     h('h2', {}, t('start.welcome')),
-    h('p', {}, t('start.welcomeText')),
-    button('first-room', t('start.firstRoom'), newRoomDialog, { class: 'primary' }),
-    button('first-browse', t('rooms.browse'), browseDialog),
+    text,
+    create,
+    browse,
     admin,
   );
   let isAsked = false;
 
   function update(state) {
     el.hidden = !hasNoRooms(state);
-    if (el.hidden || isAsked || state.connection.state !== 'online') return;
+    create.hidden = !allows(state, 'create_rooms');
+    browse.hidden = !allows(state, 'find_people');
+    const words = t(create.hidden ? 'start.waitText' : 'start.welcomeText');
+    if (text.textContent !== words) text.textContent = words;
+    // A product's customers do not run its server.
+    if (el.hidden || isAsked || state.me?.may || state.connection.state !== 'online') return;
     isAsked = true;
     app.call('first_admin').then(
       ({ command }) => {

@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { allows, directRoomWith } from '../../state/permissions.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { choice, field, form } from '../shared/form.js';
@@ -69,4 +70,9 @@ async function create(app, fields) {
 }
 
 /** Opens the direct room with another user. There is only one, whoever created it. */
-export const openDirectRoom = (app, user) => create(app, { kind: 'direct', with: user });
+export async function openDirectRoom(app, user) {
+  const { state } = app.store;
+  const known = !allows(state, 'create_rooms') && directRoomWith(state, user);
+  if (known) app.go(known.room);
+  else await create(app, { kind: 'direct', with: user });
+}

@@ -4,6 +4,7 @@ import { h, icon, iconButton, logo, reconcile } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { lastInRoom } from '../../sdk.js';
 import { inviterOf, requestsWaiting } from '../../state/contacts.js';
+import { allows } from '../../state/permissions.js';
 import { presenceOf } from '../../state/presence.js';
 import { authorName } from '../../state/profiles.js';
 import { hasNoRooms, isSelfChat, mutedUntil, roomName, unreadForUser } from '../../state/rooms.js';
@@ -29,12 +30,14 @@ export function roomListView(app) {
   const requests = h('span', { class: 'dot-count', hidden: true });
   const contacts = iconButton('people', t('contacts.title'), () => contactsDialog(app), { data: { do: 'contacts' } });
   contacts.append(requests);
+  const browse = iconButton('compass', t('rooms.browse'), () => browseDialog(app), { data: { do: 'browse' } });
+  const create = iconButton('plus', t('rooms.new'), () => newRoomDialog(app), { data: { do: 'new-room' } });
   const head = h(
     'header',
     { class: 'sidebar-head' },
     h('div', { class: 'brand' }, logo(), h('h1', {}, t('app.name'))),
-    iconButton('compass', t('rooms.browse'), () => browseDialog(app), { data: { do: 'browse' } }),
-    iconButton('plus', t('rooms.new'), () => newRoomDialog(app), { data: { do: 'new-room' } }),
+    browse,
+    create,
     contacts,
     iconButton('person', t('account.title'), () => accountDialog(app), { data: { do: 'account' } }),
   );
@@ -71,6 +74,8 @@ export function roomListView(app) {
   let rows = new Map();
 
   function update(state) {
+    browse.hidden = !allows(state, 'find_people');
+    create.hidden = !allows(state, 'create_rooms');
     drawRequests(requestsWaiting(state));
     shortcuts.update(state);
     ask.update(state);

@@ -2,7 +2,7 @@
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { may } from '../../state/permissions.js';
+import { allows, may } from '../../state/permissions.js';
 import { mutedUntil, roomName, unreadInRoom } from '../../state/rooms.js';
 import { openMenu, SEPARATOR } from '../shared/menu.js';
 import { onMenuRequest } from '../shared/menu-request.js';
@@ -59,6 +59,7 @@ function items(app, room) {
     may(room, 'invite') && one('invite', 'plus', 'room.invite', () => inviteDialog(app, room)),
     kind === 'direct' && one('hide', 'close', 'room.hide', () => hideRoom(app, id)),
     kind !== 'direct' &&
+      allows(app.store.state, 'leave_rooms') &&
       !mustHandOver(room) && { ...one('leave', 'leave', 'room.leave', () => confirmLeaving(app, id)), danger: true },
   ];
 }

@@ -3,6 +3,7 @@
 import { icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { matching } from '../../name-match.js';
+import { allows } from '../../state/permissions.js';
 import { offersSaved } from '../../state/saved.js';
 import { actionButton } from '../shared/form.js';
 import { toast } from '../shared/toast.js';
@@ -18,6 +19,7 @@ export async function selfChat(app) {
 export const offersSelfChat = (state, typed = '') =>
   offersSaved(state) &&
   state.me !== null &&
+  allows(state, 'create_rooms') &&
   (typed === '' || matching([state.me], typed, (me) => [t('self.title'), me.display_name, me.user]).length > 0);
 
 /** `leave` runs before the room opens. Null where the server has no such chats. */

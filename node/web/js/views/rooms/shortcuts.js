@@ -2,6 +2,7 @@
 
 import { h, icon } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { allows } from '../../state/permissions.js';
 import { threadsTotal } from '../../state/rooms.js';
 import { offersSaved } from '../../state/saved.js';
 import { threadsPanel } from '../messages/my-threads.js';
@@ -30,7 +31,13 @@ const SHORTCUTS = [
     open: threadsPanel,
     count: threadsTotal,
   },
-  { name: 'directory', icon: 'book', label: 'directory.short', open: directoryPanel },
+  {
+    name: 'directory',
+    icon: 'book',
+    label: 'directory.short',
+    open: directoryPanel,
+    isOffered: (app) => allows(app.store.state, 'find_people'),
+  },
   {
     name: 'saved',
     icon: 'bookmark',

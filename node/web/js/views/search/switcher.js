@@ -3,6 +3,7 @@
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 import { knownPeople } from '../../state/people.js';
+import { allows } from '../../state/permissions.js';
 import { presenceOf } from '../../state/presence.js';
 import { isSelfChat, roomName, unreadForUser } from '../../state/rooms.js';
 import { findKnown, suggestedByServer, withoutRepeats } from '../people/find-users.js';
@@ -64,7 +65,9 @@ export function switcherDialog(app) {
         const rooms = findRooms(state, typed()).filter((room) => room.room !== state.open);
         const peers = new Set([...state.rooms.values()].map((room) => room.peer?.user));
         const people =
-          typed() === '' ? [] : withoutRepeats([...findKnown(knownPeople(state), typed()), ...found.people]);
+          typed() === '' || !allows(state, 'create_rooms')
+            ? []
+            : withoutRepeats([...findKnown(knownPeople(state), typed()), ...found.people]);
         const lacksOwn = typed() !== '' && offersSelfChat(state, typed()) && !rooms.some(isSelfChat);
         const own = lacksOwn ? [{ user: state.me.user, name: t('self.title') }] : [];
         const others = people.filter(({ user }) => !peers.has(user) && user !== state.me?.user);
