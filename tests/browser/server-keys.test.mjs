@@ -85,5 +85,18 @@ test('an admin sees a key and what it did, and revokes it', async (t) => {
   ])
     await page.getByText(line).waitFor();
   await admin.shot('server-audit-phone-en');
+
+  const entries = (text) => page.locator('.entry').filter({ hasText: text });
+  await page.getByLabel('Done by').selectOption('staff');
+  await entries('revoked the server key').waitFor();
+  assert.equal(await entries('The key “shop”').count(), 0);
+  await page.getByLabel('Done by').selectOption('keys');
+  await entries('created').first().waitFor();
+  assert.equal(await entries('revoked the server key').count(), 0);
+  await page.getByLabel('User ID').fill(`@${id('haru')}`);
+  await page.getByRole('button', { name: 'Filter' }).click();
+  await entries(`removed @${id('haru')}`).waitFor();
+  assert.equal(await entries('sent a message').count(), 0);
+  await checkView(admin, 'server-audit-filter-phone-en', look);
   assert.deepEqual(admin.problems, []);
 });

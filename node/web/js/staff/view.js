@@ -6,7 +6,7 @@ import { connectionStatusView } from '../views/shared/connection-status.js';
 import { actionButton } from '../views/shared/form.js';
 import { languageSwitch } from '../views/shared/language-switch.js';
 import { themeSwitch } from '../views/shared/theme-switch.js';
-import { auditLog } from '../views/staff/audit-log.js';
+import { filteredAuditLog } from '../views/staff/audit-log.js';
 import { reportQueue } from '../views/staff/reports.js';
 import { staffList } from '../views/staff/staff.js';
 import { suspensionList } from '../views/staff/suspensions.js';
@@ -25,7 +25,7 @@ const PARTS = {
   rooms: { title: 'manage.rooms', all: roomList, one: roomView },
   settings: { title: 'manage.settings', all: settingsView },
   keys: { title: 'keys.title', all: keyList },
-  audit: { title: 'audit.title', all: (app) => auditLog(app, readmitButton) },
+  audit: { title: 'audit.title', all: (app) => filteredAuditLog(app, readmitButton) },
   staff: { title: 'staff.title', all: (app) => staffList(app).el },
 };
 

@@ -29,6 +29,11 @@ export default {
   'keys.scope.users': 'Manage users',
   'keys.scope.rooms': 'Manage rooms',
   'keys.scope.send': 'Send as anybody',
+  'keys.scope.read': 'Read rooms',
+  'keys.scope.write': 'Write in rooms',
+  'keys.scope.moderate': 'Moderate rooms',
+  'keys.scope.accounts': 'Suspend and delete accounts',
+  'keys.scope.bots': 'Manage bots',
   'keys.scope.webhook': 'Read all rooms by webhook',
 
   'audit.key_made': 'The operator made the server key “{name}”',

@@ -37,6 +37,11 @@ export default {
   'move.resolved': 'Resolve',
   'move.dismissed': 'Dismiss',
 
+  'audit.filter.by': 'Done by',
+  'audit.filter.all': 'Anybody',
+  'audit.filter.staff': 'Staff',
+  'audit.filter.user': 'User ID',
+  'audit.filter.apply': 'Filter',
   'audit.title': 'Audit log',
   'audit.appointed': '{by} appointed {user} as {role}',
   'audit.dismissed': '{by} removed {user} from staff',

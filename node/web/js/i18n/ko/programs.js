@@ -29,6 +29,11 @@ export default {
   'keys.scope.users': '사용자 관리',
   'keys.scope.rooms': '방 관리',
   'keys.scope.send': '누구의 이름으로든 보내기',
+  'keys.scope.read': '방 읽기',
+  'keys.scope.write': '방에 쓰기',
+  'keys.scope.moderate': '방 운영',
+  'keys.scope.accounts': '계정 정지와 삭제',
+  'keys.scope.bots': '봇 관리',
   'keys.scope.webhook': '웹훅으로 모든 방 읽기',
 
   'audit.key_made': '서버 운영자가 “{name}” 서버 키를 만듦',

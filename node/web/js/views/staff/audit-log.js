@@ -5,17 +5,46 @@ import { fullTime, knownText, t } from '../../i18n/index.js';
 import { handleOf, SYSTEM } from '../../state/profiles.js';
 import { roomTitle } from '../messages/message-link.js';
 import { openDialog } from '../shared/dialog.js';
+import { field, form, selectField } from '../shared/form.js';
 import { pager } from '../shared/paged-list.js';
 
 const PAGE = 20;
 
 export const auditDialog = (app) => openDialog(t('audit.title'), () => auditLog(app));
 
+/** The log below a form that narrows it to the staff or the keys, and to one user. */
+export function filteredAuditLog(app, actionFor) {
+  const by = selectField(t('audit.filter.by'), 'by', [
+    ['', t('audit.filter.all')],
+    ['staff', t('audit.filter.staff')],
+    ['keys', t('keys.title')],
+  ]);
+  const user = field(t('audit.filter.user'), {
+    name: 'user',
+    maxlength: 33,
+    autocapitalize: 'none',
+    spellcheck: 'false',
+  });
+  const log = h('div', {}, auditLog(app, actionFor));
+  const show = async () => {
+    const filter = Object.entries({
+      by: by.input.value,
+      user: user.input.value.trim().replace(/^@/, '').toLowerCase(),
+    });
+    log.replaceChildren(auditLog(app, actionFor, Object.fromEntries(filter.filter(([, value]) => value !== ''))));
+  };
+  by.input.addEventListener('change', show);
+  const fields = [by.el, user.el];
+  return h('div', { class: 'audit' }, form({ fields, submit: t('audit.filter.apply'), action: show }), log);
+}
+
 /** `actionFor(app, entry)` draws what can be done about an entry. */
-export const auditLog = (app, actionFor = () => false) =>
+const auditLog = (app, actionFor = () => false, filter = {}) =>
   pager({
     load: (next) =>
-      app.call('audit', { limit: PAGE, ...(next && { next }) }).then((page) => ({ ...page, rows: page.entries })),
+      app
+        .call('audit', { ...filter, limit: PAGE, ...(next && { next }) })
+        .then((page) => ({ ...page, rows: page.entries })),
     row: (entry) =>
       h(
         'li',
