@@ -93,7 +93,7 @@ test('an admin sees a key and what it did, and revokes it', async (t) => {
   await page.getByLabel('Done by').selectOption('keys');
   await entries('created').first().waitFor();
   assert.equal(await entries('revoked the server key').count(), 0);
-  await page.getByLabel('User ID').fill(`@${id('haru')}`);
+  await page.getByLabel('Username').fill(`@${id('haru')}`);
   await page.getByRole('button', { name: 'Filter' }).click();
   await entries(`removed @${id('haru')}`).waitFor();
   assert.equal(await entries('sent a message').count(), 0);

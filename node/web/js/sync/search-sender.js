@@ -2,6 +2,7 @@
 
 import { t } from '../i18n/index.js';
 import { matching } from '../name-match.js';
+import { allows } from '../state/permissions.js';
 
 const FROM = /(?<!\S)from:\s*(?:["“]([^"”]*)["”]?|(\S*))/gi;
 const ME = new Set(['me', '나']);
@@ -39,7 +40,8 @@ async function usersCalled(name, { names, me }, call) {
   const known = [...names];
   let people = exactly(known);
   if (people.length === 0) {
-    const others = (await call('find_users', { prefix: name })).users.map((each) => [each.user, each.display_name]);
+    const found = allows({ me }, 'find_people') ? (await call('find_users', { prefix: name })).users : [];
+    const others = found.map((each) => [each.user, each.display_name]);
     people = [exactly(others), matching(known, name, (person) => person), others].find((some) => some.length > 0) ?? [];
   }
   return people.map(([user]) => user);

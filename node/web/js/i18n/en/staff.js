@@ -40,7 +40,6 @@ export default {
   'audit.filter.by': 'Done by',
   'audit.filter.all': 'Anybody',
   'audit.filter.staff': 'Staff',
-  'audit.filter.user': 'User ID',
   'audit.filter.apply': 'Filter',
   'audit.title': 'Audit log',
   'audit.appointed': '{by} appointed {user} as {role}',

@@ -40,7 +40,6 @@ export default {
   'audit.filter.by': '실행 주체',
   'audit.filter.all': '전체',
   'audit.filter.staff': '운영진',
-  'audit.filter.user': '사용자 아이디',
   'audit.filter.apply': '찾기',
   'audit.title': '운영 기록',
   'audit.appointed': '{by}님이 {user}님을 임명: {role}',

@@ -3,7 +3,7 @@
 import { h, icon, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { membersByPresence } from '../../state/people.js';
-import { allows, may, mayActOn, mayWriteTo, ROLES, rankOf } from '../../state/permissions.js';
+import { allows, isMuted, may, mayActOn, mayWriteTo, ROLES, rankOf } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
 import { roomFilesPanel } from '../files/room-files.js';
 import { pictureLink } from '../messages/message-content.js';
@@ -43,6 +43,8 @@ export function peopleView(app, id, close) {
       members: state.members.get(id),
       presence: state.presence,
       names: state.names,
+      may: state.me?.may,
+      isMuted: isMuted(state.rooms.get(id)),
       expanded,
     };
     if (!parts.room?.my || Object.keys(parts).every((part) => parts[part] === drawn[part])) return;

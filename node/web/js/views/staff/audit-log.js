@@ -19,7 +19,7 @@ export function filteredAuditLog(app, actionFor) {
     ['staff', t('audit.filter.staff')],
     ['keys', t('keys.title')],
   ]);
-  const user = field(t('audit.filter.user'), {
+  const user = field(t('auth.user'), {
     name: 'user',
     maxlength: 33,
     autocapitalize: 'none',
