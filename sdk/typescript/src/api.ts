@@ -360,6 +360,8 @@ export interface Button {
   id: string;
   /** The text on the button: one line of up to 80 characters. */
   label: string;
+  /** Whether its first press removes it for everybody. */
+  once?: boolean;
   style?: ButtonStyle;
 }
 
@@ -716,6 +718,7 @@ export interface EventBanned {
 export interface EventChanged {
   /** When it was logged. */
   at_ms: number;
+  custom?: Custom;
   features?: FeaturesChange;
   kind: 'changed';
   /** The new picture; empty if it was removed. */
@@ -985,6 +988,8 @@ export interface EventPressed {
   /** The id of the button. */
   button: string;
   kind: 'pressed';
+  /** Present and true if the press has removed the button. */
+  once?: boolean;
   /** The room. */
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
@@ -1333,7 +1338,7 @@ export interface Links {
 }
 
 /** The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`, or `abandoned` because its sender sent no more parts. */
-export type LiveState = 'writing' | 'finished' | 'stopped' | 'abandoned';
+export type LiveState = 'writing' | 'finished' | 'stopped' | 'abandoned' | 'failed';
 
 /** The text of a live message so far. */
 export interface LiveText {
@@ -3276,11 +3281,14 @@ export interface Operations {
       seq: number;
       /** An id that the client chooses for this edit, unique as for `send`. A retry with the same id never overwrites a newer edit. */
       cid?: string;
+      /** The new buttons. */
+      buttons?: Array<Button>;
+      custom?: Custom;
       /** The new data of an opaque message, base64. */
       data?: string;
       mentions?: Mentions;
       /** The new text. */
-      text: string;
+      text?: string;
     };
     answer: Sent;
   };
@@ -3346,6 +3354,8 @@ export interface Operations {
       /** Up to 10 buttons below the message, from bots and server keys. */
       buttons?: Array<Button>;
       custom?: Custom;
+      /** Whether the message ends as `failed`. */
+      failed?: boolean;
       /** The length of the whole text before the last part, in UTF-8 bytes. */
       offset: number;
       /** The last part. */
@@ -3992,6 +4002,8 @@ export interface Operations {
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
+      /** With `live`: who may ask to stop it. */
+      stop_by?: Array<string>;
       /** The text, 1 to `limits.text_bytes_max` bytes. It may be empty with media or opaque content, or with `live`. */
       text: string;
       /** The seq of the thread's root, if this is a reply in a thread. The root must not be in a thread itself. */
@@ -4057,6 +4069,8 @@ export interface Operations {
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
+      /** With `live`: who may ask to stop it. */
+      stop_by?: Array<string>;
       /** The text, 1 to `limits.text_bytes_max` bytes; may be empty with `live`. */
       text: string;
       /** The seq of the thread's root, if this is a reply in a thread. The root must not be in a thread itself. */
