@@ -2,7 +2,7 @@
 // MADANG_TOKEN=md1.… node assistant.mjs helper http://127.0.0.1:7300 [more nodes]
 // The token is one of the bot "helper", with the scopes read, send and rooms.
 import { setTimeout as pause } from 'node:timers/promises';
-import { Client } from 'madang';
+import { answerMessages, Client } from 'madang';
 
 const [user, ...urls] = process.argv.slice(2);
 const { MADANG_TOKEN: token = '' } = process.env;
@@ -18,25 +18,23 @@ async function* model(question) {
   }
 }
 
-async function answer(message) {
-  const { room, seq, user: from, bot, text } = message;
-  if (from === client.user || bot) return;
+/** It gets the messages of people only. @returns {import('madang').Answer} */
+function answer({ room, seq, text }) {
   const isDirect = client.rooms.get(room)?.kind === 'direct';
-  if (!isDirect && !text.startsWith('/ask ')) return;
-  await client.stream(room, model(text.replace(/^\/ask /, '')), {
-    // One answer for each question, also if the question is heard twice.
-    cid: `answer-${seq}`,
+  if (!isDirect && !text.startsWith('/ask ')) return null;
+  return {
+    text: model(text.replace(/^\/ask /, '')),
     reply: seq,
     custom: { model: 'parrot-1' },
     buttons: [{ id: 'helpful', label: 'That helped', style: 'primary' }],
-  });
+  };
 }
 
 const accept = ({ room, my }) => {
   if (my?.state === 'invited') client.call('join', { room }).catch(report);
 };
 client.on('room_added', accept);
-client.on('message', (message) => answer(message).catch(report));
+answerMessages(client, answer, { onError: report });
 client.on('pressed', ({ user: who, button, target }) => console.log(`${who} pressed ${button} of message ${target}`));
 
 await client.connect({ user, token });

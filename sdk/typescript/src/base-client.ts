@@ -18,7 +18,9 @@ import { type ClientOptions, type Settings, settings } from './options.js';
 import type { UnsentMessage } from './outbox/outbox.js';
 import { Sender } from './outbox/sender.js';
 import { clear, memoryStorage } from './outbox/storage.js';
-import { type Streamed, type StreamOptions, stream } from './stream.js';
+import { Presses } from './presses.js';
+import { sameOr } from './snapshot.js';
+import { type Opening, type Streamed, type StreamOptions, stream } from './stream.js';
 import { SharedConnection } from './tabs/shared-connection.js';
 import { TypingNotices } from './typing.js';
 import { type UploadOptions, upload } from './upload.js';
@@ -43,7 +45,9 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /** @internal */
   protected readonly calls: Calls;
   #typing: TypingNotices;
+  #presses: Presses;
   #sender: Sender | null = null;
+  #unsent: UnsentMessage[] = [];
   #user = '';
   #server: Connected | undefined;
   #stopWatching = () => {};
@@ -67,6 +71,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     });
     this.calls = new Calls(this.connection, this.settings);
     this.#typing = new TypingNotices(this.calls.call);
+    this.#presses = new Presses(this.calls.call);
   }
 
   /** The user who is logged in, or an empty text. */
@@ -83,9 +88,10 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return this.#server?.limits;
   }
 
-  /** Messages on their way, so that they can be shown already. */
+  /** Messages on their way, so that they can be shown already. It is the same array until one comes or goes. */
   get unsent(): UnsentMessage[] {
-    return this.#sender?.messages ?? [];
+    this.#unsent = sameOr(this.#unsent, this.#sender?.messages ?? []);
+    return this.#unsent;
   }
 
   /** The address of the node that is connected, or the next one to try, without a slash at the end. */
@@ -114,6 +120,7 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     this.#user = user;
     this.#sender = this.#createSender(user);
     this.#typing = new TypingNotices(this.calls.call);
+    this.#presses = new Presses(this.calls.call);
     this.begin(user);
     this.#stopWatching = watchPlatform(
       () => this.connection.check(),
@@ -192,24 +199,19 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
    * It goes on at another node after a break, and ends the iterable if a reader asks to stop.
    */
   stream(room: string, texts: AsyncIterable<string>, options: StreamOptions = {}): Promise<Streamed> {
-    const { buttons, mentions, cid = newId(), ...fields } = options;
-    const atEnd = { ...(buttons && { buttons }), ...(mentions && { mentions }) };
     const { session } = this.connection;
     const call: Call = (...asked) => unlessAborted(session, () => this.calls.call(...asked));
-    const open = async () => {
+    const open = async (message: Opening) => {
       await unlessAborted(session, () => this.#ready.promise);
-      const message = { ...fields, cid, text: '', live: true };
-      const { seq } = await (this.user === SERVER
-        ? call('server_send', { ...message, room })
-        : this.send(room, message));
-      return { seq, bytesMax: this.limits?.text_bytes_max ?? 0 };
+      const sent = await (this.user === SERVER ? call('server_send', { ...message, room }) : this.send(room, message));
+      return { ...sent, bytesMax: this.limits?.text_bytes_max ?? 0 };
     };
-    return this.#sender === null ? Promise.reject(closed()) : stream({ call, room, open, atEnd }, texts);
+    return this.#sender === null ? Promise.reject(closed()) : stream({ call, room, open }, texts, options);
   }
 
-  /** Presses a button of a message. Its sender hears of it once, also if the call is repeated after a break. */
+  /** Presses a button of a message. Its sender hears of it once, also after a double click or a break. */
   press(room: string, seq: number, button: string): Promise<Operations['press']['answer']> {
-    return this.call('press', { room, seq, button, cid: newId() });
+    return this.#presses.press(room, seq, button);
   }
 
   /** Call it with every key: others are told as often as they need. `false`: the user has given up the text. */
@@ -231,12 +233,14 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   /** Uploads a file to a room, once there is a connection. A message then names it: `{ content: { type: file.type, file: file.file } }`. */
   upload(room: string, file: Blob, options: UploadOptions = {}): Promise<UploadedFile> {
     const { session } = this.connection;
-    const signal = options.signal === undefined ? session : firstOf(options.signal, session);
+    // It takes the upload off the signals that outlive it.
+    const done = new AbortController();
+    const signal = options.signal === undefined ? session : firstOf(options.signal, session, done.signal);
     const access = async () => {
       await unlessAborted(signal, () => this.calls.online);
       return { url: this.url, token: this.connection.token };
     };
-    return unlessAborted(session, () => upload(access, room, file, { ...options, signal }));
+    return unlessAborted(session, () => upload(access, room, file, { ...options, signal })).finally(() => done.abort());
   }
 
   /** @internal A session begins, before it connects. */

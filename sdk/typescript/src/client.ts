@@ -25,7 +25,8 @@ export class Client extends BaseClient<ClientEvents> {
     this.#sync = new RoomSync({
       call: this.calls.call,
       stream: (...given) => this.stream(...given),
-      emit: (name, value) => this.emit(name, value as ClientEvents[typeof name]),
+      emit: (name, value, running) => this.emit(name, value as ClientEvents[typeof name], running),
+      session: () => this.connection.session,
       storage: this.settings.storage,
       onFailure: (error) => this.connection.stop(error),
       historyPage: () => this.limits?.history_page_max ?? HISTORY_PAGE,
@@ -44,6 +45,12 @@ export class Client extends BaseClient<ClientEvents> {
     return super.connect(session);
   }
 
+  override logOut(): Promise<void> {
+    const done = super.logOut();
+    this.#sync.end();
+    return done;
+  }
+
   override async call<Name extends OperationName>(
     operation: Name,
     request: Operations[Name]['request'],
@@ -57,6 +64,11 @@ export class Client extends BaseClient<ClientEvents> {
   /** The newest part of a room's log, kept up to date. */
   open(room: string): Promise<Timeline> {
     return this.#sync.open(room);
+  }
+
+  /** @internal The timeline that `open` resolves with. */
+  timeline(room: string): Timeline {
+    return this.#sync.timeline(room);
   }
 
   /** The room's notice, which is its newest pin, or null. */

@@ -13,13 +13,25 @@ export class Deferred<Value> {
   }
 }
 
+const waiting = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** Returns a function that ends the wait. All who wait share one listener, since Node.js warns of more than ten. */
+function onAbort(signal: AbortSignal, handler: () => void): () => void {
+  const handlers = waiting.get(signal) ?? new Set();
+  if (!waiting.has(signal))
+    signal.addEventListener('abort', () => {
+      for (const each of handlers) each();
+    });
+  waiting.set(signal, handlers.add(handler));
+  return () => void handlers.delete(handler);
+}
+
 /** Does the work. Rejects with the reason of `signal` as soon as that aborts, even if the work goes on. */
 export async function unlessAborted<Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> {
   signal.throwIfAborted();
   const aborted = new Deferred<never>();
-  const abort = () => aborted.reject(signal.reason as Error);
-  signal.addEventListener('abort', abort);
-  return Promise.race([work(), aborted.promise]).finally(() => signal.removeEventListener('abort', abort));
+  const end = onAbort(signal, () => aborted.reject(signal.reason as Error));
+  return Promise.race([work(), aborted.promise]).finally(end);
 }
 
 /** Aborts with the first of these. `AbortSignal.any` is missing in Safari before 17.4. */
@@ -27,7 +39,9 @@ export function firstOf(...signals: AbortSignal[]): AbortSignal {
   const first = new AbortController();
   for (const signal of signals) {
     if (signal.aborted) first.abort(signal.reason);
-    signal.addEventListener('abort', () => first.abort(signal.reason), { signal: first.signal });
+    if (first.signal.aborted) break;
+    const end = onAbort(signal, () => first.abort(signal.reason));
+    onAbort(first.signal, end);
   }
   return first.signal;
 }

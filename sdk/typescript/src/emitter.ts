@@ -1,22 +1,26 @@
 // Named events with typed values.
 
-type Handler = (value: never) => void;
+type Handler = (value: never) => unknown;
 
 export class Emitter<Events extends object> {
   readonly #handlers = new Map<keyof Events, Set<Handler>>();
 
   /** Calls `handler` for each event of this name. Returns a function that ends it. */
-  on<Name extends keyof Events>(name: Name, handler: (value: Events[Name]) => void): () => void {
+  on<Name extends keyof Events>(name: Name, handler: (value: Events[Name]) => unknown): () => void {
     const handlers = this.#handlers.get(name) ?? new Set();
     this.#handlers.set(name, handlers.add(handler));
     return () => void handlers.delete(handler);
   }
 
-  /** An exception of a handler is reported like any other uncaught one, and stops neither its neighbours nor us. */
-  protected emit<Name extends keyof Events>(name: Name, value: Events[Name]): void {
+  /**
+   * An exception of a handler is reported like any other uncaught one, and stops neither its neighbours nor us. The
+   * promises of handlers that have not finished are added to `running`.
+   */
+  protected emit<Name extends keyof Events>(name: Name, value: Events[Name], running?: Promise<unknown>[]): void {
     for (const handler of [...(this.#handlers.get(name) ?? [])]) {
       try {
-        (handler as (value: Events[Name]) => void)(value);
+        const result = handler(value as never);
+        if (result instanceof Promise) running?.push(result);
       } catch (error) {
         queueMicrotask(() => {
           throw error;

@@ -1,6 +1,7 @@
 // The package `madang`. Start with `Client`.
 
 export type * from './api.js';
+export { type Answer, type AnswerOptions, answerMessages } from './assistant.js';
 export { BaseClient } from './base-client.js';
 export type { BaseClientEvents, PagedOperation, RequestOptions, Sendable, Session } from './base-types.js';
 export { Client, type ClientEvents } from './client.js';

@@ -36,9 +36,11 @@ export interface LiveTextsOptions {
   /** The message as the application keeps it, if it does. */
   message(room: string, seq: number): { text: string; live?: string } | undefined;
   /** Calls `live_text`. */
-  read(where: Where): Promise<{ text: string }>;
+  read(where: Where): Promise<{ text: string; live?: string }>;
   /** A message that is being written has this text now. */
   onText(room: string, seq: number, text: string): void;
+  /** A message that the application has as `writing` has ended. Read it again, unless its event comes first. */
+  onEnd?(room: string, seq: number): void;
 }
 
 /** Parts of one message that wait for a read. Later ones are left to the next read. */
@@ -94,6 +96,8 @@ export class LiveTexts {
         // After a failure the next part, the next connection or the end of the message brings the text.
         const answer = await this.#options.read(where).catch(() => null);
         if (answer !== null) this.#apply({ ...where, offset: 0, text: answer.text });
+        if (answer?.live !== undefined && answer.live !== 'writing' && this.#textOf(where) !== undefined)
+          return this.#options.onEnd?.(where.room, where.seq);
         const parts = read.parts.splice(0);
         const fits = parts.map((part) => this.#apply(part));
         if (parts.length > 0 && parts.length < WAITING_MAX && !fits.includes(false)) read.isAskedAgain = false;

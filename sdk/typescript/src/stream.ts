@@ -1,31 +1,61 @@
-// Writes a message live from an async iterable. It keeps the whole text, since a new leader has none of the parts.
+// Writes a message live from an async iterable, and goes on in next messages if it is long. It keeps the whole text, since
+// a new leader has none of the parts.
 
+import type { Sent } from './api.js';
 import type { Call } from './connection/calls.js';
 import { repeat } from './connection/repeat.js';
 import { asMadangError, MadangError } from './errors.js';
 import { characterStart, toBytes, toText } from './live-text.js';
+import { newId } from './new-id.js';
 import type { UnsentMessage } from './outbox/outbox.js';
+import { Source } from './stream-source.js';
 
-/** `buttons` and `mentions` count from the end on. `user` is for server keys: the member who writes, else it is the system. */
-export type StreamOptions = Partial<
-  Pick<UnsentMessage, 'cid' | 'reply' | 'thread' | 'mentions' | 'custom' | 'buttons'> & { user: string }
->;
+type Ending = Pick<UnsentMessage, 'buttons' | 'custom'>;
 
-/** A message that is written to its end, and durable. */
+/** `buttons` and `mentions` count from the end on. */
+export interface StreamOptions
+  extends Partial<Pick<UnsentMessage, 'cid' | 'reply' | 'thread' | 'mentions' | 'custom' | 'buttons' | 'stop_by'>> {
+  /** For server keys: the member who writes. Else it is the system. */
+  user?: string;
+  /** What is known only when the iterable has ended, such as sources. It replaces the options of these names. */
+  atEnd?(written: { text: string; stopped: boolean }): Ending | undefined | Promise<Ending | undefined>;
+  /** If an earlier try with this `cid` broke off, it is ended as failed, and the text goes to a new message. */
+  replace?: boolean;
+  /** How many messages one `cid` may take, those that were replaced included. Default: 16. */
+  messagesMax?: number;
+}
+
+/** A text that is written to its end, and durable. */
 export interface Streamed {
+  /** Its first message. */
   seq: number;
+  /** The messages in which it goes on, if it did not fit into one. */
+  continued?: number[];
   text: string;
   /** A reader has asked to stop, and the iterable was ended. */
   stopped: boolean;
 }
 
-interface Target {
+/** @internal */
+export type Opening = Omit<UnsentMessage, 'room'> & { user?: string };
+
+/** @internal */
+export interface Target {
   call: Call;
   room: string;
-  /** Logs the empty message. Resolves with its seq, and the longest text that the server takes. */
-  open(): Promise<{ seq: number; bytesMax: number }>;
-  /** What `finish` adds to the text. */
-  atEnd: Pick<StreamOptions, 'buttons' | 'mentions'>;
+  /** Logs the empty message. Also resolves with the longest text that the server takes. */
+  open(message: Opening): Promise<Sent & { bytesMax: number }>;
+}
+
+/** One message of the text. `goesOn`: it is full, and another follows. */
+type Written = Omit<Streamed, 'continued'> & { goesOn: boolean };
+
+/** Where in the text a message begins, and how long it may be. `isLast`: no other may follow. */
+interface Span {
+  seq: number;
+  from: number;
+  bytesMax: number;
+  isLast: boolean;
 }
 
 /** What comes faster is joined: nobody sees more than 50 parts a second. */
@@ -36,42 +66,93 @@ const KEEP_ALIVE_MS = 2_000;
 const PART_BYTES_MAX = 8_192;
 /** How long one part is tried. By then a server that is still there has closed the message. */
 const PATIENCE_MS = 120_000;
+const MESSAGES_MAX = 16;
+/** A full message ends behind a line or a word in so many last bytes, which wait until it is known where. */
+const BREAK_BYTES = 256;
+const CID_LENGTH_MAX = 64;
 
-export async function stream(target: Target, texts: AsyncIterable<string>): Promise<Streamed> {
+/** @internal */
+export async function stream(target: Target, texts: AsyncIterable<string>, options: StreamOptions): Promise<Streamed> {
+  const { cid = newId(), buttons, atEnd, replace = false, messagesMax = MESSAGES_MAX, ...first } = options;
+  // A reply to the root of its thread also stands in the room, and so must the rest of it.
+  const { mentions: _, reply, ...always } = first;
+  const later = { ...always, ...(reply !== undefined && reply === first.thread && { reply }) };
   const source = new Source(texts);
+  const ending = async (length: number, stopped: boolean) => {
+    const given = await atEnd?.({ text: toText(source.bytes.subarray(0, length)), stopped });
+    const shown = given?.buttons ?? buttons;
+    return { ...(shown && { buttons: shown }), ...(given?.custom && { custom: given.custom }) };
+  };
+  let all: Written[] = [];
+  /** Bytes of the source that are in finished messages. */
+  let from = 0;
   try {
-    const { seq, bytesMax } = await target.open();
-    void source.read(bytesMax);
-    const where = { room: target.room, seq };
-    const streamed = await write(target, seq, source).catch(async (error: unknown) => {
-      if (!(error instanceof MadangError) || error.name !== 'live_ended') throw error;
-      // The server has stopped it, or an earlier process with the same `cid` has finished it.
-      const { text, live } = await target.call('live_text', where);
-      if (live === 'abandoned') throw error;
-      return { seq, text, stopped: live === 'stopped' };
-    });
-    if (source.isCut) throw tooLarge(bytesMax);
-    return streamed;
+    for (let number = 1; number <= messagesMax; number++) {
+      const fields = all.length === 0 ? first : later;
+      const { seq, dup, bytesMax } = await target.open({ ...fields, cid: cidOf(cid, number), text: '', live: true });
+      const span = { seq, from, bytesMax, isLast: number === messagesMax };
+      let written = dup && replace && from === 0 ? await earlier(target, span) : ('unused' as const);
+      if (written === 'unused') {
+        if (from === 0) {
+          all = [];
+          // More than fits, so that the last message shows it to be too long.
+          void source.read((bytesMax + 4) * messagesMax);
+        }
+        written = await write(target, span, source, ending).catch((error: unknown) => ended(target, seq, error));
+        from += toBytes(written.text).length;
+      }
+      all = written === 'broken' ? [] : [...all, written];
+      if (written !== 'broken' && !written.goesOn) return joined(all, written);
+    }
+    throw tooLarge();
   } finally {
     source.stop();
   }
 }
 
-async function write({ call, room, atEnd }: Target, seq: number, source: Source): Promise<Streamed> {
+/** What an earlier try has left of a message. One that it was still writing is ended. */
+async function earlier({ call, room }: Target, { seq, bytesMax }: Span): Promise<Written | 'unused' | 'broken'> {
+  const { text, length, live } = await call('live_text', { room, seq });
+  if (live === 'finished' || live === 'stopped')
+    return { seq, text, stopped: live === 'stopped', goesOn: live === 'finished' && length >= surelyFits(bytesMax) };
+  if (live !== 'writing') return 'broken';
+  if (length === 0) return 'unused';
+  await call('finish', { room, seq, offset: length, failed: true }).catch(() => {});
+  return 'broken';
+}
+
+/** The server has stopped the message, or an earlier process with the same `cid` has finished it. */
+async function ended({ call, room }: Target, seq: number, error: unknown): Promise<Written> {
+  if (!(error instanceof MadangError) || error.name !== 'live_ended') throw error;
+  const { text, live } = await call('live_text', { room, seq });
+  if (live === 'abandoned' || live === 'failed') throw error;
+  return { seq, text, stopped: live === 'stopped', goesOn: false };
+}
+
+async function write(
+  { call, room }: Target,
+  { seq, from, bytesMax, isLast }: Span,
+  source: Source,
+  ending: (length: number, stopped: boolean) => Promise<Ending>,
+): Promise<Written> {
   const patiently = <Answer>(work: () => Promise<Answer>) => repeat(PATIENCE_MS, work, ({ temporary }) => temporary);
+  const look = () => messageIn(source, from, bytesMax);
   let stopped = false;
+  let atEnd: Ending | undefined;
   for (let offset = 0; ; ) {
-    if (offset === source.bytes.length) await source.more(KEEP_ALIVE_MS);
-    const { bytes, hasEnded, failure } = source;
-    // It is not finished, since it is not whole: the server marks it as abandoned.
-    if (failure !== null && offset === bytes.length) throw failure.thrown;
+    if (offset === look().bytes.length && !look().isWhole) await source.more(KEEP_ALIVE_MS);
+    const { bytes, isWhole, hasMore } = look();
     const end = characterStart(bytes, offset + PART_BYTES_MAX);
     const part = { room, seq, offset, text: toText(bytes.subarray(offset, end)) };
     const nextAt = Date.now() + PART_GAP_MS;
     try {
-      if (hasEnded && failure === null && end === bytes.length) {
+      if (isWhole && end === bytes.length) {
+        const goesOn: boolean = hasMore && !stopped;
+        if (!goesOn && source.failure !== null) throw source.failure.thrown;
+        if (isLast && goesOn) throw tooLarge();
+        if (!goesOn) atEnd ??= await ending(from + end, stopped);
         await patiently(() => call('finish', { ...part, ...atEnd }));
-        return { seq, text: toText(bytes), stopped };
+        return { seq, text: toText(bytes), stopped, goesOn };
       }
       const { stop_asked } = await patiently(() => call('append', part));
       offset = end;
@@ -79,8 +160,12 @@ async function write({ call, room, atEnd }: Target, seq: number, source: Source)
       if (stopped) source.stop();
     } catch (thrown) {
       const { name, length } = asMadangError(thrown);
+      if (name !== 'wrong_offset') {
+        if (name !== 'live_ended') await fail(call, part);
+        throw thrown;
+      }
       // If the server is not behind, it has another text, which no repeat changes.
-      if (name !== 'wrong_offset' || length === undefined || length >= offset) throw thrown;
+      if (length === undefined || length >= offset) throw thrown;
       offset = characterStart(bytes, length);
     }
     const waitMs = Math.min(PART_GAP_MS, nextAt - Date.now());
@@ -88,78 +173,47 @@ async function write({ call, room, atEnd }: Target, seq: number, source: Source)
   }
 }
 
-/** Reads the iterable ahead of the parts. */
-class Source {
-  hasEnded = false;
-  /** It had more than a message takes. */
-  isCut = false;
-  failure: { thrown: unknown } | null = null;
-  readonly #iterator: AsyncIterator<string>;
-  #buffer = new Uint8Array(0);
-  #length = 0;
-  #wake = () => {};
-
-  constructor(texts: AsyncIterable<string>) {
-    this.#iterator = texts[Symbol.asyncIterator]();
-  }
-
-  /** All text so far, in whole characters. */
-  get bytes(): Uint8Array {
-    return this.#buffer.subarray(0, this.#length);
-  }
-
-  async read(bytesMax: number): Promise<void> {
-    this.#buffer = new Uint8Array(bytesMax);
-    // A piece may end in the middle of a surrogate pair.
-    let half = '';
-    try {
-      while (!this.hasEnded) {
-        const { done, value } = await this.#iterator.next();
-        if (this.hasEnded) return;
-        if (!done && typeof value !== 'string') throw new TypeError(`stream takes texts, not ${typeof value}`);
-        const text = done ? half : half + value;
-        half = !done && /[\ud800-\udbff]$/.test(text) ? text.slice(-1) : '';
-        this.#add(toBytes(text.slice(0, text.length - half.length)));
-        if (done) this.hasEnded = true;
-        if (done || text !== half) this.#wake();
-      }
-    } catch (thrown) {
-      if (!this.hasEnded) this.failure = { thrown };
-      this.stop();
-    }
-  }
-
-  /** Resolves when there is more text, or will be none, or after this time. */
-  more(withinMs: number): Promise<void> {
-    if (this.hasEnded) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, withinMs);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
-  }
-
-  /** Does not wait for the iterator: a generator returns only once its next text has come. */
-  stop(): void {
-    if (this.hasEnded) return;
-    this.hasEnded = true;
-    this.#wake();
-    (async () => this.#iterator.return?.())().catch(() => {});
-  }
-
-  #add(bytes: Uint8Array): void {
-    const fitting = characterStart(bytes, this.#buffer.length - this.#length);
-    this.#buffer.set(bytes.subarray(0, fitting), this.#length);
-    this.#length += fitting;
-    this.isCut = fitting < bytes.length;
-    if (this.isCut) this.stop();
-  }
+/** Ends a message as failed: with its last part, or else with what the server has. Failing that, the server ends it. */
+async function fail(call: Call, part: { room: string; seq: number; offset: number; text: string }): Promise<void> {
+  const finish = (more?: { offset: number; text: string }) => call('finish', { ...part, ...more, failed: true });
+  await finish()
+    .catch((error: unknown) => finish({ offset: asMadangError(error).length ?? part.offset, text: '' }))
+    .catch(() => {});
 }
 
-const tooLarge = (bytesMax: number) =>
+/** A message has at least so many bytes if another follows it. */
+const surelyFits = (bytesMax: number) => bytesMax - 3 - Math.min(BREAK_BYTES, bytesMax >> 2);
+
+/** The text so far of the message that begins at `from`. `isWhole`: nothing will be added. */
+function messageIn(source: Source, from: number, bytesMax: number) {
+  const rest = source.bytes.subarray(from);
+  const sure = surelyFits(bytesMax);
+  if (rest.length <= bytesMax) {
+    const bytes = source.hasEnded ? rest : rest.subarray(0, characterStart(rest, sure));
+    return { bytes, isWhole: source.hasEnded, hasMore: false };
+  }
+  const behind = (byte: number) => rest.lastIndexOf(byte, bytesMax - 1) + 1;
+  const end = [behind(0x0a), behind(0x20)].find((at) => at >= sure) ?? characterStart(rest, bytesMax);
+  return { bytes: rest.subarray(0, end), isWhole: true, hasMore: true };
+}
+
+/** Each try with the same `cid` makes the same ones. Of a long one, a hash stands for the end. */
+function cidOf(cid: string, number: number): string {
+  if (number === 1) return cid;
+  const whole = `${cid}.${number}`;
+  if (whole.length <= CID_LENGTH_MAX) return whole;
+  const hash = toBytes(cid).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
+  return `${cid.slice(0, 48)}${hash.toString(36)}.${number}`;
+}
+
+function joined(all: Written[], last: Written): Streamed {
+  const [seq = last.seq, ...continued] = all.map((each) => each.seq);
+  const text = all.map((each) => each.text).join('');
+  return { seq, ...(continued.length > 0 && { continued }), text, stopped: last.stopped };
+}
+
+const tooLarge = () =>
   new MadangError({
     name: 'too_large',
-    message: `the text has more than the ${bytesMax} bytes of a message (limits.text_bytes_max): it ends with what fits`,
+    message: 'the text needs more messages than the option messagesMax allows: it ends as failed, with what fits',
   });

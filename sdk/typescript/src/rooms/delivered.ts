@@ -1,4 +1,5 @@
-// Writes to the storage how far each room was delivered, so that the next process goes on from there.
+// Writes to the storage how far each room was delivered, so that the next process goes on from there. An event
+// is delivered when its handlers have finished, so a room stays before the oldest event that is still being handled.
 
 import type { Delivered, OutboxStorage } from '../outbox/storage.js';
 
@@ -7,7 +8,9 @@ export class DeliveredWriter {
   readonly #user: string;
   /** What the storage does not have yet. Null if that is nothing. */
   #changes: Delivered<number | null> | null = null;
-  #isWriting = false;
+  /** Rooms with handlers that run: the seq of each one's event, and how far the room is delivered when all have finished. */
+  readonly #held = new Map<string, { seqs: number[]; through: number }>();
+  #writing: Promise<void> | null = null;
   #hasBegun = false;
 
   constructor(storage: OutboxStorage, user: string) {
@@ -25,9 +28,32 @@ export class DeliveredWriter {
 
   /** Null: the user is no longer in the room. It is written after this turn, and so behind what a handler sends. */
   note(room: string, seq: number | null): void {
+    if (seq === null) this.#held.delete(room);
+    const held = this.#held.get(room);
+    if (held !== undefined && seq !== null) held.through = seq;
     this.#changes ??= {};
-    this.#changes[room] = seq;
-    if (!this.#isWriting) void this.#writeAll();
+    this.#changes[room] = seq === null ? null : Math.min(seq, (held?.seqs[0] ?? Infinity) - 1);
+    this.#writing ??= this.#writeAll();
+  }
+
+  /** A handler of the event that was just noted still runs. Returns what to call at its end, which waits for the write. */
+  hold(room: string, seq: number): () => Promise<void> {
+    const held = this.#held.get(room) ?? { seqs: [], through: seq };
+    this.#held.set(room, held);
+    held.seqs.push(seq);
+    this.note(room, seq);
+    return async () => {
+      if (this.#held.get(room) !== held) return;
+      held.seqs.splice(held.seqs.indexOf(seq), 1);
+      if (held.seqs.length === 0) this.#held.delete(room);
+      this.note(room, held.through);
+      await this.#writing;
+    };
+  }
+
+  /** The storage belongs to the next session, or was cleared: handlers that finish from now on write nothing. */
+  end(): void {
+    this.#held.clear();
   }
 
   /** Hands the storage all changes now, also while it writes earlier ones. */
@@ -36,10 +62,9 @@ export class DeliveredWriter {
   }
 
   async #writeAll(): Promise<void> {
-    this.#isWriting = true;
     await Promise.resolve();
     while (await this.#write());
-    this.#isWriting = false;
+    this.#writing = null;
   }
 
   /** Resolves with whether something was written. What was not is written with the next change. */

@@ -1,4 +1,4 @@
-// Applies later events to a message: the end of its writing, edits, its deletion, reactions, votes, pins and replies.
+// Applies later events to a message: the end of its writing, edits, its deletion, reactions, votes, pins, replies and presses.
 
 import type { Event } from '../api.js';
 
@@ -14,6 +14,10 @@ export function applyToMessage(message: MessageEvent, event: Event, me: string):
       return event.live === undefined ? edited(message, event) : ended(message, event, event.live);
     case 'deleted':
       return deleted(message, event);
+    case 'pressed':
+      return event.once && message.buttons
+        ? withExtras(message, { buttons: message.buttons.filter(({ id }) => id !== event.button) })
+        : message;
     case 'reacted':
       return message.deleted ? message : { ...message, reactions: withReaction(message, event, me) };
     case 'voted': {
@@ -47,11 +51,24 @@ function withReply(message: MessageEvent, { seq, thread_number }: MessageEvent):
   return count <= known ? message : { ...message, replies: { count, last_seq: seq } };
 }
 
-function edited(message: MessageEvent, { text, data, mentions, at_ms }: Change<'edited'>): MessageEvent {
-  const before = message.edited;
-  // An edit without text was overwritten by a later edit or a deletion, whose event follows.
-  const overwritten = text === undefined && data === undefined;
-  if (message.deleted || overwritten || (before !== undefined && before.at_ms > at_ms)) return message;
+/** What is absent stays, and an empty list removes the buttons. */
+function withExtras(
+  message: MessageEvent,
+  { buttons, custom }: Pick<MessageEvent, 'buttons' | 'custom'>,
+): MessageEvent {
+  if (buttons === undefined && custom === undefined) return message;
+  const changed = { ...message, ...(buttons && { buttons }), ...(custom && { custom }) };
+  if (buttons?.length === 0) delete changed.buttons;
+  return changed;
+}
+
+function edited(known: MessageEvent, event: Change<'edited'>): MessageEvent {
+  const { text, data, mentions, at_ms } = event;
+  const before = known.edited;
+  if (known.deleted || (before !== undefined && before.at_ms > at_ms)) return known;
+  const message = withExtras(known, event);
+  // The edit left the text alone, or was overwritten by a later edit or a deletion, whose event follows.
+  if (text === undefined && data === undefined) return message;
   const { mentions: _, ...rest } = message;
   const count = (before?.count ?? 0) + (before?.at_ms === at_ms ? 0 : 1);
   return {
@@ -66,15 +83,8 @@ function edited(message: MessageEvent, { text, data, mentions, at_ms }: Change<'
 /** The end of a message that was written live is no edit. */
 function ended(message: MessageEvent, event: Change<'edited'>, live: NonNullable<MessageEvent['live']>): MessageEvent {
   if (message.live !== 'writing') return message;
-  const { text = message.text, mentions, buttons, custom } = event;
-  return {
-    ...message,
-    text,
-    live,
-    ...(mentions && { mentions }),
-    ...(buttons && { buttons }),
-    ...(custom && { custom }),
-  };
+  const { text = message.text, mentions } = event;
+  return withExtras({ ...message, text, live, ...(mentions && { mentions }) }, event);
 }
 
 /** Keeps what a page of history has of a deleted message. Replies in its thread stay. */

@@ -18,8 +18,9 @@ export function countNotRead(
   const counts = new Map<number, number>();
   for (const event of [...events].reverse()) {
     if (event.kind !== 'message' || (event.thread !== undefined && event.reply !== event.thread)) continue;
-    // Who writes in the room has read what is before, but gets no receipt for it. A forward is sent from elsewhere.
-    if (event.forward === undefined) readers.delete(event.user);
+    // Who writes in the room has read what is before, but gets no receipt for it. A forward is sent from elsewhere,
+    // and so is what a server sends in a member's name.
+    if (event.forward === undefined && !event.server) readers.delete(event.user);
     if (event.deleted) continue;
     let count = 0;
     for (const [user, read_seq] of readers) if (read_seq < event.seq && user !== event.user) count++;

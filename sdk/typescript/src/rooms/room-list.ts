@@ -1,6 +1,7 @@
 // The user's rooms, as the server last sent each, with later events applied.
 
 import type { Event, Pushes, ReadMark, Room } from '../api.js';
+import { sameOr } from '../snapshot.js';
 import { applyToMessage } from './messages.js';
 import { afterMessage, withCounts } from './unread.js';
 
@@ -16,11 +17,16 @@ export type RoomListStatus = 'current' | 'stale' | 'partial';
 export class RoomList {
   readonly #rooms = new Map<string, Room>();
   readonly #onChange: () => void;
+  #list: Room[] = [];
+  #isListed = true;
   #me = '';
   #status: RoomListStatus = 'partial';
 
   constructor(onChange: () => void) {
-    this.#onChange = onChange;
+    this.#onChange = () => {
+      this.#isListed = false;
+      onChange();
+    };
   }
 
   /** It is `partial` until the list was read. The client reads it again until it is `current`. */
@@ -32,16 +38,21 @@ export class RoomList {
     return this.#rooms.get(room);
   }
 
-  /** Invitations first, then pinned rooms, then by newest activity. */
+  /** Invitations first, then pinned rooms, then by newest activity. It is the same array until a room changes. */
   list(): Room[] {
+    if (this.#isListed) return this.#list;
     const group = ({ my }: Room) => (my?.state === 'invited' ? 0 : my?.pinned ? 1 : 2);
     const at = (room: Room) => Math.max(room.created_ms, room.last?.at_ms ?? 0);
-    return [...this.#rooms.values()].sort((a, b) => group(a) - group(b) || at(b) - at(a));
+    const sorted = [...this.#rooms.values()].sort((a, b) => group(a) - group(b) || at(b) - at(a));
+    this.#list = sameOr(this.#list, sorted);
+    this.#isListed = true;
+    return this.#list;
   }
 
   /** @internal */
   start(me: string): void {
     this.#me = me;
+    if (this.#rooms.size > 0) this.#onChange();
     this.#rooms.clear();
     this.setStatus('partial');
   }
@@ -180,8 +191,8 @@ function afterEvent(room: Room, event: Event, me: string): Room {
 }
 
 function settingsIn(room: Room, event: Changed): Partial<Room> {
-  const { title, topic, picture, slow_mode_s, places_max, retention: own_retention } = event;
-  const named = Object.entries({ title, topic, picture, slow_mode_s, places_max, own_retention }).filter(
+  const { title, topic, picture, slow_mode_s, places_max, custom, retention: own_retention } = event;
+  const named = Object.entries({ title, topic, picture, slow_mode_s, places_max, custom, own_retention }).filter(
     ([, value]) => value !== undefined,
   );
   return {

@@ -30,7 +30,9 @@ export interface RoomSyncEvents {
 export interface RoomSyncOptions {
   call: Call;
   stream(room: string, texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
-  emit<Name extends keyof RoomSyncEvents>(name: Name, value: RoomSyncEvents[Name]): void;
+  emit<Name extends keyof RoomSyncEvents>(name: Name, value: RoomSyncEvents[Name], running?: Promise<unknown>[]): void;
+  /** Aborts when the client is closed. */
+  session(): AbortSignal;
   storage: OutboxStorage;
   /** The client cannot go on. */
   onFailure(error: MadangError): void;
@@ -100,11 +102,18 @@ export class RoomSync {
   start(me: string): void {
     const { storage } = this.#options;
     this.#me = me;
-    this.#writer = this.#restoring = null;
+    this.end();
+    this.#restoring = null;
     this.#forget();
     if (me === '' || storage.readDelivered === undefined) return;
     this.#writer = new DeliveredWriter(storage, me);
     this.#restoring = this.#restore(this.#writer, storage.readDelivered(me));
+  }
+
+  /** Nothing more of this session is written to the storage. */
+  end(): void {
+    this.#writer?.end();
+    this.#writer = null;
   }
 
   /** Reads what the connection did not bring. Rejects if that fails: then it is to be called again. */
@@ -141,15 +150,21 @@ export class RoomSync {
 
   /** The newest part of a room's log. The ones opened last stay up to date. */
   async open(room: string): Promise<Timeline> {
+    const timeline = this.timeline(room);
+    if (!timeline.isLoaded) await timeline.refresh();
+    return timeline;
+  }
+
+  /** The same, before it is read. */
+  timeline(room: string): Timeline {
     const timeline = this.#timelines.get(room) ?? this.#createTimeline(room);
     // In order of use: the first is the one to forget.
     this.#timelines.delete(room);
     this.#timelines.set(room, timeline);
-    for (const each of this.#timelines.keys()) {
+    for (const [each, { viewers }] of this.#timelines) {
       if (this.#timelines.size <= this.#options.timelinesMax) break;
-      this.#timelines.delete(each);
+      if (viewers === 0 && each !== room) this.#timelines.delete(each);
     }
-    if (!timeline.isLoaded) await timeline.refresh();
     return timeline;
   }
 
@@ -199,9 +214,23 @@ export class RoomSync {
     this.rooms.apply(event);
     this.#counter.heard(event);
     this.#timelines.get(event.room)?.hear(event);
-    this.#options.emit('event', event);
-    if (event.kind === 'message') this.#options.emit('message', event);
-    if (event.kind === 'pressed') this.#options.emit('pressed', event);
+    const { emit } = this.#options;
+    const [writer, session] = [this.#writer, this.#options.session()];
+    const running: Promise<unknown>[] = [];
+    emit('event', event, running);
+    if (event.kind === 'message') emit('message', event, running);
+    if (event.kind === 'pressed') emit('pressed', event, running);
+    for (const handler of running) {
+      const finished = writer === this.#writer ? writer?.hold(event.room, event.seq) : undefined;
+      void handler.then(finished, async (error: unknown) => {
+        // The end of the session has interrupted it: the next one gets the event again.
+        if (session.aborted && error instanceof MadangError && error.name === asMadangError(session.reason).name)
+          return;
+        // Left uncaught it ends the process, which must not meet the same event at each start.
+        await finished?.();
+        throw error;
+      });
+    }
   }
 
   /** A room that did not come in a list. */

@@ -5,16 +5,17 @@ import type { Event, Page, Pushes } from '../api.js';
 import { Emitter } from '../emitter.js';
 import { MadangError } from '../errors.js';
 import { LiveTexts, type LiveTextsOptions } from '../live-text.js';
+import { sameOr } from '../snapshot.js';
 import type { Streamed, StreamOptions } from '../stream.js';
 import { applyToMessage, type MessageEvent, withOwnVote } from './messages.js';
 
 export interface TimelineEvents {
-  /** `events` is another array. */
+  /** `events`, `hasOlder` or `lastSeq` has changed. */
   change: undefined;
 }
 
 export interface TimelineOptions {
-  read(where: { before?: number; after?: number }): Promise<Page>;
+  read(where: { before?: number; after?: number; limit?: number }): Promise<Page>;
   readLive: LiveTextsOptions['read'];
   stream(texts: AsyncIterable<string>, options?: StreamOptions): Promise<Streamed>;
   me: string;
@@ -27,9 +28,12 @@ const APPLIED = new Set<Event['kind']>(['edited', 'deleted', 'reacted', 'voted',
 const GAP_MAX = 200;
 
 export class Timeline extends Emitter<TimelineEvents> {
+  /** @internal How many components show it. It is kept up to date for them, whatever `timelinesMax` is. */
+  viewers = 0;
   readonly #options: TimelineOptions;
   readonly #live: LiveTexts;
-  #events: readonly Event[] = [];
+  #events: Event[] = [];
+  #messages: MessageEvent[] = [];
   /** The log from the first row's seq through here is in the window. */
   #through = 0;
   /** The log is known to go through here. */
@@ -43,10 +47,10 @@ export class Timeline extends Emitter<TimelineEvents> {
     super();
     this.#options = options;
     this.#live = new LiveTexts({
-      message: (_, seq) =>
-        this.#events.findLast((row): row is MessageEvent => row.seq === seq && row.kind === 'message'),
+      message: (_, seq) => this.#messages.findLast((message) => message.seq === seq),
       read: options.readLive,
       onText: (_, seq, text) => this.#change(seq, (message) => ({ ...message, text })),
+      onEnd: (_, seq) => void this.#readEnded(seq).catch(() => {}),
     });
   }
 
@@ -55,8 +59,14 @@ export class Timeline extends Emitter<TimelineEvents> {
     return this.#events;
   }
 
+  /** The messages among `events`. Both are the same array until something in them changes. */
   get messages(): MessageEvent[] {
-    return this.#events.filter((event) => event.kind === 'message');
+    return this.#messages;
+  }
+
+  /** The newest event that is applied, be it only the end of a live message: what to give to `mark_read`. */
+  get lastSeq(): number {
+    return this.#through;
   }
 
   /** Whether the log has more before the first of `events`. */
@@ -109,7 +119,7 @@ export class Timeline extends Emitter<TimelineEvents> {
   }
 
   /** @internal Parts of these messages may have been missed. */
-  checkLive(events = this.#events): void {
+  checkLive(events: readonly Event[] = this.#events): void {
     for (const event of events) if (isBeingWritten(event)) this.#live.check(event);
   }
 
@@ -120,6 +130,13 @@ export class Timeline extends Emitter<TimelineEvents> {
 
   #change(seq: number, changed: (message: MessageEvent) => MessageEvent): void {
     this.#show(this.#events.map((row) => (row.seq === seq && row.kind === 'message' ? changed(row) : row)));
+  }
+
+  /** The message has ended, and no event has said so yet. Only the log has its `buttons` and `custom`. */
+  async #readEnded(seq: number): Promise<void> {
+    const [now] = (await this.#options.read({ after: seq - 1, limit: 1 })).events;
+    if (now?.kind === 'message' && now.seq === seq && !isBeingWritten(now))
+      this.#change(seq, (known) => (isBeingWritten(known) ? now : known));
   }
 
   async #read(): Promise<void> {
@@ -162,6 +179,8 @@ export class Timeline extends Emitter<TimelineEvents> {
       this.#older = true;
     }
     this.#show(kept);
+    // Only a message that has ended can be edited. An older server drops the end together with the text.
+    for (const event of events) if (event.kind === 'edited') this.#live.check({ room: event.room, seq: event.target });
   }
 
   /** The log has nothing before this seq any more. */
@@ -173,8 +192,10 @@ export class Timeline extends Emitter<TimelineEvents> {
     this.#older = false;
   }
 
-  #show(events: readonly Event[]): void {
-    this.#events = events;
+  #show(events: Event[]): void {
+    const messages = events.filter((event) => event.kind === 'message');
+    this.#events = sameOr(this.#events, events);
+    this.#messages = sameOr(this.#messages, messages);
     this.emit('change', undefined);
   }
 }

@@ -6,7 +6,7 @@ import type { Call } from '../connection/calls.js';
 import { asMadangError } from '../errors.js';
 import type { MessageEvent } from './messages.js';
 
-type Counted = Pick<MessageEvent, 'seq' | 'user' | 'thread' | 'reply' | 'mentions'> & { readsRoom: boolean };
+type Counted = Pick<MessageEvent, 'seq' | 'user' | 'thread' | 'reply' | 'mentions' | 'live'> & { readsRoom: boolean };
 
 /** Answers and pushes are overtaken by at most this many messages. */
 const RECENT_MAX = 50;
@@ -48,20 +48,23 @@ export const afterMessage = (mark: ReadMark, event: MessageEvent, me: string): R
   event.imported ? mark : plus(mark, counted(event), me);
 
 function counted(event: MessageEvent): Counted {
-  const { seq, user, thread, reply, mentions } = event;
+  const { seq, user, thread, reply, mentions, live } = event;
   return {
     seq,
     user,
     ...(thread !== undefined && { thread }),
     ...(reply !== undefined && { reply }),
     ...(mentions !== undefined && { mentions }),
-    readsRoom: !isOnlyInThread(event) && event.forward === undefined,
+    ...(live !== undefined && { live }),
+    readsRoom: !isOnlyInThread(event) && event.forward === undefined && !event.server,
   };
 }
 
 function plus(mark: ReadMark, message: Counted, me: string): ReadMark {
   if (message.seq <= roomReadSeq(mark)) return mark;
   if (message.user === me) return message.readsRoom ? onlyThreads(mark, message.seq) : mark;
+  // It is news at its end, when the room is counted again.
+  if (message.live === 'writing') return mark;
   const mention = message.mentions?.room || message.mentions?.users?.includes(me) ? 1 : 0;
   const more = (part: { unread: number; mentions: number }) => ({
     unread: part.unread + 1,
@@ -98,6 +101,8 @@ interface RoomCounter {
   /** Seqs of the newest event that was heard, and of the newest that may have changed older messages. */
   heard: number;
   changed: number;
+  /** Seq of the newest end of somebody else's live message, which may be unread though it is before the marker. */
+  ended: number;
   recent: Counted[];
   timer?: ReturnType<typeof setTimeout> | undefined;
 }
@@ -117,7 +122,7 @@ export class UnreadCounter {
   loaded({ room: id, my, last_seq, members }: Room): void {
     if (my?.state !== 'joined') return this.forget(id);
     const told = { ...my, last_seq };
-    const room = this.#rooms.get(id) ?? { counts: told, told, members, heard: 0, changed: 0, recent: [] };
+    const room = this.#rooms.get(id) ?? { counts: told, told, members, heard: 0, changed: 0, ended: 0, recent: [] };
     room.members = members;
     this.#rooms.set(id, room);
     this.marked(id, told);
@@ -136,7 +141,8 @@ export class UnreadCounter {
     if (!isOvertaken && !isOlder({ ...mark, last_seq }, room.told)) {
       room.told = { ...mark, last_seq };
       room.counts = room.recent.filter(({ seq }) => seq > last_seq).reduce((all, one) => plus(all, one, me()), mark);
-      if (room.changed > last_seq && room.counts.unread > 0) this.#recountSoon(id, room);
+      const mayBeWrong = room.changed > last_seq && room.counts.unread > 0;
+      if (mayBeWrong || room.ended > last_seq) this.#recountSoon(id, room);
     }
     this.#options.onCounts(id, room.counts);
   }
@@ -153,7 +159,13 @@ export class UnreadCounter {
       room.recent = [...room.recent.slice(1 - RECENT_MAX), message];
       if (isNew) room.counts = plus(room.counts, message, me);
     }
-    if (isNew && mayChange(room.counts, event, me)) {
+    if (event.kind === 'edited' && event.live !== undefined && event.user !== me) {
+      room.ended = event.seq;
+      if (isNew) this.#recountSoon(event.room, room);
+    }
+    // What is deleted before the marker may be such a live message.
+    const mayBeLive = event.kind === 'deleted' && room.ended > room.counts.read_seq;
+    if (isNew && (mayBeLive || mayChange(room.counts, event, me))) {
       room.changed = event.seq;
       if (room.counts.unread > 0) this.#recountSoon(event.room, room);
     }

@@ -1,7 +1,7 @@
 // Web Locks for tests in Node.js, where all "tabs" are in one process.
 
 /** Sets `navigator.locks` until the test ends. Locks are given in the order of the requests, and can be stolen. */
-export function useFakeLocks(t) {
+export function installFakeLocks(t) {
   /** Name → who holds it first, then who waits. */
   const queues = new Map();
 

@@ -6,7 +6,7 @@ import { MadangError } from '../../dist/esm/errors.js';
 import { Sender } from '../../dist/esm/outbox/sender.js';
 import { memoryStorage } from '../../dist/esm/outbox/storage.js';
 import { until } from '../people.mjs';
-import { useFakeLocks } from './fake-locks.mjs';
+import { installFakeLocks } from './fake-locks.mjs';
 import { turns } from './fake-socket.mjs';
 
 const hello = { room: 'yard', cid: 'c1', text: 'hello' };
@@ -80,7 +80,7 @@ test('a rate limit is no failure, however often it comes', async (t) => {
 });
 
 test('a tab that does not send says that its message is no longer unsent', async (t) => {
-  useFakeLocks(t);
+  installFakeLocks(t);
   const storage = sharedStorage('outcome');
   const sending = senderFor(t, { storage });
   const seen = [];
@@ -94,7 +94,7 @@ test('a tab that does not send says that its message is no longer unsent', async
 });
 
 test('a refused message is not sent again when another tab adds one before it has left the storage', async (t) => {
-  useFakeLocks(t);
+  installFakeLocks(t);
   const storage = sharedStorage('refused');
   const { remove } = storage;
   const removals = [];
@@ -117,7 +117,7 @@ test('a refused message is not sent again when another tab adds one before it ha
 });
 
 test('a message that is refused while the storage is read is not sent again', async (t) => {
-  useFakeLocks(t);
+  installFakeLocks(t);
   const storage = sharedStorage('reading');
   const { read } = storage;
   const refuse = [];
@@ -142,7 +142,7 @@ test('a message that is refused while the storage is read is not sent again', as
 });
 
 test('messages of other tabs are sent after the storage could not be read for a while', async (t) => {
-  useFakeLocks(t);
+  installFakeLocks(t);
   const storage = sharedStorage('broken');
   const { read } = storage;
   senderFor(t, { storage });

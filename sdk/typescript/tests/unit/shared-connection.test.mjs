@@ -5,12 +5,12 @@ import { test } from 'node:test';
 import { Client } from '../../dist/esm/index.js';
 import { SharedConnection } from '../../dist/esm/tabs/shared-connection.js';
 import { until } from '../people.mjs';
-import { useFakeLocks } from './fake-locks.mjs';
+import { installFakeLocks } from './fake-locks.mjs';
 import { fakeSockets, turns } from './fake-socket.mjs';
 
 /** Opens tabs with fake sockets. `heard` has the pushes of a tab, `resumes` how it came online each time. */
 function tabs(t, options = {}) {
-  useFakeLocks(t);
+  installFakeLocks(t);
   const { FakeSocket, sockets, last } = fakeSockets();
   const open = (token = 'token-1') => {
     const [heard, resumes] = [[], []];

@@ -16,13 +16,13 @@ async function online(t, { user = 'helper', bytesMax = 4_096 } = {}) {
   void client.connect({ token: 't' });
   await last().welcome({ user, ping_ms: 1e9, limits: { frame_bytes_max: 65_536, text_bytes_max: bytesMax } });
   const server = { held: Buffer.alloc(0), live: 'writing', asked: [], fault: () => {} };
-  const answer = (name, { offset, text }) => {
+  const answer = (name, { offset, text, failed }) => {
     if (name === 'live_text') return { live_text: { text: String(server.held), live: server.live } };
     if (offset === undefined) return { [name]: { seq: 5 } };
     if (server.live !== 'writing') return refusal('live_ended');
     if (offset > server.held.length) return refusal('wrong_offset', { length: server.held.length });
     server.held = Buffer.concat([server.held.subarray(0, offset), Buffer.from(text)]);
-    if (name === 'finish') server.live = 'finished';
+    if (name === 'finish') server.live = failed ? 'failed' : 'finished';
     return { [name]: { length: server.held.length, stop_asked: server.stopAsked } };
   };
   last().send = (frame) => {
@@ -108,17 +108,19 @@ test('a wish to stop ends the iterable, also a silent one, and finishes the mess
   assert.deepEqual([ended.mock.callCount(), server.live], [1, 'finished']);
 });
 
-test('a text past the limit ends with what fits, and says so', async (t) => {
-  const { server, stream } = await online(t, { bytesMax: 8 });
-  await assert.rejects(stream(script('한글', '한글', 'more')), { name: 'too_large', message: /8 bytes/ });
-  assert.deepEqual([String(server.held), server.live], ['한글', 'finished']);
-});
-
-test('a message whose iterable fails is not finished', async (t) => {
+test('a message whose iterable fails ends at once, as failed', async (t) => {
   const { server, stream } = await online(t);
   await assert.rejects(stream(script('a', () => assert.fail('no model'))), /no model/);
-  assert.deepEqual([String(server.held), server.live], ['a', 'writing']);
+  assert.deepEqual([String(server.held), server.live], ['a', 'failed']);
+  await assert.rejects(stream(script('again')), { name: 'live_ended' });
   await assert.rejects(stream(script({ delta: 'a' })), TypeError);
+});
+
+test('a message of which a part is refused ends as failed, without that part', async (t) => {
+  const { server, stream } = await online(t);
+  server.fault = (_, { text }) => (text === 'bad' ? refusal('content_refused') : null);
+  await assert.rejects(stream(script('a', 100, 'bad', 60_000)), { name: 'content_refused' });
+  assert.deepEqual([String(server.held), server.live], ['a', 'failed']);
 });
 
 test('a refusal ends the iterable, and another text at the server is not fought over', async (t) => {

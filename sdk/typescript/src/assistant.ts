@@ -1,0 +1,60 @@
+// A bot that answers people, with the guards that each such bot needs.
+
+import type { Event } from './api.js';
+import { SERVER } from './base-client.js';
+import type { Client } from './client.js';
+import type { MessageEvent } from './rooms/messages.js';
+import type { StreamOptions } from './stream.js';
+
+type Text = string | AsyncIterable<string>;
+
+/** A text, whole or in parts, alone or with the options of `stream`. Anything empty: no answer. */
+export type Answer = Text | (StreamOptions & { text: Text }) | null | undefined | false;
+
+export interface AnswerOptions {
+  /** The function has thrown, or the server has refused its answer. Default: `console.error`. */
+  onError?(error: unknown, event: Event): void;
+}
+
+/**
+ * Writes what `answer` returns for each message of a person, in that message's thread. Each message gets one answer, also
+ * if it is heard again after a restart. Call it before `connect`. Returns a function that ends it.
+ */
+export function answerMessages(
+  client: Client,
+  answer: (message: MessageEvent) => Answer | Promise<Answer>,
+  { onError = (error, { room, seq }) => console.error(`no answer to ${seq} in ${room}:`, error) }: AnswerOptions = {},
+): () => void {
+  return client.on('event', async (event) => {
+    try {
+      const message = await questionIn(client, event);
+      const given = message && (await answer(message));
+      if (!message || !given) return;
+      const { text, ...options } = typeof given === 'string' || Symbol.asyncIterator in given ? { text: given } : given;
+      const { room, seq, thread } = message;
+      const usual = { cid: `answer-${seq}`, replace: true, ...(thread !== undefined && { thread }) };
+      await client.stream(room, typeof text === 'string' ? only(text) : text, { ...usual, ...options });
+    } catch (error) {
+      // Then the event does not count as delivered, and the next process answers it.
+      if (client.state.state === 'closed') throw client.state.error;
+      onError(error, event);
+    }
+  });
+}
+
+/** The message of a person that is complete with this event. Two programs would answer each other without end. */
+async function questionIn(client: Client, event: Event): Promise<MessageEvent | undefined> {
+  if (event.user === client.user || event.user === SERVER) return undefined;
+  let message: Event | undefined;
+  if (event.kind === 'message' && event.live === undefined) message = event;
+  if (event.kind === 'edited' && event.live === 'finished') {
+    const { events } = await client.call('history', { room: event.room, after: event.target - 1, limit: 1 });
+    message = events.find(({ seq }) => seq === event.target);
+  }
+  if (message?.kind !== 'message') return undefined;
+  return message.bot || message.webhook || message.imported || message.deleted ? undefined : message;
+}
+
+async function* only(text: string): AsyncIterable<string> {
+  yield text;
+}
