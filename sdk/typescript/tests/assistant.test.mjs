@@ -156,5 +156,7 @@ test('a client with a server key makes a room, and writes live as the system and
     messages.map(({ user, text, live, server }) => [user, text, live, server]),
     ['_server', 'minji'].map((user) => [user, '안녕, world', 'finished', true]),
   );
+  await server.call('server_set_room', { room, custom: { status: 'closed' } });
+  await until(() => clients[0].rooms.get(room)?.custom?.status === 'closed');
   await assert.rejects(server.call('server_user', { subject: '7' }), { name: 'forbidden', message: /users/ });
 });

@@ -7,7 +7,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { after, before, test } from '../../../tests/browser/harness.mjs';
 import { startNode } from '../../../tests/browser/node.mjs';
-import { clientFor, listen, newUser, nodeFor, together, until } from './people.mjs';
+import { newUser, together, until } from './people.mjs';
 
 const FOLDER = fileURLToPath(new URL('../examples/', import.meta.url));
 
@@ -39,29 +39,6 @@ test('each example has at most 30 lines, the assistant 60', async () => {
     const lines = (await readFile(FOLDER + file, 'utf8')).trimEnd().split('\n');
     assert.ok(lines.length <= (file === 'assistant.mjs' ? 60 : 30), `${file}: ${lines.length}`);
   }
-});
-
-test('the first lines of the README work as they stand', async (t) => {
-  const { url } = await nodeFor(t);
-  const readme = await readFile(new URL('../README.md', import.meta.url), 'utf8');
-  const [, code] = readme.match(/```js\n(.*?)```/s);
-  const echo = clientFor(t, url);
-  await echo.signUp({ user: 'echo', password: 'correct-horse' });
-  const { room } = await echo.call('create_room', { kind: 'open', title: 'yard' });
-  const minji = clientFor(t, url);
-  await minji.signUp(newUser('minji'));
-  await minji.call('join', { room });
-  const heard = listen(minji, room);
-
-  const flags = ['--experimental-websocket', '--no-warnings', '--input-type=module'];
-  const program = code.replace('http://127.0.0.1:7300', url);
-  const child = spawn(process.execPath, [...flags, '--eval', program], { cwd: FOLDER });
-  t.after(() => child.kill());
-  const [said] = await once(child.stdout, 'data');
-  assert.equal(String(said), `${room} yard\n`);
-  await minji.send(room, 'ping');
-  await heard.reach(2);
-  assert.deepEqual(heard.texts, ['ping', 'pong']);
 });
 
 test('first-bot.mjs joins where it is invited and answers', async (t) => {

@@ -73,3 +73,10 @@ export async function textsOf(client, room) {
     after = events.at(-1).seq;
   }
 }
+
+/** A new bot of `owner`: `{ bot, session }`. Its client is not connected yet. */
+export async function botOf(t, url, owner, { name = 'helper', ...options } = {}) {
+  await owner.call('create_bot', { bot: name });
+  const { token } = await owner.call('create_bot_token', { bot: name, scopes: ['read', 'send', 'rooms'] });
+  return { bot: clientFor(t, url, options), session: { user: name, token } };
+}
