@@ -3,7 +3,8 @@
 #
 #   deploy/setup.sh build          what compiling needs (libclang for RocksDB's bindings, a C++ compiler)
 #   deploy/setup.sh node           the node packages: the linter, what drives the browser in tests, and the SDK's compiler
-#   deploy/setup.sh lint           what `make lint` and `make check` need: both of these
+#   deploy/setup.sh python         the Python packages: linters, pytest, what the SDK needs, and a generator of clients
+#   deploy/setup.sh lint           what `make lint` and `make check` need: all three
 #   deploy/setup.sh test           also what `make test` needs (nextest, Chromium, fonts, tools for faults, generators of clients)
 #   deploy/setup.sh test-release   also what `make test-release` needs (Firefox, SeaweedFS, proxies, Pebble, systemd)
 set -euo pipefail
@@ -60,10 +61,11 @@ from_conda_forge() {
 }
 
 # Goes to the cache folder, with a copy of the list by which it was installed.
-python_generator() {
-  local list=tests/generated/requirements.txt dir="${XDG_CACHE_HOME:-$HOME/.cache}/madang/openapi-python-client"
+python_packages() {
+  local list=tests/generated/requirements.txt dir="${XDG_CACHE_HOME:-$HOME/.cache}/madang/python"
   ! cmp -s $list "$dir/requirements.txt" || return 0
-  echo "installing openapi-python-client from PyPI" >&2
+  install python3 python3-venv
+  echo "installing $list from PyPI" >&2
   python3 -m venv --clear "$dir"
   "$dir/bin/pip" install --quiet --disable-pip-version-check --requirement $list >&2
   cp $list "$dir"
@@ -80,18 +82,20 @@ nextest() {
 for_tests() {
   build
   nextest
-  install chromium chromium-headless-shell fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps python3 \
-    python3-venv strace xz-utils libfaketime curl jq openssl
+  install chromium chromium-headless-shell fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps git \
+    strace xz-utils libfaketime curl jq openssl
   node_packages tests/generated
-  python_generator
+  python_packages
 }
 
 case "${1:-build}" in
   build) build ;;
   node) node_packages ;;
+  python) python_packages ;;
   lint)
     build
     node_packages
+    python_packages
     ;;
   test) for_tests ;;
   test-release)
@@ -100,5 +104,5 @@ case "${1:-build}" in
     from_conda_forge seaweedfs files.s3_endpoint seaweedfs
     from_conda_forge proxies deploy/proxy nginx caddy
     ;;
-  *) sed -n '2,8p' "$0" >&2; exit 2 ;;
+  *) sed -n '2,9p' "$0" >&2; exit 2 ;;
 esac

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Runs parts of the tests and counts them: deploy/with-env.sh tests/run.sh PART… The verbs of the Makefile name the parts.
 #
-#   unit      the unit tests of all crates, tidy, and the JavaScript tests without a browser
+#   unit      the unit tests of all crates, tidy, and the JavaScript and Python tests without a browser
 #   rust      all Rust tests but those of `release`
 #   browser   the chat page, against its bundle
-#   sdk       the SDK, and the clients and the API reference that are generated from the OpenAPI document
+#   sdk       the SDKs, the code in the manual, and the clients and the API reference that are generated from the OpenAPI document
 #   release   what needs older releases or other people's programs, or takes long; the load tester and the image
 #
 # All parts run, also after a failure. The run ends with the 20 slowest tests.
@@ -86,6 +86,7 @@ for part; do
       step "unit tests" cargo_tests --lib --test tidy
       step "page" node_tests tests/browser test:unit
       step "SDK" node_tests sdk/typescript test:unit
+      step "Python" node_tests tests/generated test:unit
       ;;
     rust)
       step "previous release" build_releases PREVIOUS
@@ -95,7 +96,7 @@ for part; do
     browser) step "browser" node_tests tests/browser test ;;
     sdk)
       step "SDK" node_tests sdk/typescript test
-      step "generated clients" node_tests tests/generated test
+      step "Python and generated clients" node_tests tests/generated test
       ;;
     release)
       step "older releases" build_releases '\w+'

@@ -1,18 +1,17 @@
-// Runs sdk/python/shop.py against three nodes.
+// Runs shop.py, which uses the Python package, against three nodes.
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHmac } from 'node:crypto';
-import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { test } from '../browser/harness.mjs';
 import { lineTo } from '../browser/line.mjs';
 import { binary, startNodes } from '../browser/node.mjs';
-import { generatePython, runner } from './programs.mjs';
+import { folderFor, needsPython, runner } from './programs.mjs';
 
-const SHOP = join(import.meta.dirname, '../../sdk/python/shop.py');
+const SHOP = join(import.meta.dirname, 'shop.py');
 const SECRET = 'a secret of at least 32 bytes, or more';
 const ISSUER = 'https://shop.example';
 
@@ -34,26 +33,20 @@ async function read(url, customer) {
   }
 }
 
-test('shop.py has at most 60 lines', async () => {
-  assert.ok((await readFile(SHOP, 'utf8')).trimEnd().split('\n').length <= 60);
-});
-
 test('two shops open one room for an order, though a node is killed before its answer arrives', async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), 'madang-shop-'));
-  t.after(() => rm(folder, { recursive: true }));
+  needsPython();
+  const folder = await folderFor(t);
   await writeFile(join(folder, 'secret'), SECRET);
-  await copyFile(SHOP, join(folder, 'shop.py'));
   const settings = [`jwt.issuer=${ISSUER}`, 'jwt.audience=chat', `jwt.secret_file=${join(folder, 'secret')}`];
   const cluster = await startNodes(3, { settings });
   t.after(() => cluster.stop());
   const [first, second, third] = cluster.urls;
-  await generatePython(runner(folder), first);
   await cluster.isWhole();
   const { peer } = JSON.parse(await readFile(join(cluster.folder(0), '../ready.json'), 'utf8'));
   const create = ['key', 'create', 'shop', '--scopes', 'users,rooms,send', '--json', '--node', peer];
   const { key } = JSON.parse((await promisify(execFile)(binary(), create)).stdout);
   const run = runner(folder, { MADANG_KEY: key });
-  const shop = async (order, ...urls) => (await run('python', 'shop.py', order, 'minji', 'jun', ...urls)).trim();
+  const shop = async (order, ...urls) => (await run('python', SHOP, order, 'minji', 'jun', ...urls)).trim();
 
   const line = await lineTo(first);
   t.after(() => line.cut().catch(() => {}));

@@ -1,0 +1,130 @@
+"""Requests to whichever node responds. A request is repeated only if that cannot do anything twice."""
+
+import asyncio
+import json
+import random
+import time
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Any, TypeVar
+
+import aiohttp
+from yarl import URL
+
+from .errors import MadangError
+
+T = TypeVar("T")
+
+NOTHING_DONE = frozenset({"unreachable", "rate_limited", "overloaded", "slow_mode"})
+"""After these errors every request can be repeated."""
+SAME_NODE = frozenset({"rate_limited", "slow_mode", "out_of_order"})
+"""Temporary errors that say nothing against the node."""
+SILENCE_S = 10
+"""A node that is silent for so long is given up. It starts no attempt later than 5 s after a request."""
+
+
+class Transport:
+    """The nodes, the connections to them, and the credential. A client shares it with its `as_user` views."""
+
+    def __init__(self, urls: Sequence[str], credential: str, patience_s: float) -> None:
+        if not urls or any(URL(url).scheme not in ("http", "https") for url in urls):
+            raise ValueError(f"give one or more addresses such as http://127.0.0.1:7300, not {urls!r}")
+        self.credential = credential
+        self.patience_s = patience_s
+        self.text_bytes_max: int | None = None
+        self._given = [url.rstrip("/") for url in urls]
+        self._urls = list(self._given)
+        self._session: aiohttp.ClientSession | None = None
+
+    @property
+    def session(self) -> aiohttp.ClientSession:
+        if self._session is None:
+            timeout = aiohttp.ClientTimeout(sock_connect=3, sock_read=SILENCE_S)
+            self._session = aiohttp.ClientSession(timeout=timeout, cookie_jar=aiohttp.DummyCookieJar())
+        return self._session
+
+    async def close(self) -> None:
+        session, self._session = self._session, None
+        if session is not None:
+            await session.close()
+
+    @property
+    def url(self) -> str:
+        return self._urls[0]
+
+    def learn(self, nodes: Sequence[str]) -> None:
+        """Adds the nodes that the cluster recommends, in place of those that it recommended before."""
+        self._urls = list(dict.fromkeys([self.url, *self._given, *nodes]))
+
+    def give_up(self, url: str) -> None:
+        """Goes on to the next node, unless another request has done so already."""
+        if self.url == url:
+            self._urls.append(self._urls.pop(0))
+
+    async def retry(self, attempt: Callable[[str], Awaitable[T]], *, repeatable: bool) -> T:
+        """Runs `attempt` with one node after the other, until it succeeds or `patience_s` is over."""
+        end = time.monotonic() + self.patience_s
+        failures = 0
+        while True:
+            url = self.url
+            try:
+                return await attempt(url)
+            except MadangError as error:
+                if error.temporary and error.name not in SAME_NODE:
+                    self.give_up(url)
+                pause_s = pause_after(error, failures)
+                may_repeat = error.temporary and (repeatable or error.name in NOTHING_DONE)
+                if not may_repeat or time.monotonic() + pause_s > end:
+                    raise
+            failures += 1
+            await asyncio.sleep(pause_s)
+
+    async def request(
+        self, method: str, target: str, headers: Mapping[str, str], body: bytes | None, *, repeatable: bool
+    ) -> bytes:
+        """`target` is a path with its query, already encoded."""
+        headers = {"authorization": f"Bearer {self.credential}", **headers}
+
+        async def attempt(url: str) -> bytes:
+            address = URL(url + target, encoded=True)
+            try:
+                async with self.session.request(
+                    method, address, headers=headers, data=body, allow_redirects=False
+                ) as response:
+                    content = await response.read()
+            except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:
+                raise MadangError("unreachable", f"{url}: {error}", temporary=True) from error
+            except (aiohttp.ClientError, TimeoutError) as error:
+                raise MadangError("no_response", f"{url}: {error!r}", temporary=True) from error
+            if response.status >= 300:
+                raise _refusal(url, response.status, content)
+            return content
+
+        return await self.retry(attempt, repeatable=repeatable)
+
+
+def pause_after(error: MadangError, failures: int) -> float:
+    """The seconds that the server has asked for, or else full jitter."""
+    if error.retry_after_ms is not None:
+        return error.retry_after_ms / 1000
+    return random.uniform(0, min(5, 0.1 * 2 ** min(failures, 6)))
+
+
+def status_error(url: str, status: int) -> MadangError:
+    """For a status without one of madang's errors. A proxy responds with 5xx while its node is down."""
+    if status >= 500 or status == 429:
+        return MadangError("no_response", f"{url} responded with status {status}", temporary=True)
+    return MadangError("bad_response", f"{url} responded with status {status}: is it the address of a node?")
+
+
+def parse(content: bytes) -> Any:
+    try:
+        return json.loads(content)
+    except ValueError as error:
+        raise MadangError("bad_response", "the response is not JSON: is this the address of a node?") from error
+
+
+def _refusal(url: str, status: int, content: bytes) -> MadangError:
+    try:
+        return MadangError.of(json.loads(content))
+    except (ValueError, KeyError, TypeError):
+        return status_error(url, status)

@@ -1,0 +1,89 @@
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+import pytest
+from aiohttp import web
+from fake_node import problem, serving
+from standardwebhooks.webhooks import Webhook
+
+from madang import Madang, MadangError, verify_webhook
+from madang.client import REPEATABLE
+
+pytestmark = pytest.mark.anyio
+
+
+async def test_fields_go_to_path_query_body_and_header() -> None:
+    seen: list[Any] = []
+
+    async def node(request: web.Request) -> web.Response:
+        seen.append((request.method, request.raw_path, request.headers.get("madang-user"), await request.text()))
+        return web.json_response({})
+
+    async with serving(node) as url, Madang(url + "/", key="k") as chat:
+        await chat.as_user("minji").send("a/b", text="안녕", cid="c")
+        await chat.search(text="a b&c", from_="jun")
+        with pytest.raises(MadangError, match="not an id"):
+            await chat.room("")
+    assert seen == [
+        ("POST", "/v1/rooms/a%2Fb/messages", "minji", '{"text":"안녕","cid":"c"}'),
+        ("GET", "/v1/search?from=jun&text=a%20b%26c", None, ""),
+    ]
+
+
+async def test_a_lost_response_is_repeated_on_the_next_node_only_if_that_is_harmless() -> None:
+    bodies: list[Any] = []
+
+    async def dying(request: web.Request) -> web.Response:
+        bodies.append(await request.json())
+        assert request.transport is not None
+        request.transport.abort()
+        return web.Response()
+
+    async def working(request: web.Request) -> web.Response:
+        bodies.append(await request.json())
+        return web.json_response({"seq": 7})
+
+    async with serving(dying) as first, serving(working) as second:
+        async with Madang([first, second], key="k") as chat:
+            assert (await chat.server_send("r", text="paid"))["seq"] == 7
+        assert bodies[0] == bodies[1] and bodies[0]["cid"]
+        async with Madang([first, second], key="k") as chat:
+            with pytest.raises(MadangError, match="no_response"):
+                await chat.server_room(title="without a key")
+        assert len(bodies) == 3
+
+
+async def test_what_was_not_done_is_repeated_while_patience_lasts() -> None:
+    responses = [problem("rate_limited", True, retry_after_ms=5), web.json_response({"room": "r"})]
+    responses += [problem("rate_limited", True, retry_after_ms=60_000), web.Response(status=404, text="<html>")]
+
+    async def node(_: web.Request) -> web.Response:
+        return responses.pop(0)
+
+    async with serving(node) as gone:
+        pass
+    async with serving(node) as url, Madang([gone, url], key="k", patience_s=5) as chat:
+        assert (await chat.server_room(title="t"))["room"] == "r"
+        with pytest.raises(MadangError) as refused:
+            await chat.me()
+        assert (refused.value.name, refused.value.retry_after_ms) == ("rate_limited", 60_000)
+        with pytest.raises(MadangError, match="bad_response"):
+            await chat.me()
+
+
+def test_each_repeatable_name_is_an_operation() -> None:
+    assert [name for name in REPEATABLE if not hasattr(Madang, name)] == []
+
+
+def test_a_changed_old_or_unsigned_request_of_a_webhook_is_refused() -> None:
+    secret, body = "whsec_c2VjcmV0c2VjcmV0", b'{"data":{"room":"r"}}'
+
+    def signed(minutes_ago: int) -> dict[str, str]:
+        at = datetime.now(UTC) - timedelta(minutes=minutes_ago)
+        signature = Webhook(secret).sign("1", at, body)
+        return {"Webhook-Id": "1", "Webhook-Timestamp": str(int(at.timestamp())), "Webhook-Signature": signature}
+
+    assert verify_webhook(secret, body, signed(0))["room"] == "r"
+    for content, headers in [(body + b" ", signed(0)), (body, signed(10)), (body, {})]:
+        with pytest.raises(MadangError, match="bad_signature"):
+            verify_webhook(secret, content, headers)

@@ -1,0 +1,71 @@
+from typing import Any
+
+import pytest
+from aiohttp import web
+from fake_node import connected, problem, push, serving
+
+from madang import Madang, MadangError, Position
+
+pytestmark = pytest.mark.anyio
+
+START_MS = 1000
+
+
+def event(room: str, seq: int) -> dict[str, Any]:
+    """Listening began between the events 2 and 3 of each room."""
+    return {"room": room, "seq": seq, "at_ms": START_MS + seq - 3, "kind": "message", "user": "jun", "text": "\u2028"}
+
+
+async def heard(connections: list[list[dict[str, Any]]], last_seqs: dict[str, int]) -> tuple[str, list[str], set[str]]:
+    """The events until the token is revoked, the cursor of each `connect`, and the rooms whose history was read."""
+    cursors: list[str] = []
+    read: set[str] = set()
+
+    async def node(request: web.Request) -> web.StreamResponse:
+        if request.path == "/v1/ws":
+            frames = connections.pop(0)
+            socket, connect = await push(request, *frames, code=4003 if connections else 3502)
+            cursors.append(connect["cursor"])
+            return socket
+        if request.path == "/v1/rooms":
+            my = {"state": "joined"}
+            rooms = [{"room": r, "last_seq": seq, "last": event(r, seq), "my": my} for r, seq in last_seqs.items()]
+            return web.json_response({"rooms": rooms, "next": None})
+        read.add(room := request.path.split("/")[3])
+        if room not in last_seqs:
+            return problem("not_found")
+        after, before = int(request.query.get("after", 0)), int(request.query.get("before", 99))
+        events = [event(room, seq) for seq in range(after + 1, min(before, last_seqs[room] + 1))]
+        page = events[:2] if "after" in request.query else events[-2:]
+        return web.json_response({"events": page, "more": len(events) > 2})
+
+    events = []
+    async with serving(node) as url, Madang(url, token="t") as bot:
+        with pytest.raises(MadangError, match="revoked"):
+            async for each in bot.events(Position("c0", {}, START_MS)):
+                events.append(f"{each['room']}{each['seq']}")
+    return " ".join(events), cursors, read
+
+
+async def test_a_resume_has_the_newest_cursor_and_drops_repeats() -> None:
+    first = [connected(resume="ok"), {"event": event("a", 3)}, {"cursor": "c1"}, {"event": event("a", 4)}]
+    drained = [
+        {"event": event("a", 4)},
+        connected("c2", resume="ok"),
+        {"drain": {"reconnect_after_ms": 1, "nodes": []}},
+    ]
+    last = [{"event": event("a", 5)}, connected(resume="ok")]
+    assert await heard([first, drained, last], {}) == ("a3 a4 a5", ["c0", "c1", "c2"], set())
+
+
+async def test_gaps_and_heads_are_fetched_and_a_lost_room_is_passed_over() -> None:
+    heads = [{"head": {"room": room, "last_seq": 9}} for room in ("lost", "a")]
+    frames = [connected(resume="ok"), {"event": event("a", 3)}, {"event": event("a", 7)}, *heads]
+    assert (await heard([frames], {"a": 9}))[0] == "a3 a4 a5 a6 a7 a8 a9"
+
+
+async def test_after_a_limited_resume_only_rooms_with_news_are_read() -> None:
+    first = [connected(resume="ok"), {"event": event("a", 3)}]
+    second = [connected("c1", resume="limited"), {"event": event("a", 5)}, {"event": event("a", 6)}]
+    events, _, read = await heard([first, second], {"a": 5, "b": 6, "quiet": 2})
+    assert (events, read) == ("a3 a4 a5 b3 b4 b5 b6 a6", {"a", "b"})
