@@ -5,6 +5,9 @@ ENV := deploy/with-env.sh
 CARGO := $(ENV) cargo
 TESTS := $(ENV) tests/run.sh
 BIOME := tests/browser/node_modules/.bin/biome
+PYTHON := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/madang/python
+PYTHON_CODE := sdk/python/src sdk/python/tests sdk/examples/support-desk/server.py tests/generated/shop.py
+RUFF := $(PYTHON)/bin/ruff --config sdk/python/pyproject.toml
 BUNDLE_PAGE = node deploy/bundle-page.mjs
 ARGS ?=
 BEFORE ?=
@@ -15,7 +18,7 @@ TARGETS ?=
 PROFILE = $(or $(MADANG_PROFILE),release)
 LOADTEST = $(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/$(PROFILE)/madang-loadtest" "$$@"' madang-loadtest
 
-.PHONY: help run dev build-node build dist install check test test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
+.PHONY: help run dev desk build-node build dist install check test test-release test-rust test-browser test-sdk sim fault fuzz page screenshot lint fmt deny bench bench-peers curves stages drill scenarios bench-compare replay replay-ring replay-grow docs logs-named
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -25,6 +28,9 @@ run: build-node ## build all that is needed and start a node (ARGS="--help" for 
 
 dev: build-node ## build all that is needed and start three nodes on this machine
 	@$(ENV) bash -c 'exec "$$CARGO_TARGET_DIR/release/madang" dev $(ARGS)'
+
+desk: build-node ## start the example of a support desk, with a node of its own
+	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/release/madang" exec sdk/examples/support-desk/start.sh'
 
 # All verbs resolve the whole workspace, so that each dependency is compiled once, with one set of features.
 build-node:
@@ -49,6 +55,7 @@ check: ## formatting and the tests that need no server and no browser
 	@deploy/setup.sh lint
 	@cargo fmt --all --check
 	@$(BIOME) check --linter-enabled=false
+	@$(RUFF) format --no-cache --quiet --check $(PYTHON_CODE)
 	@$(TESTS) unit
 
 test: ## also the tests with servers, clusters, processes and a browser; what CI runs
@@ -86,17 +93,22 @@ screenshot: page build-node ## take the README's picture of the chat page again:
 	@deploy/setup.sh test
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/release/madang" exec node tests/browser/screenshot.mjs'
 
-lint: ## formatting, clippy, tsc and the page's linter with warnings as errors; whether the bundled page is fresh
+lint: ## formatting, clippy, tsc, mypy, ruff and the page's linter with warnings as errors; whether the bundled page is fresh
 	@deploy/setup.sh lint
 	@$(BUNDLE_PAGE) --check
 	@$(BIOME) check --error-on-warnings
 	@npm --prefix sdk/typescript run --silent check
+	@$(RUFF) format --no-cache --quiet --check $(PYTHON_CODE)
+	@$(RUFF) check --no-cache --quiet $(PYTHON_CODE)
+	@$(PYTHON)/bin/mypy --config-file sdk/python/pyproject.toml --cache-dir $(PYTHON)/mypy-cache $(PYTHON_CODE)
 	@cargo fmt --all --check
 	@$(CARGO) clippy --locked --workspace --all-targets -- -D warnings
 
 fmt: ## format everything
 	@deploy/setup.sh node
+	@deploy/setup.sh python
 	@$(BIOME) check --write --linter-enabled=false
+	@$(RUFF) format --no-cache --quiet $(PYTHON_CODE)
 	@cargo fmt --all
 
 deny: ## licences, sources and doubled versions of dependencies
@@ -138,7 +150,8 @@ bench-compare: build ## the scenarios at small sizes, compared with the run befo
 scenarios: build ## the scenarios at full size (SCENARIOS="hot_room" NODES=3); writes docs/benchmarks.md
 	@$(LOADTEST) measure scenarios --nodes $(or $(NODES),1) $(SCENARIOS)
 
-docs: ## regenerate docs/madang.toml and the API reference in docs/api from the code
+docs: ## regenerate docs/madang.toml, the API reference in docs/api and the Python package's calls from the code
 	@deploy/setup.sh node
 	@$(CARGO) run --quiet --locked -p madang-node --bin madang -- config print --defaults > docs/madang.toml
 	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/reference/write.mjs'
+	@$(ENV) bash -c 'MADANG_BIN="$$CARGO_TARGET_DIR/debug/madang" exec node tests/generated/write-python-api.mjs'
