@@ -793,6 +793,8 @@ export interface EventEdited {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** With `live`: the user who has stopped it. */
+  stopped_by?: string;
   /** The seq of the message. */
   target: number;
   /** The new text; absent if the message was edited again or deleted since. */
@@ -906,6 +908,10 @@ export interface EventMessage {
   imported?: boolean;
   kind: 'message';
   live?: LiveState;
+  /** The seq of the event that has ended a live message. A read marker or a receipt covers the message from there on. */
+  live_end_seq?: number;
+  /** The user who has stopped a live message. */
+  stopped_by?: string;
   mentions?: Mentions;
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;

@@ -17,8 +17,9 @@ export interface AnswerOptions {
 }
 
 /**
- * Writes what `answer` returns for each message of a person, in that message's thread. Each message gets one answer, also
- * if it is heard again after a restart. Call it before `connect`. Returns a function that ends it.
+ * Writes what `answer` returns for each message of a person, in that message's thread. The person can stop it. Each
+ * message gets one answer, also if it is heard again after a restart. Call it before `connect`. Returns a function
+ * that ends it.
  */
 export function answerMessages(
   client: Client,
@@ -31,8 +32,8 @@ export function answerMessages(
       const given = message && (await answer(message));
       if (!message || !given) return;
       const { text, ...options } = typeof given === 'string' || Symbol.asyncIterator in given ? { text: given } : given;
-      const { room, seq, thread } = message;
-      const usual = { cid: `answer-${seq}`, replace: true, ...(thread !== undefined && { thread }) };
+      const { room, seq, user, thread } = message;
+      const usual = { cid: `answer-${seq}`, replace: true, stop_by: [user], ...(thread !== undefined && { thread }) };
       await client.stream(room, typeof text === 'string' ? only(text) : text, { ...usual, ...options });
     } catch (error) {
       // Then the event does not count as delivered, and the next process answers it.

@@ -162,6 +162,9 @@ async function write(
       const { name, length } = asMadangError(thrown);
       if (name !== 'wrong_offset') {
         if (name !== 'live_ended') await fail(call, part);
+        // The server finishes no message without a text.
+        if (name === 'bad_request' && isWhole && bytes.length === 0 && source.failure === null)
+          return { seq, text: '', stopped, goesOn: false };
         throw thrown;
       }
       // If the server is not behind, it has another text, which no repeat changes.

@@ -91,6 +91,27 @@ test('only those of stop_by stop an answer, and it is unread for who has read on
   assert.equal(jun.rooms.get(room).my.unread, 0);
 });
 
+test('a stream without any text ends as failed', async (t) => {
+  const { room, bot, ended } = await withBot(t);
+  const { seq, text } = await bot.stream(room, texts());
+  assert.deepEqual([text, (await ended(seq)).live], ['', 'failed']);
+});
+
+test('in a group, the member who asked stops the answer', async (t) => {
+  const { room, jun, bot, timeline, ended } = await withBot(t);
+  async function* slow() {
+    yield 'a';
+    await new Promise(() => {});
+  }
+  answerMessages(bot, slow);
+  await jun.send(room, 'why?');
+  await until(() => timeline.messages[1]?.text === 'a');
+  const { seq } = timeline.messages[1];
+  await jun.call('ask_to_stop', { room, seq });
+  const { live, stopped_by, live_end_seq } = await ended(seq);
+  assert.deepEqual([live, stopped_by, live_end_seq], ['stopped', 'jun', seq + 1]);
+});
+
 test('hooks stop an answer, count it as unread, and press its button once', async (t) => {
   const { room, jun, bot } = await withBot(t);
   const seen = renderHook(t, () => {
@@ -108,7 +129,7 @@ test('hooks stop an answer, count it as unread, and press its button once', asyn
     yield 'a';
     await new Promise(() => {});
   }
-  const streaming = bot.stream(room, slow(), { buttons: [{ id: 'ok', label: 'OK', once: true }] });
+  const streaming = bot.stream(room, slow(), { stop_by: ['jun'], buttons: [{ id: 'ok', label: 'OK', once: true }] });
   await until(() => seen.now?.writing && seen.now.message.text === 'a');
   await seen.now.stop();
   const { seq } = await streaming;

@@ -176,8 +176,8 @@ class Writer:
                 if source.failure is not None and not has_more:
                     raise source.failure
                 ending: Ending = {} if goes_on else self._ending()
-                # Only a failed message may be empty.
-                failed = None if text.strip() else True
+                # Only a failed or stopped message may be empty.
+                failed = None if text.strip() or self._stopped else True
                 await self._calls.finish(
                     self._room, seq, offset=self._offset, text=part.decode(), failed=failed, **ending
                 )

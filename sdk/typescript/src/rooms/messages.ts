@@ -67,7 +67,7 @@ function edited(known: MessageEvent, event: Change<'edited'>): MessageEvent {
   const before = known.edited;
   if (known.deleted || (before !== undefined && before.at_ms > at_ms)) return known;
   const message = withExtras(known, event);
-  // The edit left the text alone, or was overwritten by a later edit or a deletion, whose event follows.
+  // The edit was overwritten by a later edit or a deletion, whose event follows.
   if (text === undefined && data === undefined) return message;
   const { mentions: _, ...rest } = message;
   const count = (before?.count ?? 0) + (before?.at_ms === at_ms ? 0 : 1);
@@ -83,8 +83,9 @@ function edited(known: MessageEvent, event: Change<'edited'>): MessageEvent {
 /** The end of a message that was written live is no edit. */
 function ended(message: MessageEvent, event: Change<'edited'>, live: NonNullable<MessageEvent['live']>): MessageEvent {
   if (message.live !== 'writing') return message;
-  const { text = message.text, mentions } = event;
-  return withExtras({ ...message, text, live, ...(mentions && { mentions }) }, event);
+  const { seq, text = message.text, mentions, stopped_by } = event;
+  const end = { text, live, live_end_seq: seq, ...(mentions && { mentions }), ...(stopped_by && { stopped_by }) };
+  return withExtras({ ...message, ...end }, event);
 }
 
 /** Keeps what a page of history has of a deleted message. Replies in its thread stay. */

@@ -6,7 +6,8 @@ import type { Event, Receipt } from '../api.js';
  * Returns seq → how many members have not read the message. `events` are of one room, oldest first; `receipts` is the
  * answer of `receipts`, with later pushes applied. `leftOut` are members who do not count, such as bots and the user.
  *
- * Receipts do not say who has read a thread, so replies that stand only there have no number. Nor have deleted messages.
+ * Receipts do not say who has read a thread, so replies that stand only there have no number. Nor have deleted messages,
+ * and live ones until their end, which a receipt must then reach.
  */
 export function countNotRead(
   events: readonly Event[],
@@ -20,10 +21,13 @@ export function countNotRead(
     if (event.kind !== 'message' || (event.thread !== undefined && event.reply !== event.thread)) continue;
     // Who writes in the room has read what is before, but gets no receipt for it. A forward is sent from elsewhere,
     // and so is what a server sends in a member's name.
-    if (event.forward === undefined && !event.server) readers.delete(event.user);
-    if (event.deleted) continue;
+    const known = readers.get(event.user);
+    if (known !== undefined && event.forward === undefined && !event.server)
+      readers.set(event.user, Math.max(known, event.seq));
+    if (event.deleted || event.live === 'writing') continue;
+    const newsAt = event.live_end_seq ?? event.seq;
     let count = 0;
-    for (const [user, read_seq] of readers) if (read_seq < event.seq && user !== event.user) count++;
+    for (const [user, read_seq] of readers) if (read_seq < newsAt && user !== event.user) count++;
     counts.set(event.seq, count);
   }
   return counts;

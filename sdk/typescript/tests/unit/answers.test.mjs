@@ -180,9 +180,10 @@ test('buttons and custom follow edits, ends and presses', () => {
     applyToMessage({ ...bare, buttons: [once, ok], ...more }, { target: 2, at_ms: 1, ...event }, 'me');
   assert.deepEqual(after({ kind: 'edited', buttons: [], custom: { n: 1 } }), { ...bare, custom: { n: 1 } });
   assert.deepEqual(after({ kind: 'edited', text: 'b' }).buttons, [once, ok]);
-  assert.deepEqual(after({ kind: 'edited', live: 'failed', buttons: [] }, { live: 'writing' }), {
+  assert.deepEqual(after({ kind: 'edited', seq: 3, live: 'failed', buttons: [] }, { live: 'writing' }), {
     ...bare,
     live: 'failed',
+    live_end_seq: 3,
   });
   assert.deepEqual(after({ kind: 'pressed', button: 'refund', once: true }).buttons, [ok]);
   assert.deepEqual(after({ kind: 'pressed', button: 'ok' }).buttons, [once, ok]);

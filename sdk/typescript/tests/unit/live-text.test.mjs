@@ -86,7 +86,7 @@ test('after the end neither a part nor a late read changes the text', async (t) 
 test('the end of a message is no edit, and its repeat undoes no later one', () => {
   const more = { text: 'whole', buttons: [{ id: 'ok', label: 'OK' }], custom: { n: 1 } };
   const finished = applyToMessage(OPENED, { ...ENDED, ...more }, 'minji');
-  assert.deepEqual(finished, { ...OPENED, ...more, live: 'finished' });
+  assert.deepEqual(finished, { ...OPENED, ...more, live: 'finished', live_end_seq: 3 });
   const edited = applyToMessage(finished, { ...ENDED, seq: 4, at_ms: 3, live: undefined, text: 'later' }, 'minji');
   assert.equal(applyToMessage(edited, { ...ENDED, ...more }, 'minji').text, 'later');
 });

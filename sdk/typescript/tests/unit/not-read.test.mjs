@@ -27,3 +27,9 @@ test('who writes in the room has read what is before, but not who forwards or an
   assert.deepEqual(after({ thread: 5 }), { 5: 1 });
   assert.deepEqual(after({ deleted: { user: 'haru' } }), { 5: 0 });
 });
+
+test('a live message is read from its end on', () => {
+  assert.deepEqual(counts([message(5, 'bot', { live: 'writing' })], { haru: 0 }), {});
+  const events = [message(5, 'bot', { live: 'finished', live_end_seq: 7 }), message(6, 'haru')];
+  assert.deepEqual(counts(events, { haru: 0, jun: 6, minji: 7 }), { 5: 2, 6: 0 });
+});
