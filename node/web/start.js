@@ -6,24 +6,24 @@
   const colours = [...document.querySelectorAll('meta[name=theme-color]')].map((meta) => [meta, meta.media]);
 
   /** All colours of the styles follow `color-scheme`. Any other name than `light` and `dark` leaves it to the system. */
-  const useTheme = (name) => {
+  const applyTheme = (name) => {
     const isChosen = name === 'light' || name === 'dark';
     document.documentElement.style.colorScheme = isChosen ? name : '';
     for (const [meta, media] of colours) meta.media = isChosen ? (media.includes(name) ? 'all' : 'not all') : media;
   };
 
-  const useStoredTheme = () => {
+  const applyStoredTheme = () => {
     try {
-      useTheme(localStorage.getItem('madang.theme'));
+      applyTheme(localStorage.getItem('madang.theme'));
     } catch {
       // The browser blocks storage. A choice then lasts as long as the page.
     }
   };
 
-  useStoredTheme();
+  applyStoredTheme();
   // Another tab may choose, also while this page sleeps in the browser's history.
-  for (const type of ['storage', 'pageshow']) addEventListener(type, useStoredTheme);
-  addEventListener('theme-chosen', ({ detail }) => useTheme(detail));
+  for (const type of ['storage', 'pageshow']) addEventListener(type, applyStoredTheme);
+  addEventListener('theme-chosen', ({ detail }) => applyTheme(detail));
 }
 
 {

@@ -28,7 +28,7 @@ test('the page follows the cluster and changes its language', async () => {
   }
   await person.page.getByText('node 4 is 1,834 entries behind').waitFor();
   assert.equal(await person.page.locator('[data-node="3"]').getAttribute('data-condition'), 'away');
-  await person.useLanguage('ko');
+  await person.applyLanguage('ko');
   await person.page.getByText('멈추면 안 되는 노드: 1, 2.').waitFor();
   report = noQuorum();
   assert.equal(

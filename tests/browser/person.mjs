@@ -201,7 +201,7 @@ function actions(page) {
         await new Promise(requestAnimationFrame);
         return { moved: Math.abs(row.getBoundingClientRect().top - top), still: row.isConnected };
       }),
-    useLanguage: (tag) => page.locator(`[data-language=${tag}]`).last().click(),
+    applyLanguage: (tag) => page.locator(`[data-language=${tag}]`).last().click(),
     async shot(name) {
       const dir = process.env.MADANG_SCREENSHOTS;
       if (!dir) return;

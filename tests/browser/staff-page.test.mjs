@@ -161,7 +161,7 @@ test('who is logged out logs in on the page, and its sections work by keyboard',
   assert.equal(await page.evaluate(() => document.activeElement.tagName), 'H1');
   await page.reload();
   await page.locator('.entry').first().waitFor();
-  await person.useLanguage('ko');
+  await person.applyLanguage('ko');
   await page.locator('h1').getByText('운영 기록').waitFor();
   await person.context.close();
 });

@@ -4,7 +4,7 @@ import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
 import { emojiMemory, foldedNotices, forgetUnsent, language, token, webPreviewsShown } from './browser-storage.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
-import { chooseLanguage, errorText, t, useLanguage } from './i18n/index.js';
+import { applyLanguage, chooseLanguage, errorText, t } from './i18n/index.js';
 import { createLastState } from './last-state.js';
 import { createNotificationTarget } from './notification-target.js';
 import { createPageWorker } from './page-worker.js';
@@ -321,7 +321,7 @@ async function showMessage(room, seq) {
 
 function setLanguage(tag) {
   language.write(tag);
-  useLanguage(tag);
+  applyLanguage(tag);
   mount();
 }
 

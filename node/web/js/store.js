@@ -64,6 +64,8 @@ export const EMPTY = Object.freeze({
   drafts: new Map(),
   /** User id → display name; user id → path of the picture; user id → presence; room id → members. */
   names: new Map(),
+  /** The name of the system user, if the product has set one. */
+  productName: null,
   pictures: new Map(),
   /** Those of them who are bots. */
   bots: new Set(),

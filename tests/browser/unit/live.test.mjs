@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { useLanguage } from '../../../node/web/js/i18n/index.js';
+import { applyLanguage } from '../../../node/web/js/i18n/index.js';
 import { readThrough } from '../../../node/web/js/state/messages.js';
 import { messageRights } from '../../../node/web/js/state/permissions.js';
 import { linkIn } from '../../../node/web/js/state/web-previews.js';
@@ -150,23 +150,22 @@ test('the end of a live message is marked as read when somebody sees it, althoug
 });
 
 test('a message that ended after the marker is new, and reading it passes no unseen row', () => {
-  const { store } = opened([message(1, { live: 'finished' }), message(2), ending(3, 1), message(4)]);
+  const { store } = opened([message(1, { live: 'finished', live_end_seq: 3 }), message(2), ending(3, 1), message(4)]);
   const { events } = store.state.timelines.get(room);
   assert.deepEqual(
     [1, 2, 4].map((seq) => readThrough(events, seq)),
     [1, 3, 4],
   );
   globalThis.document ??= { documentElement: {} };
-  useLanguage('en');
+  applyLanguage('en');
   const rows = rowsOf(store.state, { room, events, waiting: [], divider: 2 });
   assert.deepEqual(rows.map(({ key }) => key).slice(1), ['divider', '1', '2', '4']);
 });
 
 test('a thread that is opened after the end of its live reply is read past that end', () => {
   const { store } = opened([message(1)]);
-  store.state = { ...store.state, rooms: new Map([[room, { room, my: { unread: 1 }, last_seq: 3 }]]) };
   store.dispatch({ type: 'thread_opened', room, seq: 1 });
-  store.dispatch(replies([message(2, { thread: 1, live: 'finished' })]));
+  store.dispatch(replies([message(2, { thread: 1, live: 'finished', live_end_seq: 3 })]));
   assert.equal(readThrough(store.state.thread.events, 2), 3);
 });
 

@@ -55,3 +55,8 @@ test('a closed server allows what the profile lists, and the direct rooms that a
   assert.deepEqual(offered({ may: [] }), [false, false, true]);
   assert.deepEqual(offered({ may: ['create_rooms'] }), [false, true, true]);
 });
+
+test("what a server has sent in a member's name is deleted only by role", () => {
+  const mayDelete = (role, server) => messageRights(roomOf({ role }), { user: 'minji', server }, 'minji').delete;
+  assert.deepEqual([mayDelete('member'), mayDelete('member', true), mayDelete('moderator', true)], [true, false, true]);
+});

@@ -2,12 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { useLanguage } from '../../../node/web/js/i18n/index.js';
+import { setImmediate as settled } from 'node:timers/promises';
+import { applyLanguage } from '../../../node/web/js/i18n/index.js';
 import { commandChoices, typedCommand } from '../../../node/web/js/state/commands.js';
+import { outbox } from '../../../node/web/js/state/outbox.js';
 import { knownPeople } from '../../../node/web/js/state/people.js';
+import { roomName } from '../../../node/web/js/state/rooms.js';
 import { EMPTY, reduce } from '../../../node/web/js/store.js';
 import { createNameLoader } from '../../../node/web/js/sync/name-loader.js';
 import { eventText } from '../../../node/web/js/views/messages/event-text.js';
+import { auditPage } from '../../../node/web/js/views/staff/audit-log.js';
 
 globalThis.document = { documentElement: {} };
 
@@ -74,22 +78,50 @@ test('commands are found while they are typed, and Enter sends one that is whole
   ]);
 });
 
-test('the system has a name in each language without a profile, and is not among the people', (t) => {
-  t.after(() => useLanguage('en'));
+test('the system has a name in each language, or that of the product, and is not among the people', async (t) => {
+  t.after(() => applyLanguage('en'));
   const store = {
     state: EMPTY,
     dispatch(input) {
       store.state = reduce(store.state, input);
     },
   };
-  const call = t.mock.fn();
+  const call = t.mock.fn(async () => ({ user: '_server', display_name: 'Shop' }));
   const request = createNameLoader(store, call);
   const shown = (language) => {
-    useLanguage(language);
+    applyLanguage(language);
     request('_server');
-    return [store.state.names.get('_server'), eventText({ kind: 'kicked', user: '_server', target: 'haru' }, EMPTY)];
+    return [
+      store.state.names.get('_server'),
+      eventText({ kind: 'kicked', user: '_server', target: 'haru' }, store.state),
+    ];
   };
   assert.deepEqual(shown('en'), ['System', 'System removed haru']);
   assert.deepEqual(shown('ko'), ['시스템', '시스템이 haru님을 내보냈어요']);
-  assert.deepEqual([knownPeople(store.state), call.mock.callCount()], [[], 0]);
+  await settled();
+  assert.deepEqual(shown('en'), ['Shop', 'Shop removed haru']);
+  assert.deepEqual([knownPeople(store.state), call.mock.callCount()], [[], 1]);
+  store.dispatch({ type: 'names_loaded', profiles: [{ user: '_server', display_name: 'Server' }] });
+  assert.equal(shown('en')[0], 'System');
+});
+
+test("what a server sends in the user's name does not pass for an unsent message with its cid", () => {
+  const state = { ...EMPTY, me: { user: 'minji' }, outbox: new Map([['R', [{ cid: 'c' }]]]) };
+  const message = { room: 'R', seq: 1, user: 'minji', kind: 'message', cid: 'c' };
+  const left = (server) => outbox.event_heard(state, { event: { ...message, server } }).outbox.get('R')?.length ?? 0;
+  assert.deepEqual([left(true), left(undefined)], [1, 0]);
+});
+
+test('a direct room that the other user has left is no chat with oneself', () => {
+  const name = (user) =>
+    roomName({ ...EMPTY, me: { user: 'minji' } }, { kind: 'direct', members: 1, peer: { user, display_name: user } });
+  assert.equal(name('haru'), 'haru');
+  assert.notEqual(name('minji'), 'minji');
+});
+
+test('a page of the audit log goes on past empty responses, but not for ever', async (t) => {
+  const responses = [{ entries: [], next: 'a' }, { entries: [1], next: 'b' }, { entries: [2] }];
+  assert.deepEqual((await auditPage({ call: async () => responses.shift() }, {}, null)).rows, [1, 2]);
+  const call = t.mock.fn(async () => ({ entries: [], next: 'a' }));
+  assert.deepEqual([(await auditPage({ call }, {}, null)).next, call.mock.callCount()], ['a', 20]);
 });

@@ -1,7 +1,7 @@
 // The cluster page. Any node serves it to operators, even without a quorum.
 
 import { language } from '../browser-storage.js';
-import { chooseLanguage, t, useLanguage } from '../i18n/index.js';
+import { applyLanguage, chooseLanguage, t } from '../i18n/index.js';
 import { present, presentRooms } from './model.js';
 import { startPolling } from './poll.js';
 import { clusterView } from './view.js';
@@ -18,7 +18,7 @@ function mount() {
 
 function setLanguage(tag) {
   language.write(tag);
-  useLanguage(tag);
+  applyLanguage(tag);
   mount();
 }
 

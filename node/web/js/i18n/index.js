@@ -16,10 +16,10 @@ let formats = {};
 /** Takes the language that the user chose, or else the first one of the browser's languages that has a dictionary. */
 export function chooseLanguage() {
   const wanted = [language.read(), ...(navigator.languages ?? [navigator.language])];
-  useLanguage(wanted.map((tag) => tag?.slice(0, 2)).find((tag) => tag in DICTIONARIES) ?? 'en');
+  applyLanguage(wanted.map((tag) => tag?.slice(0, 2)).find((tag) => tag in DICTIONARIES) ?? 'en');
 }
 
-export function useLanguage(tag) {
+export function applyLanguage(tag) {
   current = tag;
   document.documentElement.lang = tag;
   const format = (options) => new Intl.DateTimeFormat(tag, options);

@@ -1,7 +1,7 @@
 // The staff page: accounts, reports, rooms, and settings of the running cluster. It uses the session of the chat page.
 
 import { language, token } from '../browser-storage.js';
-import { chooseLanguage, errorText, t, useLanguage } from '../i18n/index.js';
+import { applyLanguage, chooseLanguage, errorText, t } from '../i18n/index.js';
 import { createClient, createUserCall } from '../sync/client.js';
 import { authView } from '../views/accounts/login.js';
 import { closeDialogs } from '../views/shared/dialog.js';
@@ -84,7 +84,7 @@ async function loadRole() {
 
 function setLanguage(tag) {
   language.write(tag);
-  useLanguage(tag);
+  applyLanguage(tag);
   mount();
 }
 

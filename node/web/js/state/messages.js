@@ -5,32 +5,30 @@ import { applyToMessage } from '../sdk.js';
 /** Whether the text of a message is still growing. */
 export const isWriting = (message) => message?.live === 'writing' && !message.deleted;
 
+/** Whether a device of the user has sent it. What a server sends in the user's name has `cid`s of its own. */
+export const wasSentBy = (event, user) => event.kind === 'message' && event.user === user && !event.server;
+
 /** Returns a message after an event, and everything else as it is. */
 const afterEvent = (row, event, me) =>
   row?.kind === 'message' ? applyToMessage(noted(row, event, me), event, me) : row;
 
-const isEnd = (event) => event.kind === 'edited' && event.live !== undefined;
 const isOwnPress = (event, me) => event.kind === 'pressed' && event.user === me;
 
-/**
- * Adds to a message what only an event about it tells: the `end_seq` of one that was written live, and the button that the
- * user `pressed` last, with its label if it was still there.
- */
+/** Adds what only an event tells: the button that the user `pressed` last, with its label if it was still there. */
 function noted(message, event, me) {
-  if (isEnd(event)) return { ...message, end_seq: event.seq };
   if (!isOwnPress(event, me)) return message;
   return { ...message, pressed: { label: message.buttons?.find(({ id }) => id === event.button)?.label } };
 }
 
 /** The same for a page of history, whose messages show all other effects of its events. */
 export function withNotes(page, me) {
-  const about = page.filter((event) => isEnd(event) || isOwnPress(event, me));
+  const about = page.filter((event) => isOwnPress(event, me));
   const note = (message, event) => (event.target === message.seq ? noted(message, event, me) : message);
   return page.map((event) => (event.kind === 'message' ? about.reduce(note, event) : event));
 }
 
 /** The marker must reach this for a row to be read. A message that was written live is news at its end. */
-export const newsAt = ({ seq, end_seq }) => end_seq ?? seq;
+export const newsAt = ({ seq, live_end_seq }) => live_end_seq ?? seq;
 
 /** How far the marker may move when the rows up to `seq` were seen: to their ends, but not past the next row. */
 export function readThrough(events, seq) {

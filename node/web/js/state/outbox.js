@@ -2,6 +2,8 @@
 // for its file, `sending` by the client until the answer, `sent` until its event arrives, or `failed` until the user
 // retries or discards it. A message with a `file` waits for its upload (sync/uploader.js), and the ones behind it wait too.
 
+import { wasSentBy } from './messages.js';
+
 /** The error of a file that may still say where it was taken. It is sent once the user retries this very message. */
 export const HAS_LOCATION = 'may_have_location';
 
@@ -87,12 +89,12 @@ export const outbox = {
   send_discarded: (state, { room, cid }) => drop(state, room, (entry) => entry.cid === cid),
 
   event_heard(state, { event }) {
-    if (event.kind !== 'message' || event.user !== state.me?.user) return state;
+    if (!wasSentBy(event, state.me?.user)) return state;
     return drop(state, event.room, (entry) => entry.cid === event.cid);
   },
 
   page_loaded(state, { room, events }) {
-    const cids = new Set(events.filter((event) => event.user === state.me?.user).map((event) => event.cid));
+    const cids = new Set(events.filter((event) => wasSentBy(event, state.me?.user)).map((event) => event.cid));
     return drop(state, room, (entry) => cids.has(entry.cid));
   },
 };

@@ -83,7 +83,7 @@ export function messageRights(room, message, me) {
     forward: !message.deleted && !isWriting(message) && !['opaque', 'system', 'poll'].includes(kind),
     edits: message.edited !== undefined && !message.deleted && may(room, 'moderate'),
     pin: !message.deleted && may(room, 'pin'),
-    delete: (!message.deleted && !room.archived && own) || (!message.deleted && may(room, 'delete_others')),
+    delete: !message.deleted && ((own && !message.server && !room.archived) || may(room, 'delete_others')),
     report: !message.deleted && !own,
   };
 }

@@ -2,19 +2,23 @@
 
 import { t } from '../i18n/index.js';
 
-/** The user under whose name a product's server writes and acts. It has no profile. */
+/** The user under whose name a product's server writes and acts. */
 export const SYSTEM = '_server';
+/** The name in its profile if the product has given it none. */
+const UNNAMED_SYSTEM = 'Server';
 
-/** Deleted users and the system have a name in the language of the page. */
-const nameOf = ({ user, display_name, deleted }) =>
-  user === SYSTEM ? t('server.name') : deleted ? t('delete.user') : display_name;
+/** The name that the product has given the system, or else one in the language of the page. */
+export const systemName = ({ productName }) => productName ?? t('server.name');
+
+/** Deleted users have a name in the language of the page. */
+const nameOf = ({ display_name, deleted }) => (deleted ? t('delete.user') : display_name);
 
 /** A user where the page shows ids, as on the staff page. */
 export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user}`);
 
 /** Who wrote a message, as readers know them. Each webhook shows a name of its own. */
-export const authorName = ({ names }, { user, webhook }) =>
-  user === SYSTEM ? t('server.name') : (webhook?.name ?? names.get(user) ?? user);
+export const authorName = (state, { user, webhook }) =>
+  user === SYSTEM ? systemName(state) : (webhook?.name ?? state.names.get(user) ?? user);
 
 /**
  * The names, pictures and bots of a state with those in `profiles`. They change together, so whoever draws again when
@@ -28,13 +32,16 @@ export function withProfiles(state, profiles, { partial = false } = {}) {
     new Set(state.bots),
     new Set(state.restoredNames),
   ];
+  let { productName } = state;
   for (const profile of profiles) {
     if (partial && profile.display_name === profile.user) continue;
-    names.set(profile.user, nameOf(profile));
+    if (profile.user === SYSTEM && profile.display_name)
+      productName = profile.display_name === UNNAMED_SYSTEM ? null : profile.display_name;
+    names.set(profile.user, profile.user === SYSTEM ? systemName({ productName }) : nameOf(profile));
     restoredNames.delete(profile.user);
     if (profile.bot) bots.add(profile.user);
     if (profile.picture) pictures.set(profile.user, profile.picture);
     else pictures.delete(profile.user);
   }
-  return { names, pictures, bots, restoredNames };
+  return { names, pictures, bots, restoredNames, productName };
 }

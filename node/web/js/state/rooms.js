@@ -160,8 +160,9 @@ export function mutedUntil(room, now_ms) {
   return until_ms > now_ms ? until_ms : 0;
 }
 
-/** Whether it is the user's chat with themselves. */
-export const isSelfChat = ({ kind, members }) => kind === 'direct' && members === 1;
+/** Whether it is the user's chat with themselves. A direct room that the other user has left has one member too. */
+export const isSelfChat = ({ me }, { kind, members, peer }) =>
+  kind === 'direct' && members === 1 && (!peer || peer.user === me?.user);
 
 /**
  * The name of a room, wherever it is shown. A direct room has the name of the other user, a group without a title those
@@ -169,7 +170,7 @@ export const isSelfChat = ({ kind, members }) => kind === 'direct' && members ==
  */
 export function roomName(state, room) {
   if (room.kind !== 'direct') return room.title || room.default_title || null;
-  if (isSelfChat(room)) return t('self.title');
+  if (isSelfChat(state, room)) return t('self.title');
   return room.peer ? (state.names.get(room.peer.user) ?? room.peer.display_name) : null;
 }
 

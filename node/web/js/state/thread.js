@@ -1,6 +1,6 @@
 // The open thread: its root message and a window over its replies.
 
-import { applyToEvents, isWriting } from './messages.js';
+import { applyToEvents } from './messages.js';
 import { messageRights } from './permissions.js';
 
 /** The window holds this many replies. What grows at one end is cut at the other. */
@@ -55,7 +55,7 @@ export const thread = {
   thread_page_loaded(state, input) {
     const { thread } = state;
     if (!isOf(thread, input.room, input.seq)) return state;
-    const next = PAGES[input.where](thread, { ...input, events: withEnds(state, input) });
+    const next = PAGES[input.where](thread, input);
     return { ...state, thread: { ...thread, loading: null, error: null, ...next } };
   },
 
@@ -82,15 +82,6 @@ export const thread = {
       : { ...state, thread: { ...thread, ...next } };
   },
 };
-
-/** A page of a thread does not tell when its live replies ended. The newest page shows all ends that the room has had. */
-function withEnds(state, { room, where, events }) {
-  const { my, last_seq } = state.rooms.get(room) ?? {};
-  if (where !== 'newest' || !(my?.unread > 0)) return events;
-  return events.map((reply) =>
-    reply.live && !isWriting(reply) ? { ...reply, end_seq: Math.max(last_seq, reply.seq) } : reply,
-  );
-}
 
 /** Replies are numbered, so a gap shows that a push is missing. */
 function withReply(thread, events, event) {

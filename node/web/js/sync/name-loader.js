@@ -1,7 +1,6 @@
 // Loads the profiles of users that the page shows but does not know, or knows only from an earlier visit.
 
-import { t } from '../i18n/index.js';
-import { SYSTEM } from '../state/profiles.js';
+import { SYSTEM, systemName } from '../state/profiles.js';
 
 const AT_ONCE = 8;
 /** Lists of members and contacts arrive soon after the page has opened, and bring most names. */
@@ -23,10 +22,13 @@ export function createNameLoader(store, call) {
     else load(user);
   }
 
-  /** Its name follows the language of the page. */
+  /** It has a name at once, in the language of the page. Its profile may bring another. */
   function nameSystem() {
-    if (store.state.names.get(SYSTEM) !== t('server.name'))
+    if (store.state.names.get(SYSTEM) !== systemName(store.state))
       store.dispatch({ type: 'names_loaded', profiles: [{ user: SYSTEM }] });
+    if (requested.has(SYSTEM)) return;
+    requested.add(SYSTEM);
+    load(SYSTEM);
   }
 
   function load(user) {
@@ -37,7 +39,7 @@ export function createNameLoader(store, call) {
   async function loadNext() {
     if (inFlight >= AT_ONCE || queue.length === 0) return;
     const user = queue.shift();
-    if (isKnown(user)) return loadNext();
+    if (user !== SYSTEM && isKnown(user)) return loadNext();
     inFlight++;
     try {
       store.dispatch({ type: 'names_loaded', profiles: [await call('profile', { user })] });

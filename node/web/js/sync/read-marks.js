@@ -149,7 +149,7 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
   /** Whether a live message has ended since the marker was set, which may have passed its opening. */
   function hasEndAfter(room, place, marker) {
     const { events = [] } = (place === null ? store.state.timelines.get(room) : store.state.thread) ?? {};
-    return events.some(({ end_seq }) => end_seq > marker);
+    return events.some(({ live_end_seq }) => live_end_seq > marker);
   }
 
   /** A node of an older release knows no `scope`, and no threads to leave unread. */

@@ -61,6 +61,7 @@ export default {
   'room.open': 'Open',
   'room.hide': 'Hide this chat',
   'room.hidden': 'Hidden until the next message arrives.',
+  'room.peerLeft': 'Has left this chat',
   'room.leave': 'Leave room',
   'room.leaveText': 'You won’t get messages from this room anymore.',
   'room.ownerLeaves': 'You own this room. Transfer ownership to another member before you leave.',

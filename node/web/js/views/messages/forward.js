@@ -35,7 +35,7 @@ export function forwardDialog(app, message) {
       const { state } = app.store;
       const targets = findRooms(state, input.value).filter((room) => may(room, 'send'));
       const buttons = targets.map((room) => button(room.room, roomName(state, room) ?? t('room.untitled')));
-      if (offersSelfChat(state, input.value.trim()) && !targets.some(isSelfChat))
+      if (offersSelfChat(state, input.value.trim()) && !targets.some((room) => isSelfChat(state, room)))
         buttons.push(button(null, t('self.title')));
       none.textContent = buttons.length === 0 ? t('rooms.noMatch') : '';
       list.replaceChildren(...buttons);

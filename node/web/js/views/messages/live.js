@@ -73,4 +73,8 @@ export const endedEmpty = (message) => endText(message) !== null && message.text
 /** The reason that follows the text, or null. */
 export const endAfterText = (message) => (endedEmpty(message) ? null : endText(message));
 
-export const endNote = (message) => endAfterText(message) && h('small', { class: 'live-end' }, endText(message));
+export function endNote(message, { names }) {
+  const { stopped_by } = message;
+  const text = stopped_by ? t('live.stoppedBy', { name: names.get(stopped_by) ?? stopped_by }) : endText(message);
+  return endAfterText(message) && h('small', { class: 'live-end' }, text);
+}

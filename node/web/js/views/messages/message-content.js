@@ -207,6 +207,7 @@ export function contentSignature(message, room, state) {
     // A text that grows is changed in place (live.js).
     isWriting(message) || withNames(message, state.names),
     message.live,
+    state.names.get(message.stopped_by),
     message.buttons,
     message.pressed,
     content,

@@ -33,7 +33,7 @@ export function messageRow(app, place, row, state) {
         row.folded ? blockedBubble(app, room, message) : bubble(app, message, state, place.unfolded),
         stamp(row, state, row.mayStop && stopButton(app, message)),
       ),
-      endNote(message),
+      endNote(message, state),
       !row.folded && row.mayPress && messageButtons(app, message),
       !row.folded && pressedNote(message),
       !row.folded && webCard(app, room, message, state),

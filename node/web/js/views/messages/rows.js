@@ -3,7 +3,7 @@
 import { dayOf, t } from '../../i18n/index.js';
 import { isFolded } from '../../state/blocked.js';
 import { isPicture, typeOf } from '../../state/files.js';
-import { isWriting, newsAt } from '../../state/messages.js';
+import { isWriting, newsAt, wasSentBy } from '../../state/messages.js';
 import { isMuted, mayStop } from '../../state/permissions.js';
 import { notReadIn, receiptsAt } from '../../state/presence.js';
 import { authorName, SYSTEM } from '../../state/profiles.js';
@@ -33,7 +33,7 @@ export function rowsOf(state, { room, events, waiting, divider, root = null, ear
       rows.push({ key: 'divider', type: 'divider' });
     }
     const type = event.kind === 'message' ? 'message' : 'event';
-    const key = event.kind === 'message' && event.user === me ? event.cid : String(event.seq);
+    const key = wasSentBy(event, me) ? event.cid : String(event.seq);
     rows.push({ key, type, event, user: event.user, at_ms: event.at_ms, own: event.user === me, status: 'logged' });
     if (event.seq === root) rows.push({ key: 'replies', type: 'replies', n: event.replies?.count ?? 0, earlier });
   }
@@ -60,7 +60,7 @@ function addReceipts(rows, state, room, events) {
   const counts = notReadIn(state, room, events);
   for (const row of rows) row.notRead = counts.get(row.event?.seq);
   const last = rows.findLast((row) => row.type === 'message' && row.own && row.status === 'logged');
-  if (last) last.reached = receiptText(state, room, last.event.seq);
+  if (last && !isWriting(last.event)) last.reached = receiptText(state, room, newsAt(last.event));
 }
 
 function receiptText(state, room, seq) {

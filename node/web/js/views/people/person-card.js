@@ -4,14 +4,14 @@
 import { h, iconButton } from '../../dom.js';
 import { dateText, t } from '../../i18n/index.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
-import { SYSTEM } from '../../state/profiles.js';
+import { SYSTEM, systemName } from '../../state/profiles.js';
 import { openDialog } from '../shared/dialog.js';
 import { personActions } from './person-actions.js';
 import { personAvatar } from './person-avatar.js';
 
 /** `closeAll` closes the dialog below this one, when a room opens. */
 export function personDialog(app, user, closeAll = () => {}) {
-  if (user === SYSTEM) return void openDialog(t('server.name'), () => h('p', {}, t('server.about')));
+  if (user === SYSTEM) return void openDialog(systemName(app.store.state), () => h('p', {}, t('server.about')));
   openDialog(t('person.title'), (close) => {
     const el = h('div', { class: 'person-card' });
     const leave = () => {

@@ -3,7 +3,7 @@
 
 import { h, icon } from '../../dom.js';
 import { errorText, fullTime, t } from '../../i18n/index.js';
-import { may } from '../../state/permissions.js';
+import { isMuted, may } from '../../state/permissions.js';
 import { choiceAfter, hasEnded } from '../../state/polls.js';
 import { messageAt } from '../../state/thread.js';
 import { confirmDialog } from '../shared/dialog.js';
@@ -83,7 +83,7 @@ export function pollView(app, asked, question) {
     const words = [t('poll.voters', { n: poll.voters }), when].filter(Boolean).join(' · ');
     if (status.textContent !== words) status.textContent = words;
     voters.hidden = content.secret === true || poll.voters === 0;
-    end.hidden = isClosed || (asked.user !== me?.user && !may(place, 'moderate'));
+    end.hidden = isClosed || isMuted(place) || (asked.user !== me?.user && !may(place, 'moderate'));
     clearTimeout(timer);
     const left_ms = poll.ends_ms - Date.now();
     if (!isOver && left_ms < TIMER_MAX_MS) timer = setTimeout(() => el.isConnected && draw(), left_ms + 1);

@@ -1,11 +1,11 @@
-// The ways in which a user takes a room out of their list: a direct chat is hidden, another room is left.
+// The ways in which a user takes a room out of their list: a room is left, and a direct chat can also be hidden.
 
 import { t } from '../../i18n/index.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { toast } from '../shared/toast.js';
 
 /** An owner cannot leave while others are in the room. */
-export const mustHandOver = ({ my, members }) => my.role === 'owner' && members > 1;
+export const mustHandOver = ({ kind, my, members }) => kind !== 'direct' && my.role === 'owner' && members > 1;
 
 export async function hideRoom(app, room) {
   app.store.dispatch({ type: 'room_hidden', room });

@@ -15,7 +15,8 @@ const MEMBERS_MAX = 99;
 
 export function newRoomDialog(app) {
   openDialog(t('rooms.new'), (close) => {
-    let kind = KINDS[0];
+    const kinds = KINDS.filter((each) => each !== 'open' || allows(app.store.state, 'find_people'));
+    let kind = kinds[0];
     const peer = peoplePicker(app, { name: 'with', label: t('people.who'), offers: true });
     const title = field(t('room.title'), { name: 'title', maxlength: 128, autofocus: true });
     const topic = field(t('room.topic'), { name: 'topic', maxlength: 512 }, t('room.topicHint'));
@@ -38,7 +39,7 @@ export function newRoomDialog(app) {
         choice(
           t('room.kind'),
           'kind',
-          KINDS.map((value) => [value, t(`kind.${value}`), t(`kind.${value}Text`)]),
+          kinds.map((value) => [value, t(`kind.${value}`), t(`kind.${value}Text`)]),
           show,
         ),
         h('div', { class: 'fields' }, peer.el, title.el, topic.el, members.el),

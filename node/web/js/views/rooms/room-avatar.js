@@ -9,7 +9,7 @@ import { personAvatar } from '../people/person-avatar.js';
  * ones have a sign beside it. A picture at another host is never loaded: it would tell that host who looks.
  */
 export function roomAvatar(app, room, name, here) {
-  if (isSelfChat(room)) {
+  if (isSelfChat(app.store.state, room)) {
     const el = avatar(room.peer.user, name);
     el.replaceChildren(icon('pen'));
     return el;

@@ -216,7 +216,7 @@ function preview(app, state, room) {
   const draft = draftOf(state, room);
   if (draft) return [h('span', { class: 'draft-sign' }, `${t('rooms.draft')}: `), draft];
   const last = lastInRoom(room);
-  if (isSelfChat(room)) return last ? previewText(last, state) : t('self.text');
+  if (isSelfChat(state, room)) return last ? previewText(last, state) : t('self.text');
   if (!last) return room.topic || t(`kind.${room.kind}`);
   for (const user of last.mentions?.users ?? []) app.sync.requestName(user);
   if (last.user === state.me?.user) return `${t('room.you')}: ${previewText(last, state)}`;

@@ -3,7 +3,7 @@
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows, may } from '../../state/permissions.js';
-import { mutedUntil, roomName, unreadInRoom } from '../../state/rooms.js';
+import { isSelfChat, mutedUntil, roomName, unreadInRoom } from '../../state/rooms.js';
 import { openMenu, SEPARATOR } from '../shared/menu.js';
 import { onMenuRequest } from '../shared/menu-request.js';
 import { toast } from '../shared/toast.js';
@@ -58,7 +58,7 @@ function items(app, room) {
     SEPARATOR,
     may(room, 'invite') && one('invite', 'plus', 'room.invite', () => inviteDialog(app, room)),
     kind === 'direct' && one('hide', 'close', 'room.hide', () => hideRoom(app, id)),
-    kind !== 'direct' &&
+    !isSelfChat(app.store.state, room) &&
       allows(app.store.state, 'leave_rooms') &&
       !mustHandOver(room) && { ...one('leave', 'leave', 'room.leave', () => confirmLeaving(app, id)), danger: true },
   ];

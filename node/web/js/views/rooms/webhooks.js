@@ -2,6 +2,7 @@
 
 import { h } from '../../dom.js';
 import { fullTime, t } from '../../i18n/index.js';
+import { allows } from '../../state/permissions.js';
 import { confirmDialog, openDialog } from '../shared/dialog.js';
 import { actionButton, field, form } from '../shared/form.js';
 import { pagedList } from '../shared/paged-list.js';
@@ -15,7 +16,8 @@ export function webhooksSection(app, room) {
   });
   const create = () => createDialog(app, room, list.reload);
   const make = h('button', { type: 'button', data: { do: 'create-webhook' }, onclick: create }, t('webhooks.create'));
-  return h('section', {}, h('h3', {}, t('webhooks.title')), list.el, h('div', { class: 'actions' }, make));
+  const actions = allows(app.store.state, 'create_bots') && h('div', { class: 'actions' }, make);
+  return h('section', {}, h('h3', {}, t('webhooks.title')), list.el, actions);
 }
 
 /** Which programs get the room's events. Every member may know that. */

@@ -68,7 +68,8 @@ export function switcherDialog(app) {
           typed() === '' || !allows(state, 'create_rooms')
             ? []
             : withoutRepeats([...findKnown(knownPeople(state), typed()), ...found.people]);
-        const lacksOwn = typed() !== '' && offersSelfChat(state, typed()) && !rooms.some(isSelfChat);
+        const lacksOwn =
+          typed() !== '' && offersSelfChat(state, typed()) && !rooms.some((room) => isSelfChat(state, room));
         const own = lacksOwn ? [{ user: state.me.user, name: t('self.title') }] : [];
         const others = people.filter(({ user }) => !peers.has(user) && user !== state.me?.user);
         const items = [...rooms, ...others, ...own].slice(0, SHOWN_MAX);

@@ -9,6 +9,8 @@ import { field, form, selectField } from '../shared/form.js';
 import { pager } from '../shared/paged-list.js';
 
 const PAGE = 20;
+/** After so many requests a page is shown as it is, and its button goes on. */
+const REQUESTS_MAX = 20;
 
 export const auditDialog = (app) => openDialog(t('audit.title'), () => auditLog(app));
 
@@ -38,13 +40,22 @@ export function filteredAuditLog(app, actionFor) {
   return h('div', { class: 'audit' }, form({ fields, submit: t('audit.filter.apply'), action: show }), log);
 }
 
+/** With a filter, a response can be short or empty although older entries follow. */
+export async function auditPage(app, filter, from) {
+  const page = { rows: [], next: from, partial: false };
+  for (let requests = 0; requests < REQUESTS_MAX; requests++) {
+    const fields = { ...filter, limit: PAGE - page.rows.length, ...(page.next && { next: page.next }) };
+    const { entries, next, partial = false } = await app.call('audit', fields);
+    Object.assign(page, { rows: [...page.rows, ...entries], next, partial: page.partial || partial });
+    if (!next || page.rows.length >= PAGE) break;
+  }
+  return page;
+}
+
 /** `actionFor(app, entry)` draws what can be done about an entry. */
 const auditLog = (app, actionFor = () => false, filter = {}) =>
   pager({
-    load: (next) =>
-      app
-        .call('audit', { ...filter, limit: PAGE, ...(next && { next }) })
-        .then((page) => ({ ...page, rows: page.entries })),
+    load: (next) => auditPage(app, filter, next),
     row: (entry) =>
       h(
         'li',
