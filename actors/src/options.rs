@@ -109,6 +109,8 @@ pub struct PresenceOptions {
     pub grace_ms: u64,
     /// Larger rooms get no presence changes.
     pub room_members_max: u64,
+    /// Whether contacts get presence changes without sharing a room.
+    pub to_contacts: OnOff,
 }
 
 impl Default for ActorOptions {
@@ -154,7 +156,13 @@ impl Default for TypingOptions {
 
 impl Default for PresenceOptions {
     fn default() -> Self {
-        Self { switch: OnOff::On, idle_after_ms: 600_000, grace_ms: 5_000, room_members_max: 200 }
+        Self {
+            switch: OnOff::On,
+            idle_after_ms: 600_000,
+            grace_ms: 5_000,
+            room_members_max: 200,
+            to_contacts: OnOff::On,
+        }
     }
 }
 

@@ -14,6 +14,7 @@ use super::shared_state::PresenceCore;
 use crate::cluster_port::{Observers, RoomHead, ShardLog};
 use crate::frame_encoder::FrameEncoder;
 use crate::hub::{Hubs, Notice};
+use crate::options::OnOff;
 use crate::shed::ShedClass;
 use crate::views::{Availability, VisiblePresence};
 
@@ -140,6 +141,9 @@ impl Announcer {
     ) -> Result<(Vec<RoomId>, Observers), ClusterError> {
         let of_user = core.cluster.reader_now(core.shard_of(user))?;
         let mut observers = of_user.circle(user).await?;
+        if core.options.to_contacts == OnOff::Off {
+            observers.contacts.clear();
+        }
         for blocked in observers.blocked.clone() {
             // A block holds for bots that are made later too. Nodes of the first formats do not know this read.
             let bots = async { core.cluster.reader_now(core.shard_of(&blocked))?.bots(&blocked).await };

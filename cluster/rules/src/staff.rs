@@ -41,7 +41,7 @@ pub(super) fn decide(
         }
         StaffOp::Restore(user) => {
             rank(scope, by, authority)?;
-            Ok(suspension::restore(scope, by, user)?)
+            suspension::restore(scope, by, user)
         }
         StaffOp::Invite { secret, for_ms, uses_max } => {
             admin(scope, by, authority)?;

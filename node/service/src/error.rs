@@ -71,6 +71,15 @@ pub enum ServiceError {
         /// In how many rooms a user may be.
         limit: u64,
     },
+    /// A bot of the product asks for something that needs all its rooms at once, and has too many.
+    #[error(
+        "this bot is in more than {limit} rooms (`limits.rooms_per_user_max`), too many to listen to or to read at once: \
+         take its events by `set_my_webhook`, and ask over HTTP for one room at a time"
+    )]
+    LongRoomList {
+        /// In how many rooms it may be for that.
+        limit: usize,
+    },
     /// A user has as many open invitations as allowed.
     #[error(
         "the list of invitations of {user} is at its limit of {limit} (`limits.invitations_per_user_max`): that user must answer one"

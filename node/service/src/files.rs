@@ -49,6 +49,8 @@ use bucket::FilesInBucket;
 use missing::MissingFiles;
 use threads::FileThreads;
 
+use crate::shares::FairTurn;
+
 pub use bucket::FileBucket;
 pub use complete::CompleteUpload;
 pub use error::FilesError;
@@ -80,9 +82,9 @@ struct FilesShared {
     removed_after: Duration,
     parts: Semaphore,
     /// One file is prepared at a time: a picture takes up to 300 MB of memory and a core.
-    preparing: Semaphore,
+    preparing: FairTurn,
     /// The same for files above [`PICTURE_BYTES_MAX`].
-    preparing_large: Semaphore,
+    preparing_large: FairTurn,
     threads: FileThreads,
     copies: copies::CopyJobs,
     writers: uploads::Writers,
@@ -144,8 +146,8 @@ impl ClusterFiles {
             bucket: bucket.map(FilesInBucket::new),
             removed_after,
             parts: Semaphore::new(PARTS_AT_ONCE),
-            preparing: Semaphore::new(1),
-            preparing_large: Semaphore::new(1),
+            preparing: FairTurn::default(),
+            preparing_large: FairTurn::default(),
             threads: FileThreads::start(),
             copies: copies::CopyJobs::default(),
             writers: uploads::Writers::default(),

@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 
 use madang_model::id::UserId;
 use parking_lot::Mutex;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
 /// A semaphore for each user who holds a place or waits for one. Take a user's place before the node's.
 pub struct UserShares {
@@ -39,12 +39,44 @@ impl UserShares {
     }
 }
 
+/// One place, for which each user stands in line only once.
+pub(crate) struct FairTurn {
+    users: UserShares,
+    place: Semaphore,
+}
+
+impl Default for FairTurn {
+    fn default() -> Self {
+        Self { users: UserShares::new(1), place: Semaphore::new(1) }
+    }
+}
+
+impl FairTurn {
+    /// Waits for the user's turn, which lasts as long as the answer is kept.
+    pub(crate) async fn take(&self, user: &UserId) -> Option<(SemaphorePermit<'_>, OwnedSemaphorePermit)> {
+        let own = self.users.place(user).await?;
+        // Never closed.
+        Some((self.place.acquire().await.ok()?, own))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use futures_util::FutureExt;
 
     use super::*;
     use crate::test_values::user;
+
+    #[tokio::test]
+    async fn who_comes_later_passes_the_second_request_of_another_user() {
+        let (turn, eve, jun) = (FairTurn::default(), user("eve"), user("jun"));
+        let first = turn.take(&eve).await;
+        let (mut second, mut later) = (Box::pin(turn.take(&eve)), Box::pin(turn.take(&jun)));
+        assert!(second.as_mut().now_or_never().is_none() && later.as_mut().now_or_never().is_none());
+        drop(first);
+        assert!(second.as_mut().now_or_never().is_none());
+        assert!(later.await.is_some());
+    }
 
     #[tokio::test]
     async fn a_user_beyond_the_share_waits_alone_and_idle_users_are_forgotten() {

@@ -23,6 +23,7 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::NoUser(_) | ServiceError::NoRoom(_) | ServiceError::NoSession(_) => ErrorKind::NotFound,
         ServiceError::TooLarge { .. }
         | ServiceError::TooManyRooms { .. }
+        | ServiceError::LongRoomList { .. }
         | ServiceError::TooManyInvitations { .. } => ErrorKind::TooLarge,
         ServiceError::RateLimited { .. } => ErrorKind::RateLimited,
         ServiceError::Overloaded => ErrorKind::Overloaded,

@@ -213,6 +213,7 @@ fn presence(config: &Config) -> PresenceOptions {
         idle_after_ms: presence.idle_after_ms,
         grace_ms: presence.grace_ms,
         room_members_max: presence.room_members_max,
+        to_contacts: if config.product.closed { OnOff::Off } else { OnOff::On },
     }
 }
 

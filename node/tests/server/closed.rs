@@ -2,16 +2,21 @@
 
 use std::sync::Arc;
 
+use jsonwebtoken::Algorithm;
+use madang_model::id::UserId;
 use madang_model::row::BotScope;
 use madang_node::config::Config;
 use madang_protocol::Operation;
 use madang_protocol::server::Permission;
+use madang_test_support::ask_until;
+use madang_test_support::issuer::Issuer;
 use serde_json::{Map, Value, json};
 use tempfile::TempDir;
 
 use crate::client::Client;
-use crate::node::{PASSWORD, TestNode};
+use crate::node::{LIMIT, PASSWORD, TestNode};
 use crate::server_keys::{connected, device, issue, refuses, with_issuer};
+use crate::stomp::StompClient;
 
 /// Fields of requests that name users.
 const NAMING: [&str; 7] = ["user", "users", "with", "members", "bot", "from", "mentions"];
@@ -165,6 +170,16 @@ async fn a_bot_of_the_product_talks_with_any_number_of_people() {
         shop.ask("server_user", json!({ "subject": name, "user": name })).await;
         helper.ask("create_room", json!({ "kind": "direct", "with": name })).await;
     }
+    for (operation, fields) in [
+        ("rooms", json!({})),
+        ("unread", json!({})),
+        ("mentions", json!({})),
+        ("search", json!({ "text": "refund" })),
+    ] {
+        refuses(&mut helper, (operation, fields), "too_large", "`set_my_webhook`").await;
+    }
+    let connect = ("connect", json!({ "token": token["token"] }));
+    refuses(&mut Client::open(&node).await, connect, "too_large", "`set_my_webhook`").await;
     let order = json!({ "title": "Order", "members": ["helper", "jun"] });
     refuses(
         &mut shop,
@@ -176,7 +191,71 @@ async fn a_bot_of_the_product_talks_with_any_number_of_people() {
 
     let mut narrow = connected(&node, &issue(&node, "desk", &[BotScope::Users]).await.token).await;
     refuses(&mut narrow, ("delete_bot", json!({ "bot": "helper" })), "forbidden", "scope `bots`").await;
+    let mut desk = connected(&node, &issue(&node, "desk", &[BotScope::Accounts]).await.token).await;
+    for operation in ["suspend", "server_delete_user"] {
+        refuses(&mut desk, (operation, json!({ "user": "helper" })), "forbidden", "scope `bots`").await;
+    }
     assert_eq!(shop.ask("bots", json!({})).await["bots"][0]["user"], "helper");
     shop.ask("delete_bot", json!({ "bot": "helper" })).await;
     assert_eq!(shop.ask("bots", json!({})).await["bots"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_deleted_bot_leaves_more_rooms_than_one_page_has() {
+    let (node, mut shop) = closed(|config| {
+        (config.limits.commands_per_second, config.limits.bot_commands_per_second) = (0, 0);
+    })
+    .await;
+    shop.ask("create_bot", json!({ "bot": "helper" })).await;
+    let order = |number: u32| json!({ "key": number.to_string(), "title": "Order", "members": ["helper"] });
+    for number in 0..260 {
+        shop.ask("server_room", order(number)).await;
+    }
+    shop.ask("delete_bot", json!({ "bot": "helper" })).await;
+    let (cluster, helper) = (node.cluster(), UserId::parse("helper").unwrap());
+    ask_until("it has left", LIMIT, async || {
+        let reader = cluster.reader_of_user(&helper).await.unwrap();
+        reader.user_rooms(&helper).await.unwrap().is_empty()
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn contacts_need_find_people_and_get_no_presence_without_a_room() {
+    let (node, mut shop) = closed(|_| {}).await;
+    let mut eve = customer(&node, &mut shop, "eve").await;
+    let (mut bob, mut jun) =
+        (customer(&node, &mut shop, "bob").await, customer(&node, &mut shop, "jun").await);
+    let room =
+        shop.ask("server_room", json!({ "title": "Order", "members": ["eve", "jun"] })).await["room"].take();
+    refuses(&mut eve, ("request_contact", json!({ "user": "jun" })), "forbidden", "find_people").await;
+    for subject in ["eve", "bob"] {
+        shop.ask("server_user", json!({ "subject": subject, "may": ["find_people"] })).await;
+    }
+    eve.ask("request_contact", json!({ "user": "bob" })).await;
+    bob.ask("accept_contact", json!({ "user": "eve" })).await;
+    jun.send(room.as_str().unwrap(), "c1", "hello").await;
+    eve.hears(room.as_str().unwrap()).await;
+    bob.ask("set_presence", json!({ "status": { "text": "at home" } })).await;
+    jun.ask("set_presence", json!({ "status": { "text": "at work" } })).await;
+    loop {
+        let pushed = eve.push("presence").await.to_string();
+        assert!(!pushed.contains("at home"), "{pushed}");
+        if pushed.contains("at work") {
+            break;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stomp_reaches_only_the_rooms_of_its_user() {
+    let (node, mut shop) = closed(|config| config.product.users_may = vec![Permission::CreateRooms]).await;
+    shop.ask("server_user", json!({ "subject": "host", "user": "host", "may": ["find_people"] })).await;
+    let (mut host, mut eve) = (device(&node, "host").await, customer(&node, &mut shop, "eve").await);
+    let (theirs, own) = (host.create_room("open", &[]).await, eve.create_room("group", &[]).await);
+    let mut stomp = StompClient::connected(&node, &Issuer::new(Algorithm::HS256).token("eve")).await;
+    stomp.say(&format!("SEND\ndestination:/room/{own}\nreceipt:a\n\nhello\0")).await;
+    assert_eq!(eve.hears(&own).await.1, "hello");
+    stomp.say(&format!("SEND\ndestination:/room/{theirs}\nreceipt:b\n\nhello\0")).await;
+    assert!(stomp.refused().await.0.contains("receipt-id:b"));
 }

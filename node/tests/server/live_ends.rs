@@ -114,3 +114,14 @@ async fn after_an_edit_the_log_still_tells_how_it_ended_and_what_it_has() {
     assert_eq!(events(&mut minji, &room, "edited").await[3]["buttons"], json!([]));
     assert_eq!(shown(&mut minji, &room, seq).await.get("buttons"), None);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn its_notification_counts_it_though_the_marker_has_passed_its_opening() {
+    let (_node, room, [mut minji, mut jun, _]) = start(crate::notifications::settings).await;
+    let seq = open(&mut jun, &room, "c1", json!({ "mentions": { "users": ["minji"] } })).await;
+    minji.ask("mark_read", json!({ "room": room, "seq": seq })).await;
+    minji.ask("subscribe", json!({ "type": "page" })).await;
+    jun.send(&room, "c2", "meanwhile").await;
+    finish(&mut jun, &room, seq).await;
+    while !minji.push("notification").await.to_string().contains("2 unread") {}
+}

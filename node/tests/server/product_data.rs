@@ -179,7 +179,7 @@ async fn the_entries_of_keys_leave_the_main_part_of_the_audit_log_and_are_found_
     }
     ask_until("the entries are moved", LIMIT, async || {
         let reader = node.cluster().reader(node.cluster().slots().staff_shard()).await.unwrap();
-        reader.audit(None, 200).await.unwrap().len() < 100
+        (1..100).contains(&reader.audit(None, 200).await.unwrap().len())
     })
     .await;
     let staff = root.ask("audit", json!({ "by": "staff", "user": "minji" })).await;

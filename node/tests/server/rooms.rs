@@ -25,7 +25,11 @@ async fn a_pair_has_one_direct_room_whoever_starts() {
     minji.ask("leave", json!({ "room": room })).await;
     assert_eq!(minji.refused("history", json!({ "room": room })).await, "not_found");
     assert!(jun.ask("history", json!({ "room": room })).await.to_string().contains("psst"));
-    jun.ask("leave", json!({ "room": room })).await;
+    jun.send(&room, "c1", "still there?").await;
+    assert_eq!(minji.ask("room", json!({ "room": room })).await["my"]["unread"], 1);
+    for member in [&mut minji, &mut jun] {
+        member.ask("leave", json!({ "room": room })).await;
+    }
     let again = minji.ask("create_room", json!({ "kind": "direct", "with": "jun" })).await;
     assert_eq!(
         (&again["room"], &again["members"], &again["my"]["role"]),
@@ -34,6 +38,25 @@ async fn a_pair_has_one_direct_room_whoever_starts() {
     assert!(jun.ask("history", json!({ "room": room })).await.to_string().contains("psst"));
     let mut haneul = node.newcomer("haneul").await;
     assert_eq!(haneul.refused("join", json!({ "room": room })).await, "not_found");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_direct_room_that_a_deleted_account_had_closed_takes_no_message() {
+    let node = TestNode::start().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let room = minji.ask("create_room", json!({ "kind": "direct", "with": "jun" })).await["room"].take();
+    let seq = jun.send(room.as_str().unwrap(), "c0", "hello").await["seq"].take();
+    minji.ask("leave", json!({ "room": room })).await;
+    minji.begin("delete_account", json!({ "password": crate::node::PASSWORD })).await;
+    // Unlike a message, a reaction does not bring the account back in.
+    let mut on = false;
+    madang_test_support::ask_until("the room is sealed", crate::node::LIMIT, async || {
+        on = !on;
+        let id = jun.begin("react", json!({ "room": room, "seq": seq, "emoji": "👍", "on": on })).await;
+        jun.reply(id).await.get("error").is_some()
+    })
+    .await;
+    jun.refused("send", json!({ "room": room, "cid": "c1", "text": "hello?" })).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

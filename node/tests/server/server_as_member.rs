@@ -1,9 +1,11 @@
 //! A server key runs the operations of members: as a user of the product, or as the owner of a room that a key has made.
 
-use madang_model::id::{RoomId, UserId};
+use jsonwebtoken::Algorithm;
+use madang_model::id::{IdentityId, RoomId, UserId};
 use madang_model::row::{BotScope, CustomData};
-use madang_rules::command::{Op, RoomOp, ServerRoomOp};
+use madang_rules::command::{AccountOp, Op, RoomOp, ServerAccountOp, ServerRoomOp};
 use madang_test_support::ask_until;
+use madang_test_support::issuer::Issuer;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -303,4 +305,68 @@ async fn being_added_can_notify_in_the_name_of_the_product() {
     assert_eq!(notification["reason"], "invitation");
     assert!(notification.to_string().contains("Desk"), "{notification}");
     assert_eq!(agent.ask("room", json!({ "room": room })).await["my"]["unread"], 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_neither_acts_as_the_staff_nor_undoes_its_suspensions() {
+    let node = node_with_issuer().await;
+    let (mut root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    shop.user("agent").await;
+    shop.user("buyer").await;
+    root.ask("appoint", json!({ "user": "agent", "role": "moderator" })).await;
+    shop.is_refused("agent", "GET /v1/rooms", "of the staff").await;
+    let buyer = json!({ "user": "buyer" });
+    shop.socket.ask("suspend", buyer.clone()).await;
+    root.ask("suspend", buyer.clone()).await;
+    for operation in ["suspend", "restore"] {
+        refuses(&mut shop.socket, (operation, buyer.clone()), "forbidden", "only the staff").await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_account_that_only_has_an_identity_as_after_an_import_is_not_the_products() {
+    let node = node_with_issuer().await;
+    let (shop, user) = (Backend::of(&node).await, UserId::parse("former").unwrap());
+    let (key, display_name, identity) = ("import".to_owned(), "Former".to_owned(), IdentityId([7; 32]));
+    let create = ServerAccountOp::CreateUser { key, display_name, names: Vec::new(), identity };
+    let shard = node.cluster().slots().of_user(&user);
+    node.cluster().propose(shard, Op::User { user, op: AccountOp::Server(create) }).await.unwrap().unwrap();
+    shop.is_refused("former", "GET /v1/rooms", "not a user of the product").await;
+    shop.is_refused("", "DELETE /v1/server/users/former", "not a user of the product").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_token_from_before_a_deletion_by_a_key_makes_no_new_account() {
+    let node = node_with_issuer().await;
+    let mut shop = Backend::of(&node).await;
+    shop.socket.ask("server_user", json!({ "subject": "buyer", "user": "buyer" })).await;
+    let token = Issuer::new(Algorithm::HS256).token("buyer");
+    for _ in 0..2 {
+        shop.ok("", "DELETE /v1/server/users/buyer", Value::Null).await;
+    }
+    let response = Http::new().get(node.url("/v1/me")).bearer_auth(token).send().await.unwrap();
+    assert!(json_of(response).await.to_string().contains("only a newer token"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_writes_live_only_as_the_sender_and_reads_it_as_the_owner() {
+    let node = node_with_issuer().await;
+    let mut shop = Backend::of(&node).await;
+    let mut buyer = shop.user("buyer").await;
+    shop.user("seller").await;
+    shop.user("stranger").await;
+    let room = shop.room(json!({ "title": "Order", "members": ["buyer", "seller"] })).await;
+    let (messages, opening) =
+        (format!("/v1/rooms/{room}/messages"), json!({ "cid": "c", "text": "", "live": true }));
+    let seq = shop.ok("seller", &format!("POST {messages}"), opening).await["seq"].take();
+    let part = json!({ "offset": 0, "text": "Yes" });
+    for step in ["parts", "finish"] {
+        let route = format!("POST {messages}/{seq}/{step}");
+        assert_eq!(shop.call("stranger", &route, part.clone()).await["status"], 404);
+        assert_eq!(shop.call("buyer", &route, part.clone()).await["status"], 403);
+        shop.ok("seller", &route, part.clone()).await;
+    }
+    let opening = json!({ "room": room, "cid": "c", "text": "So", "live": true });
+    let seq = buyer.ask("send", opening).await["seq"].take();
+    assert_eq!(shop.ok("", &format!("GET {messages}/{seq}/live"), Value::Null).await["live"], "writing");
 }

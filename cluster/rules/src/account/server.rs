@@ -59,6 +59,14 @@ pub(super) fn decide(
                 return Ok(());
             }
             deletion::delete(scope, (user, row), None, None)?;
+            // There may have been no session whose end outdates the tokens issued so far. This does.
+            if let Some(link) = scope.rows.load(table::ACCOUNT_IDENTITY, user)? {
+                scope.rows.save(
+                    table::ACCOUNT_IDENTITY,
+                    user,
+                    &AccountIdentityRow { is_readmitted: true, ..link },
+                )?;
+            }
             Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserDeleted, Some(user)))?)
         }
         ServerAccountOp::SetPermits { key, permits } => {

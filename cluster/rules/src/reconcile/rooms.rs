@@ -68,7 +68,9 @@ fn repeat_departure(all: &mut Reconciler<'_>, room: &RoomId, user: &UserId) -> R
         return Ok(());
     }
     all.remove(table::USER_ROOM, key)?;
-    all.change(all.slots.of_room(room), |scope| room::decide(scope, room, user, &RoomOp::Leave).map(drop))?;
+    let is_direct = all.room(room)?.is_some_and(|room_row| room_row.pair.is_some());
+    let op = if is_direct { RoomOp::CloseDirect } else { RoomOp::Leave };
+    all.change(all.slots.of_room(room), |scope| room::decide(scope, room, user, &op).map(drop))?;
     if all.load(table::MEMBER, (room, user))?.is_none() {
         all.count(Repair::Departure);
     }

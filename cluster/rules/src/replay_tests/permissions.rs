@@ -73,6 +73,12 @@ impl<'a> Before<'a> {
             let (one, other) = room_row.pair.as_ref().unwrap();
             return assert!([by, user].iter().all(|it| *it == one || *it == other), "{event:?}");
         }
+        if let (EventBody::Joined, Some((one, other)), Op::Room { user: by, .. }) =
+            (&event.row.body, &room_row.pair, op)
+        {
+            // A message brings back the other user of a direct room.
+            return assert!(self.member(by).is_some() && (user == one || user == other), "{event:?}");
+        }
         if self.needs_no_role(room_row, event, op) {
             return;
         }

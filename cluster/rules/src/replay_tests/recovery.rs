@@ -6,7 +6,7 @@ mod history;
 use std::collections::BTreeMap;
 
 use madang_model::StorageError;
-use madang_model::row::{Effect, PushDueRow, Row, table};
+use madang_model::row::{Effect, PushDueRow, RoomKind, Row, table};
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree;
@@ -14,12 +14,14 @@ use proptest::test_runner::TestRunner;
 
 use self::history::{Step, everyday_history, wild_history};
 use super::{Replica, accounts, files, invariants, people};
-use crate::command::{Command, Op};
+use crate::command::{Command, Op, RoomOp};
 use crate::command_scope::COUNTERS_KEY;
+use crate::direct_room::direct_room;
 use crate::ownership::slot_of_op;
 use crate::reconcile::{OfflineShard, Repair, Repairs, TablePage, reconcile};
 use crate::rows::{MemoryBase, RowKey};
 use crate::slots::SlotMap;
+use crate::test_shard::{sign_up, user};
 
 const SHARDS: u16 = 8;
 /// The time of the recovery: some suspensions and bans have ended then.
@@ -120,6 +122,29 @@ fn shards_of_random_ages_agree_after_a_recovery_and_nobody_reads_more_than_befor
         assert_eq!(recover(&mut after), Repairs::new(), "a second recovery finds nothing");
     }
     assert_eq!(made.len(), Repair::FileTotal as usize + 1, "not every kind of repair was tried: {made:?}");
+}
+
+#[test]
+fn a_direct_room_stays_closed_though_its_shard_has_lost_that() {
+    let (slots, me) = (SlotMap::new(SHARDS), user("aa"));
+    let mut others = (0..100).map(|number| user(&format!("b{number}")));
+    let other = others.find(|other| slots.of_room(&direct_room(&me, other)) != slots.of_user(&me)).unwrap();
+    let room = direct_room(&me, &other);
+    let run = |op| Step::Run(Box::new(Command::by_node(1, op)));
+    let (title, topic, sort_title) = (String::new(), String::new(), String::new());
+    let create =
+        RoomOp::Create { kind: RoomKind::Direct, title, topic, members: vec![other.clone()], sort_title };
+    let steps = [
+        run(Op::User { user: me.clone(), op: sign_up("aa") }),
+        run(Op::User { user: other.clone(), op: sign_up(other.as_str()) }),
+        run(Op::Room { room, user: me.clone(), op: create }),
+        Step::Deliver,
+        run(Op::Room { room, user: me, op: RoomOp::CloseDirect }),
+        Step::Deliver,
+    ];
+    let mut ages = [steps.len(); SHARDS as usize];
+    ages[usize::from(slots.of_room(&room).0)] = 4;
+    assert_eq!(recover(&mut folders(&steps, &ages)).get(&Repair::Departure), Some(&1));
 }
 
 #[test]

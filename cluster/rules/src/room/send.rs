@@ -6,7 +6,7 @@ use sha2::{Digest, Sha256};
 
 use super::member_rows::save_member;
 use super::rights::RoomAction;
-use super::{MemberContext, files, live, markers, mentions, message, server, threads};
+use super::{MemberContext, files, live, markers, membership, mentions, message, server, threads};
 use crate::command::{Refusal, Repeat, Reply, StandsIn};
 use crate::command_scope::{CommandScope, CommandStop};
 use crate::event::LogChange;
@@ -96,6 +96,17 @@ pub(super) fn repeated(
     }
 }
 
+/// A direct room comes back for the user who has closed it, just before the other user's message. None is closed before
+/// format 12.
+fn bring_back(scope: &mut CommandScope<'_, '_>, context: &mut MemberContext<'_>) -> Result<(), CommandStop> {
+    let has_two = context.room_row.pair.as_ref().is_some_and(|(one, other)| one != other);
+    if has_two && context.room_row.joined < 2 && context.is_inside() {
+        membership::reopen_direct(scope, context)?;
+        *context = MemberContext::load(scope, context.room, context.user)?;
+    }
+    Ok(())
+}
+
 /// Refuses if the send that must come first is not in the log.
 fn check_order(
     scope: &CommandScope<'_, '_>,
@@ -119,7 +130,7 @@ fn log_message(
 ) -> Result<(u64, u64), CommandStop> {
     let (mut extra, changes) = match said.extra {
         Some(extra) => apply_extra(scope, context, extra)?,
-        None => (None, Vec::new()),
+        None => bring_back(scope, context).map(|()| (None, Vec::new()))?,
     };
     if let Some(extra) = &mut extra
         && extra.is_being_written()
@@ -161,6 +172,7 @@ fn apply_extra(
     };
     let file = files::named(scope, context, &extra.content)?;
     // No refusal is possible after this line: it starts to write.
+    bring_back(scope, context)?;
     let seq = context.room_row.last_seq + 1;
     if extra.is_being_written() {
         live::open(scope, context, seq)?;

@@ -26,6 +26,9 @@ pub(super) fn suspend(
         return Err(Refusal::OfStaff.into());
     }
     let known = scope.rows.load(table::SUSPENSION, user)?;
+    check_key_may_change(scope, known.as_ref())?;
+    // The staff takes over what a key has decided.
+    let known = known.filter(|known| !known.by.is_server() || by.is_server());
     // The end of a retry is slightly later, since it is counted from the command's time.
     let repeated_within_ms = for_ms.map_or(0, |_| REPEATED_WITHIN_MS);
     let is_same = |known: &SuspensionRow| known.until.0.abs_diff(until.0) <= repeated_within_ms;
@@ -43,13 +46,18 @@ pub(super) fn restore(
     scope: &mut CommandScope<'_, '_>,
     by: &UserId,
     user: &UserId,
-) -> Result<(), StorageError> {
-    if !scope.rows.has(table::SUSPENSION, user)? {
-        return Ok(());
-    }
+) -> Result<(), CommandStop> {
+    let Some(known) = scope.rows.load(table::SUSPENSION, user)? else { return Ok(()) };
+    check_key_may_change(scope, Some(&known))?;
     scope.rows.remove(table::SUSPENSION, user);
     scope.audit(by, AuditAction::Restored { user: user.clone() })?;
-    tell(scope, user, Until::OVER, "")
+    Ok(tell(scope, user, Until::OVER, "")?)
+}
+
+/// Refuses a server key while a suspension holds that no key has made.
+fn check_key_may_change(scope: &CommandScope<'_, '_>, known: Option<&SuspensionRow>) -> Result<(), Refusal> {
+    let is_by_staff = known.is_some_and(|known| !known.by.is_server() && known.until.holds(scope.at_ms));
+    if is_by_staff && scope.key.is_some() { Err(Refusal::Forbidden) } else { Ok(()) }
 }
 
 /// Sends the suspension to the user's own shard. Every call follows an audited action, whose number serves as

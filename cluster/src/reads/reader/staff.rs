@@ -135,7 +135,7 @@ pub(crate) fn audit(
     before: Option<AuditPosition>,
     limit: usize,
 ) -> Result<Vec<(AuditPosition, AuditRow)>, ClusterError> {
-    let before = before.unwrap_or((AuditRow::KEYS_PART, 0));
+    let before = before.unwrap_or((!AuditRow::KEYS_PART, u64::MAX));
     audit_between(local, ((before.0 & AuditRow::KEYS_PART, 0), before), Direction::Descending, limit)
 }
 

@@ -117,8 +117,7 @@ impl FilesShared {
 
     async fn prepare(&self, path: PathBuf, about: &UploadAbout) -> Result<CompleteUpload, FilesError> {
         let is_large = about.bytes > PICTURE_BYTES_MAX;
-        // Never closed.
-        let _place = if is_large { &self.preparing_large } else { &self.preparing }.acquire().await;
+        let _turn = if is_large { &self.preparing_large } else { &self.preparing }.take(&about.user).await;
         let (name, declared_type) = (about.name.clone(), about.declared_type.clone());
         self.working(move |store| {
             let upload = UploadedFile { path: &path, name: &name, declared_type: &declared_type };

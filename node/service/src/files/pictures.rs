@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 
 use bytes::BytesMut;
 use madang_media::{MediaLimits, Thumbnail, is_heic, thumbnail};
-use madang_model::id::{FileId, ShardId};
+use madang_model::id::{FileId, ShardId, UserId};
 use madang_model::row::{PictureRow, StoredFile};
 use madang_storage::FileStore;
 
@@ -31,10 +31,14 @@ impl ClusterFiles {
 
     /// Makes the thumbnail of a picture that has arrived. Returns once it is on stable storage where the shard is, or in
     /// the bucket.
-    pub async fn complete_picture(&self, picture: FileId, shard: ShardId) -> Result<PictureRow, FilesError> {
+    pub async fn complete_picture(
+        &self,
+        by: &UserId,
+        picture: FileId,
+        shard: ShardId,
+    ) -> Result<PictureRow, FilesError> {
         let (stored, mime) = {
-            // Never closed.
-            let _place = self.0.preparing.acquire().await;
+            let _turn = self.0.preparing.take(by).await;
             self.0.working(move |store| keep_thumbnail(store, &picture)).await?
         };
         if self.0.bucket.is_some() {

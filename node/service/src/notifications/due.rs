@@ -146,12 +146,12 @@ impl NotificationsShared {
         (id, user): (&RoomId, &UserId),
         (room, member): (&RoomRow, &MemberRow),
     ) -> Result<u64, ClusterError> {
-        if member.unread(room) < 2 {
+        if member.unread(room) < 2 && !member.is_before_live(room) {
             return Ok(1);
         }
         let readers = ShardReaders::new(&self.parts.cluster);
         let unread = readers.count_unread_outside_threads((id, user), (room, member), &self.log_ends).await;
-        unread.map_err(|error| ClusterError::Unavailable { why: error.to_string() })
+        unread.map(|count| count.max(1)).map_err(|error| ClusterError::Unavailable { why: error.to_string() })
     }
 
     /// The text with the names of the people whom it mentions by id.

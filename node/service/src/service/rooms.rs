@@ -8,6 +8,7 @@ pub(crate) mod invitations;
 pub(crate) mod links;
 pub(crate) mod list_counts;
 pub(crate) mod list_order;
+mod long_lists;
 pub(crate) mod member_pages;
 pub(crate) mod members;
 pub(crate) mod membership;

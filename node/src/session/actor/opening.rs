@@ -67,6 +67,11 @@ impl SessionShared {
                 tracing::warn!(user = %caller.user, %error, "a session could not be opened");
                 let close = match error {
                     ServiceError::Unauthenticated(_) => Close::REVOKED,
+                    // Connecting again would not help.
+                    ServiceError::LongRoomList { .. } => {
+                        live.reply(id, Err(&ApiError::new(ErrorKind::TooLarge, error.to_string())));
+                        Close::PROTOCOL
+                    }
                     _ => Close::INTERNAL,
                 };
                 live.link.close(close);

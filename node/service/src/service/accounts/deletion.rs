@@ -150,19 +150,22 @@ struct Removal<'a> {
 
 impl Removal<'_> {
     async fn run(&self) -> Result<(), ServiceError> {
-        let (rooms, former): (Vec<_>, Vec<_>) = self
-            .reader()
-            .await?
-            .user_rooms(self.user)
-            .await?
-            .into_iter()
-            .partition(|(_, row)| row.state.is_some());
-        for (room, _) in &rooms {
-            self.leave(*room).await?;
+        // One page in each round, so that a long list does not hold up other accounts. What is done leaves the list.
+        let (page, next) = ShardReaders::new(self.cluster).page_of_rooms(self.user, None).await?;
+        let mut former = Vec::new();
+        for (room, row) in page {
+            if row.state.is_some() || self.is_direct(&room).await? {
+                self.leave(room).await?;
+            }
+            if row.state.is_none() {
+                former.push(room);
+            }
         }
-        let former: Vec<RoomId> = former.into_iter().map(|(room, _)| room).collect();
         for rooms in former.chunks(SweepOp::ROWS_MAX) {
             self.step(AccountSweep::FormerRooms(rooms.to_vec())).await?;
+        }
+        if next.is_some() {
+            return Ok(());
         }
         self.end_contacts().await?;
         // A room whose shard could not be asked, or that has added the user meanwhile, is left in the next round.
@@ -178,6 +181,12 @@ impl Removal<'_> {
 
     async fn reader(&self) -> Result<ShardReader, ClusterError> {
         self.cluster.reader(self.shard).await
+    }
+
+    /// Whether it is a room of two users, which a message would bring back after the user has left it.
+    async fn is_direct(&self, room: &RoomId) -> Result<bool, ClusterError> {
+        let row = self.cluster.reader_of_room(room).await?.room(room).await?;
+        Ok(row.and_then(|row| row.pair).is_some_and(|(one, other)| one != other))
     }
 
     /// Leaves one room. Its owner hands it over first. The chat with oneself is deleted.

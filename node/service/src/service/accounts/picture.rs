@@ -34,7 +34,9 @@ impl Service {
     /// Shows a picture whose bytes are all there, instead of the one before. Errors: [`ServiceError::BadRequest`] if it
     /// is none that browsers show.
     pub async fn set_picture(&self, caller: &Caller, picture: FileId) -> Result<Profile, ServiceError> {
-        let row = self.complete_picture(picture, self.0.cluster.slots().of_user(&caller.user)).await?;
+        let row = self
+            .complete_picture(&caller.user, picture, self.0.cluster.slots().of_user(&caller.user))
+            .await?;
         self.change_user(&caller.user, AccountOp::SetPicture(Some(row))).await?;
         self.me(caller, Empty {}).await
     }
@@ -72,10 +74,11 @@ impl Service {
     /// Stores the thumbnail of a picture whose bytes are all there, where the shard is.
     pub(in crate::service) async fn complete_picture(
         &self,
+        by: &UserId,
         picture: FileId,
         shard: ShardId,
     ) -> Result<PictureRow, ServiceError> {
-        let completed = self.0.files.complete_picture(picture, shard).await;
+        let completed = self.0.files.complete_picture(by, picture, shard).await;
         self.0.files.remove_picture_upload(picture).await;
         Ok(completed?)
     }

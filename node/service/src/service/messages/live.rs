@@ -140,6 +140,8 @@ impl Service {
     /// The text of a live message so far, or its whole text if it has ended.
     pub async fn live_text(&self, caller: &Caller, at: AtMessage) -> Result<TextSoFar, ServiceError> {
         self.check_format(Since::LiveMessages)?;
+        let owner = Box::pin(self.reading_owner(caller, at)).await;
+        let caller = owner.as_ref().unwrap_or(caller);
         let mut event = self.live_event(caller, at).await?;
         if live_content(&event)?.1.is_being_written() {
             match self.request_from_leader(at, LiveAsk::Shown).await {
@@ -150,6 +152,15 @@ impl Service {
         }
         let (text, extra) = live_content(&event)?;
         Ok(text_so_far(text.to_owned(), extra.live.ok_or(Refusal::NotLive)?))
+    }
+
+    /// A key in its own name reads only what keys write. With the scope `read` it also is the owner of their rooms.
+    async fn reading_owner(&self, caller: &Caller, at: AtMessage) -> Option<Caller> {
+        if !caller.is_server() || caller.key.is_some() {
+            return None;
+        }
+        let owner = self.act_with_key(caller, None, &[BotScope::Read]).await.ok()?;
+        self.readers().joined(&owner.user, &at.room).await.is_ok().then_some(owner)
     }
 
     /// How much this node holds of live messages.
@@ -206,11 +217,18 @@ impl Service {
         at: AtMessage,
         ask: LiveAsk,
     ) -> Result<LiveAnswer, ServiceError> {
+        let why = "only the sender of a live message may write it";
+        // The leader takes all keys for one writer, in any room.
+        if caller.key.is_some() {
+            let event = Box::pin(self.live_event(caller, at)).await?;
+            if event.row.user != caller.user && !caller.is_server() {
+                return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+            }
+        }
         let response = self.request_from_leader(at, ask).await;
         if matches!(response, Err(ServiceError::Refused(Refusal::Forbidden)))
             && matches!(self.has_opened(caller, at).await, Ok(false))
         {
-            let why = "only the sender of a live message may write it";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }
         response

@@ -47,6 +47,7 @@ impl Service {
     ) -> Result<MentionList, ServiceError> {
         let limit = Operation::Mentions.page_items(request.limit);
         let after = page_cursor::parse::<MentionsCursor>(request.next.as_deref())?.unwrap_or_default();
+        self.check_list_is_short(caller).await?;
         let readers = self.readers();
         let reader = readers.of_user(&caller.user).await?;
         let rows = reader.mentions(&caller.user, after.number, limit + 1).await?;

@@ -39,12 +39,13 @@ impl Service {
             HasContent::Link => SearchedContent::Link,
         });
         let readers = self.readers();
-        let rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
-        let joined = rooms.into_iter().filter(|(_, row)| row.state == Some(MemberState::Joined));
-        let rooms: Vec<RoomId> = joined
-            .map(|(joined, _)| joined)
-            .filter(|joined| room.is_none_or(|room| room == *joined))
-            .collect();
+        let rooms: Vec<RoomId> = if let Some(room) = room {
+            let entry = readers.of_user(&caller.user).await?.user_room(&caller.user, &room).await?;
+            entry.filter(|row| row.state == Some(MemberState::Joined)).map(|_| room).into_iter().collect()
+        } else {
+            self.check_list_is_short(caller).await?;
+            readers.joined_rooms(&caller.user).await?
+        };
         if let Some(room) = room.filter(|_| rooms.is_empty()) {
             readers.joined(&caller.user, &room).await?;
             return Err(Refusal::NotMember.into());

@@ -35,6 +35,7 @@ impl Service {
         let limit = Operation::Threads.page_items(request.limit);
         self.check_format(Since::ThreadMarkers)?;
         let after = page_cursor::parse::<DirectoryEntry>(request.next.as_deref())?;
+        self.check_list_is_short(caller).await?;
         let readers = &self.readers();
         let rooms = readers.rooms_with_threads(&caller.user).await?;
         let rooms = readers.counted_rooms(&caller.user, rooms, |row| !row.markers.threads.is_empty()).await?;

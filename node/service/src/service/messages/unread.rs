@@ -23,6 +23,7 @@ pub(super) struct CountedRoom {
 impl Service {
     /// The caller's unread messages in all rooms together.
     pub async fn unread(&self, caller: &Caller, _: Empty) -> Result<Unread, ServiceError> {
+        self.check_list_is_short(caller).await?;
         let readers = self.readers();
         let rooms = readers.joined_rooms(&caller.user).await?;
         let rooms = readers.counted_rooms(&caller.user, rooms, |_| true).await?;

@@ -99,8 +99,16 @@ impl Service {
     ) -> Result<(AccountSummary, u32, Vec<SessionInfo>), ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
         let row = self.account_row(user).await?;
-        let rooms = self.readers().of_user(user).await?.user_rooms(user).await?;
-        let rooms = count(rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined)).count());
+        let (readers, mut joined, mut from) = (self.readers(), 0, None);
+        loop {
+            let (rooms, next) = readers.page_of_rooms(user, from).await?;
+            joined += rooms.iter().filter(|(_, row)| row.state == Some(MemberState::Joined)).count();
+            from = next;
+            if from.is_none() {
+                break;
+            }
+        }
+        let rooms = count(joined);
         let sessions = self.sessions_of(user, current).await?;
         let summary = self.summaries(vec![(user.clone(), row)]).await?.pop();
         let summary = summary.ok_or_else(|| ServiceError::NoUser(user.clone()))?;

@@ -14,7 +14,7 @@ use crate::service::{Service, ServiceError};
 
 impl Service {
     /// The caller as whom a key runs an operation for which a bot needs these scopes: a user of the product, or else the
-    /// owner of a room. Errors: the key lacks a scope, or the user is unknown, suspended or not of the product.
+    /// owner of a room. Errors: the key lacks a scope, or the user is unknown, suspended, of the staff or not of the product.
     pub async fn act_with_key(
         &self,
         key: &Caller,
@@ -31,22 +31,35 @@ impl Service {
         };
         self.check_may_act(&user).await?;
         let is_for_bot = self.check_of_product(&user).await?.is_some();
+        if !is_for_bot && self.has_staff_role(&user).await? {
+            let why = "that user is of the staff, as whom a key never acts";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
         Ok(acting(key, user, ActingKey { name, is_for_bot }))
     }
 
-    /// Refuses an account that neither has an identity nor is a bot of the product. Returns the owner of a bot.
+    /// Whether the settings or an admin have given the user a role in the staff.
+    pub(super) async fn has_staff_role(&self, user: &UserId) -> Result<bool, ServiceError> {
+        let readers = self.readers();
+        Ok(self.is_named_admin(user).await? || readers.of_staff().await?.staff(user).await?.is_some())
+    }
+
+    /// Refuses an account that the product has not claimed, such as an imported one. Returns the owner of a bot.
     pub(super) async fn check_of_product(&self, user: &UserId) -> Result<Option<UserId>, ServiceError> {
         let readers = self.readers();
         let owner = readers.profile(user).await?.bot_owner;
         let is_of_product = match &owner {
             Some(owner) => owner.is_server(),
-            None => readers.of_user(user).await?.account_identity(user).await?.is_some(),
+            None => readers.of_user(user).await?.account_identity(user).await?.is_some_and(|link| {
+                // A deletion forgets the subject. One by a key readmits.
+                link.subject.is_some() || link.newest_issued_ms.is_some() || link.is_readmitted
+            }),
         };
         if is_of_product {
             return Ok(owner);
         }
         let why = "that is not a user of the product: a key acts only on those whom `server_user` or an issuer's token \
-                   has made, and on the product's bots";
+                   has named, and on the product's bots";
         Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why })
     }
 

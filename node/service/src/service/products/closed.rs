@@ -181,7 +181,12 @@ impl ShardReaders {
 fn needs_of(request: &Request) -> Vec<ClosedNeed<'_>> {
     use ClosedNeed::{Finds, Leaves, Permitted, Sees, SeesOrHasContact, Staff};
     match request {
-        Request::FindUsers(_) | Request::People(_) | Request::OpenRooms(_) => {
+        // A contact outlives the room that two users share.
+        Request::FindUsers(_)
+        | Request::People(_)
+        | Request::OpenRooms(_)
+        | Request::RequestContact(_)
+        | Request::AcceptContact(_) => {
             vec![Permitted(Permission::FindPeople)]
         }
         Request::SetProfile(_) => vec![Permitted(Permission::Rename)],
@@ -198,11 +203,9 @@ fn needs_of(request: &Request) -> Vec<ClosedNeed<'_>> {
         Request::Invite(asked) => vec![Sees(&asked.user)],
         Request::Ban(asked) => vec![Sees(&asked.user)],
         Request::Report(asked) => asked.user.iter().map(Sees).collect(),
-        Request::RequestContact(asked)
-        | Request::AcceptContact(asked)
-        | Request::DeclineContact(asked)
-        | Request::RemoveContact(asked)
-        | Request::Block(asked) => vec![SeesOrHasContact(&asked.user)],
+        Request::DeclineContact(asked) | Request::RemoveContact(asked) | Request::Block(asked) => {
+            vec![SeesOrHasContact(&asked.user)]
+        }
         Request::Appoint(_)
         | Request::Suspend(_)
         | Request::Restore(_)

@@ -57,8 +57,11 @@ impl Service {
         OfUser { user }: OfUser,
     ) -> Result<(), ServiceError> {
         let key = self.key_over_account(caller, &user).await?;
-        let readers = self.readers();
-        if self.is_named_admin(&user).await? || readers.of_staff().await?.staff(&user).await?.is_some() {
+        if self.readers().profile(&user).await?.bot_owner.is_some() {
+            let why = "that is a bot: delete it with `delete_bot`";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+        }
+        if self.has_staff_role(&user).await? {
             return Err(Refusal::OfStaff.into());
         }
         self.change_user(&user, AccountOp::Server(ServerAccountOp::DeleteUser { key })).await
@@ -72,7 +75,9 @@ impl Service {
     ) -> Result<String, ServiceError> {
         let key = self.key_name(caller, BotScope::Accounts).await?;
         self.check_format(Since::KeysAsMembers)?;
-        self.check_of_product(user).await?;
+        if self.check_of_product(user).await?.is_some() {
+            caller.check_scope(BotScope::Bots)?;
+        }
         Ok(key)
     }
 

@@ -20,6 +20,7 @@ const READS_AT_ONCE: usize = 32;
 impl Service {
     /// The caller's invitations, newest first.
     pub async fn invitations(&self, caller: &Caller, _: Empty) -> Result<Invitations, ServiceError> {
+        self.check_list_is_short(caller).await?;
         let readers = self.readers();
         let mut rooms = readers.of_user(&caller.user).await?.user_rooms(&caller.user).await?;
         rooms.retain(|(_, row)| row.state == Some(MemberState::Invited));

@@ -25,7 +25,7 @@ impl Service {
         room: RoomId,
         picture: FileId,
     ) -> Result<Room, ServiceError> {
-        let row = self.complete_picture(picture, self.0.cluster.slots().of_room(&room)).await?;
+        let row = self.complete_picture(&caller.user, picture, self.0.cluster.slots().of_room(&room)).await?;
         self.change_room_for(caller, room, RoomOp::Moderation(ModerationOp::SetPicture(Box::new(row))))
             .await?;
         self.changed_room(caller, room).await

@@ -27,6 +27,7 @@ impl Service {
     pub async fn rooms(&self, caller: &Caller, request: RoomsPage) -> Result<Rooms, ServiceError> {
         let limit = Operation::Rooms.page_items(request.limit);
         let after = page_cursor::parse::<RoomsCursor>(request.next.as_deref())?;
+        self.check_list_is_short(caller).await?;
         let (readers, user, orders) = (self.readers(), &caller.user, &self.0.room_orders);
         let order = orders.order(&readers, user, after.and_then(|after| after.as_of_ms)).await?;
         let mut end = order.start(after.as_ref().map(|after| &after.behind));
@@ -70,6 +71,7 @@ impl Service {
 
     /// A handle with which a session that opens reads the user's room list.
     pub async fn user_room_list(&self, caller: &Caller) -> Result<UserRoomList, ServiceError> {
+        self.check_list_is_short(caller).await?;
         let freshness = self.0.cluster.reader_of_user(&caller.user).await?.freshness();
         Ok(UserRoomList { cluster: self.0.cluster.clone(), freshness, caller: caller.clone() })
     }

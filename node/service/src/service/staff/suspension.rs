@@ -21,7 +21,10 @@ impl Service {
         if caller.is_server() {
             let key = self.key_over_account(caller, &user).await?;
             let by = (caller.user.clone(), Authority::Named);
-            return self.suspend_with(by, Some(key), user, (for_ms.into(), reason)).await;
+            return self
+                .suspend_with(by, Some(key), user, (for_ms.into(), reason))
+                .await
+                .map_err(explained_to_key);
         }
         self.check_staff(caller).await?;
         self.suspend_as((caller.user.clone(), self.standing(caller)), user, for_ms.into(), reason).await
@@ -83,7 +86,10 @@ impl Service {
         if caller.is_server() {
             let key = self.key_over_account(caller, &user).await?;
             let op = StaffOp::ByKey { key, op: Box::new(StaffOp::Restore(user)) };
-            return self.change_staff_as((caller.user.clone(), Authority::Named), op).await;
+            return self
+                .change_staff_as((caller.user.clone(), Authority::Named), op)
+                .await
+                .map_err(explained_to_key);
         }
         self.change_staff(caller, StaffOp::Restore(user)).await
     }
@@ -111,5 +117,15 @@ impl Service {
             reason,
         };
         Ok(Suspensions { suspensions: rows.into_iter().map(suspension).collect(), next })
+    }
+}
+
+fn explained_to_key(error: ServiceError) -> ServiceError {
+    match error {
+        ServiceError::Refused(refusal @ Refusal::Forbidden) => ServiceError::RefusedBecause {
+            refusal,
+            why: "the staff has suspended that user, and only the staff can change or lift that",
+        },
+        other => other,
     }
 }
