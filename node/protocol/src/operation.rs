@@ -175,7 +175,8 @@ macro_rules! for_each_operation {
                     (Session, Rooms + AsUser, Commands, Small, Hidden, Service::join);
                 /// Leaves a room, or declines an invitation.
                 ///
-                /// A direct room stays with the other user. `create_room` by either of the two brings both back, with the history.
+                /// A direct room stays with the other user. That user's next message, or `create_room` by either of the
+                /// two, brings it back with the history.
                 ///
                 /// Who: Members and invited users.
                 /// Errors: `not_found`; `forbidden`; `conflict` if it is the chat with oneself, or if the caller owns a room
@@ -720,14 +721,14 @@ macro_rules! for_each_operation {
                 /// Suspends a user from the whole cluster.
                 ///
                 /// All sessions of the user end, and logins fail with `suspended` until the suspension ends. The user's
-                /// messages stay. The request is safe to retry.
+                /// messages stay. The request is safe to retry. A server key cannot replace a suspension by the staff.
                 ///
                 /// Who: Staff.
                 /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
                 /// first.
                 Suspend "suspend" [POST "/v1/suspensions/{user}" 200] (Suspend => Empty)
                     (Session, Never + KeyAccounts, Commands, Small, Hidden, Service::suspend);
-                /// Lifts a user's suspension. The request is safe to retry.
+                /// Lifts a user's suspension; a server key only one by a key. The request is safe to retry.
                 ///
                 /// Who: Staff.
                 /// Errors: `forbidden`.
@@ -992,8 +993,8 @@ macro_rules! for_each_operation {
                 /// It has the effects of `delete_account`. `server_user`, or a newer token, gives the same subject a new
                 /// account.
                 ///
-                /// Errors: `not_found`; `forbidden` if it is not a user of the product; `conflict` if the user is a staff
-                /// member, who must be dismissed first.
+                /// Errors: `not_found`; `forbidden` if it is a bot or not a user of the product; `conflict` if the user
+                /// is a staff member, who must be dismissed first.
                 ServerDeleteUser "server_delete_user" [DELETE "/v1/server/users/{user}" 200] (OfUser => Empty)
                     (Session, OnlyKeys + KeyAccounts, Commands, Small, Hidden, Service::server_delete_user);
                 /// Lists the rooms that server keys have made, ordered by id.

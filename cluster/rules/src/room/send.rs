@@ -53,7 +53,7 @@ pub(super) fn send(
     me.last_send_ms = at_ms;
     match said.by_content() {
         _ if context.is_by_key => {
-            markers::sent_by_key(scope, &context, &mut me, (said.by_content(), had_unread))?
+            markers::sent_by_key(scope, &context, &mut me, (said.by_content(), had_unread))?;
         }
         Some(extra) => markers::sent(scope, &context, &mut me, (extra, had_unread))?,
         None => markers::read_room_to_end(scope, &context, &mut me)?,

@@ -21,7 +21,8 @@ section! {
         outbound_bytes_max: usize = 1024 * 1024, number("bytes", 64 * KIB, GIB), Restart;
         /// How many sessions (logged-in devices) a user may have. A further login ends the oldest session.
         sessions_per_user_max: usize = 16, number("sessions", 1, 1000), Restart;
-        /// How many rooms a user may be in. The bots of the product have no such limit.
+        /// How many rooms a user may be in. A bot of the product may be in more, but then cannot connect or read all its
+        /// rooms at once, and gets its events by its webhook.
         rooms_per_user_max: usize = 2_000, number("rooms", 1, 100_000), Restart;
         /// How many pending invitations to rooms a user may have. Further ones are refused.
         invitations_per_user_max: usize = 100, number("invitations", 1, 500), Restart;

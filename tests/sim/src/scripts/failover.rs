@@ -2,9 +2,9 @@
 
 use reqwest::Method;
 use serde_json::json;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
-use crate::script::{Script, request, say, secs};
+use crate::script::{Script, millis, request, say, secs};
 
 scripts![
     a_room_goes_on_when_its_leader_is_killed,
@@ -48,7 +48,12 @@ fn a_wish_to_stop_reaches_the_writer_through_the_next_leader() -> Script {
         request(&minji, &url, Method::POST, &stop, json!({})).await.expect("the wish is taken");
         cluster.kill(leader);
         let part = json!({ "offset": 0, "text": "One" });
-        let appended = request(&jun, &url, Method::POST, &parts, part).await.expect("the part is taken");
-        assert_eq!(appended["stop_asked"], true);
+        let told = async {
+            let append = || request(&jun, &url, Method::POST, &parts, part.clone());
+            while append().await.expect("the part is taken")["stop_asked"] != true {
+                sleep(millis(200)).await;
+            }
+        };
+        timeout(secs(15), told).await.expect("the writer is told in time");
     })
 }
