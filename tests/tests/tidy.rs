@@ -391,7 +391,13 @@ fn between<'a>(text: &'a str, open: &'a str, close: char) -> impl Iterator<Item 
 #[test]
 fn every_link_of_a_document_leads_somewhere() {
     let mut documents = files("docs", ".md");
-    let readmes = ["sdk/typescript/README.md", "tests/browser/README.md", "tests/frozen/README.md"];
+    let readmes = [
+        "sdk/typescript/README.md",
+        "sdk/python/README.md",
+        "sdk/examples/support-desk/README.md",
+        "tests/browser/README.md",
+        "tests/frozen/README.md",
+    ];
     for name in ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"].iter().chain(&readmes) {
         documents.push(((*name).to_owned(), fs::read_to_string(root().join(name)).unwrap()));
     }

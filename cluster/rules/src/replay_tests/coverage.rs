@@ -35,6 +35,7 @@ kinds! {
     "send": Op::Room { op: RoomOp::Send { stands_in: StandsIn::Room, .. }, .. },
     "send into a thread": Op::Room { op: RoomOp::Send { stands_in: StandsIn::Thread, .. }, .. },
     "send by its content": Op::Room { op: RoomOp::Send { stands_in: StandsIn::ByContent, .. }, .. },
+    "send that counts at its end": Op::Room { op: RoomOp::Send { stands_in: StandsIn::ByContentAtEnd, .. }, .. },
     "edit": Op::Room { op: RoomOp::Message(MessageOp::Edit { .. }), .. },
     "delete a message": Op::Room { op: RoomOp::Message(MessageOp::Delete { .. }), .. },
     "react": Op::Room { op: RoomOp::Message(MessageOp::React { .. }), .. },
