@@ -12,7 +12,7 @@
 //! Guarantees: what [`ClusterFiles::complete`] answers is on stable storage on a majority, or in the bucket; a file
 //! is never removed while another node still lacks it. Never here: who may upload or read a file.
 //!
-//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `uploads`,
+//! Reading order: `wire`, `nodes` (asks one or all nodes), `threads` (for work on the disk), `open_uploads`, `uploads`,
 //! `complete`, `pictures`, `copies`, `reading`, `named_files`, `missing`, `reconciler`, `peer_requests`, `for_backups`;
 //! `bucket`, `unnamed_objects`, `bucket_reconciler`.
 
@@ -26,6 +26,7 @@ mod handoff;
 mod missing;
 mod named_files;
 mod nodes;
+mod open_uploads;
 mod peer_requests;
 pub(crate) mod pictures;
 mod reading;
@@ -55,6 +56,7 @@ pub use bucket::FileBucket;
 pub use complete::CompleteUpload;
 pub use error::FilesError;
 pub use for_backups::read_stored;
+pub(crate) use open_uploads::UploadExcess;
 pub use reading::FileReader;
 pub use reconciler::REMOVED_AFTER;
 pub use uploads::{UploadProgress, UploadWriter};
@@ -88,6 +90,7 @@ struct FilesShared {
     threads: FileThreads,
     copies: copies::CopyJobs,
     writers: uploads::Writers,
+    open_uploads: open_uploads::OpenUploads,
     /// Files that this node should have and lacks.
     missing: Mutex<MissingFiles>,
     counters: FileCounters,
@@ -151,6 +154,7 @@ impl ClusterFiles {
             threads: FileThreads::start(),
             copies: copies::CopyJobs::default(),
             writers: uploads::Writers::default(),
+            open_uploads: open_uploads::OpenUploads::default(),
             missing: Mutex::default(),
             counters: FileCounters::default(),
         });

@@ -354,3 +354,27 @@ async fn a_forward_counts_for_who_forwards_it() {
     send(&mut jun, &own, "own", "file", &file).await;
     assert_eq!(jun.refused("forward", forward).await, "too_large");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unfinished_uploads_count_for_their_user_until_they_end() {
+    let node = TestNode::start_with(|config| config.files.user_bytes_max = 1_000).await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let room = minji.create_room("open", &[]).await;
+    jun.ask("join", json!({ "room": room })).await;
+    let tus = |method: Method, path: &str| {
+        Http::new().request(method, node.url(path)).bearer_auth(&minji.token).header("tus-resumable", "1.0.0")
+    };
+    let path = format!("/v1/rooms/{room}/uploads");
+    let begun = tus(Method::POST, &path).header("upload-length", "600").send().await.unwrap();
+    assert_eq!(begun.status(), StatusCode::CREATED);
+    let refused = upload(&node, &minji, &room, "a", "", &[1; 600]).await;
+    assert_eq!(refused.status(), StatusCode::PAYLOAD_TOO_LARGE);
+    assert_eq!(upload(&node, &jun, &room, "b", "", &[2; 600]).await.status(), StatusCode::CREATED);
+
+    let file = begun.headers()["location"].to_str().unwrap().rsplit('/').next().unwrap();
+    let cancelled = tus(Method::DELETE, &format!("{path}/{file}")).send().await.unwrap();
+    assert_eq!(cancelled.status(), StatusCode::NO_CONTENT);
+    // Neither a cancelled upload counts, nor a finished one twice.
+    assert_eq!(upload(&node, &minji, &room, "c", "", &[3; 600]).await.status(), StatusCode::CREATED);
+    assert_eq!(upload(&node, &minji, &room, "d", "", &[4; 300]).await.status(), StatusCode::CREATED);
+}

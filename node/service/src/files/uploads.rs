@@ -30,7 +30,12 @@ impl ClusterFiles {
         let holders = self.0.holders(&about.room);
         let replies = self.0.ask_all(&holders.0, &FileRequest::Begin { file, about }).await;
         let begun = replies.iter().filter(|(_, reply)| reply.is_ok()).count();
-        if begun >= holders.majority() { Ok(()) } else { Err(too_few(replies)) }
+        if begun >= holders.majority() {
+            return Ok(());
+        }
+        // Nobody learns its id, so it gets no bytes.
+        self.0.open_uploads.forget(file);
+        Err(too_few(replies))
     }
 
     /// How far an upload is; `None`: there is none. Errors: too few nodes can be asked to know it.
@@ -205,6 +210,7 @@ impl FilesShared {
 
     pub(super) async fn remove_upload_here(&self, file: FileId) -> Result<(), FilesError> {
         self.writers.forget(file);
+        self.open_uploads.forget(file);
         self.blocking(move |store| Ok(store.remove_upload(&file)?)).await
     }
 }

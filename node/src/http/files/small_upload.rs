@@ -38,19 +38,26 @@ async fn take(request: &HttpRequest, path: &str, body: web::Payload, state: &Htt
     let file = operations.begin_upload(&caller, new).await?;
     let service = operations.service();
     let silence = Duration::from_millis(state.config.get().http.request_ms);
-    let (arrived, end) = write(body, service.continue_upload(&room, file, 0), bytes, silence).await?;
-    if end == BodyEnd::Broken || arrived != bytes {
-        service.remove_upload(&room, file).await;
-        return Err(broken_off(arrived, bytes));
-    }
-    let fail = |error| file_error(&error);
-    let complete = match service.upload(&caller, room, file).await.map_err(fail)? {
-        Some(UploadState::Complete(complete)) => *complete,
-        Some(UploadState::Arriving(upload)) => {
-            service.complete_upload(&caller, file, &upload.about).await.map_err(fail)?
+    let stored: Result<_, HttpRefusal> = async {
+        let (arrived, end) = write(body, service.continue_upload(&room, file, 0), bytes, silence).await?;
+        if end == BodyEnd::Broken || arrived != bytes {
+            return Err(broken_off(arrived, bytes));
         }
-        None => return Err(ApiError::bad_request("the upload was removed meanwhile: send it again").into()),
-    };
+        let fail = |error| file_error(&error);
+        match service.upload(&caller, room, file).await.map_err(fail)? {
+            Some(UploadState::Complete(complete)) => Ok(*complete),
+            Some(UploadState::Arriving(upload)) => {
+                Ok(service.complete_upload(&caller, file, &upload.about).await.map_err(fail)?)
+            }
+            None => Err(ApiError::bad_request("the upload was removed meanwhile: send it again").into()),
+        }
+    }
+    .await;
+    if stored.is_err() {
+        // The client has no id with which to cancel it, and it would count towards the user's share.
+        service.remove_upload(&room, file).await;
+    }
+    let complete = stored?;
     Ok(HttpResponse::Created()
         .insert_header((header::CACHE_CONTROL, "no-store"))
         .insert_header((header::LOCATION, format!("/v1/rooms/{room}/files/{file}")))

@@ -4,7 +4,7 @@ use madang_model::Since;
 use madang_model::id::{FileId, RoomId};
 use madang_rules::command::{FileOp, RoomOp};
 
-use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadProgress, UploadWriter};
+use crate::files::{CompleteUpload, FilesError, UploadAbout, UploadExcess, UploadProgress, UploadWriter};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
 
@@ -54,7 +54,7 @@ impl Service {
         let readers = self.readers();
         readers.joined(&caller.user, &room).await?;
         self.0.cluster.check_space(self.0.cluster.slots().of_room(&room))?;
-        self.check_file_limits(caller, bytes).await?;
+        let bytes_left = self.check_file_limits(caller, bytes).await?;
         for text in [&mut name, &mut declared_type] {
             text.truncate(text.floor_char_boundary(NAME_BYTES_MAX));
         }
@@ -64,6 +64,15 @@ impl Service {
         let file = FileId(fresh_id(self.now_ms()));
         let (user, at_ms) = (caller.user.clone(), self.now_ms());
         let about = UploadAbout { room, user, bytes, name, declared_type, at_ms, metadata };
+        self.0.files.reserve_upload(file, &about, bytes_left).await.map_err(|excess| match excess {
+            UploadExcess::Count(limit) => {
+                ServiceError::TooLarge { what: "the number of your unfinished uploads", limit }
+            }
+            UploadExcess::Bytes => ServiceError::TooLarge {
+                what: "the size of your files and unfinished uploads together",
+                limit: self.0.options.files.user_bytes_max,
+            },
+        })?;
         self.0.files.begin_upload(file, about).await?;
         Ok(file)
     }
@@ -129,7 +138,7 @@ impl Service {
         Ok(())
     }
 
-    async fn check_file_limits(&self, caller: &Caller, bytes: u64) -> Result<(), ServiceError> {
+    async fn check_file_limits(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
         let file_bytes_max = self.0.options.files.file_bytes_max;
         if bytes > file_bytes_max {
             return Err(ServiceError::TooLarge { what: "the file", limit: file_bytes_max });
@@ -138,15 +147,17 @@ impl Service {
     }
 
     /// Refuses if so many bytes more would exceed what the caller's files, or all files, may take. Concurrent uploads
-    /// may exceed the sums a little: they only bound the disk.
-    pub(crate) async fn check_file_sums(&self, caller: &Caller, bytes: u64) -> Result<(), ServiceError> {
+    /// may exceed the sums a little: they only bound the disk. Answers what the caller's files leave of the quota.
+    pub(crate) async fn check_file_sums(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
         let FileLimits { user_bytes_max, cluster_bytes_max, .. } = self.0.options.files;
+        let mut bytes_left = u64::MAX;
         if user_bytes_max > 0 {
             let used = self.readers().of_user(&caller.user).await?.file_bytes_of(&caller.user).await?;
             if used.saturating_add(bytes) > user_bytes_max {
                 let what = "the size of all your files together";
                 return Err(ServiceError::TooLarge { what, limit: user_bytes_max });
             }
+            bytes_left = user_bytes_max.saturating_sub(used);
         }
         if cluster_bytes_max > 0 {
             let used = self.read_across_splits(|| self.bytes_of_all_files()).await?;
@@ -155,7 +166,7 @@ impl Service {
                 return Err(ServiceError::TooLarge { what, limit: cluster_bytes_max });
             }
         }
-        Ok(())
+        Ok(bytes_left)
     }
 
     /// Only the sum of all shards means something: a new shard's files stay in the total of its parent.
