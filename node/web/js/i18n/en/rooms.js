@@ -61,9 +61,10 @@ export default {
   'room.open': 'Open',
   'room.hide': 'Hide this chat',
   'room.hidden': 'Hidden until the next message arrives.',
-  'room.peerLeft': 'Has left this chat',
+  'room.peerLeft': 'Has closed this chat',
   'room.leave': 'Leave room',
   'room.leaveText': 'You won’t get messages from this room anymore.',
+  'room.leaveDirectText': 'This chat comes back when the other person writes again, unless you block them.',
   'room.ownerLeaves': 'You own this room. Transfer ownership to another member before you leave.',
 
   'preferences.title': 'My preferences',

@@ -61,9 +61,10 @@ export default {
   'room.open': '열기',
   'room.hide': '대화 숨기기',
   'room.hidden': '새 메시지가 오면 다시 보여요.',
-  'room.peerLeft': '이 대화에서 나갔어요',
+  'room.peerLeft': '이 대화를 닫았어요',
   'room.leave': '나가기',
   'room.leaveText': '이 대화방의 메시지를 더 이상 받지 않게 돼요.',
+  'room.leaveDirectText': '상대방을 차단하지 않으면, 새 메시지가 올 때 이 대화가 다시 열려요.',
   'room.ownerLeaves': '이 방의 방장이에요. 나가려면 먼저 다른 사람에게 방장을 넘겨 주세요.',
 
   'preferences.title': '나만의 방 설정',

@@ -2,7 +2,7 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { mayWriteTo } from '../../state/permissions.js';
+import { allows, mayWriteTo } from '../../state/permissions.js';
 import { openDirectRoom } from '../rooms/new-room.js';
 import { selfChatButton } from '../rooms/self-chat.js';
 import { actionButton } from '../shared/form.js';
@@ -49,12 +49,13 @@ export function personActions(app, user, close) {
     mayWriteTo(app.store.state, user) &&
     button(t('people.message'), 'message', () => openDirectRoom(app, user).then(close));
   const relation = contacts.get(user)?.state ?? 'none';
+  const ifAllowed = (name, op) => allows({ me }, 'find_people') && change(name, op, { class: 'primary' });
   const first = {
-    asking: () => [change('accept', 'accept_contact', { class: 'primary' }), change('decline', 'decline_contact')],
+    asking: () => [ifAllowed('accept', 'accept_contact'), change('decline', 'decline_contact')],
     contact: () => [write],
     asked: () => [change('takeBack', 'remove_contact')],
     // A bot would never answer a request.
-    none: () => (bots.has(user) ? [write] : [change('ask', 'request_contact', { class: 'primary' }), write]),
+    none: () => (bots.has(user) ? [write] : [ifAllowed('ask', 'request_contact'), write]),
   }[relation]();
   const remove = relation === 'contact' && change('remove', 'remove_contact');
   return { first: first.filter(Boolean), more: [remove, report, block('block', true)].filter(Boolean) };

@@ -14,7 +14,8 @@ export async function hideRoom(app, room) {
 }
 
 export function confirmLeaving(app, room) {
-  confirmDialog(t('room.leave'), t('room.leaveText'), t('room.leave'), async () => {
+  const isDirect = app.store.state.rooms.get(room)?.kind === 'direct';
+  confirmDialog(t('room.leave'), t(isDirect ? 'room.leaveDirectText' : 'room.leaveText'), t('room.leave'), async () => {
     await app.call('leave', { room });
     app.store.dispatch({ type: 'room_removed', room });
   });
