@@ -98,6 +98,9 @@ export interface Audit {
   stale?: boolean;
 }
 
+/** Who has acted: operators, the staff and the moderators of rooms (`staff`), or server keys (`keys`). */
+export type AuditActor = 'staff' | 'keys';
+
 /** An action of a moderator or a member of the staff. */
 export type AuditEntry = (AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer);
 
@@ -360,7 +363,7 @@ export interface Button {
   id: string;
   /** The text on the button: one line of up to 80 characters. */
   label: string;
-  /** Whether its first press removes it for everybody. */
+  /** Whether its first press removes it, for everybody. */
   once?: boolean;
   style?: ButtonStyle;
 }
@@ -370,6 +373,7 @@ export type ButtonStyle = 'primary' | 'danger';
 
 /** The changes of a room's profile and settings. Only changed fields are present. */
 export interface Changed {
+  custom?: Custom;
   features?: FeaturesChange;
   /** The new picture; empty if it was removed. */
   picture?: string;
@@ -641,6 +645,16 @@ export interface DeleteMark {
 /** How a device is notified: over its open connection (`page`), by Web Push (`web`), by Firebase Cloud Messaging (`fcm`), by Apple's push service (`apns`), or by the operator's `webhook`. */
 export type DeviceType = 'page' | 'web' | 'fcm' | 'apns' | 'webhook';
 
+/** A reply of a webhook that did not become a message. */
+export interface DroppedReply {
+  /** When it was refused. */
+  at_ms: number;
+  /** The room that it was for. */
+  room: string;
+  /** The message of the error. */
+  why: string;
+}
+
 /** The edits of a message, in short. */
 export interface EditMark {
   /** When it was last edited. */
@@ -691,6 +705,8 @@ export interface EventArchived {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -706,6 +722,8 @@ export interface EventBanned {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The banned user. */
   target: string;
   /** When the ban ends; 9007199254740991: never. */
@@ -735,6 +753,8 @@ export interface EventChanged {
   seq: number;
   /** Seconds between two messages of one member; 0: no slow mode. */
   slow_mode_s?: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The new title. */
   title?: string;
   /** The new topic. */
@@ -754,6 +774,8 @@ export interface EventCreated {
   room_kind: RoomKind;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** Its title. */
   title: string;
   /** The user who caused it. */
@@ -769,6 +791,8 @@ export interface EventDeleted {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the message. */
   target: number;
   /** The user who caused it. */
@@ -779,7 +803,7 @@ export interface EventDeleted {
 export interface EventEdited {
   /** When it was logged. */
   at_ms: number;
-  /** The buttons that the live message has now. */
+  /** The buttons that the message has now; `[]`: none. If absent, they stay. */
   buttons?: Array<Button>;
   /** The sender's own id for the edit, if there is one. */
   cid?: string;
@@ -795,6 +819,8 @@ export interface EventEdited {
   seq: number;
   /** With `live`: the user who has stopped it. */
   stopped_by?: string;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the message. */
   target: number;
   /** The new text; absent if the message was edited again or deleted since. */
@@ -814,6 +840,8 @@ export interface EventExpired {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -827,6 +855,8 @@ export interface EventInvited {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The invited user. */
   target: string;
   /** The user who caused it. */
@@ -842,6 +872,8 @@ export interface EventJoined {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -855,6 +887,8 @@ export interface EventKicked {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The kicked member. */
   target: string;
   /** The user who caused it. */
@@ -870,6 +904,8 @@ export interface EventLeft {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -885,6 +921,8 @@ export interface EventListening {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -910,8 +948,6 @@ export interface EventMessage {
   live?: LiveState;
   /** The seq of the event that has ended a live message. A read marker or a receipt covers the message from there on. */
   live_end_seq?: number;
-  /** The user who has stopped a live message. */
-  stopped_by?: string;
   mentions?: Mentions;
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;
@@ -927,6 +963,12 @@ export interface EventMessage {
   seq: number;
   /** Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is `_server`. */
   server?: boolean;
+  /** The users who may stop a live message, if its sender has named them. */
+  stop_by?: Array<string>;
+  /** The user who has stopped a live message. */
+  stopped_by?: string;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The text after all edits; empty if the message was deleted. */
   text: string;
   /** The seq of the message that started the thread, if this one belongs to a thread. */
@@ -947,6 +989,8 @@ export interface EventMuted {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The muted member. */
   target: string;
   /** When the mute ends; 9007199254740991: never. */
@@ -966,6 +1010,8 @@ export interface EventPinned {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the message. */
   target: number;
   /** The user who caused it. */
@@ -981,6 +1027,8 @@ export interface EventPollEnded {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the poll. */
   target: number;
   /** The user who caused it. */
@@ -1000,6 +1048,8 @@ export interface EventPressed {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the message. */
   target: number;
   /** The user who caused it. */
@@ -1021,6 +1071,8 @@ export interface EventReacted {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the message. */
   target: number;
   /** The user who caused it. */
@@ -1038,6 +1090,8 @@ export interface EventRole {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The member. */
   target: string;
   /** The user who caused it. */
@@ -1053,6 +1107,8 @@ export interface EventRoomDeleted {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -1066,6 +1122,8 @@ export interface EventUnarchived {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user who caused it. */
   user: string;
 }
@@ -1079,6 +1137,8 @@ export interface EventUnbanned {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The user whose ban was lifted. */
   target: string;
   /** The user who caused it. */
@@ -1094,6 +1154,8 @@ export interface EventUnmuted {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The member. */
   target: string;
   /** The user who caused it. */
@@ -1113,6 +1175,8 @@ export interface EventVoted {
   room: string;
   /** Its position in the room's log: 1, 2, 3 … without gaps. */
   seq: number;
+  /** Only in posts to the product's webhook: `sub` in that user's tokens, if it is known. */
+  subject?: string;
   /** The seq of the poll. */
   target: number;
   /** The user who caused it. */
@@ -1297,10 +1361,10 @@ export interface KeptMessages {
 }
 
 /** What a product's server did with its key. */
-export type KeyDeed = 'user_set' | 'room_made' | 'room_set' | 'member_added' | 'role_set' | 'member_removed' | 'sent' | 'finished' | 'webhook_set' | 'webhook_deleted';
+export type KeyDeed = 'user_set' | 'room_made' | 'room_set' | 'member_added' | 'role_set' | 'member_removed' | 'sent' | 'finished' | 'webhook_set' | 'webhook_deleted' | 'message_changed' | 'message_deleted' | 'room_deleted' | 'member_restricted' | 'user_suspended' | 'user_restored' | 'user_deleted';
 
 /** Something that a server key may be allowed to do. */
-export type KeyScope = 'users' | 'rooms' | 'send' | 'webhook';
+export type KeyScope = 'users' | 'rooms' | 'send' | 'webhook' | 'read' | 'write' | 'moderate' | 'accounts' | 'bots';
 
 /** The language of the texts that the server adds to notifications. */
 export type Language = 'en' | 'ko';
@@ -1343,7 +1407,7 @@ export interface Links {
   links: Array<LinkInfo>;
 }
 
-/** The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`, or `abandoned` because its sender sent no more parts. */
+/** The state of a live message: still `writing`, `finished` by its sender, `stopped` after `ask_to_stop`, `abandoned` because its sender sent no more parts, or `failed` because its sender could not complete it. */
 export type LiveState = 'writing' | 'finished' | 'stopped' | 'abandoned' | 'failed';
 
 /** The text of a live message so far. */
@@ -1473,6 +1537,8 @@ export interface Message {
   /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
   imported?: boolean;
   live?: LiveState;
+  /** The seq of the event that has ended a live message. A read marker or a receipt covers the message from there on. */
+  live_end_seq?: number;
   mentions?: Mentions;
   /** When the message was pinned; absent if it is not. */
   pinned_ms?: number;
@@ -1484,6 +1550,10 @@ export interface Message {
   reply?: number;
   /** Present and true if it was sent with a server key. If it was sent as the system, the `user` of the event is `_server`. */
   server?: boolean;
+  /** The users who may stop a live message, if its sender has named them. */
+  stop_by?: Array<string>;
+  /** The user who has stopped a live message. */
+  stopped_by?: string;
   /** The text after all edits; empty if the message was deleted. */
   text: string;
   /** The seq of the message that started the thread, if this one belongs to a thread. */
@@ -1539,6 +1609,7 @@ export interface MyPresence {
 export interface MyWebhook {
   /** When it was set. */
   created_ms: number;
+  refused_reply?: DroppedReply;
   /** The secret with which requests are signed, as in Standard Webhooks. Only `set_my_webhook` returns it. */
   secret?: string;
   /** Since when it has failed or been off. */
@@ -1710,6 +1781,9 @@ export interface People {
   users: Array<Person>;
 }
 
+/** Something that the product can allow the users of a closed server. */
+export type Permission = 'find_people' | 'create_rooms' | 'rename' | 'leave_rooms' | 'create_bots';
+
 /** A user found by a search. */
 export interface Person {
   /** Present and true if the user is a bot. */
@@ -1877,10 +1951,14 @@ export interface Profile {
   deleted?: boolean;
   /** The name shown to other users. */
   display_name: string;
+  /** Only in the responses to `me` and `server_user`, on a closed server: what the user may do. */
+  may?: Array<Permission>;
   /** The user who owns the bot. */
   owner?: string;
   /** The path of the user's picture, if there is one. It needs no token. */
   picture?: string;
+  /** Only in `me`, and in `profile` for a server key with the scope `accounts`: `sub` in the user's tokens. */
+  subject?: string;
   /** The login name. */
   user: string;
   /** Only in the response to `me`: present and true if the account has no password, because its user logs in by single sign-on. */
@@ -2433,6 +2511,9 @@ export interface RoomEventsPostData {
   events: Array<Event>;
   /** The room. */
   room: string;
+  room_custom?: Custom;
+  /** Only for the product's webhook: the room's `key`. */
+  room_key?: string;
   /** The id of the webhook. */
   webhook: string;
 }
@@ -3034,10 +3115,13 @@ export interface Operations {
   /** Returns a page of the audit log, newest first. */
   audit: {
     request: {
+      by?: AuditActor;
       /** Entries on the page, 1 to 200; 50 if absent. */
       limit?: number;
       /** `next` of the previous page. */
       next?: string;
+      /** Only the actions that this user has taken, or that concern this user. */
+      user?: string;
     };
     answer: Audit;
   };
@@ -3126,7 +3210,7 @@ export interface Operations {
     };
     answer: Contacts;
   };
-  /** Creates a bot that belongs to the caller. */
+  /** Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100. */
   create_bot: {
     request: {
       /** The bot's user name, by the rules of a login name; it cannot be changed. */
@@ -3285,15 +3369,15 @@ export interface Operations {
       room: string;
       /** The seq of the message. */
       seq: number;
+      /** Up to 10 buttons in place of the old ones, from bots and server keys. If absent, they stay; `[]` removes them. */
+      buttons?: Array<Button>;
       /** An id that the client chooses for this edit, unique as for `send`. A retry with the same id never overwrites a newer edit. */
       cid?: string;
-      /** The new buttons. */
-      buttons?: Array<Button>;
       custom?: Custom;
       /** The new data of an opaque message, base64. */
       data?: string;
       mentions?: Mentions;
-      /** The new text. */
+      /** The new text. It may be left out with `buttons` or `custom`: then text, mentions and data stay. */
       text?: string;
     };
     answer: Sent;
@@ -3357,10 +3441,10 @@ export interface Operations {
       room: string;
       /** The seq of the message. */
       seq: number;
-      /** Up to 10 buttons below the message, from bots and server keys. */
+      /** Up to 10 buttons below the message, from bots and server keys. If absent, those of the `send` stay; `[]` removes them. */
       buttons?: Array<Button>;
       custom?: Custom;
-      /** Whether the message ends as `failed`. */
+      /** True ends the message as `failed`. Its text may then be empty. */
       failed?: boolean;
       /** The length of the whole text before the last part, in UTF-8 bytes. */
       offset: number;
@@ -3620,7 +3704,7 @@ export interface Operations {
     };
     answer: Report;
   };
-  /** Mutes a member, who can then read but not send. */
+  /** Mutes a member, who can then read, delete and moderate, but not send, pin, invite or change the room. */
   mute: {
     request: {
       /** The room. */
@@ -3750,10 +3834,10 @@ export interface Operations {
     request: Record<string, never>;
     answer: Privacy;
   };
-  /** Returns a user's profile. */
+  /** Returns a user's profile. That of `_server` has the name of the system user, `product.name`. */
   profile: {
     request: {
-      /** The user. */
+      /** The user, or `_server` for the system user. */
       user: string;
     };
     answer: Profile;
@@ -3868,7 +3952,7 @@ export interface Operations {
     };
     answer: Contact;
   };
-  /** Lifts a user's suspension. The request is safe to retry. */
+  /** Lifts a user's suspension; a server key only one by a key. The request is safe to retry. */
   restore: {
     request: {
       /** The user. */
@@ -4008,7 +4092,7 @@ export interface Operations {
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
-      /** With `live`: who may ask to stop it. */
+      /** With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the message answers may. */
       stop_by?: Array<string>;
       /** The text, 1 to `limits.text_bytes_max` bytes. It may be empty with media or opaque content, or with `live`. */
       text: string;
@@ -4024,7 +4108,17 @@ export interface Operations {
       room: string;
       /** The user. */
       user: string;
+      /** Whether a new member is notified, as of an invitation, and finds the room's newest message unread. */
+      notify?: boolean;
       role?: Role;
+    };
+    answer: Empty;
+  };
+  /** Deletes the account of a user of the product permanently. The request is safe to retry. */
+  server_delete_user: {
+    request: {
+      /** The user. */
+      user: string;
     };
     answer: Empty;
   };
@@ -4043,7 +4137,7 @@ export interface Operations {
     };
     answer: Empty;
   };
-  /** Creates a group that has no owner, or returns the room with this `key`. */
+  /** Creates a group that no person owns, or returns the room with this `key`. */
   server_room: {
     request: {
       custom?: Custom;
@@ -4051,12 +4145,28 @@ export interface Operations {
       key?: string;
       /** Up to 99 users, who join at once. */
       members?: Array<string>;
+      /** The maximum number of members, up to `limits.room_places_max`; 100 if absent. */
+      places_max?: number;
       /** Its title. */
       title: string;
       /** Its topic. */
       topic?: string;
     };
     answer: Room;
+  };
+  /** Lists the rooms that server keys have made, ordered by id. */
+  server_rooms: {
+    request: {
+      /** `next` of the previous page. */
+      after?: string;
+      /** The name of a field at the top level of `custom`; all rooms if absent. */
+      field?: string;
+      /** Rooms on the page, 1 to 100; 50 if absent. */
+      limit?: number;
+      /** Its value: a string without quotes, a number as it was written, `true` or `false`. */
+      value?: string;
+    };
+    answer: Rooms;
   };
   /** Sends a message as a member of the room, or as the system. */
   server_send: {
@@ -4075,7 +4185,7 @@ export interface Operations {
       mentions?: Mentions;
       /** The seq of the message that this one replies to. */
       reply?: number;
-      /** With `live`: who may ask to stop it. */
+      /** With `live`: up to 20 users who may call `ask_to_stop`, beside the sender and moderators. If absent, the user whom the message answers may. */
       stop_by?: Array<string>;
       /** The text, 1 to `limits.text_bytes_max` bytes; may be empty with `live`. */
       text: string;
@@ -4086,7 +4196,7 @@ export interface Operations {
     };
     answer: Sent;
   };
-  /** Changes a room's title, topic or custom data. */
+  /** Changes a room's title, topic or custom data. Members receive the event `changed`. */
   server_set_room: {
     request: {
       /** The room. */
@@ -4105,11 +4215,13 @@ export interface Operations {
       custom?: Custom;
       /** `iss` in these tokens. Needed only if two issuers are configured. */
       issuer?: string;
+      /** Replaces what this user may do on a closed server, in addition to `product.users_may`. */
+      may?: Array<Permission>;
       /** The name shown to other users. */
       name?: string;
       /** The product's own id of the user: `sub` in its tokens. 1 to 255 bytes. */
       subject: string;
-      /** The preferred user id for a new user. The response has the id that was assigned. */
+      /** The preferred user id for a new user. If it is taken or is no user id, one is made from it. The response has the id that was assigned. */
       user?: string;
     };
     answer: Profile;
@@ -4553,6 +4665,7 @@ export const READS: readonly OperationName[] = [
   'saved_messages',
   'search',
   'server_keys',
+  'server_rooms',
   'sessions',
   'sign_up_invitations',
   'sign_up_policy',

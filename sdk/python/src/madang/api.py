@@ -47,33 +47,34 @@ ContentVoice = TypedDict("ContentVoice", {"bytes": NotRequired[int], "duration_m
 DefaultRoom = TypedDict("DefaultRoom", {"by": str, "paused": NotRequired["DefaultRoomPause"], "room": str, "title": str})
 DefaultRooms = TypedDict("DefaultRooms", {"rooms": "list[DefaultRoom]"})
 DeleteMark = TypedDict("DeleteMark", {"at_ms": int, "user": str})
+DroppedReply = TypedDict("DroppedReply", {"at_ms": int, "room": str, "why": str})
 EditMark = TypedDict("EditMark", {"at_ms": int, "count": int})
 Edits = TypedDict("Edits", {"versions": "list[Version]"})
 Entry = TypedDict("Entry", {"at_ms": int, "message": NotRequired["Event"], "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
-EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "user": str})
-EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "target": str, "until_ms": int, "user": str})
-EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
-EventCreated = TypedDict("EventCreated", {"at_ms": int, "kind": Literal['created'], "room": str, "room_kind": "RoomKind", "seq": int, "title": str, "user": str})
-EventDeleted = TypedDict("EventDeleted", {"at_ms": int, "kind": Literal['deleted'], "room": str, "seq": int, "target": int, "user": str})
-EventEdited = TypedDict("EventEdited", {"at_ms": int, "buttons": NotRequired["list[Button]"], "cid": NotRequired[str], "custom": NotRequired["Custom"], "data": NotRequired[str], "kind": Literal['edited'], "live": NotRequired["LiveState"], "mentions": NotRequired["Mentions"], "room": str, "seq": int, "target": int, "text": NotRequired[str], "user": str})
-EventExpired = TypedDict("EventExpired", {"at_ms": int, "before": int, "kind": Literal['expired'], "room": str, "seq": int, "user": str})
-EventInvited = TypedDict("EventInvited", {"at_ms": int, "kind": Literal['invited'], "room": str, "seq": int, "target": str, "user": str})
-EventJoined = TypedDict("EventJoined", {"at_ms": int, "kind": Literal['joined'], "room": str, "seq": int, "user": str})
-EventKicked = TypedDict("EventKicked", {"at_ms": int, "kind": Literal['kicked'], "room": str, "seq": int, "target": str, "user": str})
-EventLeft = TypedDict("EventLeft", {"at_ms": int, "kind": Literal['left'], "room": str, "seq": int, "user": str})
-EventListening = TypedDict("EventListening", {"at_ms": int, "kind": Literal['listening'], "name": str, "room": str, "seq": int, "user": str})
-EventMessage = TypedDict("EventMessage", {"at_ms": int, "bot": NotRequired[bool], "buttons": NotRequired["list[Button]"], "cid": str, "content": NotRequired["Content"], "custom": NotRequired["Custom"], "deleted": NotRequired["DeleteMark"], "edited": NotRequired["EditMark"], "forward": NotRequired["Forwarded"], "imported": NotRequired[bool], "kind": Literal['message'], "live": NotRequired["LiveState"], "mentions": NotRequired["Mentions"], "pinned_ms": NotRequired[int], "poll": NotRequired["PollResult"], "reactions": NotRequired["list[ReactionCount]"], "replies": NotRequired["ThreadMark"], "reply": NotRequired[int], "room": str, "seq": int, "server": NotRequired[bool], "text": str, "thread": NotRequired[int], "thread_number": NotRequired[int], "user": str, "webhook": NotRequired["WebhookAuthor"]})
-EventMuted = TypedDict("EventMuted", {"at_ms": int, "kind": Literal['muted'], "room": str, "seq": int, "target": str, "until_ms": int, "user": str})
-EventPinned = TypedDict("EventPinned", {"at_ms": int, "kind": Literal['pinned'], "on": bool, "room": str, "seq": int, "target": int, "user": str})
-EventPollEnded = TypedDict("EventPollEnded", {"at_ms": int, "kind": Literal['poll_ended'], "room": str, "seq": int, "target": int, "user": str})
-EventPressed = TypedDict("EventPressed", {"at_ms": int, "button": str, "kind": Literal['pressed'], "once": NotRequired[bool], "room": str, "seq": int, "target": int, "user": str})
-EventReacted = TypedDict("EventReacted", {"at_ms": int, "count": int, "emoji": str, "kind": Literal['reacted'], "on": bool, "room": str, "seq": int, "target": int, "user": str})
-EventRole = TypedDict("EventRole", {"at_ms": int, "kind": Literal['role'], "role": "Role", "room": str, "seq": int, "target": str, "user": str})
-EventRoomDeleted = TypedDict("EventRoomDeleted", {"at_ms": int, "kind": Literal['room_deleted'], "room": str, "seq": int, "user": str})
-EventUnarchived = TypedDict("EventUnarchived", {"at_ms": int, "kind": Literal['unarchived'], "room": str, "seq": int, "user": str})
-EventUnbanned = TypedDict("EventUnbanned", {"at_ms": int, "kind": Literal['unbanned'], "room": str, "seq": int, "target": str, "user": str})
-EventUnmuted = TypedDict("EventUnmuted", {"at_ms": int, "kind": Literal['unmuted'], "room": str, "seq": int, "target": str, "user": str})
-EventVoted = TypedDict("EventVoted", {"answers": NotRequired[list[int]], "at_ms": int, "counts": list[int], "kind": Literal['voted'], "room": str, "seq": int, "target": int, "user": str, "voters": int})
+EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
+EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
+EventCreated = TypedDict("EventCreated", {"at_ms": int, "kind": Literal['created'], "room": str, "room_kind": "RoomKind", "seq": int, "subject": NotRequired[str], "title": str, "user": str})
+EventDeleted = TypedDict("EventDeleted", {"at_ms": int, "kind": Literal['deleted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventEdited = TypedDict("EventEdited", {"at_ms": int, "buttons": NotRequired["list[Button]"], "cid": NotRequired[str], "custom": NotRequired["Custom"], "data": NotRequired[str], "kind": Literal['edited'], "live": NotRequired["LiveState"], "mentions": NotRequired["Mentions"], "room": str, "seq": int, "stopped_by": NotRequired[str], "subject": NotRequired[str], "target": int, "text": NotRequired[str], "user": str})
+EventExpired = TypedDict("EventExpired", {"at_ms": int, "before": int, "kind": Literal['expired'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventInvited = TypedDict("EventInvited", {"at_ms": int, "kind": Literal['invited'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
+EventJoined = TypedDict("EventJoined", {"at_ms": int, "kind": Literal['joined'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventKicked = TypedDict("EventKicked", {"at_ms": int, "kind": Literal['kicked'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
+EventLeft = TypedDict("EventLeft", {"at_ms": int, "kind": Literal['left'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventListening = TypedDict("EventListening", {"at_ms": int, "kind": Literal['listening'], "name": str, "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventMessage = TypedDict("EventMessage", {"at_ms": int, "bot": NotRequired[bool], "buttons": NotRequired["list[Button]"], "cid": str, "content": NotRequired["Content"], "custom": NotRequired["Custom"], "deleted": NotRequired["DeleteMark"], "edited": NotRequired["EditMark"], "forward": NotRequired["Forwarded"], "imported": NotRequired[bool], "kind": Literal['message'], "live": NotRequired["LiveState"], "live_end_seq": NotRequired[int], "mentions": NotRequired["Mentions"], "pinned_ms": NotRequired[int], "poll": NotRequired["PollResult"], "reactions": NotRequired["list[ReactionCount]"], "replies": NotRequired["ThreadMark"], "reply": NotRequired[int], "room": str, "seq": int, "server": NotRequired[bool], "stop_by": NotRequired[list[str]], "stopped_by": NotRequired[str], "subject": NotRequired[str], "text": str, "thread": NotRequired[int], "thread_number": NotRequired[int], "user": str, "webhook": NotRequired["WebhookAuthor"]})
+EventMuted = TypedDict("EventMuted", {"at_ms": int, "kind": Literal['muted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
+EventPinned = TypedDict("EventPinned", {"at_ms": int, "kind": Literal['pinned'], "on": bool, "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventPollEnded = TypedDict("EventPollEnded", {"at_ms": int, "kind": Literal['poll_ended'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventPressed = TypedDict("EventPressed", {"at_ms": int, "button": str, "kind": Literal['pressed'], "once": NotRequired[bool], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventReacted = TypedDict("EventReacted", {"at_ms": int, "count": int, "emoji": str, "kind": Literal['reacted'], "on": bool, "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
+EventRole = TypedDict("EventRole", {"at_ms": int, "kind": Literal['role'], "role": "Role", "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
+EventRoomDeleted = TypedDict("EventRoomDeleted", {"at_ms": int, "kind": Literal['room_deleted'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventUnarchived = TypedDict("EventUnarchived", {"at_ms": int, "kind": Literal['unarchived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
+EventUnbanned = TypedDict("EventUnbanned", {"at_ms": int, "kind": Literal['unbanned'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
+EventUnmuted = TypedDict("EventUnmuted", {"at_ms": int, "kind": Literal['unmuted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
+EventVoted = TypedDict("EventVoted", {"answers": NotRequired[list[int]], "at_ms": int, "counts": list[int], "kind": Literal['voted'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str, "voters": int})
 Features = TypedDict("Features", {"presence": bool, "reactions": bool, "receipts": bool, "threads": bool, "typing": bool})
 FeaturesChange = TypedDict("FeaturesChange", {"presence": NotRequired[bool], "reactions": NotRequired[bool], "receipts": NotRequired[bool], "threads": NotRequired[bool], "typing": NotRequired[bool]})
 FileAddresses = TypedDict("FileAddresses", {"addresses": dict[str, str], "valid_ms": int})
@@ -102,7 +103,7 @@ Mentions = TypedDict("Mentions", {"room": NotRequired[bool], "users": NotRequire
 MessageSaved = TypedDict("MessageSaved", {"dropped": NotRequired["SavedMessage"]})
 My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
-MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "url": str, "why": NotRequired[str]})
+MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "url": str, "why": NotRequired[str]})
 NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
 Nodes = TypedDict("Nodes", {"limits": "ClientLimits", "nodes": list[str]})
@@ -122,7 +123,7 @@ Presence = TypedDict("Presence", {"last_active_ms": NotRequired[int], "state": "
 Presences = TypedDict("Presences", {"partial": NotRequired[bool], "stale": NotRequired[bool], "users": "list[Presence]"})
 Preview = TypedDict("Preview", {"joined": bool, "kind": "RoomKind", "members": int, "picture": str, "picture_path": NotRequired[str], "room": str, "title": str, "topic": str})
 Privacy = TypedDict("Privacy", {"findable": bool, "private_reading": bool})
-Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "owner": NotRequired[str], "picture": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
+Profile = TypedDict("Profile", {"bot": NotRequired[bool], "created_ms": int, "custom": NotRequired["Custom"], "deleted": NotRequired[bool], "display_name": str, "may": NotRequired["list[Permission]"], "owner": NotRequired[str], "picture": NotRequired[str], "subject": NotRequired[str], "user": str, "without_password": NotRequired[bool]})
 QuietHoursAsked = TypedDict("QuietHoursAsked", {"from": NotRequired[str], "time_zone": NotRequired[str], "to": NotRequired[str]})
 QuietTimes = TypedDict("QuietTimes", {"from": str, "time_zone": str, "to": str})
 QuotedMessage = TypedDict("QuotedMessage", {"at_ms": int, "seq": int, "text": str, "user": str})
@@ -144,7 +145,7 @@ RightsChange = TypedDict("RightsChange", {"delete_others": NotRequired["Role"], 
 Room = TypedDict("Room", {"archived": bool, "created_ms": int, "custom": NotRequired["Custom"], "default_title": NotRequired[str], "features": "Features", "key": NotRequired[str], "kind": "RoomKind", "last": "Event | None", "last_in_room": NotRequired["Event"], "last_seq": int, "members": int, "my": "My | None", "own_retention": NotRequired["KeptMessages"], "peer": NotRequired["Profile"], "picture": str, "picture_path": NotRequired[str], "places_max": int, "retention": NotRequired["KeptMessages"], "rights": "Rights", "room": str, "slow_mode_s": int, "stale": NotRequired[bool], "title": str, "topic": str})
 RoomCommands = TypedDict("RoomCommands", {"commands": "list[OfferedCommand]", "more": NotRequired[bool]})
 RoomEventsPost = TypedDict("RoomEventsPost", {"data": "RoomEventsPostData", "type": Literal['room.events']})
-RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "room": str, "webhook": str, "room_key": NotRequired[str], "room_custom": NotRequired["Custom"]})
+RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "webhook": str})
 RoomListener = TypedDict("RoomListener", {"by": str, "name": str})
 RoomListeners = TypedDict("RoomListeners", {"listeners": "list[RoomListener]"})
 Rooms = TypedDict("Rooms", {"next": str | None, "partial": NotRequired[bool], "rooms": "list[Room]", "stale": NotRequired[bool]})
@@ -193,9 +194,11 @@ Role: TypeAlias = Literal['owner', 'admin', 'moderator', 'member']
 Event: TypeAlias = EventMessage | EventEdited | EventDeleted | EventReacted | EventPinned | EventVoted | EventPollEnded | EventPressed | EventCreated | EventJoined | EventLeft | EventInvited | EventKicked | EventRole | EventChanged | EventBanned | EventUnbanned | EventMuted | EventUnmuted | EventArchived | EventUnarchived | EventRoomDeleted | EventListening | EventExpired
 RoomNotify: TypeAlias = Literal['all', 'mentions', 'nothing']
 MemberState: TypeAlias = Literal['joined', 'invited']
+Permission: TypeAlias = Literal['find_people', 'create_rooms', 'rename', 'leave_rooms', 'create_bots']
+AuditActor: TypeAlias = Literal['staff', 'keys']
 ReportState: TypeAlias = Literal['open', 'taken', 'resolved', 'dismissed']
 RoomDeed: TypeAlias = Literal['kicked', 'role', 'banned', 'unbanned', 'muted', 'unmuted', 'archived', 'unarchived', 'deleted', 'message_deleted', 'configured', 'link_revoked', 'webhook_added', 'webhook_removed', 'default_set', 'default_unset', 'sign_up_link_made']
-KeyDeed: TypeAlias = Literal['user_set', 'room_made', 'room_set', 'member_added', 'role_set', 'member_removed', 'sent', 'finished', 'webhook_set', 'webhook_deleted']
+KeyDeed: TypeAlias = Literal['user_set', 'room_made', 'room_set', 'member_added', 'role_set', 'member_removed', 'sent', 'finished', 'webhook_set', 'webhook_deleted', 'message_changed', 'message_deleted', 'room_deleted', 'member_restricted', 'user_suspended', 'user_restored', 'user_deleted']
 AuditEntry: TypeAlias = AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer
 Scope: TypeAlias = Literal['read', 'send', 'rooms']
 DefaultRoomPause: TypeAlias = Literal['full', 'archived', 'lapsed']
@@ -208,7 +211,7 @@ DeviceType: TypeAlias = Literal['page', 'web', 'fcm', 'apns', 'webhook']
 Shows: TypeAlias = Literal['all', 'sender', 'nothing']
 SavedContent: TypeAlias = Literal['messages', 'references']
 HasContent: TypeAlias = Literal['image', 'file', 'link']
-KeyScope: TypeAlias = Literal['users', 'rooms', 'send', 'webhook']
+KeyScope: TypeAlias = Literal['users', 'rooms', 'send', 'webhook', 'read', 'write', 'moderate', 'accounts', 'bots']
 StateAsked: TypeAlias = Literal['online', 'idle', 'invisible']
 SignUpBy: TypeAlias = Literal['open', 'invited', 'closed']
 Language: TypeAlias = Literal['en', 'ko']
@@ -258,7 +261,7 @@ class Calls(ABC):
         """Asks the sender of a live message to stop writing."""
         return await self._call("ask_to_stop", "POST", "/v1/rooms/{room}/messages/{seq}/stop", locals())
 
-    async def audit(self, *, limit: int | None = None, next: str | None = None) -> Audit:
+    async def audit(self, *, by: AuditActor | None = None, limit: int | None = None, next: str | None = None, user: str | None = None) -> Audit:
         """Returns a page of the audit log, newest first."""
         return await self._call("audit", "GET", "/v1/audit", locals())
 
@@ -299,7 +302,7 @@ class Calls(ABC):
         return await self._call("contacts", "GET", "/v1/me/contacts", locals())
 
     async def create_bot(self, *, bot: str, display_name: str | None = None) -> Profile:
-        """Creates a bot that belongs to the caller."""
+        """Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100."""
         return await self._call("create_bot", "POST", "/v1/me/bots", locals())
 
     async def create_bot_token(self, bot: str, *, scopes: list[Scope], name: str | None = None) -> NewBotToken:
@@ -495,7 +498,7 @@ class Calls(ABC):
         return await self._call("move_report", "PATCH", "/v1/reports/{report}", locals())
 
     async def mute(self, room: str, *, user: str, for_ms: int | None = None) -> Empty:
-        """Mutes a member, who can then read but not send."""
+        """Mutes a member, who can then read, delete and moderate, but not send, pin, invite or change the room."""
         return await self._call("mute", "POST", "/v1/rooms/{room}/mutes", locals())
 
     async def my_webhook(self) -> MyWebhook:
@@ -551,7 +554,7 @@ class Calls(ABC):
         return await self._call("privacy", "GET", "/v1/me/privacy", locals())
 
     async def profile(self, user: str) -> Profile:
-        """Returns a user's profile."""
+        """Returns a user's profile. That of `_server` has the name of the system user, `product.name`."""
         return await self._call("profile", "GET", "/v1/users/{user}", locals())
 
     async def react(self, room: str, seq: int, *, emoji: str, on: bool | None = None) -> Sent:
@@ -599,7 +602,7 @@ class Calls(ABC):
         return await self._call("request_contact", "POST", "/v1/me/contacts/{user}", locals())
 
     async def restore(self, user: str) -> Empty:
-        """Lifts a user's suspension. The request is safe to retry."""
+        """Lifts a user's suspension; a server key only one by a key. The request is safe to retry."""
         return await self._call("restore", "DELETE", "/v1/suspensions/{user}", locals())
 
     async def resume_webhook(self, room: str, webhook: str) -> Empty:
@@ -666,12 +669,12 @@ class Calls(ABC):
         """Removes a member from a room, with the same effects as a kick. The request is safe to retry."""
         return await self._call("server_remove_member", "DELETE", "/v1/server/rooms/{room}/members/{user}", locals())
 
-    async def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, topic: str | None = None) -> Room:
-        """Creates a group that has no owner, or returns the room with this `key`."""
+    async def server_room(self, *, title: str, custom: Custom | None = None, key: str | None = None, members: list[str] | None = None, places_max: int | None = None, topic: str | None = None) -> Room:
+        """Creates a group that no person owns, or returns the room with this `key`."""
         return await self._call("server_room", "POST", "/v1/server/rooms", locals())
 
     async def server_rooms(self, *, after: str | None = None, field: str | None = None, limit: int | None = None, value: str | None = None) -> Rooms:
-        """Lists the rooms that server keys have created."""
+        """Lists the rooms that server keys have made, ordered by id."""
         return await self._call("server_rooms", "GET", "/v1/server/rooms", locals())
 
     async def server_send(self, room: str, *, text: str, after: str | None = None, buttons: list[Button] | None = None, cid: str | None = None, custom: Custom | None = None, live: bool | None = None, mentions: Mentions | None = None, reply: int | None = None, stop_by: list[str] | None = None, thread: int | None = None, user: str | None = None) -> Sent:
@@ -679,10 +682,10 @@ class Calls(ABC):
         return await self._call("server_send", "POST", "/v1/server/rooms/{room}/messages", locals())
 
     async def server_set_room(self, room: str, *, custom: Custom | None = None, title: str | None = None, topic: str | None = None) -> Room:
-        """Changes a room's title, topic or custom data."""
+        """Changes a room's title, topic or custom data. Members receive the event `changed`."""
         return await self._call("server_set_room", "PATCH", "/v1/server/rooms/{room}", locals())
 
-    async def server_user(self, *, subject: str, custom: Custom | None = None, issuer: str | None = None, name: str | None = None, user: str | None = None) -> Profile:
+    async def server_user(self, *, subject: str, custom: Custom | None = None, issuer: str | None = None, may: list[Permission] | None = None, name: str | None = None, user: str | None = None) -> Profile:
         """Creates or updates the user who logs in with the product's tokens for this subject."""
         return await self._call("server_user", "POST", "/v1/server/users", locals())
 
