@@ -188,7 +188,7 @@ async function bots({ call, show, minji, jun, room, site }) {
 }
 
 async function products(story) {
-  const { show, node } = story;
+  const { call, show, node } = story;
   const key = await node.operate('key', 'create', 'shop', '--scopes', 'users,rooms,send,read,accounts');
   const shop = { token: key.trim() };
   await show(shop, 'server_user', { subject: '4711', user: 'hana', name: 'Hana' });
@@ -199,7 +199,8 @@ async function products(story) {
   await show(shop, 'server_add_member', { room, user: 'jun', role: 'moderator' });
   await show(shop, 'server_send', { room, cid: 'paid', text: 'Order 7 is paid.' });
   await show(shop, 'server_remove_member', { room, user: 'jun' });
-  await show(shop, 'server_delete_user', { user: 'hana' });
+  await call(shop, 'server_user', { subject: '4712', user: 'duri', name: 'Duri' });
+  await show(shop, 'server_delete_user', { user: 'duri' });
 }
 
 async function staff({ call, show, node, minji, jun, ara, hiking: room }) {
