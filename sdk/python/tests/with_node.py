@@ -2,11 +2,13 @@
 
 import asyncio
 import os
+import time
 import uuid
 from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, aclosing, asynccontextmanager
 from dataclasses import asdict
 
+import jwt
 import pytest
 from aiohttp import web
 from fake_node import parts, serving
@@ -43,6 +45,13 @@ class Ticket:
 
 def ended(count: int) -> Callable[[list[EventMessage]], bool]:
     return lambda messages: sum(each.get("live") != "writing" for each in messages) >= count
+
+
+def token_of(subject: str) -> str:
+    """For what only the user can do, and no key."""
+    now = int(time.time())
+    claims = {"iss": "https://shop.example", "aud": "chat", "sub": subject, "iat": now, "exp": now + 600}
+    return jwt.encode(claims, os.environ["TEST_SECRET"])
 
 
 @pytest.fixture
@@ -181,7 +190,10 @@ async def test_the_asker_stops_an_answer_and_presses_its_button(ticket: Ticket) 
         [message] = await ticket.messages(len)
         await ticket.customer.ask_to_stop(ticket.room, message["seq"])
         assert (await ticket.messages(ended(1)))[0]["live"] == "stopped"
-        await ticket.customer.press(ticket.room, message["seq"], button="more")
+        with pytest.raises(MadangError, match="forbidden"):
+            await ticket.customer.press(ticket.room, message["seq"], button="more")
+        async with Madang(URL, token=token_of(ticket.key)) as customer:
+            await customer.press(ticket.room, message["seq"], button="more")
         assert (await presses.get())["button"] == "more"
 
 
