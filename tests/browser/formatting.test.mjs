@@ -159,4 +159,12 @@ test('tables and code scroll sideways on a phone, and rules, tasks and deep head
   assert.deepEqual(phone.problems, []);
 });
 
+test('a table wraps its long cells before it scrolls', async () => {
+  const { host, rooms, haru } = people;
+  const text = `| Plan | What it has | Price |\n|-|-|-|\n| Free | ${'a long history, '.repeat(8)} | 1 200 won |`;
+  await host.post(`rooms/${rooms[0]}/messages`, { cid: 'wrapped', text });
+  const table = haru.page.locator('.table', { hasText: 'What it has' });
+  assert.equal(await table.evaluate((el) => el.scrollWidth - el.clientWidth), 0);
+});
+
 const seqOf = (bubble) => bubble.evaluate((el) => el.closest('.message').dataset.seq);

@@ -75,6 +75,9 @@ const namedLink = ({ href, leadsTo }, name) =>
     h('span', { class: 'leads-to', dir: 'ltr' }, `(${leadsTo})`),
   );
 
+/** A cell of a table with at most so many characters stays on one line. */
+const SHORT_CELL_CHARS = 16;
+
 /** The box of a task takes the place of a bullet, and follows a number. */
 function markers(item) {
   const bullet = h('span', { class: 'marker' }, bulletOf(item));
@@ -140,7 +143,9 @@ function drawer(app, message, state, spoiler) {
         {},
         cells.map(({ children }, column) => {
           const tag = index === 0 && children.length > 0 ? 'th' : 'td';
-          return h(tag, { data: { align: aligns[column] ?? 'start' } }, children.flatMap(inline));
+          const cell = h(tag, { data: { align: aligns[column] ?? 'start' } }, children.flatMap(inline));
+          cell.classList.toggle('long-cell', cell.textContent.length > SHORT_CELL_CHARS);
+          return cell;
         }),
       );
     const props = { class: 'table', tabindex: 0, role: 'group', 'aria-label': t('message.table') };
