@@ -4,6 +4,7 @@ import asyncio
 import os
 import time
 from collections.abc import AsyncIterator
+from contextlib import suppress
 
 import jwt
 from aiohttp import web
@@ -101,4 +102,5 @@ async def main() -> None:
             print(f"The desk is open: {site.name}/?minji for a customer, {site.name}/?haru for the agent")
 
 
-asyncio.run(main())
+with suppress(KeyboardInterrupt):
+    asyncio.run(main())

@@ -13,7 +13,7 @@ if [ -z "${DESK_NODES:-}" ]; then
   export DESK_SECRET=$(python3 -c 'import secrets; print(secrets.token_hex(32), end="")' | tee "$data/secret")
   "$madang" serve --data-dir "$data/node" --ready-file "$data/ready" --http-listen 127.0.0.1:0 --peer-listen 127.0.0.1:0 \
     --set product.closed=true --set "http.allowed_origins=http://127.0.0.1:$DESK_PORT" \
-    --set jwt.issuer=https://desk.example --set jwt.audience=madang --set "jwt.secret_file=$data/secret" &
+    --set jwt.issuer=https://desk.example --set jwt.audience=madang --set "jwt.secret_file=$data/secret" > /dev/null &
   trap 'kill $! 2> /dev/null && wait; rm -rf "$data"' EXIT
   until [ -s "$data/ready" ]; do kill -0 $! && sleep 0.1 || exit 1; done
   ready() { node -p "JSON.parse(fs.readFileSync('$data/ready')).$1"; }

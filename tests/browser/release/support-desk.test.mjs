@@ -81,6 +81,7 @@ test('a ticket is answered, handed over, closed and read, though one of three no
   const desk = await startDesk(t, port, { DESK_NODES: nodes.urls.join(' '), DESK_KEY: key, DESK_SECRET: SECRET });
   const [minji, haru] = [await desk.visit('minji'), await desk.visit('haru')];
 
+  assert.ok((await minji.getByLabel('New ticket').boundingBox()).width > 100, 'there is room to type');
   await write(minji, 'New ticket', QUESTION);
   await sees(minji, 'You asked:');
   // The server and the assistant use the first node.
@@ -106,6 +107,8 @@ test('a ticket is answered, handed over, closed and read, though one of three no
   await button(haru, 'Close ticket').click();
   await sees(minji, '(closed)');
   assert.equal(await minji.getByLabel('Message').count(), 0);
+  // The ticket's button loses its number of unread messages.
+  await minji.getByRole('button', { name: QUESTION, exact: true }).waitFor();
   await shoot(minji, '5-closed');
   await until('the server has read the ticket', () => desk.said().includes('_server: This ticket is closed.'));
   const transcript = desk.said().match(/^(minji|haru|assistant|_server): .*/gm);
