@@ -67,9 +67,12 @@ pub(super) fn event_by_key(
         EventBody::Left => (ServerAct::MemberRemoved, user, seq),
         EventBody::Kicked { target } => (ServerAct::MemberRemoved, target, seq),
         EventBody::Role { target, .. } => (ServerAct::RoleChanged, target, seq),
-        EventBody::Banned { target, .. }
-        | EventBody::Unbanned { target }
-        | EventBody::Muted { target, .. } => (ServerAct::MemberRestricted, target, seq),
+        EventBody::Banned { target, .. } => (ServerAct::MemberBanned, target, seq),
+        EventBody::Unbanned { target } => (ServerAct::MemberUnbanned, target, seq),
+        EventBody::Muted { target, until: Until::OVER } => (ServerAct::MemberUnmuted, target, seq),
+        EventBody::Muted { target, .. } => (ServerAct::MemberMuted, target, seq),
+        EventBody::Archived => (ServerAct::RoomArchived, user, seq),
+        EventBody::Unarchived => (ServerAct::RoomUnarchived, user, seq),
         EventBody::Edited { target, .. }
         | EventBody::Reacted { target, .. }
         | EventBody::Pinned { target, .. }

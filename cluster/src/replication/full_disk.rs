@@ -33,7 +33,9 @@ pub(crate) fn grows_data(op: &Op) -> bool {
                 | AccountOp::SignUpIdentity { .. }
                 | AccountOp::SetPicture(Some(_))
                 | AccountOp::Server(
-                    ServerAccountOp::CreateUser { .. } | ServerAccountOp::DescribeUser { .. }
+                    ServerAccountOp::CreateUser { .. }
+                        | ServerAccountOp::DescribeUser { .. }
+                        | ServerAccountOp::CompleteUser { .. }
                 )
                 | AccountOp::SetSaved { to: Switch::On, .. }
                 | AccountOp::Bot(BotOp::List { .. } | BotOp::Create { .. })

@@ -765,8 +765,8 @@ macro_rules! for_each_operation {
                 /// Returns a page of the audit log, newest first.
                 ///
                 /// The log records what the staff, the moderators of rooms and server keys have done. Each entry is
-                /// written together with its action. Entries are never removed, not even with the message, room or
-                /// account that they refer to.
+                /// written together with its action. Entries outlast the message, room or account that they refer to.
+                /// Only those of server keys are ever removed, once their shard has 100,000 newer entries.
                 ///
                 /// Who: Staff.
                 /// Errors: `forbidden`.

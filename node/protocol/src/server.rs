@@ -268,7 +268,7 @@ impl Check for ServerRoomsPage {
         if self.field.is_some() == self.value.is_some() {
             Ok(())
         } else {
-            Err("fields `field` and `value`: give both, or neither for all rooms".into())
+            Err("fields `field` and `value`: give both, or neither for all rooms; in a query, an empty one counts as absent".into())
         }
     }
 }

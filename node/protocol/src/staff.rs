@@ -400,8 +400,22 @@ pub enum KeyDeed {
     MessageDeleted,
     /// Deleted a room.
     RoomDeleted,
-    /// Banned or muted a user, or lifted that.
-    MemberRestricted,
+    /// Banned a user.
+    MemberBanned,
+    /// Lifted a ban.
+    MemberUnbanned,
+    /// Muted a member.
+    MemberMuted,
+    /// Lifted a mute.
+    MemberUnmuted,
+    /// Archived a room.
+    RoomArchived,
+    /// Unarchived a room.
+    RoomUnarchived,
+    /// Created a token of a bot.
+    TokenMade,
+    /// Revoked a token of a bot.
+    TokenRevoked,
     /// Suspended a user.
     UserSuspended,
     /// Lifted a suspension.

@@ -119,7 +119,7 @@ async fn a_key_reads_moderates_and_ends_the_rooms_of_keys_and_no_others() {
     shop.ok("", &format!("POST {at}/bans"), json!({ "user": "buyer" })).await;
     shop.ok("", &format!("DELETE {at}"), Value::Null).await;
     let entries = audit(&mut root).await;
-    for deed in ["message_deleted", "message_changed", "member_restricted", "room_deleted"] {
+    for deed in ["message_deleted", "message_changed", "room_archived", "member_banned", "room_deleted"] {
         let is_it =
             |entry: &&Value| entry["deed"] == deed && entry["name"] == "shop" && entry["by"] == "_server";
         assert_eq!(entries.iter().filter(is_it).count(), 1, "{deed}: {entries:?}");
@@ -155,6 +155,9 @@ async fn a_key_beyond_its_scopes_or_its_users_is_refused_with_the_cause() {
     shop.is_refused("_server", "GET /v1/rooms", "header `Madang-User`").await;
     shop.is_refused("", &format!("GET /v1/server/rooms?field=a&value={}", "x".repeat(513)), "512").await;
     shop.is_refused("", "GET /v1/server/rooms?field=a", "give both").await;
+    shop.is_refused("", "GET /v1/server/rooms?field=a&value=", "counts as absent").await;
+    shop.is_refused("", "GET /v1/server/rooms?after=zz", "field `after`").await;
+    shop.is_refused("buyer", &format!("POST /v1/rooms/{room}/decline"), "no invitation").await;
     assert_eq!(shop.ok("buyer", "GET /v1/rooms", Value::Null).await["rooms"][0]["room"], json!(room));
 }
 
@@ -369,4 +372,49 @@ async fn a_key_writes_live_only_as_the_sender_and_reads_it_as_the_owner() {
     let opening = json!({ "room": room, "cid": "c", "text": "So", "live": true });
     let seq = buyer.ask("send", opening).await["seq"].take();
     assert_eq!(shop.ok("", &format!("GET {messages}/{seq}/live"), Value::Null).await["live"], "writing");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn acting_as_a_bot_of_the_product_needs_the_scope_bots() {
+    let node = node_with_issuer().await;
+    let (_root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    let mut keeper = Backend::with(&node, &[BotScope::Read, BotScope::Bots]).await;
+    keeper.socket.ask("create_bot", json!({ "bot": "helper", "display_name": "Helper" })).await;
+    let room = shop.room(json!({ "title": "Order", "members": ["helper"] })).await;
+    let history = format!("GET /v1/rooms/{room}/messages");
+    shop.is_refused("helper", &history, "scope `bots`").await;
+    keeper.ok("helper", &history, Value::Null).await;
+    let said = json!({ "room": room, "user": "helper", "cid": "c", "text": "hi" });
+    refuses(&mut shop.socket, ("server_send", said), "forbidden", "scope `bots`").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_audit_log_has_a_new_user_once_and_tells_opposite_actions_apart() {
+    let node = node_with_issuer().await;
+    let (mut root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    let fay = json!({ "subject": "s", "user": "fay", "name": "Fay", "custom": { "a": 1 } });
+    assert_eq!(shop.socket.ask("server_user", fay).await["custom"], json!({ "a": 1 }));
+    let room = shop.room(json!({ "title": "Order", "members": ["fay"] })).await;
+    shop.ok("", &format!("POST /v1/rooms/{room}/mutes"), json!({ "user": "fay" })).await;
+    shop.ok("", &format!("DELETE /v1/rooms/{room}/mutes/fay"), Value::Null).await;
+    let entries = audit(&mut root).await;
+    for deed in ["user_set", "member_muted", "member_unmuted"] {
+        assert_eq!(entries.iter().filter(|entry| entry["deed"] == deed).count(), 1, "{deed}: {entries:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_finish_in_an_archived_room_ends_the_message_with_what_was_shown() {
+    let node = node_with_issuer().await;
+    let (_root, mut shop) = (node.newcomer("root").await, Backend::of(&node).await);
+    let mut buyer = shop.user("buyer").await;
+    let room = shop.room(json!({ "title": "Order", "members": ["buyer"] })).await;
+    let opening = json!({ "room": room, "cid": "a", "text": "", "live": true });
+    let seq = shop.socket.ask("server_send", opening).await["seq"].take();
+    shop.socket.ask("append", json!({ "room": room, "seq": seq, "offset": 0, "text": "half" })).await;
+    shop.ok("", &format!("POST /v1/rooms/{room}/archive"), Value::Null).await;
+    let rest = json!({ "room": room, "seq": seq, "offset": 4, "text": "!" });
+    assert_eq!(shop.socket.refused("finish", rest).await, "archived");
+    let shown = buyer.ask("live_text", json!({ "room": room, "seq": seq })).await;
+    assert_eq!((&shown["live"], &shown["text"]), (&json!("abandoned"), &json!("half")));
 }

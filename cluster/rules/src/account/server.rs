@@ -3,7 +3,7 @@
 
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
-    AccountIdentityRow, AccountState, CustomData, ServerAct, SessionRow, UserRow, table,
+    AccountIdentityRow, AccountState, CustomData, ServerAct, SessionRow, UserPermit, UserRow, table,
 };
 
 use super::account_row::{end, save};
@@ -71,16 +71,13 @@ pub(super) fn decide(
         }
         ServerAccountOp::SetPermits { key, permits } => {
             known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
-            let row = scope.rows.load(table::ACCOUNT_IDENTITY, user)?.ok_or(Refusal::NoUser)?;
-            if row.permits == *permits {
+            if !set_permits(scope, user, permits)? {
                 return Ok(());
             }
-            scope.rows.save(
-                table::ACCOUNT_IDENTITY,
-                user,
-                &AccountIdentityRow { permits: permits.clone(), ..row },
-            )?;
             Ok(scope.audit(&UserId::of_server(), audit::of_key(key, ServerAct::UserChanged, Some(user)))?)
+        }
+        ServerAccountOp::CompleteUser { custom, permits } => {
+            complete(scope, (user, known), custom.as_ref(), permits.as_deref())
         }
         ServerAccountOp::AuditBot { key, act } => {
             known.ok_or(Refusal::NoUser)?;
@@ -91,6 +88,40 @@ pub(super) fn decide(
             Ok(save(scope, user, &UserRow { display_name: name.clone(), ..row })?)
         }
     }
+}
+
+/// Returns whether that changed them.
+fn set_permits(
+    scope: &mut CommandScope<'_, '_>,
+    user: &UserId,
+    permits: &[UserPermit],
+) -> Result<bool, CommandStop> {
+    let row = scope.rows.load(table::ACCOUNT_IDENTITY, user)?.ok_or(Refusal::NoUser)?;
+    if row.permits == permits {
+        return Ok(false);
+    }
+    scope.rows.save(
+        table::ACCOUNT_IDENTITY,
+        user,
+        &AccountIdentityRow { permits: permits.to_vec(), ..row },
+    )?;
+    Ok(true)
+}
+
+fn complete(
+    scope: &mut CommandScope<'_, '_>,
+    (user, known): (&UserId, Option<UserRow>),
+    custom: Option<&CustomData>,
+    permits: Option<&[UserPermit]>,
+) -> Result<(), CommandStop> {
+    let row = known.filter(|row| !row.is_deleted()).ok_or(Refusal::NoUser)?;
+    if let Some(permits) = permits {
+        set_permits(scope, user, permits)?;
+    }
+    if custom.is_some() {
+        save(scope, user, &UserRow { custom: custom.cloned(), ..row })?;
+    }
+    Ok(())
 }
 
 fn add_key(

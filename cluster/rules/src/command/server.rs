@@ -83,6 +83,14 @@ pub enum ServerAccountOp {
         /// What it does.
         act: ServerAct,
     },
+    /// Give a user the rest of what its creation asked for. The audit log has the creation. From format 12 on.
+    #[serde(rename = "10")]
+    CompleteUser {
+        /// The product's data; `None` leaves it as it is.
+        custom: Option<CustomData>,
+        /// The permits, sorted; `None` leaves them as they are.
+        permits: Option<Vec<UserPermit>>,
+    },
 }
 
 /// What a new room of a server gets from format 12 on.
@@ -150,7 +158,11 @@ pub enum ServerRoomOp {
 impl ServerAccountOp {
     /// Approximate size in bytes, beside what every operation on an account has.
     pub(super) fn approx_bytes(&self) -> usize {
-        if let Self::DescribeUser { custom, .. } = self { bytes_of(custom.as_ref()) } else { 0 }
+        if let Self::DescribeUser { custom, .. } | Self::CompleteUser { custom, .. } = self {
+            bytes_of(custom.as_ref())
+        } else {
+            0
+        }
     }
 }
 

@@ -176,6 +176,7 @@ kinds! {
     "describe a user": Op::User { op: AccountOp::Server(ServerAccountOp::DescribeUser { .. }), .. },
     "keep a subject": Op::User { op: AccountOp::Server(ServerAccountOp::KeepSubject(_)), .. },
     "delete a user": Op::User { op: AccountOp::Server(ServerAccountOp::DeleteUser { .. }), .. },
+    "complete a user": Op::User { op: AccountOp::Server(ServerAccountOp::CompleteUser { .. }), .. },
     "set permits": Op::User { op: AccountOp::Server(ServerAccountOp::SetPermits { .. }), .. },
     "audit a bot": Op::User { op: AccountOp::Server(ServerAccountOp::AuditBot { .. }), .. },
     "close a direct room": Op::Room { op: RoomOp::CloseDirect, .. },

@@ -4,7 +4,7 @@ use madang_model::id::Cid;
 use madang_model::row::{EventBody, SentRow, table};
 use sha2::{Digest, Sha256};
 
-use super::{MemberContext, message, send};
+use super::{MemberContext, live, message, send};
 use crate::command::{Refusal, Reply};
 use crate::command_scope::{CommandScope, CommandStop};
 
@@ -29,6 +29,9 @@ pub(super) fn press(
     let once = pressed.extra.buttons.iter().find(|known| known.id == button).ok_or(Refusal::NoButton)?.once;
     let mut changes = Vec::new();
     if once {
+        if pressed.extra.is_being_written() {
+            live::spend_button(scope, (context.room, &pressed.user), target, button)?;
+        }
         let mut extra = pressed.extra.clone();
         extra.buttons.retain(|known| known.id != button);
         let body =

@@ -82,6 +82,18 @@ pub(super) fn open(
     scope.rows.save(table::OPEN_LIVE, (context.room, context.user), &row)
 }
 
+/// Notes that a button of a message that is being written is used up, so that the end does not bring it back.
+pub(super) fn spend_button(
+    scope: &mut CommandScope<'_, '_>,
+    (room, sender): (&RoomId, &UserId),
+    seq: u64,
+    button: &str,
+) -> Result<(), StorageError> {
+    let mut row = load(scope, room, sender)?;
+    row.spent.push((seq, button.to_owned()));
+    scope.rows.save(table::OPEN_LIVE, (room, sender), &row)
+}
+
 /// Notes that the message at `seq` is no longer being written.
 pub(super) fn forget(
     scope: &mut CommandScope<'_, '_>,
@@ -91,6 +103,7 @@ pub(super) fn forget(
 ) -> Result<(), StorageError> {
     let mut row = load(scope, room, sender)?;
     row.open.retain(|open| open.seq != seq);
+    row.spent.retain(|(of, _)| *of != seq);
     if row.open.is_empty() {
         scope.rows.remove(table::OPEN_LIVE, (room, sender));
         return Ok(());
@@ -172,14 +185,16 @@ fn log_end(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
     message: LoggedMessage,
-    FinalText { text, mentions, end, removes_buttons }: FinalText<'_>,
+    FinalText { text, mentions, mut end, removes_buttons }: FinalText<'_>,
 ) -> Result<Reply, CommandStop> {
     if end.state == LiveState::Writing {
         return Err(Refusal::StillWriting.into());
     }
     let (target, before) = (message.seq, Extra { mentions: Mentions::default(), ..message.extra.clone() });
-    let mut open = load(scope, context.room, context.user)?.open.into_iter();
-    let stopped_by = open.find(|open| open.seq == target).and_then(|open| open.stopped_by);
+    let OpenLiveRow { open, spent } = load(scope, context.room, context.user)?;
+    let removes_buttons = removes_buttons || !end.buttons.is_empty();
+    end.buttons.retain(|button| !spent.iter().any(|(seq, id)| *seq == target && *id == button.id));
+    let stopped_by = open.into_iter().find(|open| open.seq == target).and_then(|open| open.stopped_by);
     let stopped_by = stopped_by.filter(|_| end.state != LiveState::Failed);
     let end = LiveEnd {
         state: if stopped_by.is_some() { LiveState::Stopped } else { end.state },

@@ -241,3 +241,21 @@ fn a_wish_to_stop_holds_for_a_leader_that_has_not_heard_of_it() {
     assert_eq!((extra.live, extra.stopped_by), (Some(LiveState::Stopped), Some(user("jun"))));
     assert_eq!(room.run("jun", stop()), Err(Refusal::LiveEnded));
 }
+
+#[test]
+fn the_end_does_not_bring_back_a_button_that_was_used_up() {
+    let once = |id: &str| Button { id: id.into(), label: "Label".into(), style: None, once: true };
+    for (at_end, left) in [(vec![once("yes"), once("new")], vec![once("new")]), (vec![once("yes")], vec![])] {
+        let mut room = TestRoom::of(RoomKind::Group, &["bot", "jun"]);
+        room.ok("bot", RoomOp::Join);
+        room.ok("jun", RoomOp::Join);
+        room.ok("bot", open("a", Extra { buttons: vec![once("yes"), once("no")], ..Extra::default() }));
+        room.ok("jun", press("p", "yes"));
+        let end = Box::new(LiveEnd { state: LiveState::Finished, buttons: at_end, custom: None });
+        let (text, mentions) = ("done".to_owned(), Mentions::default());
+        let op = LiveOp::Finish { target: LIVE, text, mentions, end, key: None, removes_buttons: false };
+        room.ok("bot", RoomOp::Live(op));
+        assert_eq!(message(&room).1.buttons, left);
+        assert_eq!(room.run("jun", press("q", "yes")), Err(Refusal::NoButton));
+    }
+}

@@ -171,6 +171,7 @@ fn account_op() -> impl Strategy<Value = Op> {
         ],
         prop_oneof![
             Just(ServerAccountOp::SetPermits { key: "k".into(), permits: vec![UserPermit::Rename] }),
+            custom().prop_map(|custom| ServerAccountOp::CompleteUser { custom, permits: None }),
             Just(ServerAccountOp::AuditBot { key: "k".into(), act: ServerAct::UserChanged }),
         ],
     ];

@@ -12,7 +12,8 @@ use crate::fields::{Check, PageLimit};
 pub struct AuditPage {
     /// Only the actions of people, or only those of server keys.
     pub by: Option<AuditActor>,
-    /// Only the actions that this user has taken, or that concern this user.
+    /// Only the entries that have this user as `by` or as `user`. A key's entry for a new room does not name the
+    /// members, and one for a deleted message does not name the author.
     #[schema(value_type = Option<String>)]
     pub user: Option<UserId>,
     /// Entries on the page, 1 to 200; 50 if absent.

@@ -55,7 +55,10 @@ fn messages_and_their_events_keep_their_bytes() {
         event(EventBody::Pressed { target: 4, cid, button: "a".into(), once: false }),
         "9501a75f736572766572020381a33136309304a163a161",
     );
-    check(OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1, stopped_by: None }] }, "9191920401");
+    check(
+        OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1, stopped_by: None }], spent: vec![] },
+        "9191920401",
+    );
 }
 
 #[test]
@@ -87,7 +90,11 @@ fn ends_of_live_messages_and_changing_buttons_keep_their_bytes() {
         }),
         "9501a75f736572766572020381a33136309404a163a161c3",
     );
-    check(OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1, stopped_by: jun() }] }, "9191930401a36a756e");
+    check(
+        OpenLiveRow { open: vec![OpenLive { seq: 4, at_ms: 1, stopped_by: jun() }], spent: vec![] },
+        "9191930401a36a756e",
+    );
+    check(OpenLiveRow { open: vec![], spent: vec![(4, "r".into())] }, "9290919204a172");
 }
 
 #[test]

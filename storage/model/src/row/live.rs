@@ -57,6 +57,9 @@ impl LiveEnd {
 pub struct OpenLiveRow {
     /// The messages, oldest first; never empty on disk.
     pub open: Vec<OpenLive>,
+    /// Their buttons that worked once and were pressed: the message's seq and the button's id. From format 12 on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub spent: Vec<(u64, String)>,
 }
 
 impl Row for OpenLiveRow {}

@@ -106,9 +106,9 @@ pub enum ServerAct {
     /// Deleted a room.
     #[serde(rename = "16")]
     RoomDeleted,
-    /// Banned or muted a user, or lifted that.
+    /// Banned a user.
     #[serde(rename = "17")]
-    MemberRestricted,
+    MemberBanned,
     /// Suspended a user.
     #[serde(rename = "18")]
     UserSuspended,
@@ -118,6 +118,27 @@ pub enum ServerAct {
     /// Deleted a user.
     #[serde(rename = "20")]
     UserDeleted,
+    /// Lifted a ban.
+    #[serde(rename = "21")]
+    MemberUnbanned,
+    /// Muted a member.
+    #[serde(rename = "22")]
+    MemberMuted,
+    /// Lifted a mute.
+    #[serde(rename = "23")]
+    MemberUnmuted,
+    /// Archived a room.
+    #[serde(rename = "24")]
+    RoomArchived,
+    /// Unarchived a room.
+    #[serde(rename = "25")]
+    RoomUnarchived,
+    /// Created a token of a bot.
+    #[serde(rename = "26")]
+    TokenMade,
+    /// Revoked a token of a bot.
+    #[serde(rename = "27")]
+    TokenRevoked,
 }
 
 impl ServerAct {
@@ -140,7 +161,14 @@ impl ServerAct {
             Self::MessageChanged => "message_changed",
             Self::MessageDeleted => "message_deleted",
             Self::RoomDeleted => "room_deleted",
-            Self::MemberRestricted => "member_restricted",
+            Self::MemberBanned => "member_banned",
+            Self::MemberUnbanned => "member_unbanned",
+            Self::MemberMuted => "member_muted",
+            Self::MemberUnmuted => "member_unmuted",
+            Self::RoomArchived => "room_archived",
+            Self::RoomUnarchived => "room_unarchived",
+            Self::TokenMade => "token_made",
+            Self::TokenRevoked => "token_revoked",
             Self::UserSuspended => "user_suspended",
             Self::UserRestored => "user_restored",
             Self::UserDeleted => "user_deleted",

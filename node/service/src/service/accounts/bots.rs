@@ -103,7 +103,7 @@ impl Service {
             .filter_map(|(stored, named)| scopes.contains(&named).then_some(stored))
             .collect();
         self.check_owns(caller, &bot).await?;
-        self.audit_bot(caller, &bot, ServerAct::UserChanged).await?;
+        self.audit_bot(caller, &bot, ServerAct::TokenMade).await?;
         let session = SessionId(validity::marked(fresh_id(self.now_ms()), &caller.session));
         let token = SessionToken::new(bot.clone(), session);
         let (token_hash, tokens_max) = (token.hash(), self.0.options.tokens_per_bot_max);
@@ -216,7 +216,7 @@ impl Service {
         if self.readers().of_user(bot).await?.session(bot, &token).await?.is_none() {
             return Err(ServiceError::NoSession(token));
         }
-        self.audit_bot(caller, bot, ServerAct::UserChanged).await?;
+        self.audit_bot(caller, bot, ServerAct::TokenRevoked).await?;
         self.change_user(bot, AccountOp::CloseSession(token)).await
     }
 

@@ -48,6 +48,10 @@ impl Service {
         let whole = match self.request_as_writer(caller, at, LiveAsk::Whole(part)).await {
             Ok(whole) => Some(whole),
             Err(ServiceError::Refused(Refusal::LiveEnded)) => None,
+            Err(error @ ServiceError::Refused(Refusal::Archived)) => {
+                Box::pin(self.abandon_live(caller, at)).await?;
+                return Err(error);
+            }
             Err(error) => return Err(error),
         };
         let event = self.live_event(caller, at).await?;
@@ -83,6 +87,15 @@ impl Service {
         let (mentions, end) = (extra.mentions.clone(), Box::new(LiveEnd { state, buttons, custom }));
         let op = RoomOp::Live(LiveOp::Finish { target: at.seq, text, mentions, end, key, removes_buttons });
         sent_response("finish", self.0.rooms.decide(at.room, sender, op).await??)
+    }
+
+    /// Ends a message that its sender can no longer finish, with the text that was shown.
+    async fn abandon_live(&self, caller: &Caller, at: AtMessage) -> Result<(), ServiceError> {
+        let event = self.live_event(caller, at).await?;
+        let mentions = live_content(&event)?.1.mentions.clone();
+        let text = self.request_from_leader(at, LiveAsk::Shown).await?.text;
+        let close = LiveOp::Close { target: at.seq, text, mentions, state: LiveState::Abandoned };
+        self.change_room(at.room, &event.row.user, RoomOp::Live(close)).await
     }
 
     /// Asks the sender of a live message to finish it.

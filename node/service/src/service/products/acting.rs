@@ -31,7 +31,9 @@ impl Service {
         };
         self.check_may_act(&user).await?;
         let is_for_bot = self.check_of_product(&user).await?.is_some();
-        if !is_for_bot && self.has_staff_role(&user).await? {
+        if is_for_bot {
+            key.check_scope(BotScope::Bots)?;
+        } else if self.has_staff_role(&user).await? {
             let why = "that user is of the staff, as whom a key never acts";
             return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
         }

@@ -39,7 +39,9 @@ impl Service {
         self.key_name(caller, BotScope::Read).await?;
         self.check_format(Since::KeysAsMembers)?;
         let limit = Operation::ServerRooms.page_items(request.limit);
-        let after = page_cursor::parse::<RoomId>(request.after.as_deref())?;
+        let after = page_cursor::parse::<RoomId>(request.after.as_deref()).map_err(|_| {
+            ServiceError::BadRequest { what: "field `after`: not a `next` of this list".to_owned() }
+        })?;
         let filter = request.field.zip(request.value);
         let wanted = filter.as_ref().map_or(Ok(ALL), |(field, value)| term(field, value))?;
         let readers = &self.readers();

@@ -35,7 +35,11 @@ impl Service {
         {
             return Err(refusal);
         }
-        let is_for_bot = self.readers().profile(&user).await?.bot_owner.is_some();
+        let owner = self.readers().profile(&user).await?.bot_owner;
+        if owner == Some(UserId::of_server()) {
+            caller.check_scope(BotScope::Bots)?;
+        }
+        let is_for_bot = owner.is_some();
         let sending = if self.0.cluster.supports(Since::KeysAsMembers) {
             self.submit_message(&acting(caller, user, ActingKey { name, is_for_bot }), room, message)
         } else {

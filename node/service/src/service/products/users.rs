@@ -27,24 +27,29 @@ impl Service {
         if may.is_some() {
             self.check_format(Since::ClosedServers)?;
         }
-        let user = self.living_account(&key, identity).await?;
-        if let Some(may) = may {
-            let permits =
-                Permission::ALL.into_iter().filter(|it| may.contains(it)).map(Permission::stored).collect();
-            self.change_user(
-                &user,
-                AccountOp::Server(ServerAccountOp::SetPermits { key: key.clone(), permits }),
-            )
-            .await?;
-        }
-        self.keep_subject(&user, identity).await?;
-        let name = identity.display_name.clone().map(|name| {
-            let names = self.folding().names(&name);
-            (name, names)
+        let (user, is_new) = self.living_account(&key, identity).await?;
+        let custom = custom.map(CustomData::from);
+        let permits: Option<Vec<_>> = may.map(|may| {
+            Permission::ALL.into_iter().filter(|it| may.contains(it)).map(Permission::stored).collect()
         });
-        if name.is_some() || custom.is_some() {
-            let describe = ServerAccountOp::DescribeUser { key, name, custom: custom.map(CustomData::from) };
-            self.change_user(&user, AccountOp::Server(describe)).await?;
+        self.keep_subject(&user, identity).await?;
+        if is_new && (custom.is_some() || permits.is_some()) && self.0.cluster.supports(Since::KeysAsMembers)
+        {
+            self.change_user(&user, AccountOp::Server(ServerAccountOp::CompleteUser { custom, permits }))
+                .await?;
+        } else {
+            if let Some(permits) = permits {
+                let set = ServerAccountOp::SetPermits { key: key.clone(), permits };
+                self.change_user(&user, AccountOp::Server(set)).await?;
+            }
+            let name = identity.display_name.clone().map(|name| {
+                let names = self.folding().names(&name);
+                (name, names)
+            });
+            if name.is_some() || custom.is_some() {
+                let describe = ServerAccountOp::DescribeUser { key, name, custom };
+                self.change_user(&user, AccountOp::Server(describe)).await?;
+            }
         }
         let may = self.permissions(&user).await?;
         Ok(Profile { may, ..responses::profile(self.readers().profile(&user).await?) })
@@ -101,8 +106,12 @@ impl Service {
     }
 
     /// The account that a login of this identity would open now. It is created by the same steps, so servers and logins
-    /// at the same time agree on one.
-    async fn living_account(&self, key: &str, identity: &VouchedIdentity) -> Result<UserId, ServiceError> {
+    /// at the same time agree on one. Also returns whether it is new.
+    async fn living_account(
+        &self,
+        key: &str,
+        identity: &VouchedIdentity,
+    ) -> Result<(UserId, bool), ServiceError> {
         for _ in 0..TRIES {
             let Some(user) = self.identity_row(&identity.id).await?.map(|row| row.user) else {
                 self.name_identity(identity, None, None).await?;
@@ -116,7 +125,7 @@ impl Service {
                 continue;
             }
             if reader.account_identity(&user).await?.is_some_and(|link| link.identity == identity.id) {
-                return Ok(user);
+                return Ok((user, false));
             }
             let display_name = identity.display_name.clone().unwrap_or_else(|| user.as_str().to_owned());
             let (key, names) = (key.to_owned(), self.folding().names(&display_name));
@@ -127,7 +136,7 @@ impl Service {
                 }
                 // It was deleted just now.
                 Err(ServiceError::Refused(Refusal::NoUser)) => {}
-                created => return created.map(|()| user),
+                created => return created.map(|()| (user, true)),
             }
         }
         Err(ServiceError::Overloaded)

@@ -44,7 +44,13 @@ impl Service {
 
     /// Declines an invitation.
     pub async fn decline(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<(), ServiceError> {
-        self.change_room_for(caller, room, RoomOp::Decline).await
+        match self.change_room_for(caller, room, RoomOp::Decline).await {
+            Err(ServiceError::Refused(refusal @ Refusal::NotMember)) => {
+                let why = "you have no invitation to this room; a member leaves it with `leave`";
+                Err(ServiceError::RefusedBecause { refusal, why })
+            }
+            other => other,
+        }
     }
 
     /// Takes an invitation to a group back if its sender could not make it anew. Answers whether it did. One to a group
