@@ -119,6 +119,10 @@ pub(super) fn decide(
     let context = MemberContext::load(scope, room, user)?;
     match op {
         RoomOp::ReopenDirect => membership::reopen_direct(scope, &context).map(|()| None),
+        RoomOp::UnlessMuted(op) => {
+            restrictions::check_not_muted(&context)?;
+            decide(scope, room, user, op)
+        }
         RoomOp::ByStaff(op) => by_staff(scope, context, *op),
         RoomOp::Newcomer(op) => newcomers::decide(scope, context, op).map(|()| None),
         RoomOp::BotEnters { owner, entry } => {
@@ -159,6 +163,7 @@ fn by_member(
         | RoomOp::Newcomer(_)
         | RoomOp::ByServer { .. }
         | RoomOp::ByKey { .. }
+        | RoomOp::UnlessMuted(_)
         | RoomOp::Live(_)
         | RoomOp::BotEnters { .. } => Ok(()),
         RoomOp::Send { cid, text, after, extra, stands_in } => {

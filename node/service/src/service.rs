@@ -304,8 +304,7 @@ impl Service {
 
     /// The same in the caller's name, also if the caller is a server key that acts as a member.
     async fn change_room_for(&self, caller: &Caller, room: RoomId, op: RoomOp) -> Result<(), ServiceError> {
-        self.check_not_muted(caller, &room, &op).await?;
-        self.change_room(room, &caller.user, caller.command(op)).await
+        self.change_room(room, &caller.user, self.command_of(caller, op)).await
     }
 
     /// Submits a command to a user's account. One that ends sessions is answered when the other nodes have closed them.

@@ -102,6 +102,8 @@ features! {
         ChangingButtons,
         /// Each owner of bots has a share of the account-wide webhooks.
         WebhookShares,
+        /// A mute also refuses pins, invitations, links, webhooks and changes of the room.
+        WiderMutes,
         /// An account-wide webhook stores the pause that its receiver has asked for, and its last refused reply.
         WebhookPauses,
         /// The audit log keeps the entries of server keys apart, and removes the oldest.

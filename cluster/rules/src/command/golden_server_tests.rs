@@ -107,6 +107,7 @@ fn commands_on_rooms_keep_their_bytes() {
 fn what_keys_do_as_members_keeps_its_bytes() {
     let (key, text) = (|| "k".to_owned(), String::new);
     check(RoomOp::ByKey { key: key(), op: Box::new(RoomOp::Join) }, "81a331363292a16ba133");
+    check(RoomOp::UnlessMuted(Box::new(RoomOp::Join)), "81a3313635a133");
     let invitation = StaffOp::ReturnInvitation(madang_model::id::LinkId([1; 16]));
     check(
         StaffOp::ByKey { key: key(), op: Box::new(invitation) },

@@ -143,6 +143,10 @@ pub enum RoomOp {
         /// The operation.
         op: Box<RoomOp>,
     },
+    /// An operation that shows something to the others, and that by itself is accepted from a muted member. This refuses
+    /// it first. From format 12 on.
+    #[serde(rename = "165")]
+    UnlessMuted(Box<RoomOp>),
 }
 
 /// A move of a member's read markers.
@@ -267,10 +271,10 @@ impl StandsIn {
 }
 
 impl RoomOp {
-    /// The operation itself, whether a key runs it or not.
+    /// The operation itself, without a key or a condition around it.
     pub fn without_key(&self) -> &Self {
         match self {
-            Self::ByKey { op, .. } => op.as_ref(),
+            Self::ByKey { op, .. } | Self::UnlessMuted(op) => op.without_key(),
             op => op,
         }
     }
@@ -290,6 +294,7 @@ impl RoomOp {
             Self::Live(op) => op.approx_bytes(),
             Self::ByServer { op, .. } => op.approx_bytes(),
             Self::ByKey { key, op } => key.len() + op.approx_bytes(),
+            Self::UnlessMuted(op) => op.approx_bytes(),
             _ => 0,
         }
     }

@@ -183,6 +183,7 @@ kinds! {
     "reopen a direct room": Op::Room { op: RoomOp::ReopenDirect, .. },
     "name the system": Op::User { op: AccountOp::Server(ServerAccountOp::NameSystem(_)), .. },
     "act in a room with a key": Op::Room { op: RoomOp::ByKey { .. }, .. },
+    "act in a room unless muted": Op::Room { op: RoomOp::UnlessMuted(_), .. },
     "act as staff with a key": Op::Staff { op: StaffOp::ByKey { .. }, .. },
     "list a room of a key": Op::Reindex(ReindexOp::ServerRoom { .. }),
     "set commands": Op::User { op: AccountOp::Bot(BotOp::SetCommands(_)), .. },

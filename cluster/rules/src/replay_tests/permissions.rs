@@ -57,6 +57,10 @@ impl<'a> Before<'a> {
         let Some(room_row) = &self.room_row else {
             return; // The room is being created.
         };
+        if let Op::Room { room, user, op: RoomOp::UnlessMuted(op) } = op {
+            assert!(self.member(user).is_none_or(|row| !row.muted.holds(event.row.at_ms)), "{event:?}");
+            return self.check(event, &Op::Room { room: *room, user: user.clone(), op: (**op).clone() });
+        }
         if matches!(op, Op::Room { op: RoomOp::Import(_), .. }) {
             return; // Only operators import, and it is said by people who need not be here.
         }

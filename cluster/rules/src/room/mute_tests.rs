@@ -25,6 +25,19 @@ fn muted(yard: &TestRoom, who: &str) -> Until {
 }
 
 #[test]
+fn a_mute_refuses_an_invitation_only_under_the_condition() {
+    let mut yard = TestRoom::of(RoomKind::Group, &["jun"]);
+    yard.ok("jun", RoomOp::Join);
+    yard.ok("owner", RoomOp::SetRole(user("jun"), Role::Admin));
+    let invite = |who: &str| RoomOp::UnlessMuted(Box::new(RoomOp::Invite(user(who))));
+    yard.ok("jun", invite("sora"));
+    yard.ok("owner", mute("jun", Until::FOREVER));
+    assert_eq!(yard.run("jun", invite("mina")), Err(Refusal::Muted { retry_after_ms: None }));
+    assert_eq!(yard.run("mina", invite("ara")), Err(Refusal::NoRoom));
+    yard.ok("jun", RoomOp::Invite(user("mina")));
+}
+
+#[test]
 fn who_is_muted_while_invited_is_muted_inside() {
     let mut yard = TestRoom::of(RoomKind::Group, &["jun"]);
     yard.ok("owner", mute("jun", Until::FOREVER));

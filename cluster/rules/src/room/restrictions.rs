@@ -24,6 +24,14 @@ pub(crate) fn ban_of(
     scope.rows.load(table::BAN, (room, user))
 }
 
+/// Refuses a muted user who is in the room or invited to it. Anybody else is left to the operation's own rule.
+pub(super) fn check_not_muted(context: &MemberContext<'_>) -> Result<(), Refusal> {
+    match context.me.as_ref().filter(|me| me.muted.holds(context.now_ms)) {
+        Some(me) => Err(Refusal::Muted { retry_after_ms: me.muted.remaining_ms(context.now_ms) }),
+        None => Ok(()),
+    }
+}
+
 /// Refuses the entry of a bot whose owner is banned or muted, also if the owner has left since.
 pub(crate) fn check_owner(
     scope: &CommandScope<'_, '_>,

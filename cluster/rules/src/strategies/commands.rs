@@ -146,6 +146,7 @@ fn room_op() -> impl Strategy<Value = RoomOp> {
         8 => talk().prop_map(RoomOp::Message).boxed(),
         3 => Just(RoomOp::Join),
         1 => prop_oneof![Just(RoomOp::CloseDirect), Just(RoomOp::ReopenDirect)].boxed(),
+        1 => user().prop_map(|target| RoomOp::UnlessMuted(Box::new(RoomOp::Invite(target)))).boxed(),
         1 => Just(RoomOp::Leave),
         2 => user().prop_map(RoomOp::Invite),
         1 => user().prop_map(RoomOp::Kick),

@@ -213,9 +213,7 @@ impl Service {
         room: RoomId,
         op: MessageOp,
     ) -> Result<Sent, ServiceError> {
-        let op = RoomOp::Message(op);
-        self.check_not_muted(caller, &room, &op).await?;
-        self.submit_command(caller, room, op).sent().await
+        self.submit_command(caller, room, RoomOp::Message(op)).sent().await
     }
 }
 

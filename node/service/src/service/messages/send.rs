@@ -177,7 +177,7 @@ impl Service {
 
     /// Submits a command that is answered with its position in the room's log.
     pub(crate) fn submit_command(&self, caller: &Caller, room: RoomId, op: RoomOp) -> PendingCommand {
-        self.submit_op(&caller.user, room, caller.command(op))
+        self.submit_op(&caller.user, room, self.command_of(caller, op))
     }
 
     /// The current limit for a message's text. It is never above what every other node accepts.

@@ -1,31 +1,19 @@
-//! What a mute takes beside the right to send. The room's state machine refuses messages, reactions, votes and presses. It
-//! cannot refuse these commands, because a logged command gives the same rows in every release.
+//! What a mute takes beside the right to send. The room's state machine refuses messages, reactions, votes and presses by
+//! itself, and these commands only inside [`RoomOp::UnlessMuted`], because a logged command gives the same rows in every
+//! release.
 
-use madang_model::id::RoomId;
-use madang_rules::command::{BotEntry, MessageOp, ModerationOp, NewcomerOp, Refusal, RoomOp, WebhookOp};
+use madang_model::Since;
+use madang_rules::command::{BotEntry, MessageOp, ModerationOp, NewcomerOp, RoomOp, WebhookOp};
 
+use crate::service::Service;
 use crate::service::caller::Caller;
-use crate::service::{Service, ServiceError};
 
 impl Service {
-    /// Refuses a muted member who would show something to the others by this command. All else is left to the room.
-    pub(in crate::service) async fn check_not_muted(
-        &self,
-        caller: &Caller,
-        room: &RoomId,
-        op: &RoomOp,
-    ) -> Result<(), ServiceError> {
-        if !is_ended_by_mute(op) {
-            return Ok(());
-        }
-        let (readers, now_ms) = (self.readers(), self.now_ms());
-        match Box::pin(readers.member_row(&caller.user, room)).await {
-            Ok(me) if me.muted.holds(now_ms) => {
-                Err(Refusal::Muted { retry_after_ms: me.muted.remaining_ms(now_ms) }.into())
-            }
-            Ok(_) | Err(ServiceError::NoRoom(_) | ServiceError::Refused(_)) => Ok(()),
-            Err(error) => Err(error),
-        }
+    /// The caller's command for an operation. The room refuses it if a muted member would show something to the others by it.
+    pub(in crate::service) fn command_of(&self, caller: &Caller, op: RoomOp) -> RoomOp {
+        let is_conditional = is_ended_by_mute(&op) && self.0.cluster.supports(Since::WiderMutes);
+        let command = caller.command(op);
+        if is_conditional { RoomOp::UnlessMuted(Box::new(command)) } else { command }
     }
 }
 
