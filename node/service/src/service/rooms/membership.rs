@@ -97,11 +97,14 @@ impl Service {
 
     /// Leaves a room, or declines its invitation.
     pub async fn leave(&self, caller: &Caller, InRoom { room }: InRoom) -> Result<(), ServiceError> {
+        let readers = self.readers();
+        let reader = readers.of_room(&room).await?;
+        let (me, room_row) = (reader.member(&room, &caller.user).await?, reader.room(&room).await?);
         // Outside the room no row of a member would show the mute to the webhooks.
-        if self.muted_until(room, &caller.user).await?.holds(self.now_ms()) {
+        if me.is_some_and(|me| me.muted.holds(self.now_ms())) {
             self.stop_webhooks_of(room, std::slice::from_ref(&caller.user)).await?;
         }
-        let pair = self.readers().of_room(&room).await?.room(&room).await?.and_then(|row| row.pair);
+        let pair = room_row.and_then(|row| row.pair);
         let closes = pair.is_some_and(|(one, other)| one != other)
             && self.0.cluster.supports(Since::ClosedDirectRooms);
         self.change_room_for(caller, room, if closes { RoomOp::CloseDirect } else { RoomOp::Leave }).await
@@ -125,8 +128,11 @@ impl Service {
     /// Removes a user from a room, with their bots.
     pub async fn kick(&self, caller: &Caller, request: UserInRoom) -> Result<(), ServiceError> {
         let UserInRoom { room, user } = request;
+        let readers = self.readers();
+        // First, so that the response does not tell an outsider who is in the room.
+        readers.visible_room(&caller.user, &room).await?;
         // Also before: a kick cannot be repeated, so a node that stops halfway must not have begun with it.
-        let is_member = self.readers().of_room(&room).await?.member(&room, &user).await?.is_some();
+        let is_member = readers.of_room(&room).await?.member(&room, &user).await?.is_some();
         if is_member && self.may_restrict(caller, room, &user).await? {
             self.put_out_programs(caller, room, &user).await?;
         }
