@@ -73,6 +73,7 @@ fn every_setting_can_be_given_by_its_variable() {
             serde_json::Value::Array(_) if setting.key == "peer.seeds" => "a:7400,b:7400".to_owned(),
             serde_json::Value::Array(_) if setting.name() == "required_claims" => "hd=a,hd=b".to_owned(),
             serde_json::Value::Array(_) if setting.key == "safety.admins" => "minji,jun".to_owned(),
+            serde_json::Value::Array(_) if setting.name() == "users_may" => "rename,leave_rooms".to_owned(),
             serde_json::Value::Array(_) if setting.key == "http.acme_names" => {
                 "a.example,b.example".to_owned()
             }
