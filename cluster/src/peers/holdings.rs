@@ -97,7 +97,8 @@ pub(crate) async fn of_this_node(peers: &Peers, groups: &Groups) -> Option<NodeH
         .map(|(id, replica)| (id.0, replica.group.has_vote(), Arc::clone(replica.group.state())));
     let (replicas, disk): (Vec<_>, _) = (replicas.collect(), groups.log().disk().clone());
     let measure = move || {
-        let Some(space) = disk.space().or_else(|| disk.look()) else {
+        // Measured after the files were counted: one that was copied since the last look is neither missing nor free space.
+        let Some(space) = disk.look().or_else(|| disk.space()) else {
             return NodeHoldings { files, ..NodeHoldings::default() };
         };
         let layouts: Vec<RowLayout> = replicas.iter().map(|(.., state)| state.layout()).collect();
