@@ -23,7 +23,8 @@ pub(super) fn decide(
 ) -> Result<Option<Reply>, CommandStop> {
     scope.key = Some(key.to_owned());
     if user.is_server() {
-        MemberContext::load(scope, room, user)?.visible()?;
+        // Other rooms do not exist for it, not even open ones.
+        MemberContext::load(scope, room, user)?.me.ok_or(Refusal::NoRoom)?;
         check_owner_can(op)?;
         return super::decide(scope, room, user, op);
     }
