@@ -135,7 +135,10 @@ async fn an_export_has_the_data_of_its_user_and_what_was_written_live_or_by_a_se
         json!(["Mine", null, null, null, { "draft": 1 }]),
         json!(["It is sent.", "finished", true, "track", { "parcel": 3 }]),
     ];
-    assert_eq!(of("message").into_iter().map(summary).collect::<Vec<_>>(), expected);
+    // An export lists the messages of a room by their `cid`s, and a key has its own.
+    let mut messages = of("message");
+    messages.sort_by_key(|message| message["seq"].as_u64().unwrap());
+    assert_eq!(messages.into_iter().map(summary).collect::<Vec<_>>(), expected);
     assert!(!text.contains("of the system"), "{text}");
 }
 
