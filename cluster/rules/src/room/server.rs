@@ -205,7 +205,7 @@ fn enter_notified(
     let invited_seq = scope.log(member.room, &mut member.room_row, &UserId::of_server(), body)?;
     membership::enter(scope, member)?;
     let Some(row) = member.other(scope, member.user)? else { return Ok(()) };
-    let row = MemberRow { read_seq: invited_seq, ..row };
+    let row = MemberRow { read_seq: invited_seq, shown_seq: invited_seq, ..row };
     save_member(scope, member.room, member.user, &row)?;
     member.me = Some(row);
     let newest = MarkerMove::Unread(member.room_row.last_message_seq);
