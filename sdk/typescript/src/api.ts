@@ -1361,7 +1361,7 @@ export interface KeptMessages {
 }
 
 /** What a product's server did with its key. */
-export type KeyDeed = 'user_set' | 'room_made' | 'room_set' | 'member_added' | 'role_set' | 'member_removed' | 'sent' | 'finished' | 'webhook_set' | 'webhook_deleted' | 'message_changed' | 'message_deleted' | 'room_deleted' | 'member_restricted' | 'user_suspended' | 'user_restored' | 'user_deleted';
+export type KeyDeed = 'user_set' | 'room_made' | 'room_set' | 'member_added' | 'role_set' | 'member_removed' | 'sent' | 'finished' | 'webhook_set' | 'webhook_deleted' | 'message_changed' | 'message_deleted' | 'room_deleted' | 'member_banned' | 'member_unbanned' | 'member_muted' | 'member_unmuted' | 'room_archived' | 'room_unarchived' | 'token_made' | 'token_revoked' | 'user_suspended' | 'user_restored' | 'user_deleted';
 
 /** Something that a server key may be allowed to do. */
 export type KeyScope = 'users' | 'rooms' | 'send' | 'webhook' | 'read' | 'write' | 'moderate' | 'accounts' | 'bots';
@@ -3120,7 +3120,7 @@ export interface Operations {
       limit?: number;
       /** `next` of the previous page. */
       next?: string;
-      /** Only the actions that this user has taken, or that concern this user. */
+      /** Only the entries that have this user as `by` or as `user`. A key's entry for a new room does not name the members, and one for a deleted message does not name the author. */
       user?: string;
     };
     answer: Audit;
