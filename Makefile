@@ -98,6 +98,7 @@ lint: ## formatting, clippy, tsc, mypy, ruff and the page's linter with warnings
 	@$(BUNDLE_PAGE) --check
 	@$(BIOME) check --error-on-warnings
 	@npm --prefix sdk/typescript run --silent check
+	@sdk/typescript/node_modules/.bin/tsc -p node/web
 	@$(RUFF) format --no-cache --quiet --check $(PYTHON_CODE)
 	@$(RUFF) check --no-cache --quiet $(PYTHON_CODE)
 	@$(PYTHON)/bin/mypy --config-file sdk/python/pyproject.toml --cache-dir $(PYTHON)/mypy-cache $(PYTHON_CODE)

@@ -1,8 +1,17 @@
 // Small DOM helpers. Text enters the page only as text nodes and attributes, never as markup.
 
+/** @import { Child, Props } from './types.js' */
+
 const SVG = 'http://www.w3.org/2000/svg';
 
-/** Creates an element with properties and children: `h('button', { class: 'primary', onclick: send }, 'Send')`. */
+/**
+ * Creates an element with properties and children: `h('button', { class: 'primary', onclick: send }, 'Send')`.
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {Props} [props]
+ * @param {...(Child | readonly Child[])} children
+ * @returns {HTMLElementTagNameMap[Tag]}
+ */
 export function h(tag, props = {}, ...children) {
   const el = document.createElement(tag);
   for (const [name, value] of Object.entries(props)) setProp(el, name, value);
@@ -105,7 +114,13 @@ export function logo() {
   return svg;
 }
 
-/** A button that shows an icon and has a label for screen readers. */
+/**
+ * A button that shows an icon and has a label for screen readers.
+ * @param {keyof typeof ICONS} name
+ * @param {string} label
+ * @param {Props['onclick']} onclick
+ * @param {Props} [props]
+ */
 export function iconButton(name, label, onclick, props = {}) {
   return h(
     'button',
@@ -120,6 +135,10 @@ const HUES = 12;
 /**
  * A circle with the first letter of a name. The colour follows from the id, so it never changes. A dot shows `online`
  * or `idle`. `picture` is the address of a picture that takes the place of the letter once it is loaded.
+ * @param {string} id
+ * @param {string | null | undefined} name
+ * @param {string | null} [presence]
+ * @param {string | null} [picture]
  */
 export function avatar(id, name, presence, picture = null) {
   let hash = 7;

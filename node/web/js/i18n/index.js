@@ -38,7 +38,12 @@ export function applyLanguage(tag) {
 
 export const currentLanguage = () => current;
 
-/** `t('room.members', { n: 3 })` returns the text of a key with its placeholders filled in. */
+/**
+ * `t('room.members', { n: 3 })` returns the text of a key with its placeholders filled in.
+ * @param {import('../types.js').TextKey} key
+ * @param {Record<string, string | number | null | undefined>} [values]
+ * @returns {string}
+ */
 export function t(key, values = {}) {
   const text = DICTIONARIES[current][key] ?? en[key];
   if (text === undefined) {

@@ -1,0 +1,21 @@
+// The types of sdk.js: what deploy/bundle-page.mjs takes from the SDK, and all types of the protocol.
+
+export type * from '../../../sdk/typescript/src/api.js';
+export { READS } from '../../../sdk/typescript/src/api.js';
+export { post, request } from '../../../sdk/typescript/src/connection/http.js';
+export { reconnectDelayMs } from '../../../sdk/typescript/src/connection/reconnect.js';
+export { Reread } from '../../../sdk/typescript/src/connection/reread.js';
+export {
+  applyToMessage,
+  applyToRoom,
+  BaseClient,
+  countNotRead,
+  LiveTexts,
+  lastInRoom,
+  MadangError,
+  type RequestOptions,
+  withOwnVote,
+} from '../../../sdk/typescript/src/index.js';
+export { newId } from '../../../sdk/typescript/src/new-id.js';
+export { mergeRoom, statusOf, withStaleOf } from '../../../sdk/typescript/src/rooms/room-list.js';
+export { roomReadSeq, UnreadCounter, withCounts } from '../../../sdk/typescript/src/rooms/unread.js';

@@ -1,0 +1,186 @@
+// The types that the parts of the page share. A file takes them with `/** @import { App } from './types.js' */`.
+
+import type { createActions } from './actions.js';
+import type en from './i18n/en.js';
+import type {
+  BaseClient,
+  ClientLimits,
+  Contact,
+  Event,
+  Invitation,
+  MadangError,
+  Member,
+  MyPresence,
+  OperationName,
+  Operations,
+  Presence,
+  Profile,
+  Receipt,
+  Room,
+} from './sdk.js';
+import type { createActivity } from './sync/activity.js';
+import type { createFileAddresses } from './sync/file-addresses.js';
+import type { createNotifications } from './sync/notifications.js';
+import type { createOwnProfile } from './sync/own-profile.js';
+import type { createSearcher } from './sync/searcher.js';
+import type { createSender } from './sync/sender.js';
+import type { createSync } from './sync/sync.js';
+import type { createThreadLoader } from './sync/thread-loader.js';
+import type { createUploader } from './sync/uploader.js';
+import type { createWebPreviews } from './sync/web-previews.js';
+import type { createUnsentFiles } from './unsent-files.js';
+import type { createVoicePlayer } from './views/files/voice-player.js';
+
+export type RequestOf<Name extends OperationName> = Operations[Name]['request'];
+export type ResponseOf<Name extends OperationName> = Operations[Name]['answer'];
+
+/** Carries out an operation. A request without required fields may be left out. */
+export type Call = <Name extends OperationName>(
+  operation: Name,
+  ...request: Record<string, never> extends RequestOf<Name> ? [RequestOf<Name>?] : [RequestOf<Name>]
+) => Promise<ResponseOf<Name>>;
+
+/** The key of a text in the dictionaries. */
+export type TextKey = keyof typeof en;
+
+/** What `h` takes as a child. */
+export type Child = Node | string | null | undefined | false;
+
+/** What `h` takes as properties: listeners, `data`, and attributes. */
+export type Props = {
+  [Name in keyof HTMLElementEventMap as `on${Name}`]?:
+    | ((event: HTMLElementEventMap[Name]) => unknown)
+    | null
+    | undefined
+    | false;
+} & { data?: Record<string, string | number>; [attribute: string]: unknown };
+
+/** A window over the log of a room (state/timeline.js). */
+export interface Timeline {
+  events: Event[];
+  from: number;
+  through: number;
+  applied: number;
+  older: boolean;
+  newest: boolean;
+  following: boolean;
+  loading: 'first' | 'older' | 'newer' | null;
+  divider: number | null;
+  unseen: boolean;
+  opensAt: 'unread' | 'end';
+  restored: boolean;
+}
+
+/** The open thread (state/thread.js). */
+export interface Thread {
+  room: string;
+  seq: number;
+  root: Event | null;
+  events: Event[];
+  sought: { seq: number } | null;
+  older: boolean;
+  newest: boolean;
+  loading: 'newest' | 'older' | 'sought' | null;
+  error: MadangError | null;
+  behind: boolean;
+}
+
+/** The state of the page. `EMPTY` of store.js says what each field means. */
+export interface State {
+  me: Profile | null;
+  session: string | null;
+  limits: ClientLimits | null;
+  connection: { state: 'connecting' | 'online' | 'waiting' | 'stopped'; untilMs?: number; code?: number };
+  savedAt_ms: number | null;
+  open: string | null;
+  rooms: ReadonlyMap<string, Room>;
+  nextRooms: string | null | undefined;
+  roomsStatus: 'current' | 'stale' | 'partial';
+  hidden: ReadonlyMap<string, number>;
+  timelines: ReadonlyMap<string, Timeline>;
+  outbox: ReadonlyMap<string, readonly unknown[]>;
+  uploads: ReadonlyMap<string, number>;
+  keepsFiles: boolean;
+  saved: ReadonlySet<string> | null;
+  search: unknown;
+  removals: readonly unknown[];
+  notices: ReadonlyMap<string, unknown>;
+  thread: Thread | null;
+  ownPresence: MyPresence | null;
+  drafts: ReadonlyMap<string, { room: string; text: string }>;
+  names: ReadonlyMap<string, string>;
+  productName: string | null;
+  pictures: ReadonlyMap<string, string>;
+  bots: ReadonlySet<string>;
+  restoredNames: ReadonlySet<string>;
+  presence: ReadonlyMap<string, Presence>;
+  members: ReadonlyMap<string, { list: Member[]; next: string | null }>;
+  typing: ReadonlyMap<string, ReadonlyMap<string, number>>;
+  receipts: ReadonlyMap<string, ReadonlyMap<string, Receipt>>;
+  invitations: ReadonlyMap<string, Invitation>;
+  contacts: ReadonlyMap<string, Contact>;
+  contactsPartial: boolean;
+  blocks: ReadonlySet<string>;
+  shownBlocked: ReadonlySet<string>;
+  inboxUnread: number;
+  inboxChanges: number;
+  pausedUntil_ms: number;
+  webPreviews: ReadonlyMap<string, unknown> | null;
+  offersWebPreviews: boolean;
+  pushOffered: boolean;
+}
+
+/** A fact in the past tense, with the fields that its reducers read. */
+export interface Input {
+  type: string;
+  [field: string]: unknown;
+}
+
+export interface Store {
+  readonly state: State;
+  dispatch(input: Input): void;
+  /** Returns the function that ends it, as `onPaint` does. */
+  subscribe(listener: (state: State, input: Input) => void): () => void;
+  onPaint(painter: (state: State) => void): () => void;
+  paint(): void;
+  holdPaint(): void;
+  releasePaint(): void;
+}
+
+export interface View {
+  el: HTMLElement;
+  update?(state: State): void;
+  destroy?(): void;
+}
+
+/** What main.js gives to each view. */
+export interface App {
+  store: Store;
+  call: Call;
+  request: BaseClient['request'];
+  actions: ReturnType<typeof createActions>;
+  activity: ReturnType<typeof createActivity>;
+  addresses: ReturnType<typeof createFileAddresses>;
+  files: ReturnType<typeof createUnsentFiles>;
+  notifications: ReturnType<typeof createNotifications>;
+  ownProfile: ReturnType<typeof createOwnProfile>;
+  player: ReturnType<typeof createVoicePlayer>;
+  searcher: ReturnType<typeof createSearcher>;
+  sender: ReturnType<typeof createSender>;
+  sync: ReturnType<typeof createSync>;
+  threads: ReturnType<typeof createThreadLoader>;
+  uploader: ReturnType<typeof createUploader>;
+  webPreviews: ReturnType<typeof createWebPreviews>;
+  pictureOf(user: string): string | null;
+  urlOf(path: string): string;
+  reportTyping(room: string, on: boolean): void;
+  go(room: string | null): Promise<void>;
+  showMessage(room: string, seq: number): Promise<void>;
+  showNewest(room: string): void;
+  startSession(token: string, code?: string | null): void;
+  logOut(): void;
+  endSession(message: string | null): void;
+  invitation: string | null;
+  setLanguage(tag: string): void;
+  reconnect(): void;
+}
