@@ -3,6 +3,9 @@
 import { asMadangError, type MadangError } from '../errors.js';
 import { reconnectDelayMs } from './reconnect.js';
 
+/** Timers may fire early by the wall clock. A try in the remaining moment would only replace the real error with `offline`. */
+const TRY_MS_MIN = 50;
+
 /**
  * Calls `work` with the time that is left, until it succeeds. Rejects with its error if that must not be repeated, or if
  * the time is over.
@@ -20,7 +23,7 @@ export async function repeat<Result>(
     } catch (thrown) {
       const error = asMadangError(thrown);
       const delayMs = error.retryAfterMs || reconnectDelayMs(attempt, Date.now() - began);
-      if (!mayRepeat(error) || Date.now() + delayMs >= until) throw error;
+      if (!mayRepeat(error) || Date.now() + delayMs + TRY_MS_MIN >= until) throw error;
       await new Promise((resolve) => setTimeout(resolve, delayMs));
     }
   }

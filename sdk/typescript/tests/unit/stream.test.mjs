@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { repeat } from '../../dist/esm/connection/repeat.js';
 import { BaseClient, MadangError } from '../../dist/esm/index.js';
 import { fakeSockets, turns } from './fake-socket.mjs';
 
@@ -170,4 +171,18 @@ test('after a timeout only what is harmless is repeated', async (t) => {
 test('wrong_offset keeps its length on the way to another tab', () => {
   const { fields } = new MadangError({ name: 'wrong_offset', message: '', length: 0 });
   assert.equal(new MadangError(structuredClone(fields)).length, 0);
+});
+
+test('a call that times out a moment early fails with timeout, and is not tried again', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  t.mock.method(Math, 'random', () => 0);
+  const errors = ['timeout', 'offline'].map((name) => new MadangError({ name, message: name, temporary: true }));
+  const work = async (leftMs) => {
+    t.mock.timers.tick(Math.max(1, leftMs - 1));
+    throw errors.shift();
+  };
+  await assert.rejects(
+    repeat(2_000, work, () => true),
+    { name: 'timeout' },
+  );
 });
