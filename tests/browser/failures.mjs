@@ -48,7 +48,9 @@ export async function withRecordings(error, test) {
   if (!(error instanceof Error) || error instanceof Missing || recordings.size === 0 || reported.has(error))
     return error;
   reported.add(error);
-  const note = `\nlogs and traces: ${await saveFailure(test)}`;
+  const folder = await saveFailure(test);
+  await writeFile(path.join(folder, 'error.txt'), `${error.stack}\n`);
+  const note = `\nlogs and traces: ${folder}`;
   // One reporter prints the stack, another the message. The message of a DOMException has no setter.
   error.stack += note;
   Object.defineProperty(error, 'message', { value: error.message + note });

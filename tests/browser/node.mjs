@@ -62,9 +62,11 @@ export async function startNode({ settings = [] } = {}) {
         running = await spawnNode(bin, dir, listen, [...more, ...changed.flatMap((pair) => ['--set', pair])]);
       };
     },
-    /** Stops the process without closing its connections, like a pulled cable. Returns a function that continues it. */
-    freeze() {
+    /** Stops the process without closing its connections, like a pulled cable. Resolves with a function that continues it. */
+    async freeze() {
       running.child.kill('SIGSTOP');
+      // The signal reaches one thread. Until that one has run, the others still respond.
+      while (!(await standsStill(running.child.pid)));
       return () => running.child.kill('SIGCONT');
     },
     async stop() {
@@ -147,6 +149,12 @@ export function binary() {
   // A bare name is looked up in PATH.
   needs(!MADANG_BIN.includes(path.sep) || existsSync(MADANG_BIN), `the madang binary at ${MADANG_BIN} (MADANG_BIN)`);
   return MADANG_BIN;
+}
+
+/** Whether every thread of a process is stopped. */
+async function standsStill(pid) {
+  const { stdout } = await promisify(execFile)('ps', ['-L', '-o', 'state=', '-p', `${pid}`]);
+  return /^[T\s]+$/.test(stdout);
 }
 
 const freeAddresses = async (count) => (await freePorts(count)).map((port) => `127.0.0.1:${port}`);

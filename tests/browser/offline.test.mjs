@@ -62,7 +62,7 @@ test('on a phone both the room and the list show a lost connection', async () =>
 test('an offline browser is reported at once, and a message written meanwhile arrives once', async () => {
   needs(node.canRestart, OWN_NODE);
   await minji.openRoom(ROOM);
-  const thaw = node.freeze();
+  const thaw = await node.freeze();
   await haru.context.setOffline(true);
   await until('it is said', () => notice(haru).isVisible(), 5_000);
   await haru.say('written in a tunnel');

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use rcgen::{CertificateParams, KeyPair};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 
 use super::launch::{Launch, TLS_CERTIFICATE, TLS_KEY};
 use crate::client::trust;
@@ -120,7 +120,12 @@ impl LocalNode {
 
     /// SIGSTOP: it stands still, and its connections with it, without being closed.
     pub fn freeze(&self) -> anyhow::Result<()> {
-        self.signal(Signal::STOP)
+        self.signal(Signal::STOP)?;
+        // The signal reaches one thread. Until that one has run, the others still respond.
+        let (process, options) =
+            (WaitId::Pid(self.process()?), WaitIdOptions::STOPPED | WaitIdOptions::EXITED);
+        rustix::io::retry_on_intr(|| waitid(process.clone(), options | WaitIdOptions::NOWAIT))?;
+        Ok(())
     }
 
     /// SIGCONT: it goes on as if no time had passed.
@@ -182,9 +187,13 @@ impl LocalNode {
         lines.into_iter().rev().collect::<Vec<_>>().join("\n")
     }
 
-    fn signal(&self, signal: Signal) -> anyhow::Result<()> {
+    fn process(&self) -> anyhow::Result<Pid> {
         let pid = self.pid().and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?));
-        let pid = pid.with_context(|| format!("the node at {} does not run", self.url()))?;
+        pid.with_context(|| format!("the node at {} does not run", self.url()))
+    }
+
+    fn signal(&self, signal: Signal) -> anyhow::Result<()> {
+        let pid = self.process()?;
         kill_process(pid, signal).with_context(|| format!("cannot send {signal:?} to process {pid:?}"))
     }
 

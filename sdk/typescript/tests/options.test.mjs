@@ -184,7 +184,7 @@ test('a node that does not answer costs timeoutMs for a call, and sendTries of t
   const [hasty, sender] = [1, 2].map(() => clientFor(t, node.url, { timeoutMs: 2_000, sendTries: 1 }));
   await Promise.all([hasty.connect(session), sender.connect(session)]);
   await Promise.all([hasty.call('blocks', {}), sender.call('blocks', {})]);
-  const thaw = node.freeze();
+  const thaw = await node.freeze();
   const works = [hasty.call('me', {}), sender.send(room, 'a')];
   await Promise.all(works.map((work) => assert.rejects(work, { name: 'timeout' }))).finally(thaw);
   hasty.check();
