@@ -11,6 +11,8 @@ const NOTIFIES = 'madang.notifies.';
 const TAB = 'madang.tab';
 const EMOJI = 'madang.emoji';
 const FOLDED_NOTICES = 'madang.foldedNotices';
+const TEAM = 'madang.team';
+const ROOM_LIST = 'madang.roomList';
 const WEB_PREVIEWS = 'madang.webPreviews';
 /** Without the prefix: it must outlast what is forgotten without a session. */
 const LOGIN_RETRY = 'madang-login-retry';
@@ -81,6 +83,24 @@ export const language = {
 export const theme = {
   read: () => ['light', 'dark'].find((name) => name === browser.read(THEME)) ?? 'system',
   write: (name) => (name === 'system' ? browser.forget(THEME) : browser.write(THEME, name)),
+};
+
+/** The team's name and the path of its logo, so that the page has them before the server responds. */
+export const teamMemory = {
+  read() {
+    const [name = '', path = ''] = (browser.read(TEAM) ?? '').split('\n');
+    return { name, path };
+  },
+  write: ({ name, path }) => browser.write(TEAM, `${name}\n${path}`),
+};
+
+/** How this browser shows the room list: `compact` or `roomy` rows, and which of its own groups are folded. */
+export const roomListChoices = {
+  has: (word) => (browser.read(ROOM_LIST) ?? '').split(' ').includes(word),
+  set(word, on) {
+    const others = (browser.read(ROOM_LIST) ?? '').split(' ').filter((each) => each !== '' && each !== word);
+    browser.write(ROOM_LIST, (on ? [...others, word] : others).join(' '));
+  },
 };
 
 /** The emoji that the user chose last, and the skin tone: a number from 0 to 5. They are forgotten with the session. */

@@ -27,6 +27,7 @@ import { createSync } from './sync/sync.js';
 import { createThreadLoader } from './sync/thread-loader.js';
 import { createUploader } from './sync/uploader.js';
 import { createWebPreviews } from './sync/web-previews.js';
+import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
 import { createUnsentFiles } from './unsent-files.js';
 import { createUnsentStorage } from './unsent-storage.js';
@@ -224,6 +225,7 @@ function connectionChanged(link) {
   void app.activity.connected();
   app.sync.connected(link.resume).catch((error) => toast(errorText(error)));
   void app.notifications.connected();
+  void loadTeam();
   openJoinLink();
 }
 
@@ -334,8 +336,7 @@ function mount() {
 
 function paint(state) {
   view.update?.(state);
-  const unread = unreadTotal(state);
-  document.title = unread > 0 ? `(${unread}) ${t('app.name')}` : t('app.name');
+  showTitle(unreadTotal(state));
 }
 
 /** A thread that covers its room is a step in the browser's history, so that a phone's back button closes it. */
@@ -404,3 +405,4 @@ if (storedToken === null) {
 void route();
 void target.followStored();
 void worker.start();
+void loadTeam();
