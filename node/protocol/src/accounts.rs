@@ -1,6 +1,7 @@
 //! Requests and responses of accounts and sessions.
 
 pub mod invitations;
+pub mod second_factor;
 
 use madang_model::id::{SessionId, UserId};
 use madang_model::reserved_names::check_new_name;
@@ -162,6 +163,9 @@ pub struct Login {
     /// The password.
     #[schema(value_type = String, format = Password)]
     pub password: Secret,
+    /// If the account has a second factor: a code of the app, or a recovery code.
+    #[schema(value_type = Option<String>, format = Password)]
+    pub code: Option<Secret>,
     /// A name for this device.
     #[schema(value_type = Option<String>, max_length = 64)]
     pub device: Option<DeviceName>,

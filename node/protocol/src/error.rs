@@ -78,6 +78,12 @@ errors! {
     Suspended = 1014, "suspended", 403, false;
     /// Nobody can sign up here, or only people with an invitation; the message says which.
     SignUpClosed = 1015, "sign_up_closed", 403, false;
+    /// The account has a second factor: repeat the request with `code`.
+    CodeRequired = 1016, "code_required", 403, false;
+    /// The code of the second factor is wrong, or was used before.
+    WrongCode = 1017, "wrong_code", 403, false;
+    /// The server demands a second factor of this account: set one up with `begin_second_factor`.
+    SecondFactorRequired = 1018, "second_factor_required", 403, false;
     /// The message was deleted.
     Gone = 1020, "gone", 410, false;
     /// The member is muted in this room. `retry_after_ms` says when a temporary mute ends.

@@ -62,7 +62,8 @@ macro_rules! for_each_operation {
                 ///
                 /// Errors: `unauthenticated` if the user name or the password is wrong; `suspended` if the password is
                 /// right but the account is suspended (the message gives the reason); `conflict` if the password was
-                /// changed during the login.
+                /// changed during the login; `code_required` if the password is right, the account has a second factor
+                /// and `code` is absent; `wrong_code`; `rate_limited` after too many wrong codes.
                 Login "login" [POST "/v1/login" 200] (Login => LoggedIn)
                     (Public, Never, Commands, Small, Hidden, accounts::login);
                 /// Returns the nodes that the caller can connect to, and the limits for clients.
@@ -116,6 +117,42 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`.
                 Revoke "revoke" [DELETE "/v1/me/sessions/{session}" 200] (Revoke => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::revoke);
+                /// Returns whether the caller has a second factor, and whether the server demands one.
+                ///
+                /// If it is `required` and not `enabled`, the account can run only this operation, `me`, `logout`,
+                /// `begin_second_factor` and `confirm_second_factor`, over HTTP. Everything else fails with
+                /// `second_factor_required`.
+                SecondFactor "second_factor" [GET "/v1/me/second-factor" 200] (Empty => SecondFactor)
+                    (Session, Never, Commands, Small, Hidden, Service::second_factor);
+                /// Creates a key for an authenticator app (RFC 6238: SHA-1, six digits, 30 s).
+                ///
+                /// Logins need no code until the same session has run `confirm_second_factor`. Another request replaces
+                /// the key.
+                ///
+                /// Errors: `unauthenticated` if the password is wrong; `bad_request` if the account has no password;
+                /// `conflict` if it has a second factor already.
+                BeginSecondFactor "begin_second_factor" [POST "/v1/me/second-factor" 200] (BeginSecondFactor => AuthenticatorSetup)
+                    (Session, Never, Passwords, Small, Hidden, Service::begin_second_factor);
+                /// Turns the second factor on, ends all other sessions, and returns ten recovery codes.
+                ///
+                /// Errors: `wrong_code`; `conflict` if this session has not run `begin_second_factor`, or if the account
+                /// has a second factor already.
+                ConfirmSecondFactor "confirm_second_factor" [POST "/v1/me/second-factor/confirm" 200] (ConfirmSecondFactor => RecoveryCodes)
+                    (Session, Never, Passwords, Small, Hidden, Service::confirm_second_factor);
+                /// Replaces all recovery codes of the caller with ten new ones.
+                ///
+                /// Errors: `unauthenticated` if the password is wrong; `wrong_code`; `rate_limited` after too many wrong
+                /// codes; `conflict` if the account has no second factor.
+                RenewRecoveryCodes "renew_recovery_codes" [POST "/v1/me/second-factor/recovery-codes" 200] (PasswordAndCode => RecoveryCodes)
+                    (Session, Never, Passwords, Small, Hidden, Service::renew_recovery_codes);
+                /// Turns the caller's second factor off.
+                ///
+                /// If the server demands one, the caller must set up a new one next. That is how to change to another app.
+                ///
+                /// Errors: `unauthenticated` if the password is wrong; `wrong_code`; `rate_limited` after too many wrong
+                /// codes; `conflict` if the account has no second factor.
+                EndSecondFactor "end_second_factor" [POST "/v1/me/second-factor/end" 200] (PasswordAndCode => Empty)
+                    (Session, Never, Passwords, Small, Hidden, Service::end_second_factor);
                 /// Returns a user's profile. That of `_server` has the name of the system user, `product.name`.
                 ///
                 /// A server key with the scope `accounts` also gets the user's `subject`.
@@ -800,6 +837,14 @@ macro_rules! for_each_operation {
                 /// first; `bad_request` if the user logs in by single sign-on and has no password yet.
                 RenewPassword "renew_password" [POST "/v1/accounts/{user}/password" 200] (OfUser => RenewedPassword)
                     (Session, Never, Passwords, Small, Hidden, Service::renew_password);
+                /// Removes the second factor of a user who has lost the app and the recovery codes.
+                ///
+                /// The password and the sessions stay. Nothing happens if the user has no second factor.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is an admin, who must be dismissed first.
+                RemoveSecondFactor "remove_second_factor" [DELETE "/v1/accounts/{user}/second-factor" 200] (OfUser => Empty)
+                    (Session, Never, Commands, Small, Hidden, Service::remove_second_factor);
                 /// Allows a single sign-on user to get a new account, after an operator has deleted the old one.
                 ///
                 /// Who: Staff admins.

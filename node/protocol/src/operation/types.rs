@@ -9,6 +9,9 @@ use super::super::accounts::invitations::{
     FirstAdmin, GetSignUpPolicy, InviteToSignUp, RevokeSignUpInvitation, SignUpInvitation, SignUpInvitations,
     SignUpPolicyInfo,
 };
+use super::super::accounts::second_factor::{
+    AuthenticatorSetup, BeginSecondFactor, ConfirmSecondFactor, PasswordAndCode, RecoveryCodes, SecondFactor,
+};
 use super::super::accounts::{
     ChangePassword, Connect, Connected, DeleteAccount, Empty, GetProfile, LoggedIn, Login, Nodes, Profile,
     RenewToken, Revoke, Sessions, SetProfile, SignUp, StreamTicket, TokenRenewed,

@@ -75,6 +75,8 @@ pub struct AccountWithSessions {
     pub rooms: u32,
     /// The sessions, oldest first.
     pub sessions: Vec<SessionInfo>,
+    /// Whether the account has a second factor.
+    pub second_factor: bool,
 }
 
 /// Ends a session of another user.
