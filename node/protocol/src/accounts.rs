@@ -1,6 +1,7 @@
 //! Requests and responses of accounts and sessions.
 
 pub mod invitations;
+pub mod reset_links;
 pub mod second_factor;
 
 use madang_model::id::{SessionId, UserId};
@@ -236,6 +237,9 @@ pub struct SessionInfo {
     /// When the session was last active, accurate to about five minutes. It is stored half a minute later, and lost if
     /// the node dies before that.
     pub seen_ms: u64,
+    /// When it was last used: now if it is connected, otherwise `seen_ms`. If the user has too many sessions, the one
+    /// with the earliest time ends.
+    pub used_ms: u64,
     /// Whether it is connected now, to any node.
     pub online: bool,
     /// Whether it is the session of this request.

@@ -119,12 +119,14 @@ pub struct ApiError {
     pub retry_after_ms: Option<u64>,
     /// With `wrong_offset`: the bytes that the live message has.
     pub length: Option<u64>,
+    /// With `unauthenticated`: why the session has ended, if the client should tell its user.
+    pub reason: Option<&'static str>,
 }
 
 impl ApiError {
     /// An error without a waiting time.
     pub fn new(kind: ErrorKind, message: impl Into<String>) -> Self {
-        Self { kind, message: message.into(), retry_after_ms: None, length: None }
+        Self { kind, message: message.into(), retry_after_ms: None, length: None, reason: None }
     }
 
     /// A malformed command.
@@ -148,7 +150,7 @@ impl fmt::Display for ApiError {
 
 impl std::error::Error for ApiError {}
 
-/// The WebSocket form: {code, name, message, temporary, retry_after_ms?, length?}.
+/// The WebSocket form: {code, name, message, temporary, retry_after_ms?, length?, reason?}.
 impl Serialize for ApiError {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let mut map = to.serialize_map(None)?;
@@ -161,6 +163,9 @@ impl Serialize for ApiError {
         }
         if let Some(length) = self.length {
             map.serialize_entry("length", &length)?;
+        }
+        if let Some(reason) = self.reason {
+            map.serialize_entry("reason", reason)?;
         }
         map.end()
     }
@@ -187,6 +192,9 @@ pub struct Problem {
     /// With `wrong_offset`: the bytes that the live message has. Send again from there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub length: Option<u64>,
+    /// With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<&'static str>,
 }
 
 impl From<ApiError> for Problem {
@@ -201,6 +209,7 @@ impl From<ApiError> for Problem {
             temporary: error.kind.is_temporary(),
             retry_after_ms: error.retry_after_ms,
             length: error.length,
+            reason: error.reason,
         }
     }
 }

@@ -58,7 +58,9 @@ macro_rules! for_each_operation {
                     (Public, Never, Commands, Small, Hidden, accounts::sign_up_policy);
                 /// Logs in, which creates a session with its own token.
                 ///
-                /// A user has up to 16 sessions. One more login ends the oldest session.
+                /// A user has up to 16 sessions. One more login ends the session that was unused longest; a connected one
+                /// is in use. Its token is then refused with the `reason` `too_many_sessions`. The user's other devices
+                /// get an inbox entry and a notification with the reason `login`.
                 ///
                 /// Errors: `unauthenticated` if the user name or the password is wrong; `suspended` if the password is
                 /// right but the account is suspended (the message gives the reason); `conflict` if the password was
@@ -92,6 +94,58 @@ macro_rules! for_each_operation {
                 /// the same time.
                 ChangePassword "change_password" [POST "/v1/me/password" 200] (ChangePassword => Empty)
                     (Session, Never, Passwords, Small, Hidden, Service::change_password);
+                /// Creates a link with which a user chooses a new password, without the old one.
+                ///
+                /// It works once, and replaces the user's previous link. One's own link is valid for an hour, and only while
+                /// this device is logged in. An admin's link is valid for a day, and only while that admin has the role and the
+                /// same password. The audit log records it, and using it removes the user's mail address.
+                ///
+                /// Who: People who have a password, for themselves. Staff admins, for those to whom `renew_password` applies.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is another admin; `bad_request` if the user logs in
+                /// by single sign-on and has no password.
+                CreateResetLink "create_reset_link" [POST "/v1/reset-links" 201] (CreateResetLink => NewResetLink)
+                    (Session, Never, Passwords, Small, Hidden, Service::create_reset_link);
+                /// Checks a reset link without using it.
+                ///
+                /// Errors: `link_expired` if the link was used or replaced, has expired, is older than a change of the password
+                /// or a restore, or if its creator has lost the right to create it.
+                CheckResetLink "check_reset_link" [POST "/v1/reset-links/check" 200] (ByAccountLink => CheckedResetLink)
+                    (Public, Never, Commands, Small, Hidden, Service::check_reset_link);
+                /// Sets a new password with a reset link, ends all sessions, and logs in.
+                ///
+                /// What the sessions have set up ends too, as with `change_password`.
+                ///
+                /// Errors: `link_expired` as for `check_reset_link`; `suspended`.
+                ResetPassword "reset_password" [POST "/v1/reset-links/use" 200] (ResetPassword => LoggedIn)
+                    (Public, Never, Commands, Small, Hidden, accounts::reset_password);
+                /// Sends a reset link to a mail address, if an account has confirmed it.
+                ///
+                /// The address is looked up after the response, so neither the response nor its time tells whether it is
+                /// known. The link is valid for an hour.
+                ///
+                /// Errors: `switched_off` if this server sends no mail.
+                RequestReset "request_reset" [POST "/v1/reset-links/request" 200] (RequestReset => Empty)
+                    (Public, Never, Commands, Small, Hidden, mail::request_reset);
+                /// Returns the caller's mail address. Nobody else can see it.
+                Mail "mail" [GET "/v1/me/mail" 200] (Empty => MyMail)
+                    (Session, Never, Commands, Small, Hidden, Service::mail);
+                /// Replaces the caller's mail address, and sends a link to it that confirms it.
+                ///
+                /// The link is valid for a day. The chat page opens it at `/#confirm-mail/` followed by its code.
+                ///
+                /// Errors: `unauthenticated` if the password is wrong; `conflict` if the password was changed at the same
+                /// time; `bad_request` if the account has no password; `switched_off` if this server sends no mail.
+                SetMail "set_mail" [PUT "/v1/me/mail" 200] (SetMail => MyMail)
+                    (Session, Never, Passwords, Small, Hidden, mail::set_mail);
+                /// Confirms a mail address with the link that was sent to it.
+                ///
+                /// Errors: `link_expired` if the link was used or replaced, has expired, or is older than a change of the
+                /// password or a restore.
+                ConfirmMail "confirm_mail" [POST "/v1/mail/confirm" 200] (ByAccountLink => Empty)
+                    (Public, Never, Commands, Small, Hidden, Service::confirm_mail);
+                /// Removes the caller's mail address. Links that were sent to it stop working.
+                RemoveMail "remove_mail" [DELETE "/v1/me/mail" 200] (Empty => Empty)
+                    (Session, Never, Commands, Small, Hidden, Service::remove_mail);
                 /// Deletes the caller's account permanently.
                 ///
                 /// All sessions end at once, nobody can log in, and searches no longer find the account. Within seconds
@@ -824,16 +878,17 @@ macro_rules! for_each_operation {
                 /// Ends one session of another user, which logs that device out.
                 ///
                 /// Who: Staff.
-                /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
-                /// first.
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is an admin, or if a moderator names a staff
+                /// member.
                 EndSession "end_session" [DELETE "/v1/accounts/{user}/sessions/{session}" 200] (EndSession => Empty)
                     (Session, Never, Commands, Small, Hidden, Service::end_session);
                 /// Gives another user a generated password, and logs all of that user's devices out.
                 ///
-                /// The response is the only place that shows the new password.
+                /// The response is the only place that shows the new password. The user's mail address is removed. With
+                /// `create_reset_link` the admin does not learn the password.
                 ///
                 /// Who: Staff admins.
-                /// Errors: `forbidden`; `not_found`; `conflict` if the user is a staff member, who must be dismissed
+                /// Errors: `forbidden`; `not_found`; `conflict` if the user is an admin, who must be dismissed
                 /// first; `bad_request` if the user logs in by single sign-on and has no password yet.
                 RenewPassword "renew_password" [POST "/v1/accounts/{user}/password" 200] (OfUser => RenewedPassword)
                     (Session, Never, Passwords, Small, Hidden, Service::renew_password);

@@ -340,6 +340,12 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
+    /// Created a reset link for a user.
+    ResetLinkMade {
+        /// The user.
+        #[schema(value_type = String)]
+        user: UserId,
+    },
     /// Created a server key.
     KeyMade {
         /// The key's name.

@@ -74,7 +74,7 @@ pub(super) struct SessionError {
 }
 
 impl From<ApiError> for SessionError {
-    fn from(ApiError { kind, message, retry_after_ms, length: _ }: ApiError) -> Self {
+    fn from(ApiError { kind, message, retry_after_ms, .. }: ApiError) -> Self {
         let (code, name, temporary) = (kind.code(), kind.name().to_owned(), kind.is_temporary());
         Self { code, name, message, temporary, retry_after_ms }
     }

@@ -71,6 +71,10 @@ pub struct SignUpPolicyInfo {
     /// The OpenID Connect provider at which people can log in. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<LoginProvider>,
+    /// Present and true if this server sends mail, so that `set_mail` and `request_reset` work.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub mail: bool,
 }
 
 /// An OpenID Connect provider. A person's first login there creates an account here, whatever the sign-up policy is.

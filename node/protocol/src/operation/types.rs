@@ -9,6 +9,10 @@ use super::super::accounts::invitations::{
     FirstAdmin, GetSignUpPolicy, InviteToSignUp, RevokeSignUpInvitation, SignUpInvitation, SignUpInvitations,
     SignUpPolicyInfo,
 };
+use super::super::accounts::reset_links::{
+    ByAccountLink, CheckedResetLink, CreateResetLink, MyMail, NewResetLink, RequestReset, ResetPassword,
+    SetMail,
+};
 use super::super::accounts::second_factor::{
     AuthenticatorSetup, BeginSecondFactor, ConfirmSecondFactor, PasswordAndCode, RecoveryCodes, SecondFactor,
 };

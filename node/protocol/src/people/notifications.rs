@@ -1,7 +1,7 @@
 //! Requests and responses of notifications: what calls the user, on which devices, and the inbox.
 
 use jiff::tz::TimeZone;
-use madang_model::id::{RoomId, UserId};
+use madang_model::id::{RoomId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -261,6 +261,8 @@ pub enum Reason {
     ContactRequest,
     /// A new report, for the staff.
     Report,
+    /// A login to the user's account on another device.
+    Login,
 }
 
 /// What something is about.
@@ -271,7 +273,7 @@ pub struct About {
     pub tag: String,
     /// Why it concerns the user.
     pub reason: Reason,
-    /// The room; absent for contact requests and reports.
+    /// The room; absent for contact requests, reports and logins.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub room: Option<RoomId>,
@@ -286,6 +288,13 @@ pub struct About {
     pub user: UserId,
     /// When it happened.
     pub at_ms: u64,
+    /// For a login: its session, which `revoke` ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub session: Option<SessionId>,
+    /// For a login: the device's name; empty if none was given.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub device: Option<String>,
 }
 
 /// An entry of the inbox.
@@ -311,6 +320,8 @@ pub struct InboxPage {
     pub limit: Option<PageLimit<100>>,
     /// `next` of the previous page.
     pub next: Option<String>,
+    /// Whether to list the last five logins too, except that of the caller's own session. They never count in `unread`.
+    pub logins: Option<bool>,
 }
 
 impl Check for InboxPage {}

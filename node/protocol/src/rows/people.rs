@@ -9,7 +9,7 @@ use crate::people::notifications::{About, Reason, Shows};
 use crate::people::presence::{MyPresence, Status};
 
 same_variants!(row::ShownInNotification, Shows: All, Sender, Nothing);
-same_variants!(NotificationReason, Reason: Message, Reaction, Thread, Everybody, Reply, Mention, Direct, Invitation, ContactRequest, Report);
+same_variants!(NotificationReason, Reason: Message, Reaction, Thread, Everybody, Reply, Mention, Direct, Invitation, ContactRequest, Report, Login);
 
 impl From<Relation> for ContactState {
     fn from(relation: Relation) -> Self {
@@ -46,6 +46,7 @@ impl About {
         (seq, at_ms): (u64, u64),
     ) -> Self {
         let (tag, room, seq) = (subject.tag(), subject.room().copied(), (seq > 0).then_some(seq));
-        Self { tag, reason: reason.into(), room, seq, thread: subject.root(), user, at_ms }
+        let (session, device) = subject.login().map(|(session, device)| (session, device.to_owned())).unzip();
+        Self { tag, reason: reason.into(), room, seq, thread: subject.root(), user, at_ms, session, device }
     }
 }

@@ -92,6 +92,7 @@ impl From<AuditAction> for Act {
             AuditAction::Restored { user } => Self::Restored { user },
             AuditAction::SessionEnded { user } => Self::SessionEnded { user },
             AuditAction::PasswordRenewed { user } => Self::PasswordRenewed { user },
+            AuditAction::ResetLinkMade { user } => Self::ResetLinkMade { user },
             AuditAction::Readmitted { user } => Self::Readmitted { user },
             AuditAction::AccountDeleted { user } => Self::AccountDeleted { user },
             AuditAction::Invited { link } => Self::Invited { link },

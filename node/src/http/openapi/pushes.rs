@@ -74,6 +74,10 @@ pub(super) fn schemas() -> Vec<(&'static str, Value)> {
         ("message", text("Details for people.")),
         ("temporary", flag("Whether the same command may succeed later.")),
         ("retry_after_ms?", number("How long to wait before trying again, if waiting helps.")),
+        (
+            "reason?",
+            text("With `unauthenticated`: `too_many_sessions` if a newer login has ended the session."),
+        ),
         ("length?", number("With `wrong_offset`: the bytes that the live message has.")),
     ];
     let close = [("code", number("The close code of the protocol.")), ("name", text("Its name there."))];

@@ -149,6 +149,9 @@ pub enum NotificationSubject {
     /// New reports, for the staff. From format 7 on.
     #[serde(rename = "6")]
     Reports,
+    /// A login, with its session and the name of its device. From format 12 on.
+    #[serde(rename = "7")]
+    Login(SessionId, String),
 }
 
 impl NotificationSubject {
@@ -162,6 +165,7 @@ impl NotificationSubject {
             Self::Invitation(room) => format!("invitation-{room}"),
             Self::ContactRequest(user) => format!("contact-{user}"),
             Self::Reports => "reports".to_owned(),
+            Self::Login(session, _) => format!("login-{session}"),
         }
     }
 
@@ -175,6 +179,7 @@ impl NotificationSubject {
             Self::Invitation(room) => [&[4], room.0.as_slice()].concat(),
             Self::ContactRequest(user) => [&[5], user.as_str().as_bytes()].concat(),
             Self::Reports => vec![6],
+            Self::Login(session, _) => [&[7], session.0.as_slice()].concat(),
         }
     }
 
@@ -185,7 +190,16 @@ impl NotificationSubject {
             Self::Room(room) | Self::Thread(room, _) | Self::Reactions(room, _) | Self::Invitation(room) => {
                 Some(room)
             }
-            Self::ContactRequest(_) | Self::Reports => None,
+            Self::ContactRequest(_) | Self::Reports | Self::Login(..) => None,
+        }
+    }
+
+    /// The session and the device's name, if it is about a login.
+    #[must_use]
+    pub fn login(&self) -> Option<(SessionId, &str)> {
+        match self {
+            Self::Login(session, device) => Some((*session, device.as_str())),
+            _ => None,
         }
     }
 
@@ -194,7 +208,11 @@ impl NotificationSubject {
     pub fn root(&self) -> Option<u64> {
         match self {
             Self::Thread(_, seq) | Self::Reactions(_, seq) => Some(*seq),
-            Self::Room(_) | Self::Invitation(_) | Self::ContactRequest(_) | Self::Reports => None,
+            Self::Room(_)
+            | Self::Invitation(_)
+            | Self::ContactRequest(_)
+            | Self::Reports
+            | Self::Login(..) => None,
         }
     }
 }
@@ -232,6 +250,9 @@ pub enum NotificationReason {
     /// A report to the staff. From format 7 on.
     #[serde(rename = "10")]
     Report,
+    /// A login on another device. From format 12 on.
+    #[serde(rename = "11")]
+    Login,
 }
 
 /// What concerned a user, oldest first; bounded. An entry that grows moves to the end.
@@ -247,10 +268,10 @@ pub struct InboxRow {
 impl Row for InboxRow {}
 
 impl InboxRow {
-    /// How many entries are unread.
+    /// How many entries are unread, without logins.
     #[must_use]
     pub fn unread(&self) -> u32 {
-        let unread = self.entries.iter().filter(|entry| entry.unread == Switch::On).count();
+        let unread = self.entries.iter().filter(|entry| entry.counts_as_unread()).count();
         u32::try_from(unread).unwrap_or(u32::MAX)
     }
 
@@ -288,6 +309,14 @@ pub struct InboxEntry {
     pub at_ms: u64,
     /// Whether it is unread.
     pub unread: Switch,
+}
+
+impl InboxEntry {
+    /// Whether it adds to the user's badge. A login does not: clients that do not list logins could never clear it.
+    #[must_use]
+    pub fn counts_as_unread(&self) -> bool {
+        self.unread == Switch::On && self.subject.login().is_none()
+    }
 }
 
 /// A notification that waits to be sent to the user's devices. The key begins with the time when it is due.

@@ -179,6 +179,7 @@ impl AuditRow {
             | AuditAction::AccountDeleted { user }
             | AuditAction::SessionEnded { user }
             | AuditAction::PasswordRenewed { user }
+            | AuditAction::ResetLinkMade { user }
             | AuditAction::Readmitted { user } => Some(user),
             AuditAction::Room { user, .. } | AuditAction::Server { user, .. } => user.as_ref(),
             AuditAction::Report { .. }
@@ -270,6 +271,12 @@ pub enum AuditAction {
     #[serde(rename = "95")]
     Readmitted {
         /// The deleted account.
+        user: UserId,
+    },
+    /// Made a reset link for somebody else. From format 12 on.
+    #[serde(rename = "140")]
+    ResetLinkMade {
+        /// The user.
         user: UserId,
     },
     /// Acted with a server key, or made or ended one. From format 11 on.
