@@ -23,7 +23,9 @@ pub(crate) fn grows_data(op: &Op) -> bool {
             | RoomOp::Moderation(ModerationOp::SetPicture(_))
             | RoomOp::Webhook(WebhookOp::Post { .. })
             | RoomOp::Import(_)
-            | RoomOp::Newcomer(NewcomerOp::TakeUse(_) | NewcomerOp::BringIn { .. }) => true,
+            | RoomOp::Newcomer(
+                NewcomerOp::TakeUse(_) | NewcomerOp::BringIn { .. } | NewcomerOp::BringInQuietly { .. },
+            ) => true,
             _ => false,
         },
         Op::User { op, .. } => matches!(

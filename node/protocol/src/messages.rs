@@ -61,6 +61,8 @@ pub struct Send {
     /// message answers may.
     #[schema(value_type = Option<Vec<String>>)]
     pub stop_by: Option<Vec<UserId>>,
+    /// Whether what is unread for the sender stays unread. Without it, a message marks its room or thread as read.
+    pub keep_unread: Option<bool>,
 }
 
 impl Send {

@@ -226,7 +226,7 @@ macro_rules! for_each_operation {
                 /// the caller; `too_large` if a user has too many rooms or pending invitations.
                 CreateRoom "create_room" [POST "/v1/rooms" 201] (CreateRoom => Room)
                     (Session, Rooms, Requests, Small, Shown, Service::create_room);
-                /// Lists the caller's rooms: pinned rooms first, then the others by their latest activity.
+                /// Lists the caller's rooms: pinned rooms first, then the others by their newest message.
                 ///
                 /// The room that was pinned last comes first. Later pages keep the order that the rooms had when the
                 /// first page was requested, so no room is repeated or missed. To see rooms that were added since,

@@ -246,6 +246,10 @@ pub struct Receipt {
     pub read_seq: u64,
     /// Everything up to this seq has reached a device.
     pub received_seq: u64,
+    /// The room's newest seq when the member had joined. For messages up to it, the member is neither a reader nor
+    /// missing. Absent while the member's shard is unavailable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<u64>,
 }
 
 /// The receipts of a room's members.

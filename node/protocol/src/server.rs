@@ -255,6 +255,7 @@ impl ServerSend {
                 buttons,
                 live,
                 stop_by,
+                keep_unread: None,
             },
         )
     }

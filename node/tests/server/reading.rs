@@ -160,7 +160,10 @@ async fn only_what_is_unread_now_and_may_be_seen_counts() {
     hears(&mut phone, &room, mark).await;
     assert_eq!(numbers(&in_room(&mut jun, &room, "mark_unread", json!({ "seq": last })).await), [3, 3, 1]);
     let receipts = in_room(&mut minji, &room, "receipts", json!({})).await;
-    assert_eq!(receipts["receipts"][0], json!({ "user": "jun", "read_seq": last, "received_seq": last }));
+    assert_eq!(
+        receipts["receipts"][0],
+        json!({ "user": "jun", "read_seq": last, "received_seq": last, "since": 2 })
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -192,4 +195,55 @@ async fn behind_more_than_a_thousand_events_only_mentions_and_threads_are_exact(
     assert_eq!(counted(&mut jun, &room).await, [1_000, 1, 1], "1,000 events are behind the marker");
     say(&mut minji, &room, "one-more", naming_jun(None)).await;
     assert_eq!(counted(&mut jun, &room).await, [1_002, 2, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_send_with_keep_unread_reads_nothing_and_is_not_unread_itself() {
+    let node = TestNode::start().await;
+    let Talk { mut minji, mut jun, room, .. } = talk(&node).await;
+    let root = say(&mut minji, &room, "first", json!({})).await;
+    say(&mut minji, &room, "second", naming_jun(None)).await;
+    say(&mut minji, &room, "reply", naming_jun(Some(root))).await;
+    let kept = say(&mut jun, &room, "kept", json!({ "keep_unread": true })).await;
+    assert_eq!(counted(&mut jun, &room).await, [3, 2, 1]);
+    assert_eq!(in_room(&mut jun, &room, "room", json!({})).await["last"]["keep_unread"], true);
+    assert_eq!(say(&mut jun, &room, "kept", json!({})).await, kept, "a retry is the same message");
+    say(&mut jun, &room, "kept too", json!({ "keep_unread": true, "thread": root })).await;
+    assert_eq!(counted(&mut jun, &room).await, [3, 2, 1]);
+    say(&mut jun, &room, "plain", json!({ "keep_unread": false })).await;
+    assert_eq!(counted(&mut jun, &room).await, [1, 1, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_says_since_when_its_member_belongs() {
+    let node = TestNode::start().await;
+    let Talk { mut minji, room, .. } = talk(&node).await;
+    let seq = say(&mut minji, &room, "before", json!({})).await;
+    in_room(&mut node.newcomer("ed").await, &room, "join", json!({})).await;
+    let receipts = in_room(&mut minji, &room, "receipts", json!({})).await;
+    let since = receipts["receipts"].as_array().unwrap().iter().map(|receipt| receipt["since"].as_u64());
+    assert_eq!(since.collect::<Vec<_>>(), [seq + 1, 2, 1, 3].map(Some), "of ed, jun, minji and sora");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_message_moves_a_room_up_the_list() {
+    let node = TestNode::start().await;
+    let mut minji = node.newcomer("minji").await;
+    let (old, new) = (minji.create_room("group", &[]).await, minji.create_room("group", &[]).await);
+    let sent = minji.send(&old, "old", "old").await;
+    let mut number = 0;
+    ask_until("a message of a later millisecond", LIMIT, async || {
+        number += 1;
+        minji.send(&new, &format!("c{number}"), "new").await["at_ms"].as_u64() > sent["at_ms"].as_u64()
+    })
+    .await;
+    ask_until("both rooms in the list", LIMIT, async || {
+        minji.ask("rooms", json!({})).await["rooms"][1].is_object()
+    })
+    .await;
+    for (operation, mut fields) in [("edit", json!({ "text": "edited" })), ("delete", json!({}))] {
+        fields["seq"] = sent["seq"].clone();
+        in_room(&mut minji, &old, operation, fields).await;
+        assert_eq!(minji.ask("rooms", json!({})).await["rooms"][0]["room"], json!(new), "{operation}");
+    }
 }

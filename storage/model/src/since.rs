@@ -98,6 +98,12 @@ features! {
         ClosedDirectRooms,
         /// A live message is unread from its end on, can fail, and names who may stop it.
         LiveEnds,
+        /// A send can leave unread what is unread.
+        KeptUnread,
+        /// People come into a default room without an event.
+        QuietEntries,
+        /// A search that finds nothing is repeated in other forms.
+        RepeatedSearches,
         /// Edits change buttons and custom data, and a button can work once.
         ChangingButtons,
         /// Each owner of bots has a share of the account-wide webhooks.

@@ -70,13 +70,16 @@ test('read receipts only grow and exclude the user', () => {
       receipts: [
         { user: 'haru', read_seq: 5, received_seq: 5 },
         { user: 'jun', read_seq: 1, received_seq: 1 },
+        { user: 'late', read_seq: 6, received_seq: 6, since: 6 },
       ],
     },
     receipt('haru', 3, 4),
     receipt('jun', 1, 6),
     receipt('minji', 9, 9),
+    receipt('late', 7, 7),
   );
   assert.deepEqual(receiptsAt(state, 'R', 5), { read: ['haru'], received: ['jun'] });
+  assert.deepEqual(receiptsAt(state, 'R', 7), { read: ['late'], received: [] });
 });
 
 test('an invitation is listed until any device answers it', () => {

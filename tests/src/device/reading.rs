@@ -118,7 +118,13 @@ impl Reading {
     }
 
     async fn receipts(&self, room: &str) -> Result<Vec<Value>, ClientError> {
-        Ok(rows(&self.get(&format!("/v1/rooms/{room}/receipts"), &Value::Null).await?, "receipts"))
+        let mut receipts =
+            rows(&self.get(&format!("/v1/rooms/{room}/receipts"), &Value::Null).await?, "receipts");
+        // The model has only what the push `receipt` keeps true.
+        for receipt in receipts.iter_mut().filter_map(Value::as_object_mut) {
+            receipt.remove("since");
+        }
+        Ok(receipts)
     }
 
     /// The seqs of the replies on a message.

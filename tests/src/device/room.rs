@@ -21,7 +21,6 @@ pub(super) struct ShownRoom {
     markers: ShownMarkers,
     /// Everything up to here was heard, or read when the device entered.
     heard_seq: u64,
-    last_event_ms: u64,
 }
 
 /// All that is read of a room on entering it.
@@ -45,16 +44,7 @@ impl ShownRoom {
         let heard_seq = number(&head, "last_seq");
         let (members, messages, pins) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         let markers = ShownMarkers::told(&head["my"]);
-        Self {
-            head,
-            members,
-            messages,
-            pins,
-            markers,
-            receipts: BTreeMap::new(),
-            heard_seq,
-            last_event_ms: 0,
-        }
+        Self { head, members, messages, pins, markers, receipts: BTreeMap::new(), heard_seq }
     }
 
     /// A room that was read on entering it.
@@ -64,7 +54,6 @@ impl ShownRoom {
         for event in events {
             // The log was read first: what is behind its end is pushed, and may be in the rest already.
             room.heard_seq = number(&event, "seq");
-            room.last_event_ms = number(&event, "at_ms");
             // What a page shows of a message is as of the page: its older events are in it.
             if text(&event, "kind") == "message" {
                 room.messages.insert(number(&event, "seq"), event);
@@ -85,10 +74,11 @@ impl ShownRoom {
         self.head["my"]["state"] == "joined"
     }
 
-    /// Pinned rooms first, then those in which something happened last.
+    /// Pinned rooms first, then those with the newest message.
     pub(super) fn place_in_list(&self) -> (bool, u64, String) {
         let is_pinned = self.head["my"]["pinned"] == true;
-        (is_pinned, self.last_event_ms, text(&self.head, "room").to_owned())
+        let newest_ms = self.messages.values().next_back().map_or(0, |message| number(message, "at_ms"));
+        (is_pinned, newest_ms.max(number(&self.head, "created_ms")), text(&self.head, "room").to_owned())
     }
 
     /// Who is inside.
@@ -130,7 +120,6 @@ impl ShownRoom {
         // Pushes begin behind the join, not behind the invitation, and may come before `room_added` tells of the join.
         assert!(seq == self.heard_seq + 1 || !self.is_joined(), "a hole behind {}: {event}", self.heard_seq);
         self.heard_seq = seq;
-        self.last_event_ms = number(event, "at_ms");
         self.head["last_seq"] = json!(seq);
         let (user, target) = (text(event, "user"), text(event, "target"));
         match text(event, "kind") {

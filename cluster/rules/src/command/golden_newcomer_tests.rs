@@ -15,4 +15,5 @@ fn commands_for_newcomers_keep_their_bytes() {
     run(NewcomerOp::TakeUse(secret), &format!("81a132{five}"));
     run(NewcomerOp::ReturnUse(LinkId([5; 16])), &format!("81a133{five}"));
     run(NewcomerOp::BringIn { by: user() }, "81a13491a56d696e6a69");
+    run(NewcomerOp::BringInQuietly { by: user() }, "81a13591a56d696e6a69");
 }

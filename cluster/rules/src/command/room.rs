@@ -196,6 +196,12 @@ pub enum NewcomerOp {
         /// The admin who marked the room.
         by: UserId,
     },
+    /// The same without an event in the room's log. From format 12 on.
+    #[serde(rename = "5")]
+    BringInQuietly {
+        /// The admin who marked the room.
+        by: UserId,
+    },
 }
 
 /// The ways into a room.

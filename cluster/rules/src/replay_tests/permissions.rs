@@ -255,7 +255,10 @@ impl<'a> Before<'a> {
         };
         let way = match op {
             Op::Room { op: RoomOp::JoinByLink(secret), .. } => by_link(secret),
-            Op::Room { op: RoomOp::Newcomer(NewcomerOp::BringIn { by }), .. } => {
+            Op::Room {
+                op: RoomOp::Newcomer(NewcomerOp::BringIn { by } | NewcomerOp::BringInQuietly { by }),
+                ..
+            } => {
                 let marker = self.member(by).filter(|marker| marker.state == MemberState::Joined);
                 let invites = self.room_row.as_ref().map(|room_row| room_row.rights.least(Right::Invite));
                 let is_first = !self.base.0.contains_key(&table::BROUGHT_IN.row_key((&self.room, user)));

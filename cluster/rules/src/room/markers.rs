@@ -85,7 +85,8 @@ pub(super) fn sent(
 ) -> Result<(), CommandStop> {
     let seq = context.room_row.last_seq;
     if let Some(thread) = extra.thread {
-        follow(me, thread.root, seq);
+        let before = me.markers.of_thread(thread.root).map_or(me.read_seq, |marker| marker.read_seq);
+        follow(me, thread.root, if extra.keeps_unread { before } else { seq });
     }
     // With nothing to pass over, the marker moves in any case: so the counters stay exact.
     if extra.reads_room() || !had_unread {
@@ -94,7 +95,8 @@ pub(super) fn sent(
         me.markers.inexact_through = seq;
     }
     let Some(root) = extra.thread.map(|thread| thread.root) else { return Ok(()) };
-    announce(scope, context, (context.user, me), Some(MarkerMove::Thread { root, seq }));
+    let moved = (!extra.keeps_unread).then_some(MarkerMove::Thread { root, seq });
+    announce(scope, context, (context.user, me), moved);
     add_followers_of_reply(scope, context, extra)
 }
 

@@ -25,12 +25,34 @@ pub(super) fn join(
     enter(scope, context)
 }
 
+/// Whether the room's log shows that somebody has come.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Arrival {
+    Logged,
+    /// Only if an event must end the user's invitation, or follow the user's departure.
+    Quiet,
+}
+
 /// Adds the user as a member, however they were admitted. Refuses if the room is archived or full.
 pub(super) fn enter(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
 ) -> Result<(), CommandStop> {
+    arrive(scope, context, Arrival::Logged)
+}
+
+/// The same, with or without an event.
+pub(super) fn arrive(
+    scope: &mut CommandScope<'_, '_>,
+    context: &mut MemberContext<'_>,
+    arrival: Arrival,
+) -> Result<(), CommandStop> {
     context.live()?;
+    // The user's shard orders the changes of a membership by their seqs, so no two may have the same.
+    let is_quiet = arrival == Arrival::Quiet && context.me.is_none() && {
+        let newest = scope.rows.load(table::ROOM_LOG, (context.room, context.room_row.last_seq))?;
+        newest.is_some_and(|newest| newest.removed_user() != Some(context.user))
+    };
     let invited = context.me.take();
     if invited.is_some() {
         context.room_row.invited = context.room_row.invited.saturating_sub(1);
@@ -48,7 +70,12 @@ pub(super) fn enter(
         && !server::row_of(scope, context)?.is_ownerless;
     let first = if is_first { Role::Owner } else { Role::Member };
     context.room_row.joined += 1;
-    let seq = scope.log(context.room, &mut context.room_row, context.user, EventBody::Joined)?;
+    let seq = if is_quiet {
+        scope.rows.save(table::ROOM, context.room, &context.room_row)?;
+        context.room_row.last_seq
+    } else {
+        scope.log(context.room, &mut context.room_row, context.user, EventBody::Joined)?
+    };
     // Earlier messages do not count as unread for a new member.
     let mut row = MemberRow::new(MemberState::Joined, first, seq, context.room_row.messages);
     row.read_messages_in_threads = context.room_row.messages_in_threads;

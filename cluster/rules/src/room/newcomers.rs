@@ -11,6 +11,7 @@ use madang_model::row::{
 
 use super::links::{self, admits, link_id};
 use super::member_rows::check_places;
+use super::membership::Arrival;
 use super::rights::{RoomAction, allows};
 use super::{MemberContext, membership};
 use crate::audit;
@@ -39,7 +40,8 @@ pub(super) fn decide(
         }
         NewcomerOp::TakeUse(secret) => take_use(scope, &context, secret),
         NewcomerOp::ReturnUse(link) => Ok(return_use(scope, &context, *link)?),
-        NewcomerOp::BringIn { by } => bring_in(scope, &mut context, by),
+        NewcomerOp::BringIn { by } => bring_in(scope, &mut context, by, Arrival::Logged),
+        NewcomerOp::BringInQuietly { by } => bring_in(scope, &mut context, by, Arrival::Quiet),
     }
 }
 
@@ -118,6 +120,7 @@ fn bring_in(
     scope: &mut CommandScope<'_, '_>,
     context: &mut MemberContext<'_>,
     by: &UserId,
+    arrival: Arrival,
 ) -> Result<(), CommandStop> {
     if !may_bring_in(&context.room_row, context.other(scope, by)?.as_ref()) {
         return Err(Refusal::Forbidden.into());
@@ -128,7 +131,7 @@ fn bring_in(
     }
     if !context.is_inside() {
         context.not_banned()?;
-        membership::enter(scope, context)?;
+        membership::arrive(scope, context, arrival)?;
     }
     scope.rows.mark(table::BROUGHT_IN, key);
     Ok(())

@@ -100,3 +100,19 @@ fn who_was_refused_is_brought_in_when_the_cause_has_ended() {
     yard.ok("new", bring_in("owner"));
     assert_eq!(yard.role("new"), Some(Role::Member));
 }
+
+#[test]
+fn who_is_brought_in_quietly_has_no_event_unless_the_seq_is_taken() {
+    let quietly = || RoomOp::Newcomer(NewcomerOp::BringInQuietly { by: user("owner") });
+    let mut yard = TestRoom::of(RoomKind::Open, &[]);
+    yard.ok("owner", RoomOp::Invite(user("invited")));
+    yard.ok("gone", RoomOp::Join);
+    yard.ok("gone", RoomOp::Leave);
+    for (who, events) in [("new", 0), ("gone", 1), ("invited", 1), ("other", 0)] {
+        let before = yard.room_row();
+        yard.ok(who, quietly());
+        let after = yard.room_row();
+        assert_eq!((after.last_seq, after.joined), (before.last_seq + events, before.joined + 1), "{who}");
+        assert_eq!(yard.role(who), Some(Role::Member));
+    }
+}

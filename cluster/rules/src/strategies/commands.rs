@@ -65,13 +65,15 @@ fn extra() -> impl Strategy<Value = Extra> {
         prop::option::weighted(0.3, thread),
         mentions(),
         prop::option::weighted(0.1, from),
+        prop::bool::weighted(0.1),
     );
-    parts.prop_map(|(content, reply, thread, mentions, forward)| Extra {
+    parts.prop_map(|(content, reply, thread, mentions, forward, keeps_unread)| Extra {
         content,
         reply,
         thread,
         mentions,
         forward,
+        keeps_unread,
         ..Extra::default()
     })
 }

@@ -101,6 +101,7 @@ pub(super) fn op() -> impl Strategy<Value = RoomOp> {
         secret().prop_map(NewcomerOp::TakeUse),
         secret().prop_map(|secret| NewcomerOp::ReturnUse(link_id(&secret))),
         user().prop_map(|by| NewcomerOp::BringIn { by }),
+        user().prop_map(|by| NewcomerOp::BringInQuietly { by }),
     ];
     prop_oneof![
         3 => newcomer.prop_map(RoomOp::Newcomer).boxed(),

@@ -78,8 +78,8 @@ reads! {
         scope: of_room(room), many_rows: false,
         read: |local| local.load(table::SENT, (room, user, cid));
 
-    /// The existing ones of these rooms, in order, with the time of the newest event in milliseconds since
-    /// the epoch. Takes one query for all rooms.
+    /// The existing ones of these rooms, in order, with the time of the newest message, or else of the creation, in
+    /// milliseconds since the epoch. Takes one query for all rooms.
     pub fn activity(rooms: Vec<RoomId>) -> Vec<(RoomId, u64)>,
         wire: "7" Activity(rooms: Vec<RoomId>) => "7" Activity,
         scope: of_rooms(rooms), many_rows: rooms.len() > ROWS_AT_ONCE,
@@ -235,12 +235,31 @@ impl LocalReader {
     }
 }
 
-/// The existing ones of these rooms, with the time of the newest event.
+/// The existing ones of these rooms, with the time of the newest message, or else of the creation.
 pub(crate) fn activity(local: &LocalReader, rooms: &[RoomId]) -> Result<Vec<(RoomId, u64)>, ClusterError> {
     let heads = rooms.iter().zip(local.activity(rooms)?);
     let alive =
         heads.filter_map(|(room, head)| Some((room, head.filter(|head| head.life != RoomLife::Deleted)?)));
-    Ok(alive.map(|(room, head)| (*room, head.last_event_ms)).collect())
+    // Only a message that other events have followed is read.
+    let (followed, plain): (Vec<_>, Vec<_>) =
+        alive.enumerate().partition(|(_, (_, head))| (1..head.last_seq).contains(&head.last_message_seq));
+    let keys = followed.iter().map(|(_, (room, head))| (*room, head.last_message_seq));
+    let messages = local.load_all(table::ROOM_LOG, keys)?;
+    let mut times = Vec::with_capacity(followed.len() + plain.len());
+    for ((index, (room, head)), message) in followed.into_iter().zip(messages) {
+        // A wrong time is corrected in the room's row, but not in its log.
+        let at_ms = message.map_or(0, |message| message.at_ms.min(head.last_event_ms));
+        times.push((index, *room, at_ms.max(head.created_ms)));
+    }
+    for (index, (room, head)) in plain {
+        times.push((
+            index,
+            *room,
+            if head.last_message_seq == 0 { head.created_ms } else { head.last_event_ms },
+        ));
+    }
+    times.sort_unstable_by_key(|(index, ..)| *index);
+    Ok(times.into_iter().map(|(_, room, at_ms)| (room, at_ms)).collect())
 }
 
 /// Rows of a room about users whose ids begin with `prefix`, in order, after `after`.

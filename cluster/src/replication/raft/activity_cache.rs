@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use madang_model::id::RoomId;
 use madang_model::row::RoomActivity;
 
-/// The most rooms in each of the two generations, about 200 KB.
+/// The most rooms in each of the two generations, about 260 KB.
 pub(super) const ROOMS_MAX: usize = 3_500;
 
 /// The rooms of one group that were read last. When the younger generation is full, it replaces the older one.

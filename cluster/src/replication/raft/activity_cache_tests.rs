@@ -17,7 +17,7 @@ fn room(number: usize) -> RoomId {
 }
 
 fn at(last_seq: u64) -> RoomActivity {
-    RoomActivity { last_seq, last_event_ms: 0, life: RoomLife::default() }
+    RoomActivity { last_seq, last_message_seq: 0, created_ms: 0, last_event_ms: 0, life: RoomLife::default() }
 }
 
 proptest! {

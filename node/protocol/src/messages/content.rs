@@ -264,6 +264,10 @@ pub struct Message {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub stopped_by: Option<UserId>,
+    /// Present and true if it was sent with `keep_unread`: it has marked nothing as read for its sender.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub keep_unread: bool,
 }
 
 /// The webhook that posted a message.

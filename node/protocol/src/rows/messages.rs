@@ -35,6 +35,7 @@ impl Message {
             counts_at_end: _,
             stop_by,
             stopped_by,
+            keeps_unread,
         } = extra;
         let bot = automatic == Some(AutomaticAuthor::Bot);
         let imported = automatic == Some(AutomaticAuthor::Import);
@@ -72,6 +73,7 @@ impl Message {
             live_end_seq: (live_end_seq > 0).then_some(live_end_seq),
             stop_by,
             stopped_by,
+            keep_unread: keeps_unread,
         }
     }
 }

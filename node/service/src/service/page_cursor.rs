@@ -59,7 +59,7 @@ pub(super) fn cut<T, C: PageCursor>(
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RoomKey {
     pub(super) pinned_ms: u64,
-    pub(super) last_event_ms: u64,
+    pub(super) last_message_ms: u64,
     pub(super) room: RoomId,
 }
 
@@ -74,15 +74,19 @@ pub(super) struct RoomsCursor {
 
 impl PageCursor for RoomsCursor {
     fn write(&self) -> Vec<u8> {
-        let RoomKey { pinned_ms, last_event_ms, room } = &self.behind;
-        let mut bytes = [pinned_ms.to_be_bytes().as_slice(), &last_event_ms.to_be_bytes(), &room.0].concat();
+        let RoomKey { pinned_ms, last_message_ms, room } = &self.behind;
+        let mut bytes =
+            [pinned_ms.to_be_bytes().as_slice(), &last_message_ms.to_be_bytes(), &room.0].concat();
         bytes.extend(self.as_of_ms.iter().flat_map(|as_of_ms| as_of_ms.to_be_bytes()));
         bytes
     }
 
     fn read(bytes: &mut &[u8]) -> Option<Self> {
-        let behind =
-            RoomKey { pinned_ms: number(bytes)?, last_event_ms: number(bytes)?, room: RoomId(take(bytes)?) };
+        let behind = RoomKey {
+            pinned_ms: number(bytes)?,
+            last_message_ms: number(bytes)?,
+            room: RoomId(take(bytes)?),
+        };
         Some(Self { behind, as_of_ms: number(bytes) })
     }
 }
@@ -299,20 +303,20 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_cursor_comes_back_from_its_text(last_event_ms: u64, shard: u16, room: [u8; 16]) {
+        fn a_cursor_comes_back_from_its_text(last_message_ms: u64, shard: u16, room: [u8; 16]) {
             let (room, minji) = (RoomId(room), UserId::parse("minji").unwrap());
-            let behind = RoomKey { pinned_ms: last_event_ms / 7, last_event_ms, room };
-            for as_of_ms in [None, Some(last_event_ms / 5)] {
+            let behind = RoomKey { pinned_ms: last_message_ms / 7, last_message_ms, room };
+            for as_of_ms in [None, Some(last_message_ms / 5)] {
                 comes_back(RoomsCursor { behind, as_of_ms });
             }
             comes_back(("마당".to_owned(), room));
-            comes_back(AuditCursor { at_ms: last_event_ms, shard, number: last_event_ms / 3 });
+            comes_back(AuditCursor { at_ms: last_message_ms, shard, number: last_message_ms / 3 });
             comes_back(SharedRoomsCursor { newest: room, before: RoomId([shard.to_be_bytes()[0]; 16]) });
-            let call = EverybodyMentionKey { at_ms: last_event_ms, room, seq: last_event_ms / 5 };
-            comes_back(MentionsCursor { number: Some(last_event_ms).filter(|n| *n > 0), call: Some(call) });
-            comes_back((last_event_ms, ReportId(room.0)));
+            let call = EverybodyMentionKey { at_ms: last_message_ms, room, seq: last_message_ms / 5 };
+            comes_back(MentionsCursor { number: Some(last_message_ms).filter(|n| *n > 0), call: Some(call) });
+            comes_back((last_message_ms, ReportId(room.0)));
             comes_back((Emoji::parse("👍").unwrap(), minji.clone()));
-            comes_back((last_event_ms, last_event_ms / 7));
+            comes_back((last_message_ms, last_message_ms / 7));
             let name = ("민지 kim".to_owned(), minji.clone());
             comes_back(name.clone());
             for by in [FoundBy::Id(minji), FoundBy::Name(name)] {
@@ -340,7 +344,7 @@ mod tests {
 
     #[test]
     fn a_cursor_without_a_moment_keeps_its_bytes() {
-        let behind = RoomKey { pinned_ms: 1, last_event_ms: 2, room: RoomId([3; 16]) };
+        let behind = RoomKey { pinned_ms: 1, last_message_ms: 2, room: RoomId([3; 16]) };
         let expected = "AAAAAAAAAAEAAAAAAAAAAgMDAwMDAwMDAwMDAwMDAwM";
         assert_eq!(text(&RoomsCursor { behind, as_of_ms: None }), expected);
     }

@@ -58,7 +58,7 @@ export const presence = {
     // A push may come after its member has left.
     if (known === undefined) return state;
     const mark = {
-      user,
+      ...known,
       read_seq: Math.max(known.read_seq, read_seq),
       received_seq: Math.max(known.received_seq, received_seq),
     };
@@ -97,9 +97,10 @@ export function ownStatus(state, now_ms) {
 export const typingIn = (state, room) =>
   [...(state.typing.get(room)?.keys() ?? [])].filter((user) => user !== state.me?.user);
 
-/** Other users who have read a message, and those who have only received it. */
+/** Other users who have read a message, and those who have only received it. Who came later is neither. */
 export function receiptsAt(state, room, seq) {
-  const others = [...(state.receipts.get(room) ?? [])].filter(([user]) => user !== state.me?.user);
+  const wasThere = ([user, { since = 0 }]) => user !== state.me?.user && since < seq;
+  const others = [...(state.receipts.get(room) ?? [])].filter(wasThere);
   const read = others.filter(([, mark]) => mark.read_seq >= seq).map(([user]) => user);
   const received = others.filter(([, mark]) => mark.read_seq < seq && mark.received_seq >= seq).map(([user]) => user);
   return { read, received };

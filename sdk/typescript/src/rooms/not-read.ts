@@ -20,9 +20,9 @@ export function countNotRead(
   for (const event of [...events].reverse()) {
     if (event.kind !== 'message' || (event.thread !== undefined && event.reply !== event.thread)) continue;
     // Who writes in the room has read what is before, but gets no receipt for it. A forward is sent from elsewhere,
-    // and so is what a server sends in a member's name.
+    // and so is what a server sends in a member's name. With `keep_unread` the sender says that not all is read.
     const known = readers.get(event.user);
-    if (known !== undefined && event.forward === undefined && !event.server)
+    if (known !== undefined && event.forward === undefined && !event.server && !event.keep_unread)
       readers.set(event.user, Math.max(known, event.seq));
     if (event.deleted || event.live === 'writing') continue;
     const newsAt = event.live_end_seq ?? event.seq;

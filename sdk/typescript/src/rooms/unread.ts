@@ -56,7 +56,7 @@ function counted(event: MessageEvent): Counted {
     ...(reply !== undefined && { reply }),
     ...(mentions !== undefined && { mentions }),
     ...(live !== undefined && { live }),
-    readsRoom: !isOnlyInThread(event) && event.forward === undefined && !event.server,
+    readsRoom: !isOnlyInThread(event) && event.forward === undefined && !event.server && !event.keep_unread,
   };
 }
 

@@ -53,6 +53,9 @@ pub struct Extra {
     /// Who has stopped it, assigned by the room.
     #[serde(default)]
     pub stopped_by: Option<UserId>,
+    /// Whether sending it has marked nothing as read for its sender.
+    #[serde(default)]
+    pub keeps_unread: bool,
 }
 
 serialize_row! { Extra {
@@ -66,6 +69,7 @@ serialize_row! { Extra {
     counts_at_end if *counts_at_end,
     stop_by if stop_by.is_some(),
     stopped_by if stopped_by.is_some(),
+    keeps_unread if *keeps_unread,
 } }
 
 /// What wrote a message that no person wrote.
@@ -116,7 +120,7 @@ impl Extra {
 
     /// Whether its sender had the room in sight, and so has read it.
     pub fn reads_room(&self) -> bool {
-        self.forward.is_none() && !self.is_only_in_thread()
+        self.forward.is_none() && !self.keeps_unread && !self.is_only_in_thread()
     }
 
     /// Approximate size in bytes.

@@ -73,6 +73,10 @@ fn ends_of_live_messages_and_changing_buttons_keep_their_bytes() {
         message(Extra { stop_by: Some(Vec::new()), stopped_by: jun(), ..failed }),
         "9501a75f736572766572020381a13193a163a1789ea131c0c09290a131c0c0c090c0a13505c390a36a756e",
     );
+    check(
+        message(Extra { keeps_unread: true, ..Extra::default() }),
+        "9501a75f736572766572020381a13193a163a1789fa131c0c09290a131c0c0c090c0c000c2c0c0c3",
+    );
     let buttons = Some(vec![Button { id: "a".into(), label: "A".into(), style: None, once: true }]);
     let details =
         Some(super::EditDetails { is_without_text: true, buttons, custom: custom(), stopped_by: jun() });

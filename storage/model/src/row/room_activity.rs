@@ -14,6 +14,10 @@ use crate::error::StorageError;
 pub struct RoomActivity {
     /// Seq of the newest event; 0 only before the first one.
     pub last_seq: u64,
+    /// Seq of the newest message, 0 if none.
+    pub last_message_seq: u64,
+    /// When it was created, milliseconds since the epoch.
+    pub created_ms: u64,
     /// When the newest event happened, milliseconds since the epoch.
     pub last_event_ms: u64,
     /// Live, archived or deleted.
@@ -45,16 +49,18 @@ impl<'de> Visitor<'de> for FieldsOfRow {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut fields: A) -> Result<RoomActivity, A::Error> {
-        // Kind, title, topic and time of creation.
-        skip(&mut fields, 4)?;
+        // Kind, title and topic.
+        skip(&mut fields, 3)?;
+        let created_ms = fields.next_element()?.ok_or_else(|| A::Error::missing_field("created_ms"))?;
         let last_seq = fields.next_element()?.ok_or_else(|| A::Error::missing_field("last_seq"))?;
-        skip(&mut fields, 1)?;
+        let last_message_seq =
+            fields.next_element()?.ok_or_else(|| A::Error::missing_field("last_message_seq"))?;
         let last_event_ms = fields.next_element()?.ok_or_else(|| A::Error::missing_field("last_event_ms"))?;
         // The numbers of messages and people, the two of a direct room, and calls to everybody.
         skip(&mut fields, 5)?;
         let life = fields.next_element()?.unwrap_or_default();
         while fields.next_element::<IgnoredAny>()?.is_some() {}
-        Ok(RoomActivity { last_seq, last_event_ms, life })
+        Ok(RoomActivity { last_seq, last_message_seq, created_ms, last_event_ms, life })
     }
 }
 
@@ -86,8 +92,13 @@ mod tests {
             ..plain.clone()
         };
         for row in [plain, used] {
-            let activity =
-                RoomActivity { last_seq: row.last_seq, last_event_ms: row.last_event_ms, life: row.life };
+            let activity = RoomActivity {
+                last_seq: row.last_seq,
+                last_message_seq: row.last_message_seq,
+                created_ms: row.created_ms,
+                last_event_ms: row.last_event_ms,
+                life: row.life,
+            };
             assert_eq!(RoomActivity::decode(&row.encode().unwrap()), Ok(activity));
         }
     }
@@ -96,7 +107,13 @@ mod tests {
     fn rows_of_the_first_release_are_read_and_broken_ones_refused() {
         let fields = (0_u8, "", "", 7_u64, 12_u64, 11_u64, 13_u64, 5_u64, 2_u64, 0_u64, Option::<u8>::None);
         let row = rmp_serde::to_vec(&fields).unwrap();
-        let activity = RoomActivity { last_seq: 12, last_event_ms: 13, life: RoomLife::Live };
+        let activity = RoomActivity {
+            last_seq: 12,
+            last_message_seq: 11,
+            created_ms: 7,
+            last_event_ms: 13,
+            life: RoomLife::Live,
+        };
         assert_eq!(RoomActivity::decode(&row), Ok(activity));
         let broken = RoomActivity::decode(&rmp_serde::to_vec(&(0_u8, "")).unwrap());
         assert!(matches!(broken, Err(StorageError::Corrupt { .. })), "{broken:?}");

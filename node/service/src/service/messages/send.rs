@@ -47,6 +47,7 @@ impl From<json::Send> for NewMessage {
             buttons,
             live: _,
             stop_by,
+            keep_unread,
         } = request;
         let extra = Extra {
             content: content.map_or(Content::Text, |content| (*content).into()),
@@ -57,6 +58,7 @@ impl From<json::Send> for NewMessage {
             buttons: buttons.into_iter().flatten().map(Into::into).collect(),
             live,
             stop_by,
+            keeps_unread: keep_unread == Some(true),
             ..Extra::default()
         };
         Self { cid, text, extra, after }
@@ -160,7 +162,9 @@ impl Service {
     }
 
     fn send_op(&self, message: NewMessage) -> RoomOp {
-        let NewMessage { cid, text, extra, after } = message;
+        let NewMessage { cid, text, mut extra, after } = message;
+        // During an upgrade the message matters more than the markers.
+        extra.keeps_unread = extra.keeps_unread && self.0.cluster.supports(Since::KeptUnread);
         let stands_in = if extra.live.is_some() && self.0.cluster.supports(Since::LiveEnds) {
             StandsIn::ByContentAtEnd
         } else if (extra.thread.is_some() || !extra.reads_room())

@@ -135,7 +135,12 @@ impl Service {
             return Ok(false);
         }
         self.check_limits(&readers, user, &room, MemberState::Joined).await?;
-        self.change_room(room, user, RoomOp::Newcomer(NewcomerOp::BringIn { by: mark.by.clone() })).await?;
+        let by = mark.by.clone();
+        let op = match self.0.cluster.supports(Since::QuietEntries) {
+            true => NewcomerOp::BringInQuietly { by },
+            false => NewcomerOp::BringIn { by },
+        };
+        self.change_room(room, user, RoomOp::Newcomer(op)).await?;
         let member = self.readers().of_room(&room).await?.member(&room, user).await?;
         Ok(member.is_none_or(|row| row.state != MemberState::Joined))
     }

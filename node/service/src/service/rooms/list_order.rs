@@ -13,7 +13,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
+use madang_cluster::ShardReader;
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::EventRow;
+use madang_rules::event::RoomEvent;
 use moka::policy::EvictionPolicy;
 use moka::sync::Cache;
 use tokio::task::coop;
@@ -22,7 +25,7 @@ use crate::service::ServiceError;
 use crate::service::page_cursor::RoomKey;
 use crate::service::readers::{Completeness, ShardReaders};
 
-/// Rooms with events since the first page that are put back to their earlier position at most. Any more come
+/// Rooms with messages since the first page that are put back to their earlier position at most. Any more come
 /// at the end: they may appear twice, but none is missing.
 const PUT_BACK_MAX: usize = 128;
 
@@ -135,7 +138,7 @@ impl RoomOrders {
         as_of_ms: Option<u64>,
     ) -> Result<RoomOrder, ServiceError> {
         let mut keys = self.keys(readers, user).await?;
-        let newest_ms = keys.iter().map(|key| key.last_event_ms).max().unwrap_or_default();
+        let newest_ms = keys.iter().map(|key| key.last_message_ms).max().unwrap_or_default();
         if let Some(as_of_ms) = as_of_ms {
             keys = self.put_back(readers, keys, as_of_ms).await?;
         }
@@ -163,9 +166,9 @@ impl RoomOrders {
         });
         let looked: Vec<Option<Vec<(RoomId, u64)>>> =
             stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
-        let key = |(room, last_event_ms)| {
+        let key = |(room, last_message_ms)| {
             let pinned_ms = pinned.get(&room).copied().unwrap_or_default();
-            RoomKey { pinned_ms, last_event_ms, room }
+            RoomKey { pinned_ms, last_message_ms, room }
         };
         Ok(looked.into_iter().flatten().flatten().map(key).collect())
     }
@@ -178,14 +181,14 @@ impl RoomOrders {
         as_of_ms: u64,
     ) -> Result<Vec<RoomKey>, ServiceError> {
         let (moved, mut rest): (Vec<_>, Vec<_>) =
-            keys.into_iter().partition(|key| key.last_event_ms > as_of_ms);
+            keys.into_iter().partition(|key| key.last_message_ms > as_of_ms);
         let looks = moved.into_iter().enumerate().map(|(index, key)| async move {
-            let last_event_ms = if index < PUT_BACK_MAX {
-                self.last_event_until(readers, &key.room, as_of_ms).await?
+            let last_message_ms = if index < PUT_BACK_MAX {
+                self.last_message_until(readers, &key.room, as_of_ms).await?
             } else {
                 0
             };
-            Ok::<_, ServiceError>(RoomKey { last_event_ms, ..key })
+            Ok::<_, ServiceError>(RoomKey { last_message_ms, ..key })
         });
         let moved: Vec<RoomKey> = stream::iter(looks).buffered(READS_AT_ONCE).try_collect().await?;
         rest.extend(moved);
@@ -195,29 +198,52 @@ impl RoomOrders {
         Ok(rest)
     }
 
-    /// The time of a room's last event up to `as_of_ms`; 0: none. A binary search of the log, in which times
-    /// never decrease.
-    async fn last_event_until(
+    /// The time of a room's last message up to `as_of_ms`, or else of its creation.
+    async fn last_message_until(
         &self,
         readers: &ShardReaders,
         room: &RoomId,
         as_of_ms: u64,
     ) -> Result<u64, ServiceError> {
         let reader = readers.of_room(room).await?;
-        let room_row = reader.room(room).await?;
+        let Some(head) = reader.room(room).await? else { return Ok(0) };
         // Retention may have removed the beginning.
-        let (first, last) = room_row.map_or((0, 0), |row| (row.retention.expired.through, row.last_seq));
-        let (mut until, mut behind, mut at_ms) = (first, last + 1, 0);
+        let first = head.retention.expired.through;
+        let is_early = |row: &EventRow| row.at_ms <= as_of_ms;
+        let Some(mut last) = self.last_event(reader, room, (first, head.last_seq), is_early).await? else {
+            return Ok(0);
+        };
+        if !last.row.body.is_message() {
+            // The last message is the first event that counts as many messages.
+            let messages = last.row.messages;
+            let has_fewer = |row: &EventRow| row.messages < messages;
+            let before = self.last_event(reader, room, (first, last.seq), has_fewer).await?;
+            let seq = before.map_or(first, |event| event.seq) + 1;
+            last = reader.event(room, seq).await?.unwrap_or(last);
+        }
+        let at_ms = if last.row.body.is_message() { last.row.at_ms } else { 0 };
+        Ok(at_ms.max(head.created_ms))
+    }
+
+    /// The last event behind `after` and up to `through` that fits, if none that fits follows one that does not.
+    async fn last_event(
+        &self,
+        reader: &ShardReader,
+        room: &RoomId,
+        (after, through): (u64, u64),
+        fits: impl Fn(&EventRow) -> bool,
+    ) -> Result<Option<Arc<RoomEvent>>, ServiceError> {
+        let (mut until, mut behind, mut found) = (after, through + 1, None);
         while behind - until > 1 {
             let middle = until + (behind - until) / 2;
             coop::consume_budget().await;
             self.count(1);
             match reader.event(room, middle).await? {
-                Some(event) if event.row.at_ms <= as_of_ms => (until, at_ms) = (middle, event.row.at_ms),
+                Some(event) if fits(&event.row) => (until, found) = (middle, Some(event)),
                 _ => behind = middle,
             }
         }
-        Ok(at_ms)
+        Ok(found)
     }
 
     fn count(&self, rows: usize) {

@@ -22,7 +22,7 @@ use crate::service::rooms::list_order::READS_AT_ONCE;
 use crate::service::{Service, ServiceError, json_size, page_cursor, responses};
 
 impl Service {
-    /// The caller's rooms: first the pinned ones, latest pin first, then the others, latest activity first.
+    /// The caller's rooms: first the pinned ones, latest pin first, then the others, newest message first.
     /// All pages show the order as of the first one.
     pub async fn rooms(&self, caller: &Caller, request: RoomsPage) -> Result<Rooms, ServiceError> {
         let limit = Operation::Rooms.page_items(request.limit);
