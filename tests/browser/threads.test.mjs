@@ -293,7 +293,7 @@ test('on a phone a thread covers its room, and the back button closes it', async
     await leave();
     await thread(phone).waitFor({ state: 'detached' });
     // The button closes the thread at once, and the browser takes the step back later.
-    await until('the step of the thread is left', () => phone.page.evaluate(() => !history.state?.thread));
+    await until('the step of the thread is left', () => phone.page.evaluate(() => !location.hash.includes('thread')));
     await phone.page.locator('.room-head h1').getByText(ROOM).waitFor();
   }
   await phone.page.goBack();

@@ -1,24 +1,64 @@
-// What the fragment of the page's address means: `#<room>`, `#<room>/<seq>`, `#inbox`, `#join/<code>`,
-// `#sign-up/<invitation>`, or how a login at a provider ended: `#openid`, `#openid/<problem>`.
+// @ts-check
+// What the fragment of the page's address means.
+// - A place: `#<room>` or `#<room>/thread/<seq>`, then `?panel=<name>`, `?people` or both. The list has no room.
+// - What leads to a place: `#<room>/<seq>`, `#inbox`, `#join/<code>`, `#sign-up/<invitation>`.
+// - How a login at a provider ended: `#openid`, `#openid/<problem>`.
+
+/**
+ * What is open. `thread` is the seq of its root. `people`: the members cover the room, as they do on a narrow screen.
+ * @typedef {{ room: string | null, thread: number | null, panel: string | null, people: boolean }} Place
+ */
+
+/**
+ * What the address does not name is null. `openid` is `ok` or the name of the problem.
+ * @typedef {Place & { seq: number | null, inbox: boolean, code: string | null, invitation: string | null,
+ *   openid: string | null }} Address
+ */
 
 const JOIN = 'join/';
 const SIGN_UP = 'sign-up/';
 const OPENID = /^openid(\/([a-z]+))?$/;
 
-/** Returns `{ room, seq, inbox, code, invitation, openid }`, with `openid` as `ok` or the name of the problem. What the address does not name is null. */
+/** @type {Place} */
+export const LIST = { room: null, thread: null, panel: null, people: false };
+
+const seqOf = (text = '') => (/^[1-9]\d{0,14}$/.test(text) ? Number(text) : null);
+
+/**
+ * @param {string} fragment
+ * @returns {Address}
+ */
 export function parseAddress(fragment) {
   const text = fragment.replace(/^#/, '');
-  const nothing = { room: null, seq: null, inbox: false, code: null, invitation: null, openid: null };
+  const nothing = { ...LIST, seq: null, inbox: false, code: null, invitation: null, openid: null };
   if (text.startsWith(JOIN)) return { ...nothing, code: text.slice(JOIN.length) };
   if (text.startsWith(SIGN_UP)) return { ...nothing, invitation: text.slice(SIGN_UP.length) };
   const openid = OPENID.exec(text);
   if (openid !== null) return { ...nothing, openid: openid[2] ?? 'ok' };
   if (text === 'inbox') return { ...nothing, inbox: true };
-  const [room, seq] = text.split('/');
-  return { ...nothing, room: room || null, seq: /^[1-9]\d*$/.test(seq ?? '') ? Number(seq) : null };
+  const [path = '', query] = text.split('?');
+  const [room, part, root] = path.split('/');
+  const options = new URLSearchParams(query);
+  const panel = options.get('panel')?.match(/^[a-z-]+$/)?.[0] ?? null;
+  if (!room) return { ...nothing, panel };
+  const thread = part === 'thread' ? seqOf(root) : null;
+  return { ...nothing, room, seq: seqOf(part), thread, panel, people: options.has('people') };
 }
 
-/** The address of what a notification is about. Invitations and requests wait in the inbox. */
+/**
+ * The fragment of a place, as `location.hash` has it.
+ * @param {Place} place
+ */
+export function fragmentOf({ room, thread, panel, people }) {
+  const query = [people && 'people', panel && `panel=${panel}`].filter(Boolean).join('&');
+  const text = `${room ?? ''}${thread === null ? '' : `/thread/${thread}`}${query && `?${query}`}`;
+  return text && `#${text}`;
+}
+
+/**
+ * The address of what a notification is about. Invitations and requests wait in the inbox.
+ * @param {{ reason: string, room?: string, seq?: number, thread?: number }} notification
+ */
 export function notificationAddress({ reason, room, seq, thread }) {
   if (!room || reason === 'invitation') return '#inbox';
   // The event of a reaction is not shown, but its message is.

@@ -13,11 +13,12 @@ const EMOJI = 'madang.emoji';
 const FOLDED_NOTICES = 'madang.foldedNotices';
 const TEAM = 'madang.team';
 const ROOM_LIST = 'madang.roomList';
+const PEOPLE = 'madang.people';
 const WEB_PREVIEWS = 'madang.webPreviews';
 /** Without the prefix: it must outlast what is forgotten without a session. */
 const LOGIN_RETRY = 'madang-login-retry';
 const ACCEPTED_LINK = 'madang-accepted-link';
-const UNSENT = { outbox: 'madang.outbox.', drafts: 'madang.writing.' };
+const UNSENT = { outbox: 'madang.outbox.', drafts: 'madang.writing.', requests: 'madang.requests.' };
 
 /** Wraps `localStorage` or `sessionStorage`. Both the access to it and each call may throw. */
 function openStorage(name) {
@@ -140,6 +141,12 @@ export const foldedNotices = {
   forget: () => browser.forget(FOLDED_NOTICES),
 };
 
+/** Whether the members stand beside a room on a wide screen. At first they do not. */
+export const peopleShown = {
+  read: () => browser.read(PEOPLE) === 'true',
+  write: (on) => browser.write(PEOPLE, String(on)),
+};
+
 /** Whether this browser shows previews of links. They are on by default. */
 export const webPreviewsShown = {
   read: () => browser.read(WEB_PREVIEWS) !== 'false',
@@ -156,8 +163,8 @@ export function notifies(what, on) {
 }
 
 /**
- * The lists of what a user has not sent yet: `outbox` and `drafts`. They belong to a tab and a user, so that a reload
- * loses nothing and two tabs do not send the same text twice.
+ * The lists of what a user has not sent yet: `outbox`, `drafts` and `requests`. They belong to a tab and a user, so that
+ * a reload loses nothing and two tabs do not send the same text twice.
  */
 export const unsentStore = (user, what) => ({
   read() {

@@ -8,8 +8,9 @@ import { applyLanguage, chooseLanguage, errorText, t } from './i18n/index.js';
 import { createLastState } from './last-state.js';
 import { createNotificationTarget } from './notification-target.js';
 import { createPageWorker } from './page-worker.js';
+import { createRouter } from './routing/router.js';
+import { showMessage } from './routing/show-message.js';
 import { unreadTotal } from './state/rooms.js';
-import { isOnlyInThread, messageAt } from './state/thread.js';
 import { createStore } from './store.js';
 import { createActivity } from './sync/activity.js';
 import { createAttention } from './sync/attention.js';
@@ -26,7 +27,9 @@ import { createSender } from './sync/sender.js';
 import { createSync } from './sync/sync.js';
 import { createThreadLoader } from './sync/thread-loader.js';
 import { createUploader } from './sync/uploader.js';
+import { withWaiting } from './sync/waiting.js';
 import { createWebPreviews } from './sync/web-previews.js';
+import { keepWriterNames } from './sync/writer-names.js';
 import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
 import { createUnsentFiles } from './unsent-files.js';
@@ -38,13 +41,9 @@ import { createNotes } from './views/notifications/note.js';
 import { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 import { closeDialogs } from './views/shared/dialog.js';
 import { keepPressedButtons } from './views/shared/pressed-buttons.js';
+import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
 import { shellView } from './views/shell.js';
-
-/** On screens this narrow a thread covers its room. */
-const NARROW_THREAD = matchMedia('(max-width: 1099px)');
-/** On wider screens a room stands beside the list. */
-const WIDE = matchMedia('(min-width: 721px)');
 
 const store = createStore();
 keepPressedButtons(store);
@@ -58,7 +57,10 @@ const client = createClient({
   },
 });
 const call = createCall(client);
-const userCall = createUserCall(client);
+const userCall = withWaiting(store, createUserCall(client), {
+  onWait: () => toast(t('action.waits')),
+  onError: (error) => toast(errorText(error)),
+});
 /** The address of the connected node. */
 const nodeUrl = () => `${client.url}/`;
 const files = createUnsentFiles((kept) => store.dispatch({ type: 'files_kept', kept }));
@@ -66,6 +68,7 @@ const unsent = createUnsentStorage(store, files, createUnsentBackup());
 const lastState = createLastState(store, () => ownToken !== null && token.read() === ownToken);
 keepHiddenRooms(store);
 keepNotice(store, call);
+keepWriterNames(store, call);
 const receivePart = keepLiveTexts(store, call);
 addEventListener('focus', keepSecretVotes(store, call));
 const worker = createPageWorker({ mayReload, onMessage: ({ address }) => target.follow(address) });
@@ -77,13 +80,22 @@ let joinCode = null;
 /** The code of the link whose card the user has answered by logging in. */
 let acceptedCode = null;
 
+const threads = createThreadLoader(store, call);
+const router = createRouter(store, {
+  loadRoom: (room) => app.sync.openRoom(room),
+  threads,
+  showMessage: (room, seq) => app.showMessage(room, seq),
+  onAddress: followLink,
+});
+
 const app = {
   store,
+  router,
   files,
   ownProfile: createOwnProfile(store, call, client),
   pictureOf,
   urlOf,
-  threads: createThreadLoader(store, call),
+  threads: { ...threads, open: router.openThread, close: router.closeThread },
   actions: createActions(store, userCall, toast),
   notifications: createNotifications(store, call, {
     registration: () => worker.registration,
@@ -94,8 +106,8 @@ const app = {
   call: userCall,
   request: (path, options) => client.request(path, options),
   reportTyping: (room, on) => store.state.rooms.get(room)?.features?.typing !== false && client.typing(room, on),
-  go,
-  showMessage,
+  go: (room) => router.go(room),
+  showMessage: (room, seq) => showMessage(app, () => view, room, seq),
   startSession,
   logOut,
   endSession,
@@ -113,7 +125,7 @@ const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 /** Whether somebody sees the open 'room' or 'thread' now. On narrow screens a thread or the members cover the room. */
 function sees(part) {
   if (!attention.isAttended() || document.querySelector('dialog[open], [aria-modal]') !== null) return false;
-  return part === 'thread' || !NARROW_THREAD.matches || (store.state.thread === null && !history.state?.people);
+  return part === 'thread' || THREE_COLUMNS.matches || (store.state.thread === null && !store.state.peopleShown);
 }
 
 /** Tells the server what is in sight. */
@@ -175,7 +187,8 @@ async function showLastState(value) {
   if (saved === null || ownToken !== value) return;
   store.dispatch({ type: 'state_restored', saved });
   unsent.restore(saved.me.user);
-  if (location.hash === '' && WIDE.matches && saved.rooms.has(saved.open)) await go(saved.open);
+  if (location.hash === '' && !PHONE.matches && saved.rooms.has(saved.open))
+    await router.go(saved.open, { unasked: true });
 }
 
 /** All tabs log out. The page does not wait for the server to end the session. */
@@ -199,7 +212,6 @@ function endSession(message) {
     emojiMemory.forget();
     foldedNotices.forget();
   }
-  history.replaceState(null, '', location.pathname);
   store.dispatch({ type: 'session_ended' });
   closeDialogs();
   clearToasts();
@@ -229,39 +241,14 @@ function connectionChanged(link) {
   openJoinLink();
 }
 
-/**
- * Opens a room, or the list if `room` is null. A room is one step in the browser's history, so that a phone's back
- * button leads to the list. Resolves when the room is loaded.
- */
-async function go(room) {
-  const open = store.state.open;
-  if (room === open) return;
-  if (room === null && history.state?.inner) {
-    history.back();
-    return;
-  }
-  const url = room === null ? location.pathname : `#${room}`;
-  // A panel on a phone has made the step already.
-  if (open === null && room !== null && !history.state?.result) history.pushState({ inner: true }, '', url);
-  else history.replaceState(history.state && { inner: true }, '', url);
-  await route();
-}
-
-async function route() {
-  if (!history.state?.thread) app.threads.close();
-  const { room, seq, inbox, code, invitation } = parseAddress(location.hash);
-  // An invitation stays in the address until it is used, so that a reload does not lose it.
-  if (code === null && invitation === null && (room === null || seq !== null))
-    history.replaceState(history.state, '', room === null ? location.pathname : `#${room}`);
+/** Follows an invite link or an invitation in the address. */
+function followLink({ code, invitation }) {
   if (code !== null) {
     joinCode = code;
     if (ownToken === null && view.code !== code) mount();
     openJoinLink();
   }
   if (invitation !== null) acceptInvitation(invitation);
-  if (inbox || seq !== null) target.follow(seq === null ? 'inbox' : `${room}/${seq}`);
-  store.dispatch({ type: 'room_opened', room });
-  if (room !== null && store.state.connection.state === 'online') await app.sync.openRoom(room);
 }
 
 /** Shows the sign-up form with the invitation, unless somebody is logged in. */
@@ -271,7 +258,7 @@ function acceptInvitation(invitation) {
     mount();
     return;
   }
-  history.replaceState(history.state, '', location.pathname);
+  router.forgetLink();
   toast(t('auth.loggedIn'));
 }
 
@@ -281,7 +268,7 @@ function openJoinLink() {
   const code = joinCode;
   joinCode = null;
   const done = () => {
-    if (parseAddress(location.hash).code === code) history.replaceState(history.state, '', location.pathname);
+    if (parseAddress(location.hash).code === code) router.forgetLink();
   };
   const ask = () => joinLinkDialog(app, code, done);
   if (code === acceptedCode) enterByLink(app, code, done).catch(ask);
@@ -293,32 +280,6 @@ function openJoinLink() {
 function showNewest(room) {
   store.dispatch({ type: 'newest_requested', room });
   if (store.state.timelines.get(room)?.through === 0) app.sync.openRoom(room);
-}
-
-/** Shows one message of a room, wherever it is in the log. */
-async function showMessage(room, seq) {
-  const known = room === store.state.open && messageAt(store.state, room, seq);
-  if (known && isOnlyInThread(known)) return void app.threads.open(room, known.thread, seq);
-  // The thread would cover the message.
-  if (store.state.thread?.room === room && NARROW_THREAD.matches) {
-    app.threads.close();
-    store.paint();
-  }
-  if (room === store.state.open && view?.reveal?.(seq)) return;
-  try {
-    await go(room);
-    if (store.state.open !== room) return;
-    app.sync.readMarks.cancelReadMark(room);
-    const loaded = store.state.timelines.get(room)?.events.some((event) => event.seq === seq);
-    const reply = loaded ? null : await app.sync.loadAround(room, seq);
-    if (reply !== null) return void app.threads.open(room, reply.thread, seq);
-    // The answers may come before the frame that shows this room's view.
-    store.paint();
-    view?.seek?.(seq);
-    store.paint();
-  } catch (error) {
-    toast(errorText(error));
-  }
 }
 
 function setLanguage(tag) {
@@ -339,18 +300,8 @@ function paint(state) {
   showTitle(unreadTotal(state));
 }
 
-/** A thread that covers its room is a step in the browser's history, so that a phone's back button closes it. */
-function trackThreadInHistory(input) {
-  if (input.type === 'thread_opened' && NARROW_THREAD.matches && !history.state?.thread)
-    history.pushState({ inner: true, thread: true }, '', location.href);
-  if (input.type === 'thread_closed' && history.state?.thread) history.back();
-}
-
 let sentOutbox = store.state.outbox;
 store.subscribe((state, input) => {
-  if (input.type === 'room_removed' && location.hash.slice(1) === input.room)
-    history.replaceState(history.state, '', location.pathname);
-  trackThreadInHistory(input);
   if (input.type === 'room_opened') focus.follow();
   if (state.outbox !== sentOutbox || input.type === 'connection_changed') {
     sentOutbox = state.outbox;
@@ -369,8 +320,6 @@ attention.listen(
   () => reportSight(true),
   () => reportSight(false),
 );
-addEventListener('popstate', route);
-addEventListener('hashchange', route);
 
 /** A reload loses sounds, recordings, files that are on their way, and what stands in dialogs and the log-in form. */
 function mayReload() {
@@ -402,7 +351,7 @@ if (storedToken === null) {
   void lastState.forget();
   mount();
 } else startSession(storedToken);
-void route();
+router.start();
 void target.followStored();
 void worker.start();
 void loadTeam();

@@ -10,6 +10,7 @@ import { live } from './state/live.js';
 import { notices } from './state/notice.js';
 import { outbox } from './state/outbox.js';
 import { people } from './state/people.js';
+import { place } from './state/place.js';
 import { polls } from './state/polls.js';
 import { presence } from './state/presence.js';
 import { withProfiles } from './state/profiles.js';
@@ -33,6 +34,12 @@ export const EMPTY = Object.freeze({
   savedAt_ms: null,
   /** The id of the open room, or null while the list is open. */
   open: null,
+  /** The open room, if the server has not let the user see it. */
+  refused: null,
+  /** The name of the open panel (routing/panels.js), or null. */
+  panel: null,
+  /** Whether the members of the open room are shown, unless a thread or a panel has their place. */
+  peopleShown: false,
   /** Room id → room, as in the protocol. `nextRooms` is the cursor of the next page, undefined before the first one. */
   rooms: new Map(),
   nextRooms: undefined,
@@ -104,6 +111,7 @@ const PARTS = [
   live,
   notices,
   rooms,
+  place,
   outbox,
   uploads,
   drafts,
@@ -121,7 +129,7 @@ const PARTS = [
 export function reduce(state, input) {
   switch (input.type) {
     case 'session_started':
-      return notices.room_opened({ ...EMPTY, connection: state.connection, open: state.open }, { room: state.open });
+      return reduce({ ...EMPTY, connection: state.connection }, { type: 'room_opened', room: state.open });
     case 'session_ended':
       return EMPTY;
     case 'connection_changed':

@@ -2,6 +2,7 @@
 
 import type { createActions } from './actions.js';
 import type en from './i18n/en.js';
+import type { createRouter } from './routing/router.js';
 import type {
   BaseClient,
   ClientLimits,
@@ -93,6 +94,9 @@ export interface State {
   connection: { state: 'connecting' | 'online' | 'waiting' | 'stopped'; untilMs?: number; code?: number };
   savedAt_ms: number | null;
   open: string | null;
+  refused: string | null;
+  panel: string | null;
+  peopleShown: boolean;
   rooms: ReadonlyMap<string, Room>;
   nextRooms: string | null | undefined;
   roomsStatus: 'current' | 'stale' | 'partial';
@@ -156,6 +160,7 @@ export interface View {
 /** What main.js gives to each view. */
 export interface App {
   store: Store;
+  router: ReturnType<typeof createRouter>;
   call: Call;
   request: BaseClient['request'];
   actions: ReturnType<typeof createActions>;

@@ -9,6 +9,8 @@ import { historyPastVotes } from './polls.js';
 import { createReadMarks } from './read-marks.js';
 import { createReceipts, RECEIPTS_MEMBERS_MAX } from './receipts.js';
 import { createSavedMarks } from './saved.js';
+import { loadUnreadPages } from './unread-pages.js';
+import { waitsForConnection } from './waiting.js';
 
 const ROOMS_PAGE = 100;
 const MEMBERS_PAGE = 200;
@@ -42,7 +44,8 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   };
 
   const onStale = () => rereads.rooms.schedule();
-  const readMarks = createReadMarks(store, call, { isOutdated: () => outdated, sees, onStale });
+  const markCall = (operation, fields) => (waitsForConnection(operation) ? userCall : call)(operation, fields);
+  const readMarks = createReadMarks(store, markCall, { isOutdated: () => outdated, sees, onStale });
   const requestName = createNameLoader(store, call);
   const savedMarks = createSavedMarks(store, call);
   const receipts = createReceipts(store, call, requestName);
@@ -155,6 +158,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     const answer = await (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next });
     store.dispatch({ type: 'rooms_loaded', first, before, ...answer });
     if (first || answer.stale) rereads.rooms.after(answer);
+    if (first) loadUnreadPages(store, call, () => loadRooms(false)).catch((error) => error.temporary && error.name !== 'offline' && onStale());
   }
 
   async function loadRoom(room) {
@@ -183,7 +187,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
       if (error.name === 'offline') return;
       if (error.temporary) retryLater(error, () => store.state.open === room && openRoom(room));
       else if (error.name === 'not_found' || !store.state.rooms.has(room))
-        store.dispatch({ type: 'room_removed', room });
+        store.dispatch({ type: 'room_removed', room, isRefused: true });
     }
   }
 
@@ -348,7 +352,11 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     },
     room_removed: ({ room }) => store.dispatch({ type: 'room_removed', room }),
     my_room: (body) => store.dispatch({ type: 'my_room_heard', ...body }),
-    read: (body) => readMarks.counter.marked(body.room, body),
+    read(body) {
+      readMarks.counter.marked(body.room, body);
+      // Another device has marked a room as unread that is on a later page of the list.
+      if (body.unread > 0 && !store.state.rooms.has(body.room)) loadMissedRoom(body.room);
+    },
     head(body) {
       store.dispatch({ type: 'head_heard', ...body });
       fillGapSoon(body.room);

@@ -2,6 +2,7 @@
 
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { buildPanel } from '../routing/panels.js';
 import { drawProgress } from './files/message-file.js';
 import { noRoomView } from './rooms/first-steps.js';
 import { roomView } from './rooms/room.js';
@@ -24,7 +25,11 @@ export function shellView(app) {
   const noRoom = noRoomView(app);
   let room = null;
   let shown;
-  const panels = hostPanels(el, () => draw(app.store.state));
+  const panels = hostPanels(el, {
+    router: app.router,
+    build: (name) => buildPanel(app, name),
+    changed: () => draw(app.store.state),
+  });
   document.addEventListener('keydown', pressed);
   // It comes first, because Escape alone means something else in many places.
   const unreadKeys = (key) => unreadKeyPressed(app, key);

@@ -6,6 +6,7 @@ export default {
 
   'action.back': 'Back to rooms',
   'action.cancel': 'Cancel',
+  'action.waits': 'No connection. This is done as soon as it is back.',
   'action.close': 'Close',
   'action.create': 'Create',
   'action.save': 'Save',
@@ -42,6 +43,7 @@ export default {
   'rule.name': 'Enter a name that others can see.',
   'rule.picture': 'Enter a web address that starts with https://.',
 
+  'error.too_many_waiting': 'Too many actions are waiting for the connection. Try again when it is back.',
   'error.offline': 'No connection to the server.',
   'error.timeout': 'The server took too long to respond.',
   'error.bad_request': 'The server didn’t accept this: {message}',

@@ -6,6 +6,7 @@ export default {
 
   'action.back': '대화 목록으로',
   'action.cancel': '취소',
+  'action.waits': '연결이 끊겼어요. 다시 연결되면 바로 처리할게요.',
   'action.close': '닫기',
   'action.create': '만들기',
   'action.save': '저장',
@@ -42,6 +43,7 @@ export default {
   'rule.name': '눈에 보이는 이름을 써 주세요.',
   'rule.picture': 'https://로 시작하는 주소를 써 주세요.',
 
+  'error.too_many_waiting': '연결을 기다리는 작업이 너무 많아요. 다시 연결된 뒤에 해 주세요.',
   'error.offline': '서버에 연결되어 있지 않아요.',
   'error.timeout': '응답이 늦어지고 있어요.',
   'error.bad_request': '서버가 받아들이지 않았어요: {message}',

@@ -14,7 +14,7 @@ const PAGE = 60;
 const KINDS = ['image', 'file'];
 
 export function roomFilesPanel(app, room) {
-  openRoomPanel(room, t('files.ofRoom'), (leave) => {
+  openRoomPanel(room, 'files', t('files.ofRoom'), (leave) => {
     const tab = (kind) => ({
       name: kind,
       label: t(`files.${kind}`),

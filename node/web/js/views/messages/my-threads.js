@@ -29,7 +29,7 @@ export function threadsPanel(app) {
     return { ...page, rows: page.threads.filter((thread) => !listed.has(keyOf(thread))) };
   }
 
-  openPanel(t('threads.title'), (leave) => {
+  openPanel('threads', t('threads.title'), (leave) => {
     function row(thread) {
       const el = threadRow(app, thread, leave);
       listed.set(keyOf(thread), { ...thread, el });

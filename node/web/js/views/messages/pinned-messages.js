@@ -10,7 +10,7 @@ import { toast } from '../shared/toast.js';
 import { messageLink } from './message-link.js';
 
 export function pinsPanel(app, room) {
-  openRoomPanel(room, t('pins.title'), (leave) =>
+  openRoomPanel(room, 'pins', t('pins.title'), (leave) =>
     messageList(app, {
       messageOf: ({ event }) => ({ room, seq: event.seq }),
       isChangedBy: (event) => event.room === room && event.kind === 'pinned',

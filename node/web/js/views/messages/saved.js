@@ -23,7 +23,7 @@ export async function setSaved(app, { room, seq }, saved) {
 }
 
 export function savedPanel(app) {
-  openPanel(t('saved.title'), (leave) => [selfChatButton(app, leave), savedList(app, leave)], 'saved');
+  openPanel('saved', t('saved.title'), (leave) => [selfChatButton(app, leave), savedList(app, leave)], 'saved');
 }
 
 function savedList(app, leave) {
@@ -31,6 +31,11 @@ function savedList(app, leave) {
     load: (next) => loadPage(app, next),
     row: (entry) => entryRow(app, entry, leave),
     none: t('saved.none'),
+  });
+  const stopHearing = app.store.subscribe((state, { type, event }) => {
+    if (type !== 'event_heard' || event.kind !== 'edited') return;
+    if (!list.el.isConnected) stopHearing();
+    else if (isSaved(state, { room: event.room, seq: event.target })) void list.reload();
   });
   let seen = app.store.state;
   const stop = app.store.onPaint((state) => {

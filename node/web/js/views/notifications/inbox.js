@@ -38,7 +38,7 @@ const REASONS = new Set([
 ]);
 
 export function inboxPanel(app) {
-  openPanel(t('inbox.title'), (leave) => {
+  openPanel('inbox', t('inbox.title'), (leave) => {
     const list = h('div', { id: 'inbox-list', role: 'tabpanel' });
     const tabs = Object.keys(FILTERS).map((filter) => {
       const props = { type: 'button', role: 'tab', id: `inbox-${filter}`, 'aria-controls': list.id };

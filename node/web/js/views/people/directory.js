@@ -17,6 +17,7 @@ const WITHOUT_LIST = ['feature_off', 'bad_request'];
 
 export function directoryPanel(app) {
   openPanel(
+    'directory',
     t('directory.title'),
     (leave) => {
       const buttons = (user) => rowButtons(app, user, leave);

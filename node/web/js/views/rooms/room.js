@@ -23,14 +23,15 @@ import { aloneView } from './first-steps.js';
 import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
 import { backButton } from './unread-rooms.js';
+import { whyEmptyView } from './why-empty.js';
 
 export function roomView(app, id) {
   const face = h('span', { class: 'room-face' });
-  const title = h('h1', {});
+  const title = h('h1', {}, t('room.label'));
   const subtitle = h('p', {});
   const peopleButton = iconButton('people', t('people.title'), togglePeople, {
     data: { do: 'people' },
-    'aria-expanded': String(THREE_COLUMNS.matches),
+    'aria-expanded': 'false',
   });
   const pinsButton = iconButton('pin', t('pins.title'), () => pinsPanel(app, id), { data: { do: 'pins' } });
   const searchButton = iconButton('search', t('search.inRoom'), () => searchPanel(app, id), {
@@ -53,18 +54,18 @@ export function roomView(app, id) {
   const typing = typingView(app, id);
   const alone = aloneView(app, id);
   const people = peopleView(app, id, () => togglePeople());
+  const whyEmpty = whyEmptyView(id);
   const body = h('div', { class: 'room-body' });
   const stale = partialNote({ text: t('room.stale') });
   const column = h('div', { class: 'room-column' }, head, stale.el, body);
   const el = h(
     'section',
-    { class: `room${THREE_COLUMNS.matches ? ' with-people' : ''}`, 'aria-label': t('room.label') },
+    { class: `room${app.store.state.peopleShown ? ' with-people' : ''}`, 'aria-label': t('room.label') },
     column,
     people.el,
   );
   dropZone(column, { accepts: () => mode === 'joined' && composer.takesFiles(), take: (files) => takeFiles(files) });
   document.addEventListener('paste', pasted);
-  addEventListener('popstate', followHistory);
   let mode;
   /** The open thread: `{ seq, view }`, or null. */
   let thread = null;
@@ -72,7 +73,6 @@ export function roomView(app, id) {
   let pendingSeq = null;
   let drawn = {};
   let inviter;
-  let isPeopleStep = false;
 
   el.addEventListener('keydown', (key) => {
     // On narrow screens the member panel covers the room, and Escape closes it.
@@ -109,29 +109,20 @@ export function roomView(app, id) {
       closePanel();
       if (showsPeople()) return people.focus();
     }
-    if (thread !== null) return app.threads.close();
-    if (isPeopleStep) return history.back();
-    const open = !el.classList.contains('with-people');
-    if (open && !THREE_COLUMNS.matches) {
-      history.pushState({ ...history.state, inner: true, people: true }, '');
-      isPeopleStep = true;
-    }
-    showPeople(open);
+    const isCovered = thread !== null;
+    if (isCovered) app.threads.close();
+    app.router.showPeople(isCovered || !app.store.state.peopleShown);
+    app.store.paint();
   }
 
-  function showPeople(open) {
-    el.classList.toggle('with-people', open);
-    peopleButton.setAttribute('aria-expanded', String(open));
-    if (open) people.focus();
+  /** Opens and closes the members, and moves the focus with them unless the user is elsewhere. */
+  function updatePeople({ peopleShown }) {
+    if (peopleShown === el.classList.contains('with-people')) return;
+    const isElsewhere = document.activeElement.matches('.composer-input, dialog *, .panel *');
+    el.classList.toggle('with-people', peopleShown);
+    if (isElsewhere) return;
+    if (peopleShown) people.focus();
     else peopleButton.focus();
-  }
-
-  /** A panel that covers the room is a step in the browser's history, so that a phone's back button closes it. */
-  function followHistory() {
-    const step = history.state?.people === true;
-    if (step === isPeopleStep) return;
-    isPeopleStep = step;
-    showPeople(step);
   }
 
   /** Opens, updates and closes the thread, and moves the focus with it. */
@@ -168,6 +159,7 @@ export function roomView(app, id) {
     const by = inviterOf(state, id);
     if (next !== mode || (next === 'invited' && by !== inviter)) show(next);
     inviter = by;
+    whyEmpty.update(state);
     if (mode !== 'joined') return;
     notice.update(state);
     timeline.update(state);
@@ -178,6 +170,7 @@ export function roomView(app, id) {
     composer.update(state);
     people.update(state);
     updateThread(state);
+    updatePeople(state);
     peopleButton.setAttribute('aria-expanded', String(showsPeople()));
   }
 
@@ -208,28 +201,21 @@ export function roomView(app, id) {
   function show(next) {
     mode = next;
     searchButton.hidden = pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
-    if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
-    else if (mode === 'loading') body.replaceChildren(h('div', { class: 'empty' }, h('p', {}, t('room.loading'))));
+    if (mode === 'joined') body.replaceChildren(notice.el, alone.el, whyEmpty.el, timeline.el, typing.el, composer.el);
+    else if (mode === 'loading') body.replaceChildren(whyEmpty.el);
     else body.replaceChildren(joinView(app, app.store.state.rooms.get(id), mode));
     if (mode === 'joined' && matchMedia('(hover: hover)').matches) composer.focus();
   }
 
-  /** The user may come from the files of the room, and so from the members, which would cover the message. */
-  function reveal(seq) {
-    followHistory();
-    return timeline.show(seq);
-  }
-
   function destroy() {
     document.removeEventListener('paste', pasted);
-    removeEventListener('popstate', followHistory);
     app.player.stop();
     timeline.destroy();
     composer.destroy();
     thread?.view.destroy();
   }
 
-  return { el, update, seek, reveal, destroy };
+  return { el, update, seek, reveal: (seq) => timeline.show(seq), destroy };
 }
 
 function describe(state, room, here) {

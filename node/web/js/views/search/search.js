@@ -14,7 +14,7 @@ export function searchPanel(app, room = null) {
   const { search } = app.store.state;
   const where = room ?? '';
   if (search?.room !== where) app.searcher.change({ room: where }, { now: true });
-  openPanel(t('search.title'), (leave) => searchView(app, leave), 'search-panel');
+  openPanel('search', t('search.title'), (leave) => searchView(app, leave), 'search-panel');
 }
 
 function searchView(app, leave) {

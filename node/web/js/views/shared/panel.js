@@ -6,21 +6,20 @@ import { t } from '../../i18n/index.js';
 import { returnFocus } from './dialog.js';
 import { PHONE } from './screen.js';
 
-/** `{ el, changed }` of the view that shows panels, or null without a session. */
+/** `{ el, changed, router }` of the view that shows panels, or null without a session. */
 let host = null;
-/** The open panel, or null. */
+/** The open panel, or null. On a phone it stays, hidden, while the user looks at one of its results. */
 let open = null;
 
 /**
- * Opens a panel in place of the one before. `build(leave)` returns its content, which calls `leave()` before it leads
- * to a room. `kind` is a class of its own.
+ * Opens a panel in place of the one before. `name` is that of routing/panels.js. `build(leave)` returns its content,
+ * which calls `leave()` before it leads to a room. `kind` is a class of its own.
  */
-export const openPanel = (title, build, kind = null) => openRoomPanel(null, title, build, kind);
+export const openPanel = (name, title, build, kind = null) => openRoomPanel(null, name, title, build, kind);
 
 /** A panel about one room. It closes with that room. */
-export function openRoomPanel(room, title, build, kind = null) {
+export function openRoomPanel(room, name, title, build, kind = null) {
   const opener = open?.el.contains(document.activeElement) ? open.opener : document.activeElement;
-  const id = isStep() ? open.id : Date.now();
   const heading = h('h2', { id: 'panel-title' }, title);
   const el = h(
     'section',
@@ -34,9 +33,10 @@ export function openRoomPanel(room, title, build, kind = null) {
     h('div', { class: 'dialog-body' }, [build(leave)].flat()),
   );
   open?.el.remove();
-  open = { id, el, title, room, opener };
+  open = { name, el, title, room, opener, resultIndex: null };
   host.el.append(el);
-  screenChanged();
+  host.router.openPanel(name);
+  draw();
   (el.querySelector('[autofocus]') ?? el).focus();
 }
 
@@ -44,24 +44,27 @@ export function openRoomPanel(room, title, build, kind = null) {
 export const panelTitle = () => (open === null || open.el.hidden ? null : open.title);
 
 export function closePanel() {
-  if (open === null || open.isClosing) return;
-  open.isClosing = true;
-  if (PHONE.matches && isStep()) history.back();
-  else remove();
+  if (panelTitle() === null) return;
+  host.router.closePanel();
+  remove();
 }
 
-/** Lets `el` show panels, until `destroy`. `changed()` runs when one comes or goes. */
-export function hostPanels(el, changed) {
-  host = { el, changed };
-  addEventListener('popstate', wentThroughHistory);
+/**
+ * Lets `el` show the panel that the address names, until `destroy`. `build(name)` opens one. `changed()` runs when one
+ * comes or goes.
+ */
+export function hostPanels(el, { router, build, changed }) {
+  host = { el, changed, router };
+  const screenChanged = () => open !== null && draw();
   PHONE.addEventListener('change', screenChanged);
   return {
-    update(state) {
-      if (open?.room && open.room !== state.open) remove();
-      else if (open !== null && open.wasStep !== isStep()) draw();
+    update({ panel, open: room }) {
+      if (open?.room && open.room !== room) remove();
+      if (open?.name === panel) return comeBack();
+      if (open !== null && (panel !== null || !open.el.hidden)) remove();
+      if (panel !== null) build(panel);
     },
     destroy() {
-      removeEventListener('popstate', wentThroughHistory);
       PHONE.removeEventListener('change', screenChanged);
       open?.el.remove();
       open = host = null;
@@ -69,7 +72,6 @@ export function hostPanels(el, changed) {
   };
 }
 
-const isStep = () => open !== null && history.state?.panel === open.id;
 const buttons = () => [...open.el.querySelectorAll('button')];
 
 function pressed(key) {
@@ -79,37 +81,25 @@ function pressed(key) {
   closePanel();
 }
 
-/** The result gets a step of its own, which the room that opens next takes over (`go` in main.js). */
 function leave() {
-  if (!PHONE.matches || !isStep()) return;
+  if (!PHONE.matches || panelTitle() === null) return;
   // The list may be drawn anew meanwhile.
   open.resultIndex = buttons().indexOf(document.activeElement);
-  history.pushState({ inner: true, result: true }, '');
+  open.el.hidden = true;
+  host.router.leavePanel();
   draw();
 }
 
-function screenChanged() {
-  if (open === null) return;
-  if (PHONE.matches && !isStep()) history.pushState({ ...history.state, inner: true, panel: open.id }, '');
+function comeBack() {
+  if (!open.el.hidden) return;
+  open.el.hidden = false;
   draw();
-}
-
-function wentThroughHistory() {
-  if (isStep()) {
-    draw();
-    (buttons()[open.resultIndex] ?? open.el).focus();
-    return;
-  }
-  if (open?.wasStep) remove();
-  // The step of a panel that is gone would be one at which nothing happens.
-  if (history.state?.panel) history.back();
+  (buttons()[open.resultIndex] ?? open.el).focus();
 }
 
 function draw() {
   const { el } = open;
-  open.wasStep = isStep();
-  el.hidden = PHONE.matches && !open.wasStep;
-  const covers = PHONE.matches && open.wasStep;
+  const covers = PHONE.matches && !el.hidden;
   el.setAttribute('role', covers ? 'dialog' : 'complementary');
   if (covers) el.setAttribute('aria-modal', 'true');
   else el.removeAttribute('aria-modal');

@@ -1,0 +1,38 @@
+// @ts-check
+// Says why a room shows no messages: it is loading, there is no connection, or the user is not in it.
+
+import { h } from '../../dom.js';
+import { t } from '../../i18n/index.js';
+
+/** @import { State, TextKey } from '../../types.js' */
+
+/**
+ * @param {State} state
+ * @param {string} id
+ * @returns {TextKey | null}
+ */
+function reasonOf({ connection, refused, rooms, timelines }, id) {
+  const isAway = connection.state === 'waiting' || connection.state === 'stopped';
+  if (rooms.has(id)) return connection.state !== 'online' && timelines.get(id)?.through === 0 ? 'room.notLoaded' : null;
+  if (refused === id) return 'room.refused';
+  return isAway ? 'room.notLoaded' : 'room.loading';
+}
+
+/** @param {string} id */
+export function whyEmptyView(id) {
+  const text = h('p', { role: 'status' });
+  const el = h('div', { class: 'empty why-empty', hidden: true }, text);
+  /** @type {TextKey | null} */
+  let shown = null;
+  return {
+    el,
+    /** @param {State} state */
+    update(state) {
+      const reason = reasonOf(state, id);
+      if (reason === shown) return;
+      shown = reason;
+      el.hidden = reason === null;
+      text.textContent = reason && t(reason);
+    },
+  };
+}
