@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from './harness.mjs';
-import { startLine } from './line.mjs';
+import { lineTo } from './line.mjs';
 import { personAt, until } from './person.mjs';
 import { startTwoPeople } from './setup.mjs';
 
@@ -13,7 +13,7 @@ let line;
 
 before(async () => {
   people = await startTwoPeople({ id, titles: ['Garden', 'Kitchen'] });
-  line = await startLine(people.url);
+  line = await lineTo(people.url);
 });
 
 after(async () => {
