@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use madang_model::id::{RoomId, ShardId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Switch, UnreadCounts, Until,
+    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
+    UnreadCounts, Until,
 };
 use madang_rules::event::RoomEvent;
 
@@ -54,6 +55,10 @@ impl FrameEncoder for Words {
 
     fn contact(&self, other: &UserId, relation: Relation, _: u64) -> Bytes {
         Bytes::from(format!("contact {other} {relation:?}"))
+    }
+
+    fn sections(&self, row: &SectionsRow) -> Bytes {
+        Bytes::from(format!("sections {}", row.version))
     }
 
     fn saved(&self, _: &RoomId, seq: u64, to: Switch) -> Bytes {

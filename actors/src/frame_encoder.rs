@@ -4,7 +4,8 @@
 use bytes::Bytes;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Switch, UnreadCounts, Until,
+    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
+    UnreadCounts, Until,
 };
 use madang_rules::event::RoomEvent;
 
@@ -43,6 +44,9 @@ pub trait FrameEncoder: Send + Sync + 'static {
 
     /// `block`: the user blocked or unblocked another user.
     fn block(&self, other: &UserId, blocked: Blocked) -> Bytes;
+
+    /// `sections`: the user changed the sections of the room list.
+    fn sections(&self, row: &SectionsRow) -> Bytes;
 
     /// `saved`: the user saved a message, or took it out of the saved ones.
     fn saved(&self, room: &RoomId, seq: u64, to: Switch) -> Bytes;

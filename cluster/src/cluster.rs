@@ -18,6 +18,7 @@ use madang_link::{Lane, LinkMeters};
 use madang_model::Since;
 use madang_model::disk_space::DiskSpace;
 use madang_model::id::{RoomId, ShardId, UserId};
+use madang_model::row::CommunityValues;
 use madang_rules::command::{MetaOp, Op, Outcome};
 use madang_rules::event::FeedBatch;
 use madang_rules::meta::{MetaRow, SharedCertificate, Tunables};
@@ -395,6 +396,11 @@ impl Cluster {
         tunables: Tunables,
     ) -> BoxFuture<'_, Result<Outcome, ClusterError>> {
         self.parts.router.tune(by, tunables).boxed()
+    }
+
+    /// Changes the values of the community that `change` names. Only from format 12 on.
+    pub fn set_community(&self, change: CommunityValues) -> BoxFuture<'_, Result<Outcome, ClusterError>> {
+        self.parts.router.set_community(change).boxed()
     }
 
     /// The state of the cluster, gathered from all nodes that can be reached.

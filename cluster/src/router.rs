@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use madang_model::Since;
 use madang_model::id::{ShardId, UserId};
+use madang_model::row::CommunityValues;
 use madang_rules::command::{AccountOp, Command, MetaOp, Op, Outcome, Refusal, RoomOp};
 use madang_rules::meta::{MetaRow, Tunables};
 use madang_rules::ownership::slot_of_op;
@@ -162,6 +163,17 @@ impl ClusterRouter {
         let outcome = self.propose_meta(op).await?;
         if outcome.is_ok() {
             let _ = timeout(SETTLE_WITHIN, meta.wait_for(|row| row.tunables == wanted)).await;
+        }
+        Ok(outcome)
+    }
+
+    /// Changes values of the community. Returns when this node has the change, so that it shows what was stored.
+    pub(crate) async fn set_community(&self, change: CommunityValues) -> Result<Outcome, ClusterError> {
+        let mut meta = self.meta.watch();
+        let outcome = self.propose_meta(MetaOp::SetCommunity(Box::new(change.clone()))).await?;
+        if outcome.is_ok() {
+            let heard = meta.wait_for(|row| change.clone().or(row.community.clone()) == row.community);
+            let _ = timeout(SETTLE_WITHIN, heard).await;
         }
         Ok(outcome)
     }

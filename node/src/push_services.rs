@@ -36,6 +36,7 @@ use tokio::sync::SemaphorePermit;
 use crate::config::Config;
 use answer::{later, refused};
 use apns::ApnsClient;
+pub(crate) use contact::vapid_subject;
 pub use error::PushError;
 use failure_log::PushFailureLog;
 use fcm::FcmClient;
@@ -50,6 +51,8 @@ const KEPT_SECONDS: u64 = 3 * 24 * 3_600;
 
 /// Returns the secret that all nodes share, once META has one.
 type ClusterKeySource = Box<dyn Fn() -> Option<ClusterKey> + Send + Sync>;
+/// Returns the contact for Web Push that is in force; empty: Web Push is off.
+type ContactSource = Box<dyn Fn() -> String + Send + Sync>;
 
 /// All ways that the settings allow. Cheap to clone.
 #[derive(Clone)]
@@ -72,14 +75,29 @@ impl PushServices {
         config: &Config,
         cluster_key: impl Fn() -> Option<ClusterKey> + Send + Sync + 'static,
     ) -> Result<Self, PushError> {
+        let contact = config.push.contact.clone();
+        Self::following(config, cluster_key, move || contact.clone())
+    }
+
+    /// The same with a contact for web push that may change while the node runs.
+    pub fn following(
+        config: &Config,
+        cluster_key: impl Fn() -> Option<ClusterKey> + Send + Sync + 'static,
+        contact: impl Fn() -> String + Send + Sync + 'static,
+    ) -> Result<Self, PushError> {
         let push = &config.push;
-        if push.contact.is_empty() {
-            tracing::info!("web push is off: browsers get notifications once push.contact is set");
+        if contact().is_empty() {
+            tracing::info!(
+                "web push is off: browsers get notifications once push.contact is set, here or on the staff page"
+            );
         }
         let timeout = Duration::from_millis(push.timeout_ms);
         let concurrency_max = push.concurrency_max;
         Ok(Self(Arc::new(ServicesShared {
-            web: LimitedWay::new(WebPush::new(config, Box::new(cluster_key))?, concurrency_max),
+            web: LimitedWay::new(
+                Some(WebPush::new(config, Box::new(cluster_key), Box::new(contact))?),
+                concurrency_max,
+            ),
             fcm: LimitedWay::new(FcmClient::new(push)?, concurrency_max),
             apns: LimitedWay::new(ApnsClient::new(push)?, concurrency_max),
             webhook: LimitedWay::new(PushWebhook::new(push)?, concurrency_max),
@@ -99,7 +117,7 @@ impl PushGateway for PushServices {
     fn ways(&self) -> PushWays {
         let ways = &self.0;
         PushWays {
-            web_push_key: ways.web.as_ref().and_then(|web| web.way.public_key()),
+            web_push_key: ways.web().and_then(|web| web.way.public_key()),
             has_fcm: ways.fcm.is_some(),
             has_apns: ways.apns.is_some(),
             has_webhook: ways.webhook.is_some(),
@@ -110,7 +128,7 @@ impl PushGateway for PushServices {
         let ways = &self.0;
         let is_on = match address {
             PushAddress::Page => true,
-            PushAddress::Web { endpoint, p256dh, auth } => match &ways.web {
+            PushAddress::Web { endpoint, p256dh, auth } => match ways.web() {
                 Some(web) => return web.way.check(endpoint, p256dh, auth),
                 None => false,
             },
@@ -142,11 +160,16 @@ impl PushGateway for PushServices {
 }
 
 impl ServicesShared {
+    /// Web Push, while it has a contact.
+    fn web(&self) -> Option<&LimitedWay<WebPush>> {
+        self.web.as_ref().filter(|web| web.way.is_on())
+    }
+
     async fn deliver(&self, push: &PushMessage) -> PushOutcome {
         match &push.address {
             PushAddress::Page => refused("an open page is reached over its connection"),
             PushAddress::Web { endpoint, p256dh, auth } => {
-                let Some(web) = &self.web else { return refused("web push is off: set push.contact") };
+                let Some(web) = self.web() else { return refused("web push is off: set push.contact") };
                 let _place = web.way.place_of(endpoint, push.reason).await;
                 let _turn = web.turn(push).await;
                 web.way.send(push, endpoint, p256dh, auth).await

@@ -94,11 +94,8 @@ struct PreviewsShared {
 }
 
 impl WebPreviews {
-    /// `None`: the settings have them off. Errors: TLS cannot be set up.
-    pub fn new(settings: &Safety, filter: ContentFilter) -> Result<Option<Self>, reqwest::Error> {
-        if !settings.web_previews {
-            return Ok(None);
-        }
+    /// They fetch nothing by themselves, so they exist also while previews are off. Errors: TLS cannot be set up.
+    pub fn new(settings: &Safety, filter: ContentFilter) -> Result<Self, reqwest::Error> {
         let private_hosts = if settings.private_previews { settings.private_hosts.as_slice() } else { &[] };
         let pages = Cache::builder()
             .max_capacity(PAGES_BYTES_MAX)
@@ -114,14 +111,14 @@ impl WebPreviews {
             })
             .expire_after(Lifetime)
             .build();
-        Ok(Some(Self(Arc::new(PreviewsShared {
+        Ok(Self(Arc::new(PreviewsShared {
             http: PublicHttp::new(private_hosts, FETCHED_WITHIN, REDIRECTS_MAX)?,
             filter,
             pages,
             pictures,
             requests: RequestLimits::new(),
             shrinking: Arc::new(Semaphore::new(1)),
-        }))))
+        })))
     }
 
     /// The preview of the page to which a link in a message leads, if it has one. `reader`: who asks.

@@ -29,7 +29,8 @@ use madang_actors::views::{PageNotification, RoomView};
 use madang_actors::{ActorParts, Actors, FrameEncoder};
 use madang_model::id::{RoomId, SessionId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Switch, UnreadCounts, Until,
+    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
+    UnreadCounts, Until,
 };
 use madang_rules::event::RoomEvent;
 
@@ -96,6 +97,10 @@ impl FrameEncoder for Lines {
     }
 
     fn contact(&self, _: &UserId, _: Relation, _: u64) -> Bytes {
+        Bytes::new()
+    }
+
+    fn sections(&self, _: &SectionsRow) -> Bytes {
         Bytes::new()
     }
 

@@ -30,7 +30,6 @@ use crate::audience::member_counts;
 use crate::cluster_port::ShardLog;
 use crate::counters::ActorCounters;
 use crate::feed_subscription::{FeedMessage, forward_feed};
-use crate::frame_encoder::FrameEncoder;
 use crate::linked_tasks::LinkedTasks;
 use crate::options::{ActorOptions, shard_share};
 use crate::session_ends::SessionEnds;
@@ -226,13 +225,8 @@ impl AudienceState {
                     self.user_events.moved(user, *room, *state, *pos);
                 }
                 &ShardEvent::Read { ref user, ref room, read_seq, unread, mentions, unread_in_threads } => {
-                    let counts = UnreadCounts {
-                        read_seq,
-                        unread,
-                        mentions,
-                        unread_in_threads,
-                        ..UnreadCounts::default()
-                    };
+                    let none = UnreadCounts::default();
+                    let counts = UnreadCounts { read_seq, unread, mentions, unread_in_threads, ..none };
                     self.read_pushes.changed(user, room, Some(&counts));
                 }
                 ShardEvent::Marked { user, room, counts, .. } => {
@@ -250,9 +244,11 @@ impl AudienceState {
                     self.user_events.tell_of(user, |encoder| encoder.contact(other, *relation, *at_ms));
                 }
                 ShardEvent::RoomPreferences { user, room, quiet, pinned_ms, notify } => {
-                    let frame =
-                        |encoder: &dyn FrameEncoder| encoder.my_room(room, *quiet, *pinned_ms, *notify);
-                    self.user_events.tell_of(user, frame);
+                    self.user_events.tell_of(user, |to| to.my_room(room, *quiet, *pinned_ms, *notify));
+                }
+                ShardEvent::Sections { user, row } => {
+                    self.progress.heard(row.pos);
+                    self.user_events.sorted(user, row);
                 }
                 ShardEvent::Inbox { user, unread, read } => {
                     self.user_events.tell_of(user, |encoder| encoder.inbox(*unread, read));

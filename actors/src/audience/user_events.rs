@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bytes::Bytes;
 use madang_cluster::ClusterError;
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
-use madang_model::row::{MemberState, PresenceRow, UserRoomRow};
+use madang_model::row::{MemberState, PresenceRow, SectionsRow, UserRoomRow};
 use madang_rules::event::SessionEnd;
 use madang_supervision::TaskGuard;
 use tokio::sync::{Notify, mpsc};
@@ -113,6 +113,14 @@ impl UserEventTask {
             self.parts.hubs.deliver_user(user, None, &self.parts.encoder.my_presence(row));
         }
         self.parts.presence.row_changed(user);
+    }
+
+    /// A user changed the sections of the room list. The push has a position, so that a cursor covers it.
+    pub(super) fn sorted(&self, user: &UserId, row: &SectionsRow) {
+        if self.parts.connected_users.is_here(user) {
+            let at = FeedPos { shard: self.parts.shard, pos: row.pos };
+            self.parts.hubs.deliver_user(user, Some(at), &self.parts.encoder.sections(row));
+        }
     }
 
     /// A user blocked another one, who gets no presence of the user from now on, or unblocked them.

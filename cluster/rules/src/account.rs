@@ -29,6 +29,7 @@ mod presence_tests;
 pub(super) mod room_list;
 pub mod saved;
 mod search_names;
+mod sections;
 mod server;
 #[cfg(test)]
 mod server_tests;
@@ -141,6 +142,9 @@ fn change(
         }
         AccountOp::SetSaved { room, seq, to } => {
             return saved::set(scope, user, (*room, *seq), *to).map(|()| None);
+        }
+        AccountOp::SetSections { version, sections } => {
+            return sections::set(scope, user, *version, sections).map(|()| None);
         }
         AccountOp::Contact(op) => return contacts::decide(scope, user, op).map(|()| None),
         AccountOp::SessionSeen(session) => return Ok(mark_seen(scope, user, session).map(|()| None)?),

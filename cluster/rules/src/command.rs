@@ -292,6 +292,9 @@ impl Op {
             Self::OutboxDone(ids) => ids.len() * 9,
             Self::User { op: AccountOp::Server(op), .. } => 256 + op.approx_bytes(),
             Self::User { op: AccountOp::Bot(op), .. } => 256 + op.approx_bytes(),
+            Self::User { op: AccountOp::SetSections { sections, .. }, .. } => {
+                256 + madang_model::row::sections_bytes(sections)
+            }
             Self::User { .. } => 256,
             Self::Notifications(page) => page.len() * 256,
             Self::Staff { op, .. } => op.approx_bytes(),

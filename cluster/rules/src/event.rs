@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{
     AnnotationsRow, Blocked, EventBody, EventRow, Extra, MemberState, NotificationSubject, PresenceRow,
-    Relation, RoomNotifications, Switch, UnreadCounts, Until,
+    Relation, RoomNotifications, SectionsRow, Switch, UnreadCounts, Until,
 };
 use serde::{Deserialize, Serialize};
 
@@ -141,6 +141,14 @@ pub enum ShardEvent {
         other: UserId,
         /// Whether the block is in force.
         blocked: Blocked,
+    },
+    #[serde(rename = "230")]
+    /// A user's sections changed; for the user's devices. From format 12 on.
+    Sections {
+        /// The user.
+        user: UserId,
+        /// The new sections, with the event's position in the feed.
+        row: SectionsRow,
     },
     #[serde(rename = "106")]
     /// A user saved a message, or took it out of the saved ones; for the user's devices. From format 9 on.

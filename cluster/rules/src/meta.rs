@@ -31,7 +31,7 @@ mod tuning;
 
 use madang_model::Since;
 use madang_model::StorageError;
-use madang_model::row::table;
+use madang_model::row::{CommunityValues, table};
 
 pub use cluster_key::ClusterKey;
 pub use growth::ShardGrowth;
@@ -109,6 +109,7 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::GrowShards { shards } => growth::grow(&mut row, *shards)?,
         MetaOp::BeginSplit { child, was } => growth::begin_split(&mut row, *child, was)?,
         MetaOp::EndSplit { child } => growth::end_split(&mut row, *child),
+        MetaOp::SetCommunity(change) => row.community = CommunityValues::clone(change).or(row.community),
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
     if row != before {
@@ -148,6 +149,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         growth: None,
         predecessors: Vec::new(),
         has_automatic_shards: false,
+        community: CommunityValues::default(),
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -179,6 +181,7 @@ pub fn restored(
         growth,
         predecessors,
         has_automatic_shards: before.has_automatic_shards,
+        community: before.community.clone(),
         ..row
     })
 }

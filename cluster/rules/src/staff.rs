@@ -1,6 +1,7 @@
-//! Staff, reports, suspensions, invitations to sign up and default rooms. One shard decides all of them, so a command is
-//! always checked against the sender's current role.
+//! Staff, reports, suspensions, invitations to sign up, default rooms and changes of the community. One shard decides all
+//! of them, so a command is always checked against the sender's current role.
 
+mod community;
 pub mod default_rooms;
 mod reports;
 pub mod sign_up_links;
@@ -56,6 +57,10 @@ pub(super) fn decide(
         StaffOp::SetDefaultRoom(room, to) => {
             admin(scope, by, authority)?;
             default_rooms::set(scope, by, room, *to)
+        }
+        StaffOp::ChangeCommunity { change, values, logo } => {
+            admin(scope, by, authority)?;
+            Ok(community::change(scope, by, *change, (values, logo.as_deref()))?)
         }
         StaffOp::ByKey { key, op } => {
             scope.key = Some(key.clone());

@@ -82,6 +82,7 @@ mod tests {
             growth: None,
             predecessors: Vec::new(),
             has_automatic_shards: false,
+            community: Default::default(),
         }
     }
 

@@ -119,6 +119,7 @@ fn is_wanted(event: &ShardEvent, topics: &BTreeSet<FeedTopic>) -> bool {
         | ShardEvent::Inbox { user, .. }
         | ShardEvent::Contact { user, .. }
         | ShardEvent::Saved { user, .. }
+        | ShardEvent::Sections { user, .. }
         | ShardEvent::Presence { user, .. } => has_user(user),
         // A block ends the presence that the other user sees, who may be of any shard. Blocks are rare.
         ShardEvent::Block { .. } | ShardEvent::Skipped | ShardEvent::LeftOut { .. } => true,
@@ -131,6 +132,7 @@ fn pos_of(event: &ShardEvent) -> u64 {
     match event {
         ShardEvent::Room(event) => event.row.pos,
         ShardEvent::UserRoom { pos, .. } => *pos,
+        ShardEvent::Sections { row, .. } => row.pos,
         _ => 0,
     }
 }
@@ -140,6 +142,7 @@ fn weight(event: &ShardEvent) -> usize {
     const BASE: usize = 128;
     match event {
         ShardEvent::Room(event) => BASE + event.approx_bytes(),
+        ShardEvent::Sections { row, .. } => BASE + madang_model::row::sections_bytes(&row.sections),
         _ => BASE,
     }
 }

@@ -40,8 +40,10 @@ pub(crate) fn grows_data(op: &Op) -> bool {
                         | ServerAccountOp::CompleteUser { .. }
                 )
                 | AccountOp::SetSaved { to: Switch::On, .. }
+                | AccountOp::SetSections { .. }
                 | AccountOp::Bot(BotOp::List { .. } | BotOp::Create { .. })
         ),
+        Op::Staff { op: StaffOp::ChangeCommunity { logo, .. }, .. } => logo.is_some(),
         // The first steps of a sign-up.
         Op::NameIdentity { .. } | Op::Staff { op: StaffOp::UseInvitation(_), .. } => true,
         _ => false,

@@ -237,6 +237,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         growth: None,
         predecessors: Vec::new(),
         has_automatic_shards: false,
+        community: Default::default(),
     }
 }
 

@@ -68,6 +68,22 @@ text_field!(
     Title, 0, 128, one_line
 );
 text_field!(
+    /// The name of the team that uses a server.
+    TeamName, 0, 64, one_line
+);
+text_field!(
+    /// The name of a section in a user's list of rooms.
+    SectionName, 1, 64, one_line
+);
+
+impl SectionName {
+    /// A name from a row, which was checked before it was stored.
+    pub(crate) fn stored(name: String) -> Self {
+        Self(name)
+    }
+}
+
+text_field!(
     /// The topic of a room.
     Topic, 0, 512
 );

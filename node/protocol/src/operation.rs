@@ -417,6 +417,14 @@ macro_rules! for_each_operation {
                 /// Errors: `not_found`.
                 SetMyRoom "set_my_room" [PATCH "/v1/rooms/{room}/my" 200] (SetMyRoom => Room)
                     (Session, Read + AsUser, Commands, Small, Hidden, Service::set_my_room);
+                /// Returns the sections into which the caller has sorted the list of rooms.
+                Sections "sections" [GET "/v1/me/sections" 200] (Empty => Sections)
+                    (Session, Never, Commands, Large, Hidden, Service::sections);
+                /// Replaces the caller's sections. All devices of the caller receive the push `sections`.
+                ///
+                /// Errors: `conflict` if `version` is not the current one: read `sections`, and make the change again.
+                SetSections "set_sections" [PUT "/v1/me/sections" 200] (SetSections => Sections)
+                    (Session, Never, Commands, Large, Hidden, Service::set_sections);
             }
             "Messages" {
                 /// Sends a message.
@@ -791,7 +799,9 @@ macro_rules! for_each_operation {
                 /// Errors: `forbidden`; `not_found`; `conflict` for any other change of state.
                 MoveReport "move_report" [PATCH "/v1/reports/{report}" 200] (MoveReport => Report)
                     (Session, Never, Commands, Small, Hidden, Service::move_report);
-                /// Deletes the message that a report is about.
+                /// Deletes the message that a report is about, and resolves the reports about it.
+                ///
+                /// A report that another moderator has taken stays with that moderator.
                 ///
                 /// Who: Staff.
                 /// Errors: `forbidden`; `not_found`.
@@ -965,6 +975,21 @@ macro_rules! for_each_operation {
                 /// Errors: `forbidden`.
                 Tune "tune" [PATCH "/v1/tunables" 200] (TuneSetting => TunedSettings)
                     (Session, Never, Commands, Large, Hidden, tunables::tune);
+                /// Changes the team's name and the settings of the community, on all nodes and without a restart.
+                ///
+                /// A value that a node's own settings name wins on that node, and is listed in `configured.fixed`. The audit
+                /// log gets an entry for each field of the request.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`.
+                SetCommunity "set_community" [PATCH "/v1/community" 200] (SetCommunity => TunedSettings)
+                    (Session, Never, Commands, Large, Hidden, tunables::set_community);
+                /// Removes the team's logo. `PUT` on the same path uploads one.
+                ///
+                /// Who: Staff admins.
+                /// Errors: `forbidden`.
+                RemoveLogo "remove_logo" [DELETE "/v1/community/logo" 200] (Empty => ConfiguredSettings)
+                    (Session, Never, Commands, Small, Hidden, Service::remove_logo);
             }
             "Bots and webhooks" {
                 /// Creates a bot that belongs to the caller. With a server key it belongs to the product, which can have 100.

@@ -10,6 +10,7 @@ use super::messages::reading::ThreadReadMark;
 use super::people::ContactState;
 use super::people::notifications::About;
 use super::people::presence::{MyPresence, Presence};
+use super::rooms::sections::Sections;
 use super::rooms::{Room, RoomNotify};
 
 /// A push. As JSON it is an object without `id` whose only key is the name of the push.
@@ -68,6 +69,8 @@ pub enum Push {
         #[serde(skip_serializing_if = "RoomNotify::is_all")]
         notify: RoomNotify,
     },
+    /// The user's sections changed, on any device. Of two values the one with the greater version is newer.
+    Sections(Sections),
     /// The user's inbox changed.
     Inbox {
         /// How many entries are unread, also for the badge.

@@ -2,6 +2,7 @@
 
 pub mod moderation;
 pub mod role;
+pub mod sections;
 pub mod settings;
 
 use madang_model::id::{RoomId, UserId};

@@ -2,6 +2,7 @@
 //!
 //! The two are separate sets of types on purpose: rows are frozen on disks, and JSON is what clients rely on.
 
+mod community;
 mod messages;
 mod people;
 mod rooms;
@@ -36,6 +37,11 @@ pub fn picture_path(user: &UserId, picture: Option<FileId>) -> Option<String> {
 /// Where a room's picture is read, if it is an uploaded one.
 pub fn room_picture_path(room: RoomId, picture: &str) -> Option<String> {
     PictureRow::id_in(picture).map(|picture| format!("/v1/rooms/{room}/picture/{picture}"))
+}
+
+/// Where the team's logo with this id is read.
+pub fn logo_path(id: &str) -> String {
+    format!("/v1/community/logo?v={id}")
 }
 
 /// Implements `From` in both directions for two enums whose variants have the same names.

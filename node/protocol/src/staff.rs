@@ -2,6 +2,7 @@
 
 pub mod accounts;
 pub mod audit;
+pub mod community;
 pub mod rooms;
 pub mod suspension;
 pub mod tunables;
@@ -12,6 +13,7 @@ use utoipa::ToSchema;
 
 use super::fields::{Check, Note, PageLimit};
 use super::rooms::role::Role;
+pub use audit::{KeyDeed, RoomDeed};
 
 /// The reason of a report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -243,6 +245,9 @@ pub struct AuditEntry {
     /// The action.
     #[serde(flatten)]
     pub act: Act,
+    /// The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub room_title: Option<String>,
 }
 
 /// The actions that the audit log records.
@@ -346,6 +351,13 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
+    /// Changed a setting of the community.
+    CommunitySet {
+        /// A field of `set_community`, or `team_logo`.
+        field: String,
+        /// The new value as text. Empty if the name, the contact or the logo was removed.
+        value: String,
+    },
     /// Created a server key.
     KeyMade {
         /// The key's name.
@@ -374,100 +386,6 @@ pub enum Act {
         #[serde(skip_serializing_if = "Option::is_none")]
         seq: Option<u64>,
     },
-}
-
-/// What a product's server did with its key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum KeyDeed {
-    /// Created or updated a user.
-    UserSet,
-    /// Made a room.
-    RoomMade,
-    /// Changed a room.
-    RoomSet,
-    /// Added a member.
-    MemberAdded,
-    /// Gave a member another role.
-    RoleSet,
-    /// Removed a member.
-    MemberRemoved,
-    /// Sent a message.
-    Sent,
-    /// Finished a live message.
-    Finished,
-    /// Set the product's webhook.
-    WebhookSet,
-    /// Deleted the product's webhook.
-    WebhookDeleted,
-    /// Edited, pinned or reacted to a message, or ended a poll.
-    MessageChanged,
-    /// Deleted a message.
-    MessageDeleted,
-    /// Deleted a room.
-    RoomDeleted,
-    /// Banned a user.
-    MemberBanned,
-    /// Lifted a ban.
-    MemberUnbanned,
-    /// Muted a member.
-    MemberMuted,
-    /// Lifted a mute.
-    MemberUnmuted,
-    /// Archived a room.
-    RoomArchived,
-    /// Unarchived a room.
-    RoomUnarchived,
-    /// Created a token of a bot.
-    TokenMade,
-    /// Revoked a token of a bot.
-    TokenRevoked,
-    /// Suspended a user.
-    UserSuspended,
-    /// Lifted a suspension.
-    UserRestored,
-    /// Deleted a user.
-    UserDeleted,
-}
-
-/// An action on a room or its members.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum RoomDeed {
-    /// Kicked a member.
-    Kicked,
-    /// Changed a member's role.
-    Role,
-    /// Banned a user.
-    Banned,
-    /// Lifted a ban.
-    Unbanned,
-    /// Muted a member.
-    Muted,
-    /// Unmuted a member.
-    Unmuted,
-    /// Archived the room.
-    Archived,
-    /// Took the room out of the archive.
-    Unarchived,
-    /// Deleted the room.
-    Deleted,
-    /// Deleted somebody else's message.
-    MessageDeleted,
-    /// Changed features, rights, slow mode or the highest number of members.
-    Configured,
-    /// Revoked somebody else's invitation link.
-    LinkRevoked,
-    /// Created a webhook.
-    WebhookAdded,
-    /// Deleted a webhook.
-    WebhookRemoved,
-    /// Made it a default room, or took that over from another admin.
-    DefaultSet,
-    /// Made it a default room no longer.
-    DefaultUnset,
-    /// Created a link that is also an invitation to sign up.
-    SignUpLinkMade,
 }
 
 /// A page of the audit log, newest first.

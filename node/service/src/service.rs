@@ -41,7 +41,6 @@ use madang_actors::rooms::RoomActors;
 use madang_actors::session_ends::SessionEnds;
 use madang_cluster::{Cluster, ServiceId};
 use madang_model::id::{RoomId, UserId};
-use madang_protocol::accounts::invitations::SignUpBy;
 use madang_protocol::server::Permission;
 use madang_rules::command::{AccountOp, Op, Reply, RoomOp};
 use parking_lot::Mutex;
@@ -74,7 +73,7 @@ pub use accounts::identities::{DeviceToken, VouchedIdentity};
 pub use accounts::last_seen::{SeenMetrics, SeenOptions};
 pub use accounts::picture::PictureOwner;
 pub use accounts::stream_tickets::TicketStream;
-pub use files::uploads::{FileLimits, NewUpload, UploadState};
+pub use files::uploads::{NewUpload, UploadState};
 pub use messages::changes::Quote;
 pub use messages::polls::OwnVote;
 pub use messages::resume::{MissedEvents, ResumeLimits, Resumed};
@@ -85,6 +84,7 @@ pub use rooms::list_order::{RoomOrderMetrics, RoomOrderOptions};
 pub use rooms::moderation::Expiry;
 pub use rooms::room_list::{RoomList, UserRoomList};
 pub use rooms::webhooks::WebhookMessage;
+pub use staff::community::{CommunityOptions, NodeSetting};
 pub use staff::tunables::TunablesView;
 pub use views::ClusterRoomViewer;
 
@@ -115,10 +115,10 @@ pub struct ServiceOptions {
     pub seen: SeenOptions,
     /// How long the order of a room list is kept for its next page.
     pub room_orders: RoomOrderOptions,
-    /// How large files may be.
-    pub files: FileLimits,
-    /// Who may sign up.
-    pub sign_up: SignUpBy,
+    /// The size of all files of the cluster at most, each counted once; 0: no limit.
+    pub cluster_bytes_max: u64,
+    /// This node's settings of what admins can change too.
+    pub community: CommunityOptions,
     /// Whether users get the list of all people.
     pub people_list: bool,
     /// What all users may do, if the server is closed for a product.

@@ -12,23 +12,32 @@ use super::setting::Applies;
 
 /// The settings in force. Readers see reloads.
 #[derive(Debug, Clone)]
-pub struct LiveConfig(watch::Receiver<Arc<Config>>);
+pub struct LiveConfig {
+    values: watch::Receiver<Arc<Config>>,
+    /// The settings that a layer named at the start.
+    named: Arc<[&'static str]>,
+}
 
 impl LiveConfig {
     /// Settings that never change, for tests and tools.
     pub fn fixed(config: Config) -> Self {
-        Self(watch::channel(Arc::new(config)).1)
+        Self { values: watch::channel(Arc::new(config)).1, named: Vec::new().into() }
     }
 
     /// The current settings.
     pub fn get(&self) -> Arc<Config> {
-        self.0.borrow().clone()
+        self.values.borrow().clone()
+    }
+
+    /// Whether the file, the environment or a flag named this setting at the start, even with its default.
+    pub fn names(&self, key: &'static str) -> bool {
+        self.named.contains(&key)
     }
 
     /// Waits for the next successful reload, even if it changes nothing. Waits for ever if the [`LiveSource`]
     /// is gone.
     pub async fn reloaded(&mut self) {
-        if self.0.changed().await.is_err() {
+        if self.values.changed().await.is_err() {
             std::future::pending().await
         }
     }
@@ -47,7 +56,8 @@ impl LiveSource {
     /// Starts with the settings that were `loaded` from `layers`.
     pub fn new(layers: Layers, loaded: &Loaded) -> (Self, LiveConfig) {
         let (sender, receiver) = watch::channel(Arc::new(loaded.config.clone()));
-        (Self { layers, pipe_contents: loaded.pipe_contents.clone(), sender }, LiveConfig(receiver))
+        let live = LiveConfig { values: receiver, named: loaded.origins.keys().copied().collect() };
+        (Self { layers, pipe_contents: loaded.pipe_contents.clone(), sender }, live)
     }
 
     /// Reads the layers again and applies the settings that can change at runtime.

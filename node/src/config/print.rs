@@ -9,10 +9,12 @@ use serde_json::Value;
 
 use super::load::Loaded;
 use super::section::Config;
-use super::setting::{Applies, Prominence, SettingInfo, ValueShape};
+use super::setting::{Applies, OF_COMMUNITY, Prominence, SettingInfo, ValueShape};
 
 /// The maximum line width of comments.
 const WIDTH: usize = 100;
+/// The origin of a value that no layer names.
+const DEFAULT_ORIGIN: &str = "default";
 
 /// The parts of the file, with their headings.
 const PARTS: [(Prominence, &str); 2] = [
@@ -29,7 +31,7 @@ pub fn defaults_toml() -> String {
 /// The file with the values in force, each with its origin.
 pub fn loaded_toml(loaded: &Loaded) -> String {
     toml(&loaded.config, &|setting| {
-        Some(loaded.origins.get(setting.key).map_or_else(|| "default".to_owned(), ToString::to_string))
+        Some(loaded.origins.get(setting.key).map_or_else(|| DEFAULT_ORIGIN.to_owned(), ToString::to_string))
     })
 }
 
@@ -61,7 +63,15 @@ fn toml(config: &Config, origin: &dyn Fn(&SettingInfo) -> Option<String>) -> Str
                 out.push('\n');
                 comment(&mut out, setting.doc);
                 let _ = writeln!(out, "# {}", facts(setting, default));
-                line(&mut out, setting, value, origin(setting));
+                let origin = origin(setting);
+                if OF_COMMUNITY.contains(&setting.key) {
+                    comment(&mut out, &["Admins can change it on the staff page, unless you set it."]);
+                    // A copy of this text must not fix what nobody has chosen.
+                    if origin.as_deref().is_none_or(|origin| origin == DEFAULT_ORIGIN) {
+                        out.push_str("# ");
+                    }
+                }
+                line(&mut out, setting, value, origin);
             }
         }
     }

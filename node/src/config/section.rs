@@ -13,6 +13,8 @@ mod webhooks;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use madang_protocol::staff::community::SecondFactorPolicy;
+
 use super::choice::SignUpRule;
 use super::secret::SecretText;
 use super::setting::{Section, SettingInfo, ValueShape, number, section};
@@ -287,6 +289,10 @@ section! {
         /// Who may create an account. `open`: everybody. `invited`: only people with an invitation (`madang user
         /// invite`). `closed`: only operators can create accounts (`madang user add`). Use the same value on all nodes.
         sign_up: SignUpRule = SignUpRule::Open, ValueShape::Word(&["open", "invited", "closed"]), Restart, Common;
+        /// Who must use a second factor with their password. `optional`: nobody. `staff`: admins and moderators.
+        /// `everybody`: all accounts that have a password. Use the same value on all nodes.
+        second_factor: SecondFactorPolicy = SecondFactorPolicy::Optional,
+            ValueShape::Word(&["optional", "staff", "everybody"]), Restart;
     }
 }
 

@@ -1,6 +1,16 @@
 //! What is known about a setting apart from its value, and the macro that defines a section's struct, defaults
 //! and table from one list.
 
+/// The settings that admins can change on the staff page, unless the operator names them.
+pub(super) const OF_COMMUNITY: [&str; 6] = [
+    "auth.sign_up",
+    "auth.second_factor",
+    "safety.web_previews",
+    "push.contact",
+    "files.file_bytes_max",
+    "files.user_bytes_max",
+];
+
 /// When a changed value takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Applies {

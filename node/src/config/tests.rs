@@ -301,7 +301,9 @@ fn what_is_printed_can_be_loaded_again() {
     let (_dir, path) = file(&defaults_toml());
     let loaded = layers(Some(path), &[], &[]).load().unwrap();
     assert_eq!(loaded.config, Config::default());
-    assert_eq!(loaded.origins.len(), Config::settings().count());
+    let left_to_admins = super::setting::OF_COMMUNITY;
+    assert_eq!(loaded.origins.len() + left_to_admins.len(), Config::settings().count());
+    assert!(left_to_admins.iter().all(|key| !loaded.origins.contains_key(key)));
 }
 
 #[test]

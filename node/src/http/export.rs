@@ -25,7 +25,7 @@ use crate::operations::Operations;
 
 /// What is asked, how its lines are called, and the list that has them; without one the answer is a line. The first one
 /// refuses bots.
-const PARTS: [(Operation, &str, Option<&str>); 10] = [
+const PARTS: [(Operation, &str, Option<&str>); 11] = [
     (Operation::Sessions, "device", Some("sessions")),
     (Operation::Me, "profile", None),
     (Operation::Privacy, "privacy", None),
@@ -35,6 +35,7 @@ const PARTS: [(Operation, &str, Option<&str>); 10] = [
     (Operation::Bots, "bot", Some("bots")),
     (Operation::Invitations, "invitation", Some("invitations")),
     (Operation::Rooms, "room", Some("rooms")),
+    (Operation::Sections, "section", Some("sections")),
     (Operation::SavedMessages, "saved_message", Some("saved")),
 ];
 /// Fields that tell of other people, by the type of their line.

@@ -2,10 +2,11 @@
 //!
 //! Small files are uploaded by one POST (`small_upload`), others by tus (`tus`): any node continues what another
 //! began. Downloads (`download`) take a token or a signed address. Pictures of users and rooms (`pictures`) need
-//! neither.
+//! neither, nor does the team's `logo`.
 
 mod download;
 mod headers;
+mod logo;
 mod pictures;
 mod small_upload;
 mod tus;
@@ -51,6 +52,12 @@ pub(super) fn routes(config: &mut web::ServiceConfig) {
         .service(
             resource("/v1/users/{user}/picture/{picture}", "GET, HEAD").route(web::get().to(pictures::show)),
         )
+        .service(
+            resource("/v1/community/logo", "GET, HEAD, PUT, DELETE")
+                .guard(guard::Not(guard::Delete()))
+                .route(web::get().to(logo::show))
+                .route(web::put().to(logo::set)),
+        )
         .service(resource("/v1/rooms/{room}/picture", "PUT").route(web::put().to(pictures::set_of_room)))
         .service(
             resource("/v1/rooms/{room}/picture/{picture}", "GET, HEAD")
@@ -92,7 +99,7 @@ async fn session_for(
         true => operations.authenticate_for(token.expose(), Operations::ANY_TOKEN).await?,
         false => operations.authenticate_command(token.expose(), Operations::ANY_TOKEN).await?,
     };
-    // The only path without a room is that of the caller's own picture.
+    // The paths without a room are those of the caller's own picture and of the team's logo.
     let (needed, rule) = match request.match_info().get("room") {
         Some(_) => (vec![needed], KeyRule::AsUserOrOwner),
         None => (vec![needed, BotAccess::OwnToken], KeyRule::Refused),

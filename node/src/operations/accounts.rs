@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use madang_protocol::accounts::invitations::{FirstAdmin, GetSignUpPolicy, LoginProvider, SignUpPolicyInfo};
 use madang_protocol::accounts::{
-    ClientLimits, Connect, Connected, Empty, LoggedIn, Login, Nodes, RenewToken, SignUp, TokenRenewed,
+    Connect, Connected, Empty, LoggedIn, Login, Nodes, RenewToken, SignUp, TokenRenewed,
 };
 use madang_protocol::{ApiError, ErrorKind, Operation};
 use madang_service::service::caller::Caller;
@@ -41,7 +41,9 @@ pub(super) async fn sign_up_policy(
         label: openid.label().to_owned(),
         url: format!("{}{LOGIN_PATH}", openid.address()),
     });
-    Ok(SignUpPolicyInfo { sign_up, provider })
+    let community = operations.service.community();
+    let team_name = Some(community.team_name).filter(|name| !name.is_empty());
+    Ok(SignUpPolicyInfo { sign_up, team_name, team_logo: community.team_logo, provider })
 }
 
 pub(super) async fn login(operations: &Operations, request: Login) -> Result<LoggedIn, ServiceError> {
@@ -49,7 +51,7 @@ pub(super) async fn login(operations: &Operations, request: Login) -> Result<Log
 }
 
 pub(super) async fn nodes(operations: &Operations, caller: &Caller, _: Empty) -> Result<Nodes, ServiceError> {
-    let limits = ClientLimits::clone(&operations.limits);
+    let limits = operations.client_limits();
     Ok(Nodes { nodes: operations.directory.best(&caller.user), limits })
 }
 

@@ -7,7 +7,6 @@ use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::operation::{Access, BotAccess, KeyRule, for_each_operation};
-use madang_protocol::staff::tunables::ConfiguredSettings;
 use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
@@ -36,15 +35,13 @@ pub struct OperationParts {
     /// Checks words before others see them.
     pub filter: ContentFilter,
     /// Fetches pages to which messages link.
-    pub web_previews: Option<WebPreviews>,
+    pub web_previews: WebPreviews,
     /// How often a user may send requests.
     pub paces: UserRateLimits,
     /// How often a webhook may post.
     pub webhook_pace: WebhookPace,
     /// The limits that clients get to know.
     pub limits: ClientLimits,
-    /// The settings that admins get to know.
-    pub configured: ConfiguredSettings,
     /// Those who vouch for users that log in elsewhere.
     pub issuers: Issuers,
     /// How operators run a command for this node, as far as users may know it.
@@ -57,12 +54,11 @@ pub struct Operations {
     pub(super) service: Service,
     pub(super) directory: Directory,
     pub(super) filter: ContentFilter,
-    pub(super) web_previews: Option<WebPreviews>,
+    pub(super) web_previews: WebPreviews,
     pub(super) paces: Arc<UserRateLimits>,
     pub(super) webhook_pace: Arc<WebhookPace>,
     pub(super) public_url: Arc<str>,
     pub(super) limits: Arc<ClientLimits>,
-    pub(super) configured: ConfiguredSettings,
     pub(super) issuers: Issuers,
     pub(super) command_line: Arc<OperatorCommandLine>,
     times: OperationTimes,
@@ -85,11 +81,15 @@ impl Operations {
             webhook_pace: Arc::new(parts.webhook_pace),
             public_url: parts.public_url.into(),
             limits: Arc::new(parts.limits),
-            configured: parts.configured,
             issuers: parts.issuers,
             command_line: Arc::new(parts.command_line),
             times: OperationTimes::default(),
         }
+    }
+
+    /// The limits that clients get to know, as they are now.
+    pub fn client_limits(&self) -> ClientLimits {
+        ClientLimits { file_bytes_max: self.service.file_bytes_max(), ..ClientLimits::clone(&self.limits) }
     }
 
     /// Carries out the request of an authenticated caller. Order: a send is queued behind the caller's

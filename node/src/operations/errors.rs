@@ -97,7 +97,7 @@ fn refused(refusal: &Refusal) -> ErrorKind {
         Refusal::TooMany { .. } => ErrorKind::TooLarge,
         Refusal::NoThread | Refusal::OtherContent => ErrorKind::BadRequest,
         Refusal::NoPoll | Refusal::NoAnswer { .. } | Refusal::OneAnswer => ErrorKind::BadRequest,
-        Refusal::PollEnded | Refusal::PollFixed => ErrorKind::Conflict,
+        Refusal::PollEnded | Refusal::PollFixed | Refusal::SectionsChanged => ErrorKind::Conflict,
         Refusal::NoButton | Refusal::NotLive => ErrorKind::BadRequest,
         Refusal::StillWriting | Refusal::OwnerFixed => ErrorKind::Conflict,
         Refusal::WrongOffset { .. } => ErrorKind::WrongOffset,

@@ -29,6 +29,12 @@ impl Operations {
         self.paces.check_picture(&caller.user)?;
         self.service.begin_picture(bytes).await.map_err(|error| file_error(&error))
     }
+
+    /// Refuses a logo before its bytes arrive. It counts like a profile picture.
+    pub(crate) async fn begin_logo(&self, caller: &Caller, bytes: u64) -> Result<(), ApiError> {
+        self.paces.check_picture(&caller.user)?;
+        self.service.check_logo(caller, bytes).await.map_err(|error| file_error(&error))
+    }
 }
 
 /// The error that the client of a file gets.

@@ -2,12 +2,14 @@
 
 use madang_model::reserved_names::OPERATOR_NAME;
 use madang_protocol::accounts::Empty;
+use madang_protocol::staff::community::SetCommunity;
 use madang_protocol::staff::tunables as json;
 use madang_rules::meta::TuningChange;
 use madang_service::service::caller::Caller;
 use madang_service::service::{ServiceError, TunablesView};
 
 use super::dispatch::Operations;
+use crate::push_services::vapid_subject;
 use crate::tunables::TunablesReport;
 
 pub(super) async fn list(
@@ -26,6 +28,19 @@ pub(super) async fn tune(
     Ok(settings(operations, operations.service.tune(caller, &request.name, request.value).await?))
 }
 
+pub(super) async fn set_community(
+    operations: &Operations,
+    caller: &Caller,
+    request: SetCommunity,
+) -> Result<json::TunedSettings, ServiceError> {
+    if let Some(contact) = request.push_contact.as_deref().filter(|contact| !contact.is_empty()) {
+        let wrong = |why| ServiceError::BadRequest { what: format!("field `push_contact`: {why}") };
+        vapid_subject(contact).map_err(wrong)?;
+    }
+    operations.service.set_community(caller, request).await?;
+    Ok(settings(operations, operations.service.tunables(caller).await?))
+}
+
 fn settings(operations: &Operations, view: TunablesView) -> json::TunedSettings {
     let change = |TuningChange { at_ms, by, name, from, to }| {
         let by = by.map_or_else(|| OPERATOR_NAME.to_owned(), |user| user.to_string());
@@ -34,6 +49,6 @@ fn settings(operations: &Operations, view: TunablesView) -> json::TunedSettings 
     json::TunedSettings {
         tunables: TunablesReport::new(&view.tunables).tunables,
         changes: view.changes.into_iter().map(change).collect(),
-        configured: operations.configured,
+        configured: operations.service.community(),
     }
 }

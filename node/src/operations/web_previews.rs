@@ -51,6 +51,6 @@ fn path(address: &WebPictureAddress) -> String {
 impl Operations {
     /// The previews of web pages; `None`: they are off.
     pub fn web_previews(&self) -> Option<&WebPreviews> {
-        self.web_previews.as_ref()
+        self.service.has_web_previews().then_some(&self.web_previews)
     }
 }

@@ -4,7 +4,7 @@ use reqwest::Url;
 
 /// The contact as the services want it: `mailto:` or `https:`. Some refuse all messages otherwise, without saying why.
 /// Errors: what to write instead.
-pub(super) fn vapid_subject(contact: &str) -> Result<String, String> {
+pub(crate) fn vapid_subject(contact: &str) -> Result<String, String> {
     let contact = contact.trim();
     let is_bare = !contact.contains(':');
     let subject = if is_bare { format!("mailto:{contact}") } else { contact.to_owned() };

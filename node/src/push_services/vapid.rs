@@ -46,6 +46,7 @@ pub(super) struct VapidTokens(Mutex<HashMap<String, SignedToken>>);
 
 struct SignedToken {
     text: String,
+    contact: String,
     ends: u64,
 }
 
@@ -63,7 +64,7 @@ impl VapidTokens {
         let mut tokens = self.0.lock();
         let is_fresh =
             |token: &&SignedToken| (now + RENEWED_BEFORE_SECONDS..=now + VALID_SECONDS).contains(&token.ends);
-        if let Some(token) = tokens.get(&service).filter(is_fresh) {
+        if let Some(token) = tokens.get(&service).filter(is_fresh).filter(|token| token.contact == contact) {
             return Ok(header(&token.text, key));
         }
         let ends = now + VALID_SECONDS;
@@ -72,7 +73,7 @@ impl VapidTokens {
             tokens.clear();
         }
         let authorization = header(&text, key);
-        tokens.insert(service, SignedToken { text, ends });
+        tokens.insert(service, SignedToken { text, contact: contact.to_owned(), ends });
         Ok(authorization)
     }
 }
@@ -109,6 +110,9 @@ mod tests {
         assert_ne!(next, first);
         // The clock went back: the token would be valid for too long.
         assert_ne!(at("https://push.example/one", 1_000_000), next);
+        let (before, service) =
+            (at("https://push.example/", 1_000_000), "https://push.example/".parse().unwrap());
+        assert_ne!(tokens.authorization(&key, "mailto:c@d.example", &service, 1_000_000).unwrap(), before);
     }
 
     #[test]

@@ -19,7 +19,7 @@ use super::error::{PushError, service_url};
 use super::payload::{data, fit, hashed, language};
 use super::places::AttemptPlaces;
 use super::vapid::{VapidKey, VapidTokens};
-use super::{ClusterKeySource, KEPT_SECONDS, now_seconds};
+use super::{ClusterKeySource, ContactSource, KEPT_SECONDS, now_seconds};
 use crate::config::{Config, Http};
 use crate::public_http::PublicHttp;
 
@@ -37,7 +37,7 @@ const OTHERS_SHARE: usize = 4;
 /// The way to browsers.
 pub(super) struct WebPush {
     http: PublicHttp,
-    contact: String,
+    contact: ContactSource,
     /// What addresses of the page begin with; may be empty.
     page: String,
     cluster_key: ClusterKeySource,
@@ -48,24 +48,32 @@ pub(super) struct WebPush {
 }
 
 impl WebPush {
-    /// `None`: there is no contact in the settings.
-    pub(super) fn new(config: &Config, cluster_key: ClusterKeySource) -> Result<Option<Self>, PushError> {
+    /// Errors: the settings switch web push on, and have a mistake.
+    pub(super) fn new(
+        config: &Config,
+        cluster_key: ClusterKeySource,
+        contact: ContactSource,
+    ) -> Result<Self, PushError> {
         let push = &config.push;
-        if push.contact.is_empty() {
-            return Ok(None);
+        if !push.contact.is_empty() {
+            vapid_subject(&push.contact)
+                .map_err(|why| PushError::Setting { setting: "push.contact", why })?;
+            if !push.page_url.is_empty() {
+                service_url("push.page_url", &push.page_url)?;
+            }
         }
-        let contact = vapid_subject(&push.contact)
-            .map_err(|why| PushError::Setting { setting: "push.contact", why })?;
         let timeout = Duration::from_millis(push.timeout_ms);
         // No push service redirects.
         let http = PublicHttp::new(&config.safety.private_hosts, timeout, 0)?;
-        if !push.page_url.is_empty() {
-            service_url("push.page_url", &push.page_url)?;
-        }
         let page = page(&push.page_url, &config.http);
         let (key, tokens) = (OnceLock::new(), VapidTokens::default());
         let others = AttemptPlaces::new((push.concurrency_max / OTHERS_SHARE).max(1));
-        Ok(Some(Self { http, contact, page, cluster_key, key, tokens, others }))
+        Ok(Self { http, contact, page, cluster_key, key, tokens, others })
+    }
+
+    /// Whether there is a contact now.
+    pub(super) fn is_on(&self) -> bool {
+        !(self.contact)().is_empty()
     }
 
     /// The key for browsers that subscribe. `None`: the cluster has no secret yet.
@@ -110,7 +118,8 @@ impl WebPush {
     ) -> Result<ServiceAnswer, PushOutcome> {
         let (url, keys) = self.subscription(endpoint, p256dh, auth).map_err(refused)?;
         let key = self.key().ok_or_else(|| refused("the cluster has no key for web push yet"))?;
-        let authorization = self.tokens.authorization(key, &self.contact, &url, now_seconds());
+        let contact = vapid_subject(&(self.contact)()).map_err(refused)?;
+        let authorization = self.tokens.authorization(key, &contact, &url, now_seconds());
         let authorization = authorization.map_err(|error| refused(error.to_string()))?;
         let encrypted = encrypt(self.text(push).as_bytes(), &keys)
             .map_err(|_| refused("the message cannot be encrypted"))?;

@@ -6,10 +6,10 @@ use std::net::SocketAddr;
 use std::path::Path;
 
 use madang_cluster::Beginning;
+use madang_protocol::accounts::invitations::SignUpBy;
 
 use super::this_machine::ThisMachine;
 use crate::command_line::{OperatorCommandLine, quoted};
-use crate::config::SignUpRule;
 use crate::config::address::reachable;
 
 /// The width of the first column.
@@ -51,7 +51,7 @@ pub(super) struct Banner<'a> {
 #[derive(Clone, Copy)]
 pub(super) struct NoAdmin {
     /// Who may sign up.
-    pub(super) sign_up: SignUpRule,
+    pub(super) sign_up: SignUpBy,
     /// Whether the command needs a secret that stands in no file.
     pub(super) needs_secret: bool,
 }
@@ -100,11 +100,11 @@ impl Banner<'_> {
         let secret = if needs_secret { ", and this node's secret in MADANG_PEER__SECRET" } else { "" };
         let admin = self.command_line.of("user admin NAME");
         match sign_up {
-            SignUpRule::Open => format!(
+            SignUpBy::Open => format!(
                 "There is no admin yet. Open the chat page and sign up, then run this in another terminal, with your user \
                  name for NAME{secret}:\n  {admin}\n"
             ),
-            SignUpRule::Invited | SignUpRule::Closed => format!(
+            SignUpBy::Invited | SignUpBy::Closed => format!(
                 "There is no admin yet. Run these in another terminal, with a user name for NAME{secret}. The first prints \
                  the password for the chat page:\n  {}\n  {admin}\n",
                 self.command_line.of("user add NAME")
@@ -228,9 +228,9 @@ mod tests {
             "\n  madang user add NAME --node 127.0.0.1:81",
             "\n  madang user admin NAME --node 127.0.0.1:81\n",
         );
-        let open = text(SignUpRule::Open);
+        let open = text(SignUpBy::Open);
         assert!(open.contains("sign up") && open.contains(admin) && !open.contains(add), "{open}");
-        assert!(text(SignUpRule::Invited).contains(&format!("{add}{admin}")));
+        assert!(text(SignUpBy::Invited).contains(&format!("{add}{admin}")));
     }
 
     #[test]

@@ -12,6 +12,7 @@ use madang_actors::frame_encoder::FrameEncoder;
 use madang_actors::hub::Hubs;
 use madang_bucket::BucketOptions;
 use madang_cluster::{Beginning, Cluster, ClusterError, ClusterOptions};
+use madang_protocol::accounts::invitations::SignUpBy;
 use madang_search::{IndexOptions, SearchIndex};
 use madang_service::auth::Passwords;
 use madang_service::files::ClusterFiles;
@@ -115,8 +116,8 @@ impl RunningNode {
         }
 
         let (actors, hubs, encoder) = start_actors(&config, &cluster, overrides).await?;
-        let (directory, meta) = (Directory::new(cluster.clone()), cluster.meta());
-        let push = PushServices::new(&config, move || meta.borrow().key.clone())?;
+        let directory = Directory::new(cluster.clone());
+        let push = push_services(&live, &cluster)?;
         let below = BelowService {
             cluster: &cluster,
             actors: &actors,
@@ -128,7 +129,7 @@ impl RunningNode {
             files_removed_after: overrides.files_removed_after(),
             disk,
         };
-        let operations = operations(&config, below).await?;
+        let operations = operations(&live, below).await?;
         let (service, this_edge) = (operations.service().clone(), Arc::new(OnceLock::new()));
         let measured = MeasuredParts {
             memory,
@@ -191,6 +192,11 @@ impl RunningNode {
     /// Whether anybody is an admin of the staff; `None`: that cannot be read now.
     pub async fn has_admin(&self) -> Option<bool> {
         tokio::time::timeout(STAFF_READ_TIMEOUT, self.service.has_admin()).await.ok()?.ok()
+    }
+
+    /// Who may sign up now.
+    pub fn sign_up_by(&self) -> SignUpBy {
+        self.service.sign_up_by()
     }
 
     /// Warns if a product's users are open to strangers. It gives up if the keys cannot be read soon.
@@ -257,6 +263,13 @@ impl RunningNode {
 fn wall_ms() -> u64 {
     let since_1970 = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since_1970.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// Web Push follows the secret and the contact in META.
+fn push_services(live: &LiveConfig, cluster: &Cluster) -> Result<PushServices, NodeError> {
+    let (own, meta, keys) = (options::community(live).push_contact, cluster.meta(), cluster.meta());
+    let contact = move || own.in_force(meta.borrow().community.push_contact.clone());
+    Ok(PushServices::following(&live.get(), move || keys.borrow().key.clone(), contact)?)
 }
 
 fn metrics(push: &PushServices, operations: &Operations, measured: MeasuredParts) -> Arc<Metrics> {
@@ -332,7 +345,9 @@ pub(super) async fn blocking<T: Send + 'static>(
     madang_system::blocking(step).await.map_err(failed)
 }
 
-async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operations, NodeError> {
+async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operations, NodeError> {
+    let (settings, community) = (live.get(), options::community(live));
+    let config = &*settings;
     let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, files_removed_after, disk } =
         below;
     let options = options::passwords(config);
@@ -376,7 +391,7 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
         webhooks,
         live,
     };
-    let service = Service::new(parts, options::service(config));
+    let service = Service::new(parts, options::service(config, community));
     let web_previews = WebPreviews::new(&config.safety, filter.clone())?;
     let keys = cluster.clone();
     let issuers = Issuers::new(config, Arc::new(move || keys.agreed_key()))?;
@@ -392,7 +407,6 @@ async fn operations(config: &Config, below: BelowService<'_>) -> Result<Operatio
         paces: UserRateLimits::new(&config.limits),
         webhook_pace: WebhookPace::new(config.webhooks.messages_per_minute),
         limits: options::client_limits(config),
-        configured: options::configured(config),
         issuers,
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
     }))

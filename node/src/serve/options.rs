@@ -10,12 +10,11 @@ use madang_link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::accounts::invitations::SignUpBy;
-use madang_protocol::staff::tunables::ConfiguredSettings;
 use madang_rules::fault_switch::FaultSwitch;
 use madang_service::auth::PasswordOptions;
 use madang_service::live::LiveOptions;
 use madang_service::notifications::NotificationOptions;
-use madang_service::service::{FileLimits, RoomOrderOptions, SeenOptions, ServiceOptions};
+use madang_service::service::{CommunityOptions, NodeSetting, RoomOrderOptions, SeenOptions, ServiceOptions};
 use madang_service::webhooks::WebhookOptions;
 use madang_storage::{LogOptions, MemoryLimits, SharedMemory, StateOptions, Sync};
 
@@ -23,7 +22,7 @@ use super::advertise;
 use super::error::NodeError;
 use super::open_files::SocketLimits;
 use crate::client::TrustedProxies;
-use crate::config::{Config, SecretText, SignUpRule, Webhooks};
+use crate::config::{Config, LiveConfig, SecretText, SignUpRule, Webhooks};
 use crate::edge::{CertificateSource, ConnectionAdmission, EdgeConfig, Tls, TlsError, TlsOptions};
 use crate::session::SessionOptions;
 
@@ -242,20 +241,36 @@ pub(super) fn passwords(config: &Config) -> PasswordOptions {
     }
 }
 
-/// Who may sign up. On a closed server nobody may.
-pub(super) fn sign_up_rule(config: &Config) -> SignUpRule {
-    if config.product.closed { SignUpRule::Closed } else { config.auth.sign_up }
-}
-
-fn sign_up_by(config: &Config) -> SignUpBy {
-    match sign_up_rule(config) {
-        SignUpRule::Open => SignUpBy::Open,
-        SignUpRule::Invited => SignUpBy::Invited,
-        SignUpRule::Closed => SignUpBy::Closed,
+/// The settings that admins can change too. On a closed server nobody may sign up.
+pub(super) fn community(live: &LiveConfig) -> CommunityOptions {
+    let (config, usual) = (live.get(), Config::default());
+    // Settings that were built in code have no layers, so another value than the default counts as named.
+    macro_rules! setting {
+        ($section:ident.$name:ident) => {
+            NodeSetting {
+                value: Clone::clone(&config.$section.$name),
+                is_fixed: live.names(concat!(stringify!($section), ".", stringify!($name)))
+                    || config.$section.$name != usual.$section.$name,
+            }
+        };
+    }
+    let rule = setting!(auth.sign_up);
+    let sign_up = match rule.value {
+        SignUpRule::Open if !config.product.closed => SignUpBy::Open,
+        SignUpRule::Invited if !config.product.closed => SignUpBy::Invited,
+        _ => SignUpBy::Closed,
+    };
+    CommunityOptions {
+        sign_up: NodeSetting { value: sign_up, is_fixed: rule.is_fixed || config.product.closed },
+        web_previews: setting!(safety.web_previews),
+        push_contact: setting!(push.contact),
+        file_bytes_max: setting!(files.file_bytes_max),
+        user_bytes_max: setting!(files.user_bytes_max),
+        second_factor: setting!(auth.second_factor),
     }
 }
 
-pub(super) fn service(config: &Config) -> ServiceOptions {
+pub(super) fn service(config: &Config, community: CommunityOptions) -> ServiceOptions {
     let limits = &config.limits;
     ServiceOptions {
         text_bytes_max: limits.text_bytes_max,
@@ -264,7 +279,7 @@ pub(super) fn service(config: &Config) -> ServiceOptions {
         people_list: config.safety.people_list,
         closed: config.product.closed.then(|| config.product.users_may.clone()),
         system_name: config.product.name.clone(),
-        sign_up: sign_up_by(config),
+        community,
         sessions_max: u16::try_from(limits.sessions_per_user_max).unwrap_or(u16::MAX),
         bots_per_user_max: limits.bots_per_user_max,
         tokens_per_bot_max: limits.tokens_per_bot_max,
@@ -278,11 +293,7 @@ pub(super) fn service(config: &Config) -> ServiceOptions {
             per_second: config.session.seen_per_second,
             waiting_max: config.session.seen_waiting_max,
         },
-        files: FileLimits {
-            file_bytes_max: config.files.file_bytes_max,
-            user_bytes_max: config.files.user_bytes_max,
-            cluster_bytes_max: config.files.cluster_bytes_max,
-        },
+        cluster_bytes_max: config.files.cluster_bytes_max,
         room_orders: RoomOrderOptions {
             kept_ms: config.rooms.list_order_ms,
             kept_bytes_max: config.rooms.list_order_bytes_max,
@@ -309,7 +320,7 @@ pub(super) fn webhooks(config: &Config) -> WebhookOptions {
     WebhookOptions { off_after: Duration::from_millis(off_after_ms), requests_max }
 }
 
-/// The limits that clients are told.
+/// The limits that clients are told, unless `Operations::client_limits` has newer ones.
 pub(super) fn client_limits(config: &Config) -> ClientLimits {
     let limits = &config.limits;
     ClientLimits {
@@ -328,16 +339,6 @@ pub(super) fn client_limits(config: &Config) -> ClientLimits {
 pub(super) fn live(config: &Config) -> LiveOptions {
     let limits = &config.limits;
     LiveOptions { idle: Duration::from_millis(limits.live_idle_ms), parts_per_s: limits.parts_per_second }
-}
-
-pub(super) fn configured(config: &Config) -> ConfiguredSettings {
-    ConfiguredSettings {
-        sign_up: sign_up_by(config),
-        web_previews: config.safety.web_previews,
-        web_push: !config.push.contact.is_empty(),
-        file_bytes_max: config.files.file_bytes_max,
-        user_bytes_max: config.files.user_bytes_max,
-    }
 }
 
 pub(super) fn sessions(config: &Config, node: u64) -> SessionOptions {

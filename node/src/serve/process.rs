@@ -203,7 +203,7 @@ async fn announce(node: &RunningNode, serve: &Serve) -> anyhow::Result<()> {
             serve.secret_in.as_deref(),
         ),
         no_admin: (!has_admin).then(|| NoAdmin {
-            sign_up: super::options::sign_up_rule(&config),
+            sign_up: node.sign_up_by(),
             needs_secret: config.peer.secret.is_set() && serve.secret_in.is_none(),
         }),
         is_behind_proxy: !config.http.advertise.is_empty() || !config.http.trusted_proxies.is_empty(),

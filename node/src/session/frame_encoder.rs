@@ -11,7 +11,8 @@ use madang_actors::typing::Typing;
 use madang_actors::views::{PageNotification, RoomView};
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{
-    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, Switch, UnreadCounts, Until,
+    Blocked, NotificationSubject, PresenceRow, Relation, RoomNotifications, SectionsRow, Switch,
+    UnreadCounts, Until,
 };
 use madang_protocol::Push;
 use madang_protocol::messages::reading::ReadMark;
@@ -79,6 +80,10 @@ impl FrameEncoder for JsonFrames {
 
     fn contact(&self, other: &UserId, relation: Relation, at_ms: u64) -> Bytes {
         encode(&Push::Contact { user: other.clone(), state: relation.into(), at_ms })
+    }
+
+    fn sections(&self, row: &SectionsRow) -> Bytes {
+        encode(&Push::Sections(row.clone().into()))
     }
 
     fn saved(&self, room: &RoomId, seq: u64, to: Switch) -> Bytes {

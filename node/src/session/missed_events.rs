@@ -20,9 +20,9 @@ pub(super) fn frames(missed: MissedEvents, bytes_max: usize) -> Option<Vec<Bytes
 
 /// The changes of the room list first, then the events of the rooms.
 fn pushes(missed: MissedEvents) -> impl Iterator<Item = Push> {
-    let MissedEvents { removed, added, events, .. } = missed;
+    let MissedEvents { removed, added, events, sections, .. } = missed;
     let removed = removed.into_iter().map(|room| Push::RoomRemoved { room });
     let added = added.into_iter().map(|view| Push::RoomAdded(responses::room(view)));
     let events = events.into_iter().map(|event| Push::Event(responses::event(&event)));
-    removed.chain(added).chain(events)
+    removed.chain(added).chain(sections.map(|row| Push::Sections(row.into()))).chain(events)
 }

@@ -22,6 +22,9 @@ struct PageSources;
 /// Files in this folder are named by their content: another version has another name.
 const NAMED_BY_CONTENT: &str = "page/";
 
+/// The file that names the installed page.
+const MANIFEST: &str = "manifest.webmanifest";
+
 /// Scripts and styles may only come from the node itself. [`policy`] adds the other nodes.
 const CSP: &str = "default-src 'self'; script-src 'self'; style-src 'self'; object-src 'none'; base-uri 'none'; \
                    form-action 'self'; frame-ancestors 'none'";
@@ -50,9 +53,30 @@ async fn file(
     };
     // A page of another release may ask for files that this node lacks. It asks again elsewhere.
     let Some(file) = find(path) else { return not_found(request).await };
+    if path == MANIFEST
+        && let Some(operations) = &state.files
+        && let Some(named) = named_manifest(&file.data, &operations.service().community().team_name)
+    {
+        let mut response = HttpResponse::Ok();
+        response.insert_header((header::CACHE_CONTROL, "no-cache")).content_type(file.metadata.mimetype());
+        return response.body(named);
+    }
     let mut response = answer(&file, if_none_match.map(web::Header::into_inner), &policy(&(state.nodes)()));
     response.headers_mut().insert(header::CACHE_CONTROL, header::HeaderValue::from_static(caching(path)));
     response
+}
+
+/// The manifest with the team's name in every language; `None`: the team has no name.
+fn named_manifest(manifest: &[u8], team_name: &str) -> Option<String> {
+    if team_name.is_empty() {
+        return None;
+    }
+    let mut fields: serde_json::Map<String, serde_json::Value> = serde_json::from_slice(manifest).ok()?;
+    for name in ["name", "short_name"] {
+        fields.insert(name.to_owned(), team_name.into());
+        fields.remove(&format!("{name}_localized"));
+    }
+    serde_json::to_string(&fields).ok()
 }
 
 /// With `MADANG_BUNDLE` in the environment debug builds serve the bundle too.

@@ -13,11 +13,10 @@ use crate::config::LinkRule;
 async fn sites(change: impl FnOnce(&mut Safety)) -> (WebPreviews, WebSite, WebSite) {
     let other = WebSite::start("127.0.0.2", "").await;
     let site = WebSite::start("127.0.0.1", &other.address.to_string()).await;
-    let mut settings =
-        Safety { web_previews: true, private_hosts: vec!["127.0.0.1".to_owned()], ..Safety::default() };
+    let mut settings = Safety { private_hosts: vec!["127.0.0.1".to_owned()], ..Safety::default() };
     change(&mut settings);
     let filter = ContentFilter::new(&settings).unwrap();
-    (WebPreviews::new(&settings, filter).unwrap().unwrap(), site, other)
+    (WebPreviews::new(&settings, filter).unwrap(), site, other)
 }
 
 fn user(name: &str) -> UserId {
@@ -183,10 +182,4 @@ async fn the_content_filter_counts_for_pages_too() {
     })
     .await;
     assert_eq!(title(&previews, &site.url("/lunch")).await, None);
-}
-
-#[test]
-fn they_are_off_unless_the_settings_say_otherwise() {
-    let settings = Safety::default();
-    assert!(WebPreviews::new(&settings, ContentFilter::new(&settings).unwrap()).unwrap().is_none());
 }

@@ -38,4 +38,4 @@ pub use file_name::file_name;
 pub use file_type::{MediaKind, may_have_location};
 pub use prepare::{PreparedFile, UploadedFile, prepare};
 pub use preview::{MediaLimits, Preview, PreviewSize};
-pub use thumbnail::{Thumbnail, is_heic, thumbnail};
+pub use thumbnail::{Thumbnail, is_heic, thumbnail, thumbnail_within};

@@ -124,22 +124,27 @@ impl Picture {
         self.pixels() <= limits.pixels_max && self.scans <= SCANS_MAX
     }
 
-    /// A small copy, also of a picture that is small already. None if it cannot be decoded within the limits.
-    pub(crate) fn small_copy(&self, file: &[u8], limits: &MediaLimits) -> Option<EncodedPreview> {
-        let size = PreviewSize::Small;
+    /// A copy whose longer side has at most `side_max` pixels, also of a picture that is small already. None if it cannot
+    /// be decoded within the limits.
+    pub(crate) fn small_copy(
+        &self,
+        file: &[u8],
+        side_max: u32,
+        limits: &MediaLimits,
+    ) -> Option<EncodedPreview> {
         if !self.is_within(limits) {
             return None;
         }
         none_if_it_panics(|| {
             let (reader, file_bytes) = (Cursor::new(file), file.len() as u64);
             let (mut image, profile) = decode::decode(reader, file_bytes, self, limits.memory_bytes_max)?;
-            if self.longer_side() > size.pixels_max().into() {
-                image = shrink(&image, size)?;
+            if self.longer_side() > side_max.into() {
+                image = shrink(&image, side_max)?;
             }
             if let Some(orientation) = self.orientation {
                 image.apply_orientation(orientation);
             }
-            encode::encode(&encode::in_eight_bits(image), size, profile.as_deref())
+            encode::encode(&encode::in_eight_bits(image), PreviewSize::Small, profile.as_deref())
         })
     }
 
@@ -167,7 +172,7 @@ impl Picture {
         let file_bytes = file.metadata().ok()?.len();
         let (decoded, profile) =
             decode::decode(BufReader::new(file), file_bytes, self, limits.memory_bytes_max)?;
-        let mut image = shrink(&decoded, first)?;
+        let mut image = shrink(&decoded, first.pixels_max())?;
         drop(decoded);
         if let Some(orientation) = self.orientation {
             image.apply_orientation(orientation);
@@ -175,7 +180,7 @@ impl Picture {
         let mut image = encode::in_eight_bits(image);
         let mut previews = vec![encode::encode(&image, first, profile.as_deref())?];
         for size in sizes {
-            image = shrink(&image, size)?;
+            image = shrink(&image, size.pixels_max())?;
             previews.push(encode::encode(&image, size, profile.as_deref())?);
         }
         Some(previews)
@@ -188,10 +193,10 @@ fn none_if_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
 }
 
 /// A smaller copy. Transparent pixels do not darken their neighbours.
-fn shrink(image: &DynamicImage, size: PreviewSize) -> Option<DynamicImage> {
+fn shrink(image: &DynamicImage, side_max: u32) -> Option<DynamicImage> {
     let longer_side = u64::from(image.width().max(image.height()));
     let scaled = |side: u32| {
-        let side = u64::from(side) * u64::from(size.pixels_max()) / longer_side.max(1);
+        let side = u64::from(side) * u64::from(side_max) / longer_side.max(1);
         u32::try_from(side).ok().map(|side| side.max(1))
     };
     let mut small = DynamicImage::new(scaled(image.width())?, scaled(image.height())?, image.color());

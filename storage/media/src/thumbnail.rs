@@ -3,7 +3,7 @@
 use std::io::Cursor;
 
 use crate::file_type::{HEAD_BYTES, identify};
-use crate::preview::{MediaLimits, Picture};
+use crate::preview::{MediaLimits, Picture, PreviewSize};
 use crate::probe::probe;
 use crate::source::Source;
 
@@ -20,11 +20,16 @@ pub struct Thumbnail {
 ///
 /// Blocks, for up to a second with the usual limits.
 pub fn thumbnail(file: &[u8], limits: &MediaLimits) -> Option<Thumbnail> {
+    thumbnail_within(file, PreviewSize::Small.pixels_max(), limits)
+}
+
+/// Like [`thumbnail`], with a longer side of at most `side_max` pixels.
+pub fn thumbnail_within(file: &[u8], side_max: u32, limits: &MediaLimits) -> Option<Thumbnail> {
     let mut source = Source::new(Cursor::new(file)).ok()?;
     let head = source.up_to(0, HEAD_BYTES).ok()?;
     let container = identify(&head, "").container;
     let probe = probe(container, &mut source).ok()?;
-    let copy = Picture::new(container, &probe)?.small_copy(file, limits)?;
+    let copy = Picture::new(container, &probe)?.small_copy(file, side_max, limits)?;
     Some(Thumbnail { bytes: copy.bytes, mime: copy.mime })
 }
 

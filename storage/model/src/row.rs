@@ -12,6 +12,7 @@ mod account;
 mod annotations;
 mod bot;
 mod button;
+mod community;
 mod contacts;
 mod content;
 mod event;
@@ -41,6 +42,7 @@ mod room;
 mod room_activity;
 mod room_settings;
 mod saved;
+mod sections;
 mod serialize;
 mod server;
 mod staff;
@@ -62,6 +64,7 @@ pub use annotations::{
 };
 pub use bot::{BotCommand, BotCommandsRow, BotScope, BotScopes, BotsRow};
 pub use button::{Button, ButtonStyle};
+pub use community::{CommunityRow, CommunityValues, SecondFactorDemand, SignUpMode, TeamLogo};
 pub use contacts::{
     BlockRow, Blocked, ContactRow, ContactSettingsRow, ContactSide, DirectBlocksRow, Findable, ReadPrivacy,
     Relation,
@@ -93,6 +96,7 @@ pub use room::{MemberRow, MemberState, Role, RoomKind, RoomRow, SentRow};
 pub use room_activity::RoomActivity;
 pub use room_settings::{Feature, Features, Right, Rights, RoomChange, RoomLife, Until};
 pub use saved::{SavedEntry, SavedRow};
+pub use sections::{SectionEntry, SectionsRow, sections_bytes};
 pub use server::{CustomData, ServerAct, ServerRoomRow, UserPermit};
 pub use staff::{
     AuditAction, AuditRow, Reason, ReportQuote, ReportRow, ReportState, ReportStep, ReportTarget,

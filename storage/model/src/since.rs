@@ -108,6 +108,10 @@ features! {
         ChangingButtons,
         /// Each owner of bots has a share of the account-wide webhooks.
         WebhookShares,
+        /// Admins set the team's name and logo, and settings for all nodes.
+        CommunitySettings,
+        /// Users sort their rooms into sections.
+        RoomSections,
         /// A mute also refuses pins, invitations, links, webhooks and changes of the room.
         WiderMutes,
         /// An account-wide webhook stores the pause that its receiver has asked for, and its last refused reply.

@@ -37,6 +37,7 @@ pub(super) fn delete(
     end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
     search_names::forget(scope, user)?;
     super::saved::forget(scope, user)?;
+    super::sections::forget(scope, user)?;
     super::identity::set_subject(scope, user, None)?;
     for table in ROWS {
         scope.rows.write((table, user.key_bytes()), None);

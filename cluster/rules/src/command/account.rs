@@ -1,7 +1,7 @@
 //! Operations on accounts.
 
 use madang_model::id::{IdentityId, LinkId, RoomId, SessionId, UserId};
-use madang_model::row::{PictureRow, Switch, Until};
+use madang_model::row::{PictureRow, SectionEntry, Switch, Until};
 use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;
@@ -93,6 +93,14 @@ pub enum AccountOp {
         seq: u64,
         /// Saved or not.
         to: Switch,
+    },
+    /// Replace the sections of the user's list of rooms. A repeat changes nothing. From format 12 on.
+    #[serde(rename = "230")]
+    SetSections {
+        /// The version that the user has read.
+        version: u64,
+        /// All sections.
+        sections: Vec<SectionEntry>,
     },
     /// An operation on contacts, blocks or privacy settings.
     #[serde(rename = "60")]

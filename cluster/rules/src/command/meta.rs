@@ -2,6 +2,7 @@
 
 use madang_model::folder_stamp::FolderStamp;
 use madang_model::id::UserId;
+use madang_model::row::CommunityValues;
 use serde::{Deserialize, Serialize};
 
 use crate::meta::{ClusterKey, NodeState, SharedCertificate, Tunables};
@@ -155,6 +156,10 @@ pub enum MetaOp {
         /// The number.
         shards: u16,
     },
+    /// Change the values of the community that it names. The staff's shard has checked and audited the change. From
+    /// format 12 on.
+    #[serde(rename = "230")]
+    SetCommunity(Box<CommunityValues>),
 }
 
 /// What a node reports about itself.

@@ -63,6 +63,10 @@ pub enum Refusal {
     #[serde(rename = "13")]
     #[error("the password was changed meanwhile")]
     PasswordChanged,
+    /// The user's sections have another version than the command names. From format 12 on.
+    #[serde(rename = "230")]
+    #[error("the sections were changed meanwhile: read them, and make the change again")]
+    SectionsChanged,
     /// The cluster has already been formed.
     #[serde(rename = "14")]
     #[error("the cluster is formed already")]

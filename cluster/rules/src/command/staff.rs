@@ -1,7 +1,9 @@
 //! Operations in the staff shard, which holds staff, reports and suspensions.
 
 use madang_model::id::{LinkId, LinkSecret, ReportId, RoomId, UserId};
-use madang_model::row::{Reason, ReportQuote, ReportState, ReportTarget, StaffRole, Switch, Until};
+use madang_model::row::{
+    CommunityValues, Reason, ReportQuote, ReportState, ReportTarget, StaffRole, Switch, TeamLogo, Until,
+};
 use serde::{Deserialize, Serialize};
 
 /// An operation in the staff shard.
@@ -78,6 +80,17 @@ pub enum StaffOp {
     /// Mark a room as one that everybody is brought into, or take the mark away. From format 9 on.
     #[serde(rename = "114")]
     SetDefaultRoom(RoomId, Switch),
+    /// Allow and audit a change of the community, and store its logo. The node that submits it then submits the values
+    /// to META. From format 12 on.
+    #[serde(rename = "230")]
+    ChangeCommunity {
+        /// A random id: a repeat changes nothing.
+        change: u64,
+        /// The values that change.
+        values: Box<CommunityValues>,
+        /// The logo from now on, if `values` has a `team_logo`.
+        logo: Option<Box<TeamLogo>>,
+    },
     /// An operation that a server key runs. The node that accepts it checks the key. From format 12 on.
     #[serde(rename = "160")]
     ByKey {
@@ -108,6 +121,7 @@ impl StaffOp {
             }
             Self::Move { note, .. } => note.len(),
             Self::Suspend { reason, .. } => reason.len(),
+            Self::ChangeCommunity { logo, .. } => 512 + logo.as_ref().map_or(0, |logo| logo.bytes.len()),
             Self::ByKey { key, op } => key.len() + op.approx_bytes(),
             Self::Appoint { .. }
             | Self::Restore(_)

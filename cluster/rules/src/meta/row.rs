@@ -6,7 +6,7 @@ use std::fmt;
 use madang_model::Since;
 use madang_model::folder_stamp::{FolderStamp, is_old_copy};
 use madang_model::id::ShardId;
-use madang_model::row::Row;
+use madang_model::row::{CommunityValues, Row};
 use madang_model::{GroupId, serialize_row};
 use serde::{Deserialize, Serialize};
 
@@ -75,6 +75,9 @@ pub struct MetaRow {
     /// Whether META's leader chooses the number of shards. From format 12 on.
     #[serde(default)]
     pub has_automatic_shards: bool,
+    /// What admins have set for the community. From format 12 on.
+    #[serde(default)]
+    pub community: CommunityValues,
 }
 
 serialize_row! { MetaRow {
@@ -90,6 +93,7 @@ serialize_row! { MetaRow {
     growth if growth.is_some(),
     predecessors if !predecessors.is_empty(),
     has_automatic_shards if *has_automatic_shards,
+    community if *community != CommunityValues::default(),
 } }
 
 /// Writes the id of the cluster as one binary value.

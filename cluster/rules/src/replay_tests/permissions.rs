@@ -307,7 +307,7 @@ pub(super) fn check_desk(before: &MemoryBase, after: &MemoryBase, op: &Op) {
         Authority::Named => Some(StaffRole::Admin),
         Authority::Listed => listed.map(|row| row.role),
     };
-    if [table::id::STAFF, table::id::DEFAULT_ROOMS]
+    if [table::id::STAFF, table::id::DEFAULT_ROOMS, table::id::COMMUNITY]
         .into_iter()
         .any(|table| of(before, table) != of(after, table))
     {

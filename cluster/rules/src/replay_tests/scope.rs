@@ -52,8 +52,13 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
                 table::id::SUSPENSION,
             ]
             .contains(&table)
-                || [table::id::SIGN_UP_LINKS, table::id::SIGN_UP_USE, table::id::DEFAULT_ROOMS]
-                    .contains(&table)
+                || [
+                    table::id::SIGN_UP_LINKS,
+                    table::id::SIGN_UP_USE,
+                    table::id::DEFAULT_ROOMS,
+                    table::id::COMMUNITY,
+                ]
+                .contains(&table)
                 || (table == table::id::SWEEP && key.len() == 17)
         }
         Op::Sweep(SweepOp::Members { room, .. }) => {
@@ -120,6 +125,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::USER
         | table::id::PICTURE
         | table::id::SAVED
+        | table::id::SECTIONS
         | table::id::PRESENCE
         | table::id::CONTACT_SETTINGS
         | table::id::SUSPENDED

@@ -1,7 +1,7 @@
 //! Arbitrary commands on accounts.
 
 use madang_model::id::{FileId, IdentityId, LinkId, SessionId};
-use madang_model::row::{FileHash, PictureRow, Status, StoredFile, Visibility};
+use madang_model::row::{FileHash, PictureRow, SectionEntry, Status, StoredFile, Visibility};
 use proptest::prelude::*;
 
 use super::commands::{room, switch, user};
@@ -11,6 +11,13 @@ use crate::command::{AccountOp, Op, PresenceOp, StatusChange};
 
 pub(super) fn session() -> impl Strategy<Value = SessionId> {
     (0..6_u8).prop_map(|n| SessionId([n; 16]))
+}
+
+fn set_sections() -> impl Strategy<Value = AccountOp> {
+    (0..2_u64, room(), any::<bool>()).prop_map(|(version, room, folded)| {
+        let section = SectionEntry { id: "a".into(), name: "A".into(), rooms: vec![room], folded };
+        AccountOp::SetSections { version, sections: vec![section] }
+    })
 }
 
 /// The hash of a current or former password.
@@ -111,6 +118,7 @@ pub(super) fn op() -> impl Strategy<Value = AccountOp> {
         1 => (room(), quiet, prop::option::of(switch()), for_ms())
             .prop_map(|(room, quiet, pinned, quiet_for_ms)| AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms }),
         1 => (room(), 0..3_u64, switch()).prop_map(|(room, seq, to)| AccountOp::SetSaved { room, seq, to }).boxed(),
+        1 => set_sections().boxed(),
         2 => presence().prop_map(AccountOp::Presence),
         4 => notifications::op().prop_map(AccountOp::Notification),
         4 => bots::op().prop_map(AccountOp::Bot),

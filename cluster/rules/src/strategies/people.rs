@@ -2,8 +2,8 @@
 
 use madang_model::id::{LinkSecret, ReportId};
 use madang_model::row::{
-    Blocked, ContactSide, Effect, Findable, MemberState, ReadPrivacy, Reason, ReportState, ReportTarget,
-    StaffRole, SuspendedRow,
+    Blocked, CommunityValues, ContactSide, Effect, Findable, MemberState, ReadPrivacy, Reason, ReportState,
+    ReportTarget, StaffRole, SuspendedRow,
 };
 use proptest::prelude::*;
 
@@ -103,6 +103,10 @@ fn safety() -> impl Strategy<Value = StaffOp> {
         2 => secret().prop_map(StaffOp::UseInvitation),
         1 => secret().prop_map(|secret| StaffOp::ReturnInvitation(link_id(&secret))),
         1 => (room(), switch()).prop_map(|(room, to)| StaffOp::SetDefaultRoom(room, to)),
+        1 => (0..3_u64, any::<Option<bool>>()).prop_map(|(change, web_previews)| {
+            let values = Box::new(CommunityValues { web_previews, ..CommunityValues::default() });
+            StaffOp::ChangeCommunity { change, values, logo: None }
+        }).boxed(),
     ]
 }
 

@@ -90,6 +90,9 @@ fn responses_between_nodes() {
 #[test]
 fn queries_about_saved_messages_and_pictures_of_rooms() {
     let (room, id) = (RoomId([1; 16]), format!("c410{}", "01".repeat(16)));
+    check(&Query::Sections(UserId::parse("minji").unwrap()), "81a3323330a56d696e6a69");
+    check(&QueryResponse::Sections(madang_model::row::SectionsRow::default()), "81a332333093000090");
+    check(&Query::Safety(super::staff::StaffQuery::Logo), "81a23631a3323330");
     check(&Query::Saved(UserId::parse("minji").unwrap()), "81a3313237a56d696e6a69");
     check(&QueryResponse::Saved(madang_model::row::SavedRow::default()), "81a3313237920090");
     check(&Query::Files(FilesQuery::RoomPicture(room)), &format!("81a2323781a23232{id}"));

@@ -7,7 +7,7 @@ use madang_model::StorageError;
 use madang_model::id::{Emoji, IdentityId, RoomId, SessionId, UserId};
 use madang_model::row::{
     AccountIdentityRow, DirectBlocksRow, IdentityRow, MemberRow, MentionRow, PinsRow, PresenceRow, RoomRow,
-    SavedRow, SessionRow, UserRoomRow, UserRow, VersionRow,
+    SavedRow, SectionsRow, SessionRow, UserRoomRow, UserRow, VersionRow,
 };
 use madang_rules::event::RoomEvent;
 
@@ -192,6 +192,12 @@ reads! {
         wire: "26" Mentions { user: UserId, before: Option<u64>, limit: usize } => "26" Mentions,
         scope: of_user(user), many_rows: true,
         read: |local| local.mentions(user, *before, *limit);
+
+    /// The sections of a user's list of rooms. Only from format 12 on.
+    pub fn sections(user: &UserId) -> SectionsRow,
+        wire: "230" Sections(user: UserId) => "230" Sections,
+        scope: of_user(user), many_rows: false,
+        read: |local| Ok(local.load(madang_model::row::table::SECTIONS, user)?.unwrap_or_default());
 
     /// A user's saved messages. Only from format 9 on.
     pub fn saved(user: &UserId) -> SavedRow,

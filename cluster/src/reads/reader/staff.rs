@@ -3,7 +3,8 @@
 use madang_model::StorageError;
 use madang_model::id::{ReportId, UserId};
 use madang_model::row::{
-    AuditRow, DefaultRoomsRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, table,
+    AuditRow, DefaultRoomsRow, LinksRow, ReportRow, ReportState, Row, StaffRow, SuspensionRow, TeamLogo,
+    table,
 };
 use madang_storage::{Direction, KeyRange};
 
@@ -71,6 +72,12 @@ reads! {
         wire: "91" Invitations => "91" Invitations,
         scope: of_staff(), many_rows: false,
         read: |local| Ok(local.load(table::SIGN_UP_LINKS, ())?.unwrap_or_default());
+
+    /// The team's logo. Only in the staff shard, and only from format 12 on.
+    pub fn team_logo() -> Option<TeamLogo>,
+        wire: "230" Logo => "230" Logo,
+        scope: of_staff(), many_rows: true,
+        read: |local| Ok(local.load(table::COMMUNITY, ())?.and_then(|row| row.logo));
 
     /// The default rooms, deleted ones included. Only in the staff shard, and only from format 9 on.
     pub fn default_rooms() -> DefaultRoomsRow,

@@ -52,7 +52,7 @@ pub struct GetSignUpPolicy {
 
 /// Who may sign up: everybody (`open`), people with an invitation (`invited`), or nobody, so that operators create the
 /// accounts (`closed`).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SignUpBy {
     /// Everybody.
@@ -68,6 +68,12 @@ pub enum SignUpBy {
 pub struct SignUpPolicyInfo {
     /// Who may sign up.
     pub sign_up: SignUpBy,
+    /// The team's name. Absent if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub team_name: Option<String>,
+    /// The path of the team's logo, which changes with the picture. Absent if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub team_logo: Option<String>,
     /// The OpenID Connect provider at which people can log in. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<LoginProvider>,

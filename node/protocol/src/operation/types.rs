@@ -50,6 +50,7 @@ use super::super::rooms::moderation::{
     Ban, Bans, BansPage, ByCode, CreateLink, LinkCard, LinkInfo, Links, Mute, OpenRoomsPage, Preview,
     RevokeLink, SetMyRoom, SetRoom,
 };
+use super::super::rooms::sections::{Sections, SetSections};
 use super::super::rooms::{
     CreateRoom, InRoom, Members, MembersPage, Room, Rooms, RoomsPage, SetRole, UserInRoom,
 };
@@ -62,6 +63,7 @@ use super::super::staff::accounts::{
     AccountWithSessions, Accounts, EndSession, FindAccounts, RenewedPassword,
 };
 use super::super::staff::audit::AuditPage;
+use super::super::staff::community::{ConfiguredSettings, SetCommunity};
 use super::super::staff::rooms::{
     AllRooms, DefaultRooms, FindAllRooms, InspectRoom, InspectedRoom, SetDefaultRoom,
 };

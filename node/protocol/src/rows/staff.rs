@@ -95,6 +95,7 @@ impl From<AuditAction> for Act {
             AuditAction::ResetLinkMade { user } => Self::ResetLinkMade { user },
             AuditAction::Readmitted { user } => Self::Readmitted { user },
             AuditAction::AccountDeleted { user } => Self::AccountDeleted { user },
+            AuditAction::CommunitySet { field, value } => Self::CommunitySet { field, value },
             AuditAction::Invited { link } => Self::Invited { link },
             AuditAction::InvitationRevoked { link } => Self::InvitationRevoked { link },
             AuditAction::Server { key, act, room, user, seq } => server_act(key, act, (room, user, seq)),

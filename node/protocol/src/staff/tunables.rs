@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::accounts::invitations::SignUpBy;
+use super::community::ConfiguredSettings;
 use crate::fields::Check;
 
 /// Changes one setting on all nodes.
@@ -38,25 +38,9 @@ pub struct TunedSettings {
     pub tunables: Vec<TunableReport>,
     /// The newest 100 changes, newest first.
     pub changes: Vec<SettingChange>,
-    /// Settings from the configuration of the responding node, which `tune` cannot change. Nodes of older releases
-    /// leave it out.
+    /// The settings that `set_community` changes. Nodes of older releases leave out some of them, or all.
     #[schema(required = false)]
     pub configured: ConfiguredSettings,
-}
-
-/// Settings from the configuration of the responding node. Changing them takes a restart.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
-pub struct ConfiguredSettings {
-    /// `auth.sign_up`: who may create an account.
-    pub sign_up: SignUpBy,
-    /// `safety.web_previews`: whether links get previews.
-    pub web_previews: bool,
-    /// Whether `push.contact` is set, so that notifications reach closed browsers.
-    pub web_push: bool,
-    /// `files.file_bytes_max`: the largest file; 0: no uploads.
-    pub file_bytes_max: u64,
-    /// `files.user_bytes_max`: the total size of one user's files; 0: no limit.
-    pub user_bytes_max: u64,
 }
 
 impl Check for TuneSetting {}

@@ -3,8 +3,8 @@
 
 use std::sync::atomic::Ordering;
 
-use bytes::BytesMut;
-use madang_media::{MediaLimits, Thumbnail, is_heic, thumbnail};
+use bytes::{Bytes, BytesMut};
+use madang_media::{MediaLimits, Thumbnail, is_heic, thumbnail, thumbnail_within};
 use madang_model::id::{FileId, ShardId, UserId};
 use madang_model::row::{PictureRow, StoredFile};
 use madang_storage::FileStore;
@@ -51,6 +51,20 @@ impl ClusterFiles {
         Ok(PictureRow { picture, mime: mime.to_owned(), stored })
     }
 
+    /// Makes a copy of a picture whose longer side has at most `side_max` pixels. Stores nothing.
+    pub async fn shrink_picture(
+        &self,
+        by: &UserId,
+        file: Bytes,
+        side_max: u32,
+    ) -> Result<Thumbnail, FilesError> {
+        let _turn = self.0.preparing.take(by).await;
+        let shrunk = self.0.working(move |_| {
+            thumbnail_within(&file, side_max, &MediaLimits::default()).ok_or_else(|| no_picture(&file))
+        });
+        shrunk.await
+    }
+
     /// Removes what has arrived of a picture. If this fails, it goes after a day.
     pub async fn remove_picture_upload(&self, picture: FileId) {
         if let Err(error) = self.0.remove_upload_here(picture).await {
@@ -63,12 +77,15 @@ impl ClusterFiles {
 fn keep_thumbnail(store: &FileStore, upload: &FileId) -> Result<(StoredFile, &'static str), FilesError> {
     let failed = |error: std::io::Error| FilesError::Unavailable { why: format!("a picture: {error}") };
     let file = std::fs::read(store.upload_path(upload)).map_err(failed)?;
-    let Some(Thumbnail { bytes, mime }) = thumbnail(&file, &MediaLimits::default()) else {
-        return Err(FilesError::NoPicture(if is_heic(&file) { HEIC } else { NO_PICTURE }));
-    };
+    let Thumbnail { bytes, mime } =
+        thumbnail(&file, &MediaLimits::default()).ok_or_else(|| no_picture(&file))?;
     let path = store.scratch().join(format!("{upload}.thumbnail"));
     let kept = std::fs::write(&path, bytes).map_err(failed).and_then(|()| Ok(store.keep(&path)?));
     // What stays is removed at the next start.
     let _ = std::fs::remove_file(&path);
     Ok((kept?, mime))
+}
+
+fn no_picture(file: &[u8]) -> FilesError {
+    FilesError::NoPicture(if is_heic(file) { HEIC } else { NO_PICTURE })
 }

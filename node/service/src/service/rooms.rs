@@ -17,6 +17,7 @@ mod mutes;
 pub(crate) mod picture;
 pub(crate) mod preferences;
 pub(crate) mod room_list;
+mod sections;
 pub(crate) mod webhooks;
 
 pub(crate) use crate::room_summary as summary;

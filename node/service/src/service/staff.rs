@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 mod audit;
+pub(crate) mod community;
 pub(crate) mod reports;
 pub(crate) mod rooms;
 pub(crate) mod suspension;

@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use madang_protocol::staff::community::{FILE_BYTES_MAX, USER_BYTES_MAX};
+
 use super::{GIB, HOUR_MS, MIB};
 use crate::config::secret::SecretText;
 use crate::config::setting::{ValueShape, number, section};
@@ -12,9 +14,9 @@ section! {
     Files = "files" {
         /// The maximum size of one file. 0: uploads are switched off. Use the same value on all nodes, and the same
         /// quotas too.
-        file_bytes_max: u64 = GIB, number("bytes", 0, 1024 * GIB), Restart, Common;
+        file_bytes_max: u64 = GIB, number("bytes", 0, FILE_BYTES_MAX), Restart, Common;
         /// The quota for all files of one user. 0: no limit.
-        user_bytes_max: u64 = 20 * GIB, number("bytes", 0, 1024 * 1024 * GIB), Restart, Common;
+        user_bytes_max: u64 = 20 * GIB, number("bytes", 0, USER_BYTES_MAX), Restart, Common;
         /// The quota for all files in the cluster. Each file is counted once, however many nodes store it. 0: no limit.
         cluster_bytes_max: u64 = 0, number("bytes", 0, 1024 * 1024 * GIB), Restart;
         /// The node refuses uploads when its disk has less free space than this. 0: derive the value from

@@ -24,7 +24,7 @@ use crate::http::state::HttpState;
 use crate::operations::file_error;
 
 /// The address of another picture is another one. Caches between the browser and the node would keep removed pictures.
-const FOR_GOOD: &str = "private, max-age=31536000, immutable";
+pub(super) const FOR_GOOD: &str = "private, max-age=31536000, immutable";
 
 pub(super) async fn set(
     request: HttpRequest,
@@ -58,7 +58,7 @@ pub(super) async fn set_of_room(
     .await
 }
 
-fn not_set(error: &ServiceError) -> HttpRefusal {
+pub(super) fn not_set(error: &ServiceError) -> HttpRefusal {
     match error {
         ServiceError::BadRequest { .. } => HttpRefusal::with_status(file_error(error), 415),
         _ => file_error(error).into(),
@@ -79,6 +79,14 @@ impl Drop for PictureUpload {
     }
 }
 
+/// The size is checked before the first byte: a refusal in the middle looks like a broken line.
+pub(super) fn declared_bytes(request: &HttpRequest) -> Result<u64, HttpRefusal> {
+    headers::number(request, "Content-Length").map_err(|_| {
+        let message = "the size must be known before: send `Content-Length`";
+        HttpRefusal::with_status(ApiError::bad_request(message), 411)
+    })
+}
+
 /// Takes the body in. Whoever gets its id completes the picture, which removes these bytes.
 async fn take(
     request: &HttpRequest,
@@ -88,11 +96,7 @@ async fn take(
 ) -> Result<FileId, HttpRefusal> {
     let operations = operations(state)?;
     let service = operations.service();
-    // The size is checked before the first byte: a refusal in the middle looks like a broken line.
-    let bytes = headers::number(request, "Content-Length").map_err(|_| {
-        let message = "the size must be known before: send `Content-Length`";
-        HttpRefusal::with_status(ApiError::bad_request(message), 411)
-    })?;
+    let bytes = declared_bytes(request)?;
     let (picture, writer) = operations.begin_picture(caller, bytes).await?;
     let mut upload = PictureUpload { service: service.clone(), picture: Some(picture) };
     let silence = Duration::from_millis(state.config.get().http.request_ms);

@@ -90,11 +90,12 @@ fn method(request: &HttpRequest) -> Method {
 
 /// What this server can do, for clients that ask before they begin.
 fn describe(state: &HttpState) -> HttpResponse {
+    let bytes_max = state.files.as_ref().map_or(0, |operations| operations.service().file_bytes_max());
     HttpResponse::NoContent()
         .insert_header(("Tus-Version", VERSION))
         .insert_header(("Tus-Extension", "creation,termination,checksum,expiration"))
         .insert_header(("Tus-Checksum-Algorithm", "sha1,sha256"))
-        .insert_header(("Tus-Max-Size", state.config.get().files.file_bytes_max))
+        .insert_header(("Tus-Max-Size", bytes_max))
         .finish()
 }
 

@@ -60,6 +60,7 @@ pub(super) fn endpoints() -> Vec<Endpoint> {
             .returns_bytes(200, "one object with `type` and `data` on each line", "application/jsonl"),
     ];
     endpoints.extend(room_pictures());
+    endpoints.extend(logo());
     endpoints.extend(tus());
     endpoints
 }
@@ -75,6 +76,24 @@ fn room_pictures() -> [Endpoint; 2] {
         Endpoint::new("GET", "/v1/rooms/{room}/picture/{picture}", "room_picture")
             .about(ROOMS, "The uploaded picture of a room. Its path is the room's `picture_path`.")
             .public()
+            .returns_bytes(200, "the picture", "image/*"),
+    ]
+}
+
+fn logo() -> [Endpoint; 2] {
+    const STAFF: &str = Operation::RemoveLogo.chapter();
+    [
+        Endpoint::new("PUT", "/v1/community/logo", "set_logo")
+            .about(
+                STAFF,
+                "Sets the team's logo, for admins: JPEG, PNG, GIF or WebP. A small version is kept.",
+            )
+            .takes([(BYTES, binary())])
+            .returns(200, "done", [(JSON, named("ConfiguredSettings"))]),
+        Endpoint::new("GET", "/v1/community/logo", "logo")
+            .about(STAFF, "The team's logo. Its path is the field `team_logo` of `sign_up_policy`.")
+            .public()
+            .query("v?", text("The id of the picture, with which browsers may keep it."))
             .returns_bytes(200, "the picture", "image/*"),
     ]
 }

@@ -12,7 +12,9 @@ use crate::push_services::tests::{push_to, subscribed, web_config};
 fn web(change: impl FnOnce(&mut Config)) -> WebPush {
     let mut config = web_config();
     change(&mut config);
-    WebPush::new(&config, Box::new(|| Some(ClusterKey::new([7; 32])))).unwrap().unwrap()
+    let contact = config.push.contact.clone();
+    WebPush::new(&config, Box::new(|| Some(ClusterKey::new([7; 32]))), Box::new(move || contact.clone()))
+        .unwrap()
 }
 
 async fn send(web: &WebPush, push: &PushMessage, browser: &Browser, endpoint: &str) -> PushOutcome {

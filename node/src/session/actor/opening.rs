@@ -242,7 +242,10 @@ impl SessionShared {
             session: caller.session,
             node: options.node.clone(),
             ping_ms: options.ping_ms,
-            limits: ClientLimits { text_bytes_max: service.text_bytes_max(), ..options.limits.clone() },
+            limits: ClientLimits {
+                text_bytes_max: service.text_bytes_max(),
+                ..self.parts.operations.client_limits()
+            },
             resume,
             cursor: service.cursors().text(cursor),
             nodes: self.parts.operations.directory().best(&caller.user),

@@ -170,6 +170,15 @@ impl AuditRow {
         self.by.is_server()
     }
 
+    /// The room that the action concerns.
+    pub fn room(&self) -> Option<RoomId> {
+        match self.act {
+            AuditAction::Room { room, .. } => Some(room),
+            AuditAction::Server { room, .. } => room,
+            _ => None,
+        }
+    }
+
     /// Whether the user has acted, or is the one whom the action concerns.
     pub fn names(&self, wanted: &UserId) -> bool {
         let concerned = match &self.act {
@@ -183,6 +192,7 @@ impl AuditRow {
             | AuditAction::Readmitted { user } => Some(user),
             AuditAction::Room { user, .. } | AuditAction::Server { user, .. } => user.as_ref(),
             AuditAction::Report { .. }
+            | AuditAction::CommunitySet { .. }
             | AuditAction::Invited { .. }
             | AuditAction::InvitationRevoked { .. } => None,
         };
@@ -278,6 +288,14 @@ pub enum AuditAction {
     ResetLinkMade {
         /// The user.
         user: UserId,
+    },
+    /// Changed a setting of the community. From format 12 on.
+    #[serde(rename = "230")]
+    CommunitySet {
+        /// The name of the setting.
+        field: String,
+        /// Its new value as text.
+        value: String,
     },
     /// Acted with a server key, or made or ended one. From format 11 on.
     #[serde(rename = "160")]

@@ -114,6 +114,7 @@ tables! {
     /// By bot: the suspension of its owner.
     OWNER_SUSPENDED = 111: &UserId => SuspendedRow, slot: User;
     SAVED = 129: &UserId => SavedRow, slot: User;
+    SECTIONS = 230: &UserId => SectionsRow, slot: User;
     BOT_COMMANDS = 162: &UserId => BotCommandsRow, slot: User;
 
     // The staff's shard.
@@ -128,6 +129,7 @@ tables! {
     /// Who has signed up with which invitation.
     SIGN_UP_USE = 91: (SignUpLink, &UserId) => (), slot: Staff, deleted_with: Invitation;
     DEFAULT_ROOMS = 134: () => DefaultRoomsRow, slot: Staff, only_key: "rooms";
+    COMMUNITY = 231: () => CommunityRow, slot: Staff, only_key: "community";
     OWN_WEBHOOKS = 200: () => OwnWebhooksRow, slot: Staff, only_key: "webhooks";
     /// By owner.
     OWN_WEBHOOK = 201: &UserId => OwnWebhookRow, slot: Staff;

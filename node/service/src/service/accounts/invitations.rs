@@ -24,7 +24,7 @@ use crate::validity::{self, AccountValidity};
 impl Service {
     /// Who may sign up. With a ticket: refuses if it admits nobody now.
     pub async fn sign_up_policy(&self, ticket: Option<SignUpCode>) -> Result<SignUpBy, ServiceError> {
-        let policy = self.options().sign_up;
+        let policy = self.sign_up_by();
         match (policy, ticket) {
             (SignUpBy::Invited, Some(SignUpCode::Invitation(secret))) => {
                 self.check_format(Since::ManagedAccounts)?;
@@ -143,7 +143,7 @@ impl Service {
         user: &UserId,
         ticket: Option<SignUpCode>,
     ) -> Result<Option<SignUpCode>, ServiceError> {
-        let needed = match (self.options().sign_up, ticket) {
+        let needed = match (self.sign_up_by(), ticket) {
             (SignUpBy::Open, _) => None,
             (SignUpBy::Closed, _) => {
                 return Err(ServiceError::SignUpClosed(

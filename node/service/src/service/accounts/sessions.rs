@@ -38,7 +38,7 @@ impl Service {
         let display_name = display_name.map(DisplayName::into_string);
         let device = device.map_or_else(String::new, DeviceName::into_string);
         // Where nobody can sign up, the refusal does not tell whether the name is taken.
-        if self.options().sign_up != SignUpBy::Closed {
+        if self.sign_up_by() != SignUpBy::Closed {
             self.check_is_free(&user).await?;
         }
         let needed = self.needed_ticket(&user, ticket).await?;

@@ -11,17 +11,6 @@ use crate::service::{Service, ServiceError, fresh_id};
 /// The most bytes of a file's name or type; more is cut or refused.
 const NAME_BYTES_MAX: usize = 1_024;
 
-/// How large files may be; 0: no limit.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct FileLimits {
-    /// One file. 0: there are no files.
-    pub file_bytes_max: u64,
-    /// All files of one user.
-    pub user_bytes_max: u64,
-    /// All files of the cluster, each counted once.
-    pub cluster_bytes_max: u64,
-}
-
 /// A file to be uploaded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewUpload {
@@ -70,7 +59,7 @@ impl Service {
             }
             UploadExcess::Bytes => ServiceError::TooLarge {
                 what: "the size of your files and unfinished uploads together",
-                limit: self.0.options.files.user_bytes_max,
+                limit: self.user_bytes_max(),
             },
         })?;
         self.0.files.begin_upload(file, about).await?;
@@ -128,7 +117,7 @@ impl Service {
 
     /// Refuses while some nodes run a release that knows no files, or if the settings switch files off.
     pub(crate) fn check_files_are_on(&self) -> Result<(), ServiceError> {
-        if self.0.options.files.file_bytes_max == 0 {
+        if self.file_bytes_max() == 0 {
             return Err(madang_rules::command::Refusal::SwitchedOff.into());
         }
         if !self.0.cluster.supports(Since::Files) {
@@ -139,7 +128,7 @@ impl Service {
     }
 
     async fn check_file_limits(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
-        let file_bytes_max = self.0.options.files.file_bytes_max;
+        let file_bytes_max = self.file_bytes_max();
         if bytes > file_bytes_max {
             return Err(ServiceError::TooLarge { what: "the file", limit: file_bytes_max });
         }
@@ -149,7 +138,7 @@ impl Service {
     /// Refuses if so many bytes more would exceed what the caller's files, or all files, may take. Concurrent uploads
     /// may exceed the sums a little: they only bound the disk. Answers what the caller's files leave of the quota.
     pub(crate) async fn check_file_sums(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
-        let FileLimits { user_bytes_max, cluster_bytes_max, .. } = self.0.options.files;
+        let (user_bytes_max, cluster_bytes_max) = (self.user_bytes_max(), self.0.options.cluster_bytes_max);
         let mut bytes_left = u64::MAX;
         if user_bytes_max > 0 {
             let used = self.readers().of_user(&caller.user).await?.file_bytes_of(&caller.user).await?;

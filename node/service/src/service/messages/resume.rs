@@ -17,7 +17,7 @@ use madang_actors::feed_position::{Cursors, Positions};
 use madang_actors::views::RoomView;
 use madang_cluster::{Freshness, LogPage, ShardReader};
 use madang_model::id::{RoomId, ShardId, UserId};
-use madang_model::row::{EventBody, MemberState, UserRoomRow};
+use madang_model::row::{EventBody, MemberState, SectionsRow, UserRoomRow};
 use madang_rules::event::RoomEvent;
 use madang_rules::slots::SlotMap;
 
@@ -76,6 +76,8 @@ pub struct MissedEvents {
     pub added: Vec<RoomView>,
     /// New events in all joined rooms. The events of each room are in order of `seq` and without gaps.
     pub events: Vec<Arc<RoomEvent>>,
+    /// The user's sections, if they have changed.
+    pub sections: Option<SectionsRow>,
     /// Complete up to these positions.
     pub told: Positions,
 }
@@ -206,7 +208,9 @@ impl Search<'_> {
         added.retain(|view| ended_stays.iter().all(|(room, _)| *room != view.room));
         let removed = moved.iter().filter(|(_, row)| row.state.is_none()).map(|(room, _)| room);
         let removed = removed.chain(left).chain(ended_stays.iter().map(|(room, _)| room)).copied().collect();
-        Ok(MissedEvents { removed, ended_stays, added, events, told })
+        let sections = self.readers.sections(&self.caller.user).await?;
+        let sections = (sections.pos > self.since.of(home)).then_some(sections);
+        Ok(MissedEvents { removed, ended_stays, added, events, sections, told })
     }
 
     /// A reader of a shard's current rows. A node that cannot tell whether its rows are current gives no

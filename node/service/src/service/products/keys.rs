@@ -83,9 +83,7 @@ impl Service {
 
     /// Logs a warning if the cluster serves a product, and yet anybody can sign up on this node.
     pub async fn warn_of_open_sign_up(&self) {
-        if self.options().sign_up == SignUpBy::Open
-            && self.all_keys().await.is_ok_and(|keys| !keys.is_empty())
-        {
+        if self.sign_up_by() == SignUpBy::Open && self.all_keys().await.is_ok_and(|keys| !keys.is_empty()) {
             tracing::warn!(
                 "there is a server key, and anybody can sign up and then find and write to the product's users: set \
                  product.closed = true, or change auth.sign_up"

@@ -44,7 +44,7 @@ impl Service {
     }
 
     async fn check_may_make_sign_up_link(&self, caller: &Caller) -> Result<(), ServiceError> {
-        if self.options().sign_up != SignUpBy::Invited {
+        if self.sign_up_by() != SignUpBy::Invited {
             let what = "field `sign_up`: links sign up only where auth.sign_up is `invited`".to_owned();
             return Err(ServiceError::BadRequest { what });
         }
@@ -53,7 +53,7 @@ impl Service {
 
     /// Whether the link is an invitation to sign up now.
     async fn signs_up(&self, link: &RoomLink) -> Result<bool, ServiceError> {
-        Ok(link.signs_up && self.options().sign_up == SignUpBy::Invited && self.may_invite(&link.by).await?)
+        Ok(link.signs_up && self.sign_up_by() == SignUpBy::Invited && self.may_invite(&link.by).await?)
     }
 
     /// A room's valid links: all of them for users who may manage links, otherwise the caller's own.
@@ -111,7 +111,7 @@ impl Service {
     pub async fn link_card(&self, ByCode { code }: ByCode) -> Result<LinkCard, ServiceError> {
         let (room_row, link) = self.stored_link(&code).await?;
         self.check_admits(code.room, &room_row, &link).await?;
-        let sign_up = self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await?;
+        let sign_up = self.sign_up_by() == SignUpBy::Open || self.signs_up(&link).await?;
         let host = self.readers().profile(&link.by).await?.display_name;
         Ok(LinkCard { title: room_row.title, host, members: room_row.joined, sign_up })
     }
@@ -126,7 +126,7 @@ impl Service {
         let (room_row, mut link) = self.stored_link(code).await?;
         link.uses_max = link.uses_max.filter(|_| user.is_none() || !link.signs_up);
         self.check_admits(code.room, &room_row, &link).await?;
-        if self.options().sign_up == SignUpBy::Open || self.signs_up(&link).await? {
+        if self.sign_up_by() == SignUpBy::Open || self.signs_up(&link).await? {
             return Ok(());
         }
         Err(ServiceError::SignUpClosed(

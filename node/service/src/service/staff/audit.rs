@@ -1,21 +1,26 @@
 //! Reads the audit log. Each shard has a main part, and a part to which its leader moves the entries of server keys.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
+use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_cluster::AuditPosition;
 use madang_model::Since;
-use madang_model::id::ShardId;
-use madang_model::row::AuditRow;
+use madang_model::id::{RoomId, ShardId};
+use madang_model::row::{AuditRow, RoomKind, RoomLife};
 use madang_protocol::Operation;
 use madang_protocol::staff::audit::{AuditActor, AuditPage};
 use madang_protocol::staff::{Audit, AuditEntry};
 
 use crate::service::caller::Caller;
 use crate::service::page_cursor::AuditCursor;
+use crate::service::readers::ShardReaders;
 use crate::service::{Service, ServiceError, page_cursor};
 
 /// The entries of each part that a page with a filter looks at.
 const FILTERED_MAX: usize = 1_000;
+/// Rooms whose titles are read at the same time.
+const READS_AT_ONCE: usize = 16;
 
 /// Time, shard and number: the order of the whole log.
 type AuditOrder = (u64, u16, u64);
@@ -50,16 +55,34 @@ impl Service {
                 && user.as_ref().is_none_or(|user| row.names(user))
         };
         let (found, next) = merged(lists, (read_max, limit), is_wanted);
-        let entry = |((at_ms, ..), AuditRow { by, act }): (AuditOrder, AuditRow)| AuditEntry {
+        let rooms: BTreeSet<RoomId> = found.iter().filter_map(|(_, row)| row.room()).collect();
+        let titles = titles(readers, rooms).await?;
+        let entry = |((at_ms, ..), row): (AuditOrder, AuditRow)| AuditEntry {
             at_ms,
-            by,
-            act: act.into(),
+            room_title: row.room().and_then(|room| titles.get(&room).cloned()),
+            by: row.by,
+            act: row.act.into(),
         };
         let next =
             next.map(|(at_ms, shard, number)| page_cursor::text(&AuditCursor { at_ms, shard, number }));
         let (stale, partial) = readers.stale_and_partial();
         Ok(Audit { entries: found.into_iter().map(entry).collect(), next, stale, partial })
     }
+}
+
+/// The titles of those rooms that the staff may inspect, and whose shards are available.
+async fn titles(
+    readers: &ShardReaders,
+    rooms: BTreeSet<RoomId>,
+) -> Result<BTreeMap<RoomId, String>, ServiceError> {
+    let reads = rooms.into_iter().map(|room| async move {
+        let read = async { Ok::<_, ServiceError>(readers.of_room(&room).await?.room(&room).await?) };
+        let row = readers.if_available(readers.shard_of(&room), read).await?.flatten();
+        let row = row.filter(|row| row.kind != RoomKind::Direct && row.life != RoomLife::Deleted);
+        Ok::<_, ServiceError>(row.map(|row| (room, row.title)))
+    });
+    let found: Vec<_> = stream::iter(reads).buffered(READS_AT_ONCE).try_collect().await?;
+    Ok(found.into_iter().flatten().filter(|(_, title)| !title.is_empty()).collect())
 }
 
 /// A page from lists that are each newest first, and the position before which the next one begins. A list of `read_max`

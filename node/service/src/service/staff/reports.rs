@@ -30,6 +30,8 @@ const QUOTED_BYTES_MAX: usize = 2_000;
 const CONTEXT_BYTES_MAX: usize = 256 * 1024;
 /// How often a user may report the same target again after a report was closed.
 const REPORTS_AGAIN_MAX: usize = 20;
+/// Reports that are read at once in search of those about one message.
+const REPORTS_AT_ONCE: usize = 50;
 
 impl Service {
     /// Reports a message or a user to the staff. A repeated report changes nothing while the first one is
@@ -71,7 +73,9 @@ impl Service {
         }
     }
 
-    /// Deletes the message that a report is about, in any room. Only for the staff.
+    /// Deletes the message that a report is about, in any room, and resolves the reports about it. Only for the staff.
+    ///
+    /// A deletion by the author or by the room's moderators resolves nothing: it must not hide a report from the staff.
     pub async fn delete_reported(&self, caller: &Caller, request: OfReport) -> Result<(), ServiceError> {
         let OfReport { report } = request;
         self.check_staff(caller).await?;
@@ -80,7 +84,41 @@ impl Service {
             let what = "field `report`: it is about a user, not a message".to_owned();
             return Err(ServiceError::BadRequest { what });
         };
-        self.act_on_room(caller, room, StaffRoomOp::DeleteMessage(seq)).await
+        self.act_on_room(caller, room, StaffRoomOp::DeleteMessage(seq)).await?;
+        for state in [ReportState::Taken, ReportState::Open] {
+            let mut after = None;
+            loop {
+                let page = self.staff_reader().await?.queue(state, after, REPORTS_AT_ONCE).await?;
+                let Some((last, _)) = page.last() else { break };
+                after = Some(*last);
+                for ((_, report), other) in &page {
+                    if other.target == row.target {
+                        self.resolve_report(caller, *report, other).await?;
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Resolves a report, unless another member of the staff has taken or closed it.
+    async fn resolve_report(
+        &self,
+        caller: &Caller,
+        report: ReportId,
+        row: &ReportRow,
+    ) -> Result<(), ServiceError> {
+        let is_callers = row.steps.last().is_some_and(|step| step.by == caller.user);
+        if row.state != ReportState::Open && !is_callers {
+            return Ok(());
+        }
+        for to in [ReportState::Taken, ReportState::Resolved] {
+            match self.change_staff(caller, StaffOp::Move { report, to, note: String::new() }).await {
+                Err(ServiceError::Refused(Refusal::ReportTaken | Refusal::ReportClosed)) => break,
+                moved => moved?,
+            }
+        }
+        Ok(())
     }
 
     /// The first of a user's reports on one target that is not closed. Each id is derived from the one
