@@ -104,6 +104,14 @@ test('filters find messages without words', async () => {
   await haru.closePanel();
 });
 
+test('a search that was repeated says for which words', async () => {
+  await minji.page.locator('[data-do=search]').click();
+  await field(minji).fill('rkaskan');
+  await minji.page.locator('.panel [role=status]').getByText('감나무').waitFor();
+  await count(minji, 2);
+  await minji.closePanel();
+});
+
 test('a word is found while its last syllable is being composed', async () => {
   await minji.page.locator('[data-do=search]').click();
   await field(minji).fill('');

@@ -97,6 +97,7 @@ mod tests {
             live_end_seq: None,
             stop_by: None,
             stopped_by: None,
+            keep_unread: false,
         }));
         let changed = EventKind::Changed(Changed {
             title: Some("T".into()),

@@ -68,6 +68,9 @@ pub struct FoundMessages {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub partial: bool,
+    /// Present if `text` found nothing, and the search was repeated in another form: the words that were searched.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub searched_for: Option<String>,
 }
 
 /// A message that was found.

@@ -145,3 +145,39 @@ async fn an_index_that_was_lost_is_made_again_from_the_log() {
     let rest = found(&mut minji, json!({ "text": "word", "limit": 3, "next": first["next"] })).await;
     assert_eq!(rest, ["word 1", "word 0"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_search_that_finds_nothing_is_repeated_in_another_form_on_all_its_pages() {
+    let node = TestNode::start().await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    let (room, secret) = (minji.create_room("group", &[]).await, jun.create_room("group", &[]).await);
+    let texts = ["road map 1", "road map 2", "the healthcheck", "자료를 보냈어요", "회의 1", "회의 2", "end"];
+    for (number, text) in texts.into_iter().enumerate() {
+        jun.send(&secret, &format!("c{number}"), "merger").await;
+        minji.send(&room, &format!("c{number}"), text).await;
+    }
+    for (who, word, count) in [(&mut minji, "end", 1), (&mut jun, "merger", texts.len())] {
+        ask_until("all are found", LIMIT, async || {
+            let page = who.ask("search", json!({ "text": word })).await;
+            page["found"].as_array().unwrap().len() == count && page["partial"] != true
+        })
+        .await;
+    }
+    let (maps, meetings) = (["road map 2", "road map 1"], ["회의 2", "회의 1"]);
+    for (text, searched_for, expected) in [
+        ("road maps", None, &maps[..]),
+        ("roadmap", Some("road map"), &maps[..]),
+        ("health check", Some("healthcheck"), &["the healthcheck"][..]),
+        ("자료 보내기", Some("자료 보내"), &["자료를 보냈어요"][..]),
+        ("ghldml", Some("회의"), &meetings[..]),
+        // The word is common, but only in a room of somebody else.
+        ("merger road", Some("road"), &maps[..]),
+        ("\"roadmap\"", None, &[][..]),
+        ("\"merger\" road", None, &[][..]),
+    ] {
+        assert_eq!(all_pages(&mut minji, text).await, expected, "{text}");
+        let first = minji.ask("search", json!({ "text": text, "limit": 1 })).await;
+        let second = minji.ask("search", json!({ "text": text, "next": first["next"] })).await;
+        assert_eq!([&first, &second].map(|page| page["searched_for"].as_str()), [searched_for; 2], "{text}");
+    }
+}

@@ -24,7 +24,7 @@ use serde_json::json;
 use crate::client::Client;
 use crate::node::{LIMIT, TestNode};
 use history::History;
-use steps::FIRST_LIVE_SEED;
+use steps::{FIRST_KEEPING_SEED, FIRST_LIVE_SEED};
 
 /// So many histories take their steps together, and share the wait for the inboxes.
 const AT_ONCE: usize = 15;
@@ -127,6 +127,7 @@ async fn all_numbers_are_those_of_a_plain_model_after_random_histories() {
     let kept = KEPT_SEEDS
         .into_iter()
         .chain(FIRST_LIVE_SEED..FIRST_LIVE_SEED + LIVE_HISTORIES)
+        .chain(FIRST_KEEPING_SEED..FIRST_KEEPING_SEED + 2)
         .filter(|_| std::env::var_os("MADANG_UNREAD_SEED").is_none());
     for seeds in (first..first + count).chain(kept).collect::<Vec<_>>().chunks(AT_ONCE) {
         let mut histories = join_all(seeds.iter().map(|seed| History::begin(&node, *seed))).await;

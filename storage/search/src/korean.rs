@@ -1,4 +1,4 @@
-//! What a search must know of Korean: particles, and how a keyboard composes syllables. There is no dictionary.
+//! What a search must know of Korean: particles, endings of verbs, and how a keyboard composes syllables. There is no dictionary.
 //!
 //! Source of the numbers: the Unicode Standard, 3.12 "Conjoining Jamo Behavior".
 
@@ -47,6 +47,19 @@ const SPLIT_FINALS: [(u32, u32); 27] = [
 ];
 /// Half a vowel on the keyboards of phones, as it is folded.
 const VOWEL_DOTS: [char; 2] = ['\u{119e}', '\u{11a2}'];
+
+/// Endings of verbs, each before those in which it ends.
+const VERB_ENDINGS: &str = "었습니다 았습니다 습니다 니다 었어요 았어요 었다 았다 었어 았어 어요 아요 세요 는데 기 다 요 고 는 음 면 게 어";
+/// The finals ㄴ, ㅁ, ㅂ and ㅆ, which an ending adds to a stem: 보낸다, 보냄, 보냅니다, 보냈다.
+const VERB_FINALS: [u32; 4] = [4, 16, 17, 20];
+/// Vowels that become each other before an ending: ㅣ and ㅕ, ㅗ and ㅘ, ㅜ and ㅝ, ㅚ and ㅙ, ㅡ and ㅓ.
+const VERB_VOWELS: [(u32, u32); 5] = [(20, 6), (8, 9), (13, 14), (11, 10), (18, 4)];
+
+/// The keys of the initials and of the vowels on the standard keyboard, by their numbers.
+const INITIAL_KEYS: &str = "rRseEfaqQtTdwWczxvg";
+const VOWEL_KEYS: &str = "k o i O j p u P h hk ho hl y n nj np nl b m ml l";
+/// More keys are no word.
+const WORD_KEYS_MAX: usize = 24;
 
 pub(crate) fn is_syllable(c: char) -> bool {
     matches!(c, '가'..='힣')
@@ -134,6 +147,72 @@ pub(crate) fn completions(word: &str) -> Vec<(String, char)> {
         }
     };
     found.into_iter().flatten().collect()
+}
+
+/// A folded word without what may be the ending of a verb. A stem of one syllable would find too much.
+pub(crate) fn verb_stem(word: &str) -> Option<String> {
+    let is_long = |stem: &&str| stem.chars().rev().take_while(|c| is_syllable(*c)).count() >= 2;
+    let stem = VERB_ENDINGS.split(' ').find_map(|ending| word.strip_suffix(ending));
+    let mut chars = Some(stem.unwrap_or(word)).filter(is_long)?.chars();
+    let (initial, vowel, end) = letters(chars.next_back()?)?;
+    // Without an ending, only ㅁ makes a noun of a verb.
+    let is_added = if stem.is_some() { VERB_FINALS.contains(&end) } else { end == 16 };
+    let last = syllable((initial, vowel, if is_added { 0 } else { end }))?;
+    (stem.is_some() || is_added).then(|| format!("{}{last}", chars.as_str()))
+}
+
+/// How the other forms of a folded verb begin, in the shape of [`completions`].
+pub(crate) fn verb_forms(word: &str) -> Vec<(String, char)> {
+    let stem = verb_stem(word).unwrap_or_default();
+    let mut chars = stem.chars();
+    let Some(last) = chars.next_back() else { return Vec::new() };
+    let Some((initial, vowel, 0)) = letters(last) else { return vec![(stem.clone(), last)] };
+    let other = match (last, VERB_VOWELS.iter().find(|(one, other)| *one == vowel || *other == vowel)) {
+        ('하' | '해', _) => Some(1 - vowel),
+        (_, pair) => pair.map(|(one, other)| one + other - vowel),
+    };
+    let range = |vowel: u32| {
+        let first = syllable((initial, vowel, 0))?;
+        Some((format!("{}{first}", chars.as_str()), syllable((initial, vowel, FINALS - 1))?))
+    };
+    [Some(vowel), other].into_iter().flatten().filter_map(range).collect()
+}
+
+/// The syllables that these keys give on a Korean keyboard. `None` if a key is left over.
+pub(crate) fn typed_on_latin_keys(word: &str) -> Option<String> {
+    // Shift changes only these.
+    let key = |c: char| if "REQTWOP".contains(c) { c } else { c.to_ascii_lowercase() };
+    let keys: String = word.chars().map(key).collect();
+    let (mut rest, mut typed) =
+        (Some(keys.as_str()).filter(|keys| keys.len() <= WORD_KEYS_MAX)?, String::new());
+    while !rest.is_empty() {
+        let (initial, behind) = consonant_key(rest)?;
+        let (vowel, behind) = vowel_keys(behind)?;
+        let mut end = 0;
+        rest = behind;
+        // A consonant before a vowel begins the next syllable.
+        while let Some((next, behind)) =
+            consonant_key(rest).filter(|(_, behind)| vowel_keys(behind).is_none())
+        {
+            end = (1_u32..).zip(SPLIT_FINALS).find(|(_, split)| *split == (end, next))?.0;
+            rest = behind;
+        }
+        typed.push(syllable((initial, vowel, end))?);
+    }
+    Some(typed)
+}
+
+/// The initial whose key comes first, and the other keys.
+fn consonant_key(keys: &str) -> Option<(u32, &str)> {
+    (0_u32..).zip(INITIAL_KEYS.chars()).find_map(|(initial, key)| Some((initial, keys.strip_prefix(key)?)))
+}
+
+/// The vowel whose one or two keys come first, and the other keys.
+fn vowel_keys(keys: &str) -> Option<(u32, &str)> {
+    let vowels = (0_u32..).zip(VOWEL_KEYS.split(' '));
+    vowels
+        .filter_map(|(vowel, its)| Some((vowel, keys.strip_prefix(its)?)))
+        .min_by_key(|(_, rest)| rest.len())
 }
 
 /// The numbers of a syllable's initial, vowel and final.

@@ -349,3 +349,54 @@ fn a_beginning_finds_any_number_of_words_and_ends_of_phrases() {
     assert_eq!(test.find("go0007x-시"), [7]);
     assert_eq!((test.find("시-go"), test.find("x-시")), (vec![0], vec![2]));
 }
+
+#[test]
+fn english_is_found_in_the_singular_and_whatever_its_apostrophes() {
+    check(
+        &[
+            "the invoice",
+            "a travel policy",
+            "What's the plan?",
+            "don’t forget",
+            "dont",
+            "new boxer",
+            "one box",
+        ],
+        &[
+            ("invoices", &[0]),
+            ("\"invoices\"", &[]),
+            ("policies", &[1]),
+            ("whats the plan", &[2]),
+            ("dont", &[3, 4]),
+            ("don't", &[3, 4]),
+            ("\"dont\"", &[4]),
+            ("news", &[]),
+            ("boxes", &[6]),
+        ],
+    );
+}
+
+#[test]
+fn a_loose_reading_finds_other_spaces_and_endings() {
+    let messages = [
+        "the healthcheck",
+        "a road map",
+        "자료를 보냈어요",
+        "면접에서 떨어졌어요",
+        "map of the road",
+        "확인했습니다",
+    ];
+    let rows: [(&str, &[u64]); 5] = [
+        ("health check", &[0]),
+        ("roadmap", &[1]),
+        ("자료 보내기", &[2]),
+        ("면접 떨어짐", &[3]),
+        ("확인하기", &[5]),
+    ];
+    let loose = WordReading { is_loose: true, ..WordReading::default() };
+    check_as(&loose, &messages, &rows);
+    check_as(&loose, &messages, &[("\"roadmap\"", &[]), ("\"health\" check", &[]), ("\"보내기\"", &[])]);
+    for (words, _) in rows {
+        check(&messages, &[(words, &[])]);
+    }
+}

@@ -8,6 +8,7 @@
 //! - Korean, Japanese, Chinese and Thai by any part of a word, also by a single character;
 //! - Korean whatever its spacing, with another particle, and while its last syllable is typed;
 //! - other scripts by a word or its beginning, in any case, with or without accents;
+//! - English words in the singular too, and contractions with or without their apostrophe;
 //! - emojis by themselves; numbers and words with or without their separators; `C++` and `C#` whole;
 //! - people who are mentioned, by the names that the caller gives;
 //! - several words in any order, all of which must occur; `"quoted words"` in this order, whole.
@@ -20,7 +21,8 @@
 //!
 //! Not here: rights, the text of hits, ranking. Only this crate names `tantivy`, and no type of it is public.
 //!
-//! Reading order: `message`, `query`, `fold`, `korean`, `terms`, `trigrams`, `spelling`, `pattern`, `mentions`, `marks`,
+//! Reading order: `message`, `query`, `fold`, `korean`, `english`, `terms`, `trigrams`, `spelling`, `pattern`,
+//! `mentions`, `marks`, `rewording`,
 //! then `options`, `pending`, `schema`, `inversion`, `segment_writer`, `replaced`, `merge_policy`, `commit`, `purge`,
 //! `postings`, `segment`, `index`.
 
@@ -29,11 +31,13 @@ mod message;
 mod options;
 mod query;
 
+mod english;
 mod fold;
 mod korean;
 mod marks;
 mod mentions;
 mod pattern;
+mod rewording;
 mod spelling;
 mod terms;
 mod trigrams;
@@ -69,3 +73,4 @@ pub use query::{
     MENTIONED_MAX, PAGE_HITS_MAX, QUERY_BYTES_MAX, QUERY_ROOMS_MAX, QUERY_TERMS_MAX, RoomRange, SearchHit,
     SearchPage, SearchQuery, WordReading,
 };
+pub use rewording::Rewording;

@@ -92,7 +92,8 @@ mod tests {
 
     fn marks(text: &str, words: &str) -> Vec<(usize, usize)> {
         let names = vec![("jisu".to_owned(), "김지수".to_owned())];
-        let matcher = WordMatcher::new(words, &WordReading { is_unfinished: true, names }).unwrap();
+        let matcher =
+            WordMatcher::new(words, &WordReading { is_unfinished: true, is_loose: false, names }).unwrap();
         matcher.marks(text, &["jisu".to_owned()]).unwrap_or_default()
     }
 

@@ -2,11 +2,13 @@
 //!
 //! Each word, and each phrase in quotes, is a pattern. A word with signs inside, such as `docker-compose` or
 //! `3시`, is one pattern: its parts stand side by side. Outside of quotes a word also has other spellings: without
-//! its separators, without its particle, and with its last syllable finished.
+//! its separators, without its particle, in the singular, and with its last syllable finished. None of them needs other
+//! terms in the index.
 
+use crate::english::{contraction, singulars};
 use crate::error::SearchError;
-use crate::fold::fold;
-use crate::korean::{completions, is_syllable, with_particles, without_particle};
+use crate::fold::{CharKind, fold};
+use crate::korean::{completions, is_syllable, verb_forms, with_particles, without_particle};
 use crate::query::{MENTIONED_MAX, QUERY_BYTES_MAX, QUERY_TERMS_MAX, WordReading};
 use crate::spelling::{Spelling, SpellingEnd, is_one_word};
 use crate::terms::behind_joint;
@@ -14,6 +16,19 @@ use crate::trigrams::Trigrams;
 
 /// Quotes as keyboards, phones and languages write them.
 const QUOTES: [char; 7] = ['"', '“', '”', '„', '‟', '«', '»'];
+const APOSTROPHES: [char; 3] = ['\'', '’', '‘'];
+/// A longer word is not looked for with a space in it.
+const SPLIT_CHARS_MAX: usize = 24;
+/// Of so many words, the first ones of a query, a loose reading tries other spaces and endings.
+const LOOSE_WORDS_MAX: usize = 8;
+
+/// What a part of a query is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TypedPart {
+    Word,
+    /// It stands in quotes.
+    Phrase,
+}
 
 /// A word or phrase that must occur: in one of its spellings, or in the name of somebody who is mentioned.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,6 +44,8 @@ pub(crate) struct Pattern {
 /// A folded word or phrase of a query.
 struct TypedWord {
     folded: String,
+    /// If it has apostrophes: the same without them.
+    joined: Option<String>,
     end: SpellingEnd,
 }
 
@@ -48,6 +65,7 @@ pub(crate) fn parse(words: &str, reading: &WordReading) -> Result<Vec<Pattern>, 
     for group in words.chunk_by(is_one_number) {
         let together = group.iter().map(|word| word.folded.as_str()).collect::<Vec<_>>().join(" ");
         for word in group {
+            let index = words.len() - left;
             left -= 1;
             let mut pattern = Pattern::new(word);
             if group.len() > 1 {
@@ -55,6 +73,10 @@ pub(crate) fn parse(words: &str, reading: &WordReading) -> Result<Vec<Pattern>, 
             }
             if reading.is_unfinished && left == 0 {
                 word.completions().iter().for_each(|(text, to)| pattern.add(text, SpellingEnd::UpTo(*to)));
+            }
+            if reading.is_loose && index < LOOSE_WORDS_MAX && word.end == SpellingEnd::Open {
+                let before = index.checked_sub(1).and_then(|before| words.get(before));
+                pattern.loosen(before, word, words.get(index + 1));
             }
             if !patterns.contains(&pattern) {
                 patterns.push(pattern);
@@ -78,20 +100,42 @@ pub fn may_be_unfinished(words: &str) -> bool {
     split(words).last().is_some_and(|word| !word.completions().is_empty())
 }
 
-fn split(words: &str) -> Vec<TypedWord> {
-    let mut typed = Vec::new();
-    let mut add = |text: &str, end| typed.push(TypedWord { folded: fold(text), end });
-    let mut rest = words;
+/// The words and phrases of a query, as they were typed.
+pub(crate) fn typed_parts(words: &str) -> Vec<(&str, TypedPart)> {
+    let (mut parts, mut rest) = (Vec::new(), words);
     while let Some((before, behind)) = rest.split_once(QUOTES) {
         // A quote without its partner is a sign like any other.
         let Some((quoted, after)) = behind.split_once(QUOTES) else { break };
-        before.split_whitespace().for_each(|word| add(word, SpellingEnd::Open));
-        add(quoted, SpellingEnd::Whole);
+        parts.extend(before.split_whitespace().map(|word| (word, TypedPart::Word)));
+        parts.push((quoted, TypedPart::Phrase));
         rest = after;
     }
-    rest.split_whitespace().for_each(|word| add(word, SpellingEnd::Open));
-    typed.retain(|word| !word.folded.is_empty());
-    typed
+    parts.extend(rest.split_whitespace().map(|word| (word, TypedPart::Word)));
+    parts
+}
+
+/// A folded word with a space at each place that has two letters behind it.
+pub(crate) fn splits(folded: &str) -> Vec<String> {
+    let chars = folded.chars().count();
+    if !is_letters(folded) || !(4..=SPLIT_CHARS_MAX).contains(&chars) {
+        return Vec::new();
+    }
+    let parts =
+        folded.char_indices().take(chars - 1).skip(1).filter_map(|(at, _)| folded.split_at_checked(at));
+    parts.map(|(before, behind)| format!("{before} {behind}")).collect()
+}
+
+fn is_letters(folded: &str) -> bool {
+    folded.chars().all(|c| CharKind::of(c) == CharKind::Letter && !c.is_numeric())
+}
+
+fn split(words: &str) -> Vec<TypedWord> {
+    let typed = typed_parts(words).into_iter().map(|(text, part)| TypedWord {
+        folded: fold(text),
+        joined: text.contains(APOSTROPHES).then(|| fold(&text.replace(APOSTROPHES, ""))),
+        end: if part == TypedPart::Word { SpellingEnd::Open } else { SpellingEnd::Whole },
+    });
+    typed.filter(|word| !word.folded.is_empty()).collect()
 }
 
 fn without_joints(folded: &str) -> String {
@@ -135,7 +179,23 @@ impl Pattern {
             pattern.add(stem, end);
             pattern.add(&without_joints(stem), end);
         }
+        let joined = word.joined.clone().filter(|joined| !joined.is_empty());
+        for other in singulars(&word.folded).into_iter().chain(contraction(&word.folded)).chain(joined) {
+            pattern.add(&other, SpellingEnd::Whole);
+        }
         pattern
+    }
+
+    /// Adds the word with a space in it, joined with a neighbour, and with other endings of a verb.
+    fn loosen(&mut self, before: Option<&TypedWord>, word: &TypedWord, behind: Option<&TypedWord>) {
+        let can_join = |word: &&TypedWord| word.end == SpellingEnd::Open && is_letters(&word.folded);
+        for (first, second) in [(before, Some(word)), (Some(word), behind)] {
+            if let Some((first, second)) = first.filter(can_join).zip(second.filter(can_join)) {
+                self.add(&format!("{}{}", first.folded, second.folded), SpellingEnd::Open);
+            }
+        }
+        splits(&word.folded).iter().for_each(|split| self.add(split, SpellingEnd::Open));
+        verb_forms(&word.folded).iter().for_each(|(text, to)| self.add(text, SpellingEnd::UpTo(*to)));
     }
 
     fn add(&mut self, folded: &str, end: SpellingEnd) {

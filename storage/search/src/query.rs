@@ -34,6 +34,8 @@ pub struct RoomRange {
 pub struct WordReading {
     /// Whether the last Korean syllable is still being typed. Then 이사 also finds 이상.
     pub is_unfinished: bool,
+    /// Whether words may have other spaces, and Korean verbs other endings. Then `roadmap` also finds `road map`.
+    pub is_loose: bool,
     /// Users with their names. A word that is in a name also finds the messages that mention its user.
     pub names: Vec<(String, String)>,
 }

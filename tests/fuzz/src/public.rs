@@ -71,7 +71,11 @@ fn same<T: Display + Debug + PartialEq, E: Debug>(text: &str, parse: fn(&str) ->
 pub(crate) fn search_words(words_and_text: &str) {
     let (words, text) = words_and_text.split_once('\n').unwrap_or((words_and_text, words_and_text));
     let mut end = 0;
-    let reading = WordReading { is_unfinished: true, names: vec![("jun".to_owned(), words.to_owned())] };
+    let reading = WordReading {
+        is_unfinished: true,
+        is_loose: true,
+        names: vec![("jun".to_owned(), words.to_owned())],
+    };
     let marks =
         WordMatcher::new(words, &reading).ok().and_then(|words| words.marks(text, &["jun".to_owned()]));
     for (from, to) in marks.unwrap_or_default() {

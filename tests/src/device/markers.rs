@@ -44,7 +44,9 @@ impl ShownMarkers {
             return;
         }
         let passed = || messages.range(self.room + 1..seq).map(|(_, message)| message);
-        if (is_only_in_thread(own) || own.get("forward").is_some()) && passed().next().is_some() {
+        if (is_only_in_thread(own) || own.get("forward").is_some() || own["keep_unread"] == true)
+            && passed().next().is_some()
+        {
             return;
         }
         let passes_replies = is_only_in_thread(own) || passed().any(is_only_in_thread);

@@ -38,6 +38,9 @@ pub struct WordOptions {
     pub is_unfinished: bool,
     /// Users with their names. A word that is in a name also finds the messages that mention its user.
     pub names: Vec<(UserId, String)>,
+    /// Whether words may have other spaces, and Korean verbs other endings. From format 12 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_loose: bool,
 }
 
 impl WordOptions {
@@ -48,7 +51,7 @@ impl WordOptions {
     /// As the index takes them.
     pub(crate) fn reading(&self) -> WordReading {
         let names = self.names.iter().map(|(user, name)| (user.to_string(), name.clone())).collect();
-        WordReading { is_unfinished: self.is_unfinished, names }
+        WordReading { is_unfinished: self.is_unfinished, is_loose: self.is_loose, names }
     }
 }
 
@@ -132,7 +135,8 @@ mod tests {
         check(&search, &format!("98a17791{id}a36a756ea13303c0049301{id}02"));
         let jun = UserId::parse("jun").unwrap();
         let names = vec![(jun.clone(), "J".to_owned())];
-        let options = WordOptions { lists_mentioned: true, is_unfinished: false, names };
+        let options = WordOptions { lists_mentioned: true, is_unfinished: false, names, is_loose: false };
+        check(&WordOptions { is_loose: true, ..WordOptions::default() }, "94c2c290c3");
         check(
             &MessageSearch { options, ..search },
             &format!("99a17791{id}a36a756ea13303c0049301{id}0293c3c29192a36a756ea14a"),

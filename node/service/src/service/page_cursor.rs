@@ -101,6 +101,46 @@ impl PageCursor for MessageHit {
     }
 }
 
+/// The cursor of a search for messages.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct SearchCursor {
+    pub(super) behind: MessageHit,
+    /// `None` in cursors that every release reads: the words are searched as they were typed.
+    pub(super) repeat: Option<SearchRepeat>,
+}
+
+/// The form in which a search was repeated. It holds for all pages.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct SearchRepeat {
+    /// Whether the typed words are read loosely. If not, `searched_for` takes their place.
+    pub(super) is_loose: bool,
+    pub(super) searched_for: String,
+}
+
+impl PageCursor for SearchCursor {
+    fn write(&self) -> Vec<u8> {
+        let mut bytes = self.behind.write();
+        if let Some(SearchRepeat { is_loose, searched_for }) = &self.repeat {
+            bytes.push(u8::from(*is_loose));
+            bytes.extend(searched_for.bytes());
+        }
+        bytes
+    }
+
+    fn read(bytes: &mut &[u8]) -> Option<Self> {
+        let behind = <MessageHit as PageCursor>::read(bytes)?;
+        let repeat = match take::<1>(bytes) {
+            None => None,
+            Some([form @ (0 | 1)]) => {
+                let searched_for = rest(bytes).filter(|words| !words.is_empty())?.to_owned();
+                Some(SearchRepeat { is_loose: form == 1, searched_for })
+            }
+            Some(_) => return None,
+        };
+        Some(Self { behind, repeat })
+    }
+}
+
 impl PageCursor for DirectoryEntry {
     fn write(&self) -> Vec<u8> {
         [&self.1.0, self.0.as_bytes()].concat()

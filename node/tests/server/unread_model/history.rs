@@ -92,6 +92,9 @@ impl History {
                 if form == Form::Writing {
                     fields["live"] = json!(true);
                 }
+                if form == Form::Kept {
+                    fields["keep_unread"] = json!(true);
+                }
                 ("send", fields)
             }
             Act::Forward(from, seq) => {

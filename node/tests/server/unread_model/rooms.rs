@@ -28,6 +28,8 @@ pub(super) enum Form {
     Text,
     Poll,
     Forward,
+    /// A text that is sent with `keep_unread`.
+    Kept,
     /// A live message that has not ended. Then it is a text.
     Writing,
 }
@@ -180,11 +182,13 @@ impl Room {
             users.extend(Some(self.message(root)).filter(|root| !root.is_deleted).map(|root| root.user));
             users.extend(USERS.iter().filter(|_| self.is_direct()));
             self.follow(root, &users);
-            self.member(message.user).read_thread(root, message.seq);
+            if message.form != Form::Kept {
+                self.member(message.user).read_thread(root, message.seq);
+            }
         }
         let newest_message = self.messages.iter().map(Message::news).max().unwrap_or(0);
         let sender = self.member(message.user);
-        let reads_room = message.only_in().is_none() && message.form != Form::Forward;
+        let reads_room = message.only_in().is_none() && !matches!(message.form, Form::Forward | Form::Kept);
         if reads_room || newest_message <= sender.marker {
             sender.read_room(message.seq);
         }

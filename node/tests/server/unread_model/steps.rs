@@ -82,6 +82,9 @@ const WEIGHTS: &[(&str, usize)] = &[
 /// Seeds from this one on also write live messages. The histories of lower ones stay as they are.
 pub(super) const FIRST_LIVE_SEED: u64 = 5_000;
 const LIVE_WEIGHTS: &[(&str, usize)] = &[("open", 40), ("finish", 70), ("mark_read", 25)];
+/// Seeds from this one on send with `keep_unread` instead.
+pub(super) const FIRST_KEEPING_SEED: u64 = 1_000_000;
+const KEEPING_WEIGHTS: &[(&str, usize)] = &[("keep", 30)];
 
 /// Its numbers are the same in every version of `rand`. It has the weights that its seed adds.
 pub(super) struct Dice(Xoshiro256PlusPlus, &'static [(&'static str, usize)]);
@@ -90,7 +93,11 @@ impl Dice {
     pub(super) fn new(seed: u64) -> Self {
         Self(
             Xoshiro256PlusPlus::seed_from_u64(seed),
-            if seed >= FIRST_LIVE_SEED { LIVE_WEIGHTS } else { &[] },
+            match seed {
+                FIRST_KEEPING_SEED.. => KEEPING_WEIGHTS,
+                FIRST_LIVE_SEED.. => LIVE_WEIGHTS,
+                _ => &[],
+            },
         )
     }
 
@@ -146,6 +153,10 @@ impl Dice {
             {
                 let Act::Send { reply, thread, mentions, .. } = self.send(room, user) else { return None };
                 Act::Send { form: Form::Writing, reply, thread, mentions }
+            }
+            "keep" if may_write => {
+                let Act::Send { reply, thread, mentions, .. } = self.send(room, user) else { return None };
+                Act::Send { form: Form::Kept, reply, thread, mentions }
             }
             "finish" if may_write => {
                 Act::Finish(live(&|one| one.user == user && one.form == Form::Writing)?.seq)

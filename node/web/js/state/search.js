@@ -9,6 +9,8 @@ const START = {
   found: [],
   next: null,
   partial: false,
+  /** The words that the server has searched for instead, since those that were typed found nothing. */
+  searchedFor: null,
   error: null,
   /** Why the words are no question, such as a `from:` that names nobody. */
   problem: null,
@@ -48,13 +50,14 @@ export const search = {
   },
   search_requested: (state) => changed(state, { status: 'loading', error: null }),
 
-  search_loaded(state, { asked, first, found, next = null, partial = false, problem = null }) {
+  search_loaded(state, { asked, first, found, next = null, partial = false, searched_for = null, problem = null }) {
     if (state.search?.asked !== asked) return state;
     return changed(state, {
       status: 'done',
       found: first ? found : [...state.search.found, ...found],
       next,
       partial,
+      searchedFor: searched_for,
       problem,
     });
   },

@@ -46,6 +46,13 @@ test('writing reads only the room, and blocked people count for nothing', (t) =>
   assert.deepEqual([counts().read_seq, counts().room_read_seq], [5, 13]);
 });
 
+test('an own message with keep_unread reads nothing, and is not unread', (t) => {
+  const { hear, numbers } = start(t);
+  hear({ mentions: { users: ['minji'] } });
+  hear({ user: 'minji', keep_unread: true });
+  assert.deepEqual(numbers(), [1, 1, undefined]);
+});
+
 test('numbers that come late, early or out of order count each message once', (t) => {
   const { counter, hear, counts } = start(t);
   const mark = (read_seq, unread, last_seq, read_version) => {

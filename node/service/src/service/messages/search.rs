@@ -1,27 +1,33 @@
 //! Search for messages in the rooms that the caller is in.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use futures_util::{StreamExt, stream};
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, MemberState};
 use madang_protocol::Operation;
 use madang_protocol::search::{FoundEvent, FoundMessages, HasContent, SearchMessages};
 use madang_rules::command::Refusal;
 use madang_rules::event::RoomEvent;
-use madang_search::{WordMatcher, may_be_unfinished};
+use madang_search::{Rewording, WordMatcher, may_be_unfinished};
 use tokio::task::coop;
 
 use crate::search::{MessageHit, MessageHits, MessageSearch, SearchedContent, WordOptions, indexed};
 use crate::service::caller::Caller;
+use crate::service::page_cursor::{SearchCursor, SearchRepeat};
 use crate::service::{Completeness, Service, ServiceError, page_cursor, responses};
 
 /// Names that are read at the same time.
 const READS_AT_ONCE: usize = 32;
 /// How long a search waits for names, whose shards it does not need otherwise.
 const NAMES_WITHIN: Duration = Duration::from_secs(2);
+/// Words with so many hits are equally common.
+const COUNTED_HITS_MAX: u32 = 50;
 
 impl Service {
     /// Searches the rooms that the caller has joined.
@@ -31,7 +37,8 @@ impl Service {
         request: SearchMessages,
     ) -> Result<FoundMessages, ServiceError> {
         let limit = Operation::Search.page_items(request.limit);
-        let before = page_cursor::parse::<MessageHit>(request.next.as_deref())?;
+        let cursor = page_cursor::parse::<SearchCursor>(request.next.as_deref())?;
+        let (before, mut repeat) = cursor.map_or((None, None), |cursor| (Some(cursor.behind), cursor.repeat));
         let SearchMessages { text: words, room, from, has, after_ms, before_ms, .. } = request;
         let has = has.map(|has| match has {
             HasContent::Image => SearchedContent::Image,
@@ -61,13 +68,75 @@ impl Service {
             before,
             options: WordOptions::default(),
         };
-        let MessageHits { hits, more, partial, .. } = self.hits_as_meant(&mut search).await?;
-        let next = hits.last().filter(|_| more).map(page_cursor::text);
+        let MessageHits { hits, more, partial, .. } = self.hits_in_any_form(&mut search, &mut repeat).await?;
         let words = matcher(&search)?;
         let (events, completeness) = self.found_events(caller, &hits).await?;
         let partial = partial || completeness.is_partial();
-        let found = events.into_iter().filter_map(|event| matched(&event, &words, has)).collect();
-        Ok(FoundMessages { found, next, partial })
+        let found = events.iter().filter_map(|event| matched(event, &words, has)).collect();
+        if let Some(repeat) = repeat.as_mut().filter(|repeat| repeat.is_loose && before.is_none())
+            && let Some(message) = events.first().and_then(|event| indexed(event))
+            && let Some(typed) = Rewording::of(&search.words)
+        {
+            repeat.searched_for = typed.as_in(&message.text);
+        }
+        let searched_for = repeat.as_ref().map(|repeat| repeat.searched_for.clone());
+        let next =
+            hits.last().filter(|_| more).map(|hit| page_cursor::text(&SearchCursor { behind: *hit, repeat }));
+        Ok(FoundMessages { found, next, partial, searched_for })
+    }
+
+    /// Searches as `repeat` says. A first page that is certainly empty is tried with other spaces and endings, then as
+    /// Hangul, then without its rarest word. Leaves in `search` and `repeat` what has found the hits.
+    async fn hits_in_any_form(
+        &self,
+        search: &mut MessageSearch,
+        repeat: &mut Option<SearchRepeat>,
+    ) -> Result<MessageHits, ServiceError> {
+        if let Some(repeat) = repeat {
+            *search = repeated(search, repeat);
+            return self.hits(search.clone()).await;
+        }
+        let found = self.hits_as_meant(search).await?;
+        let is_empty = search.before.is_none() && found.hits.is_empty() && !found.partial;
+        let typed = search.words.clone();
+        let may_repeat = is_empty && self.0.cluster.supports(Since::RepeatedSearches);
+        let Some(rewording) = Rewording::of(&typed).filter(|_| may_repeat) else { return Ok(found) };
+        for form in [SearchForm::Loose, SearchForm::Hangul, SearchForm::Shorter] {
+            let words = match form {
+                SearchForm::Loose => Some(typed.clone()),
+                SearchForm::Hangul => rewording.as_hangul(),
+                SearchForm::Shorter => self.without_rarest(search, rewording.omissions()).await?,
+            };
+            let Some(searched_for) = words else { continue };
+            let tried = SearchRepeat { is_loose: form == SearchForm::Loose, searched_for };
+            let other = repeated(search, &tried);
+            let hits = self.hits(other.clone()).await?;
+            if !hits.hits.is_empty() {
+                (*search, *repeat) = (other, Some(tried));
+                return Ok(hits);
+            }
+            // Each further try would wait for the same node.
+            if hits.partial {
+                return Ok(hits);
+            }
+        }
+        Ok(found)
+    }
+
+    /// The rest of the query whose omitted word has the fewest hits, or is the longest of those. Words are counted by
+    /// the caller's own search, so other rooms have no part in it.
+    async fn without_rarest(
+        &self,
+        search: &MessageSearch,
+        omissions: Vec<(String, String)>,
+    ) -> Result<Option<String>, ServiceError> {
+        let counts = omissions.into_iter().map(|(words, rest)| async move {
+            let length = Reverse(words.chars().count());
+            let options = WordOptions { is_unfinished: false, ..search.options.clone() };
+            let alone = MessageSearch { words, limit: COUNTED_HITS_MAX, options, ..search.clone() };
+            Ok::<_, ServiceError>((self.hits(alone).await?.hits.len(), length, rest))
+        });
+        Ok(try_join_all(counts).await?.into_iter().min().map(|(.., rest)| rest))
     }
 
     /// Searches for the words, also in the names of those who are mentioned. Leaves in `search` how they were read.
@@ -143,6 +212,21 @@ impl Service {
         let events = hits.iter().filter_map(|hit| events.remove(&(hit.room, hit.seq))).collect();
         Ok((events, readers.completeness()))
     }
+}
+
+/// The forms in which a search is repeated.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SearchForm {
+    Loose,
+    Hangul,
+    Shorter,
+}
+
+/// A search in another form. It finds only texts, and not the names of those who are mentioned.
+fn repeated(search: &MessageSearch, repeat: &SearchRepeat) -> MessageSearch {
+    let words = if repeat.is_loose { &search.words } else { &repeat.searched_for };
+    let options = WordOptions { is_loose: repeat.is_loose, ..WordOptions::default() };
+    MessageSearch { words: words.clone(), options, ..search.clone() }
 }
 
 fn refused(why: impl std::fmt::Display) -> ServiceError {

@@ -14,6 +14,7 @@ export default {
   'search.none': 'No messages found.',
   'search.found': { one: '{n} message', other: '{n} messages' },
   'search.foundMore': 'Showing the latest {n} messages. Scroll down for more.',
+  'search.instead': 'Showing results for “{words}”.',
   'search.partial': 'Some rooms couldn’t be searched right now.',
   'search.filters': 'Filters',
   'search.reset': 'Clear filters',

@@ -98,7 +98,7 @@ function searchView(app, leave) {
 }
 
 /** What a screen reader says about the results. */
-function describe({ status, found, next, partial, error, problem }) {
+function describe({ status, found, next, partial, searchedFor, error, problem }) {
   if (problem !== null) return problem;
   if (error !== null) return errorText(error);
   if (status === null) return t('search.hint');
@@ -106,5 +106,6 @@ function describe({ status, found, next, partial, error, problem }) {
   if (status !== 'done' || (found.length === 0 && next !== null)) return found.length > 0 ? '' : t('search.searching');
   const words =
     found.length === 0 ? t('search.none') : t(next ? 'search.foundMore' : 'search.found', { n: found.length });
-  return partial ? `${words} ${t('search.partial')}` : words;
+  const instead = searchedFor && found.length > 0 && t('search.instead', { words: searchedFor });
+  return [instead, words, partial && t('search.partial')].filter(Boolean).join(' ');
 }
