@@ -45,7 +45,7 @@ test('somebody with an invitation signs up, corrects what is wrong, and is still
 
   // On a phone the way back leads from the people to the room, and then to the list.
   await guest.page.locator('[data-do=people]').click();
-  await guest.page.locator('.people .members').first().waitFor();
+  await guest.openMembers();
   await guest.page.goBack();
   await guest.page.locator('.people').waitFor({ state: 'hidden' });
   assert.ok(await guest.page.locator('.room-head h1').isVisible());
@@ -71,7 +71,7 @@ test('a chat of two appears with its first message, and can be hidden until the 
   await guest.post(`rooms/${room}/messages`, { cid: 'one', text: 'first' });
   await item.click();
   await minji.hears('first');
-  await minji.page.locator('[data-do=hide]').click();
+  await minji.roomAction('hide');
   await item.waitFor({ state: 'detached' });
   await minji.page.reload();
   await minji.page

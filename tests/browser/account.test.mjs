@@ -101,7 +101,7 @@ test('a switch that the server refuses goes back and shows the error', async () 
   await haru.page.reload();
   await haru.page.locator('.composer-input').waitFor();
   // What the browser has kept is shown before there is a connection. The members come only with one.
-  await haru.page.locator('.people .members').first().waitFor();
+  await haru.openMembers();
 });
 
 test('the device list shows who is online, and logs out a device', async () => {
@@ -141,7 +141,7 @@ test('a user pins a room to the top of their list and sets it to do not disturb'
   await host.post(`rooms/${room}/messages`, { cid: 'newer', text: 'newer' });
   await until('the newest is first', async () => (await titles())[0].includes(ROOM));
   await minji.openRoom(LATER);
-  await minji.page.locator('[data-do=my-room]').click();
+  await minji.roomAction('my-room');
   await minji.page.locator('[data-do=pin-room]').check();
   await until('it is on top', async () => (await titles())[0].includes(LATER));
   await minji.page.locator('dialog input[value=night]').check();
@@ -152,7 +152,7 @@ test('a user pins a room to the top of their list and sets it to do not disturb'
   const { my } = await host.get(`rooms/${later}`);
   assert.ok(my.pinned && my.quiet_until_ms > Date.now() + 7 * 3_600_000);
   assert.ok(!(await guest.get(`rooms/${later}`)).my.pinned);
-  await minji.page.locator('[data-do=my-room]').click();
+  await minji.roomAction('my-room');
   await minji.page.locator('dialog').getByText('까지 조용히').waitFor();
   await minji.shot('my-room-ko');
   await close(minji);

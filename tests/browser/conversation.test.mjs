@@ -119,7 +119,7 @@ test('a quote leads to its message far above', async () => {
   await haru.page.reload();
   await haru.hears('as I said');
   // What the browser has kept is shown before there is a connection. The members come only with one.
-  await haru.page.locator('.people .members').first().waitFor();
+  await haru.openMembers();
   assert.equal(await haru.page.locator('.bubble').getByText('far above', { exact: true }).count(), 0);
   await rowOf(haru, 'as I said').locator('.quote').click();
   await until('it has the focus', () =>
@@ -150,7 +150,7 @@ test('the owner mutes a member, turns off reactions and creates a link', async (
   await minji.page.locator('.member-actions [data-do=mute]').click();
   await minji.page.locator('dialog button[type=submit]').click();
   await haru.page.locator('.room-event').getByText('muted').waitFor();
-  await minji.page.locator('[data-do=settings]').click();
+  await minji.roomAction('settings');
   await minji.page.locator('dialog input[name=reactions]').uncheck();
   await minji.page.locator('dialog button[type=submit]').click();
   await haru.page.locator('.room-event').getByText('changed the room settings').waitFor();

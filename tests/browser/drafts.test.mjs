@@ -74,7 +74,7 @@ test('after an edit the earlier draft returns, and an edit outlives a reload', a
   await haru.page.reload();
   await reads(haru, 'Behind the shed');
   // An edit needs a connection. The draft is shown before there is one, the members are not.
-  await haru.page.locator('.people .members').first().waitFor();
+  await haru.openMembers();
   await input(haru).press('Enter');
   await minji.hears('Behind the shed');
   await reads(haru, 'I was about to say');

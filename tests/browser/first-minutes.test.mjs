@@ -106,8 +106,8 @@ test('where people need an invitation the link of an admin is one, and that of a
   await restart();
   await minji.page.reload();
   // What the browser has kept is shown before there is a connection. The members come only with one.
-  await minji.page.locator('.people .members').first().waitFor();
-  await minji.page.locator('[data-do=invite]').click();
+  await minji.openMembers();
+  await minji.roomAction('invite');
   const link = await copyLink(minji);
   await minji.page.getByText('People without an account can sign up with it.').waitFor();
 

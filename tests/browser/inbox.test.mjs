@@ -178,7 +178,7 @@ test('settings are kept, and quiet hours can be switched off again', async () =>
 
 test('a room can call for mentions only', async () => {
   await minji.openRoom(ROOM);
-  await minji.page.locator('[data-do=my-room]').click();
+  await minji.roomAction('my-room');
   await minji.page.locator('input[name=notify][value=mentions]').check();
   await until('it is kept', async () => (await host.get(`rooms/${rooms[0]}`)).my.notify === 'mentions');
   await minji.closeDialogs();

@@ -29,7 +29,7 @@ after(() => people?.end());
 test('a member whom the page does not know is found and mentioned', async () => {
   const box = minji.page.locator('.composer-input');
   // Only the first page of members tells that there are more to ask for.
-  await minji.page.locator('.people .members').first().waitFor();
+  await minji.openMembers();
   await box.pressSequentially('@각');
   await minji.page.locator('.composer [role=option]').getByText('가고파').waitFor();
   await minji.page.keyboard.press('Enter');

@@ -37,7 +37,7 @@ const dialog = (person) => person.page.locator('dialog').last();
 const submit = (person) => dialog(person).locator('button[type=submit]').click();
 /** Two dialogs may still be there, one above the other. */
 const gone = (person) => dialog(person).waitFor({ state: 'detached' });
-const settings = (person) => person.page.locator('[data-do=settings]').click();
+const settings = (person) => person.roomAction('settings');
 async function towards(user, what) {
   const row = minji.page.locator(`.members li[data-user="${id(user)}"]`);
   await row.locator('.member').waitFor();
@@ -87,7 +87,7 @@ test('how long messages stay is set by an admin and shown to all', async () => {
 });
 
 test("a room's picture is shown as a link", async () => {
-  await minji.page.locator('[data-do=edit-room]').click();
+  await minji.roomAction('edit-room');
   await minji.page.locator('dialog .picture-address summary').click();
   await minji.page.locator('dialog input[name=picture]').fill('https://example.org/garden.png');
   await submit(minji);

@@ -155,7 +155,7 @@ test('a direct room is the same for both users', async () => {
 
 test('an owner renames the room, promotes a member and removes them', async () => {
   await minji.openRoom(`Group ${run}`);
-  await minji.page.locator('[data-do=edit-room]').click();
+  await minji.roomAction('edit-room');
   await minji.page.locator('dialog input[name=title]').fill(`Garden ${run}`);
   await minji.page.locator('dialog button[type=submit]').click();
   await haru.openRoom(`Garden ${run}`);

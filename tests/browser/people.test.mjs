@@ -51,7 +51,7 @@ test('a group is created with people who are found by name, also with a half-wri
 });
 
 test('a name that nobody has is told at the field, and the others stay chosen', async () => {
-  await minji.page.locator('[data-do=invite]').click();
+  await minji.roomAction('invite');
   const field = minji.page.locator('dialog input[name=user]');
   await field.fill(`${id('gayeong')} nobodyxyz`);
   await submit(minji);
@@ -72,7 +72,7 @@ test('the invitation link is copied with one press, and the same one again', asy
     await minji.page.locator('dialog .toast').first().waitFor();
     return minji.page.evaluate(() => navigator.clipboard.readText());
   };
-  await minji.page.locator('[data-do=invite]').click();
+  await minji.roomAction('invite');
   const link = await copied();
   assert.match(link, /#join\/\w{52}$/);
   assert.equal(await copied(), link);
@@ -107,7 +107,7 @@ test('the fields fit on a phone', async () => {
   await phone.closeDialogs();
   await phone.openRoom('Lunch');
   await phone.page.locator('[data-do=people]').click();
-  await phone.page.locator('[data-do=invite]').click();
+  await phone.roomAction('invite');
   await checkView(phone, 'people-invite-phone', { phone: true });
   assert.deepEqual([...phone.problems, ...minji.problems, ...haru.problems], []);
   await phone.context.close();

@@ -159,6 +159,20 @@ function actions(page) {
       await page.locator('[data-do=account]').click();
       await page.locator(`dialog [data-tab=${section}]`).click();
     },
+    /** Opens the panel of the room's members, unless it is open. */
+    async openMembers() {
+      await painted();
+      const button = page.locator('.room-head [data-do=people]:visible');
+      if ((await button.getAttribute('aria-expanded')) === 'false') await button.click();
+      await page.locator('.people .members').first().waitFor();
+    },
+    /** Chooses an action from the menu behind the room's title. */
+    async roomAction(what) {
+      await page.locator('[data-do=room-title]').click();
+      const menu = await page.locator('dialog.menu').elementHandle();
+      await page.locator(`dialog.menu [data-do=${what}]`).click();
+      await page.waitForFunction((el) => !el.isConnected, menu);
+    },
     /** Holds a finger on an element until its menu opens. */
     async longPress(locator) {
       await locator.scrollIntoViewIfNeeded();

@@ -86,7 +86,7 @@ test('the list has the last line of the room itself, or the draft', async () => 
 test('a group without a title has the names of its members, and shows the picture that is uploaded', async () => {
   const { minji, haru } = people;
   const dialog = minji.page.locator('dialog');
-  await minji.page.locator('[data-do=edit-room]').click();
+  await minji.roomAction('edit-room');
   await dialog.locator('input[type=file]').setInputFiles(picture('room.png', { hue: 0.3 }));
   await dialog.getByRole('button', { name: 'Change picture' }).waitFor();
   await checkView(minji, 'edit-room');

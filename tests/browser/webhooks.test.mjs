@@ -34,7 +34,7 @@ const submit = (person) => dialog(person).locator('button[type=submit]').click()
 const secret = (person, label) => dialog(person).getByLabel(label, { exact: true }).inputValue();
 
 test('a webhook is made in the room settings, and others see that a program posts', async () => {
-  await minji.page.locator('[data-do=settings]').click();
+  await minji.roomAction('settings');
   await minji.page.locator('[data-do=create-webhook]').click();
   await dialog(minji).locator('[name=display_name]').fill('Nightly build');
   await submit(minji);
@@ -47,11 +47,11 @@ test('a webhook is made in the room settings, and others see that a program post
   await message.locator('.sender').getByText('Nightly build').waitFor();
   await message.locator('.sender .program').getByText('봇').waitFor();
   await haru.shot('webhook-message-ko');
-  await haru.page.locator('[data-do=listeners]').click();
+  await haru.roomAction('listeners');
   await dialog(haru).getByText('이 방의 대화를 받는 웹훅이 없어요.').waitFor();
   await haru.closeDialogs();
   await minji.closeDialogs();
-  await minji.page.locator('[data-do=settings]').click();
+  await minji.roomAction('settings');
   await minji.page.locator('[data-do=delete-webhook]').click();
   await dialog(minji).locator('.actions .danger').click();
   await minji.page.locator('[data-do=delete-webhook]').waitFor({ state: 'detached' });

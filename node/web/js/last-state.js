@@ -6,7 +6,7 @@ import { toSave } from './state/restored.js';
 
 /** Saving costs time in large rooms, so the state of a page that is looked at is saved this often at most. */
 const SAVE_EVERY_MS = 5_000;
-const SAVED = ['me', 'rooms', 'names', 'timelines', 'open', 'contacts', 'blocks'];
+const SAVED = ['me', 'rooms', 'names', 'timelines', 'open', 'contacts', 'blocks', 'sections'];
 
 /** `isCurrent()` tells whether the session of this tab is still the browser's. */
 export function createLastState(store, isCurrent) {

@@ -23,6 +23,7 @@ import { createNotifications } from './sync/notifications.js';
 import { createOwnProfile } from './sync/own-profile.js';
 import { keepSecretVotes } from './sync/polls.js';
 import { createSearcher } from './sync/searcher.js';
+import { keepSections } from './sync/sections.js';
 import { createSender } from './sync/sender.js';
 import { createSync } from './sync/sync.js';
 import { createThreadLoader } from './sync/thread-loader.js';
@@ -69,6 +70,7 @@ const lastState = createLastState(store, () => ownToken !== null && token.read()
 keepHiddenRooms(store);
 keepNotice(store, call);
 keepWriterNames(store, call);
+keepSections(store, call, (error) => toast(t('sections.refused', { why: errorText(error) })));
 const receivePart = keepLiveTexts(store, call);
 addEventListener('focus', keepSecretVotes(store, call));
 const worker = createPageWorker({ mayReload, onMessage: ({ address }) => target.follow(address) });

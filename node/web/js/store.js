@@ -19,6 +19,7 @@ import { restored } from './state/restored.js';
 import { rooms } from './state/rooms.js';
 import { saved } from './state/saved.js';
 import { search } from './state/search.js';
+import { sections } from './state/sections.js';
 import { thread } from './state/thread.js';
 import { timelines } from './state/timeline.js';
 import { uploads } from './state/uploads.js';
@@ -45,6 +46,8 @@ export const EMPTY = Object.freeze({
   nextRooms: undefined,
   /** Whether the list is `current`, `stale` or `partial`, as in the SDK. */
   roomsStatus: 'current',
+  /** The user's sections, or null if the server has none (state/sections.js). */
+  sections: null,
   /** Direct room that the user has hidden → its newest message then. */
   hidden: new Map(),
   /** Room id → timeline (state/timeline.js). */
@@ -112,6 +115,7 @@ const PARTS = [
   notices,
   rooms,
   place,
+  sections,
   outbox,
   uploads,
   drafts,

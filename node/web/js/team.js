@@ -28,7 +28,8 @@ export const teamLogo = () => h('span', { class: 'team-logo' }, picture());
 
 function picture() {
   if (team.path === '') return logo();
-  const image = h('img', { class: 'logo', alt: '', src: team.path, onerror: () => image.replaceWith(logo()) });
+  const image = h('img', { class: 'logo', alt: '', src: team.path });
+  image.addEventListener('error', () => image.replaceWith(logo()));
   return image;
 }
 

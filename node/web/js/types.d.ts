@@ -19,6 +19,7 @@ import type {
   Receipt,
   Room,
 } from './sdk.js';
+import type { OwnSections } from './state/sections.js';
 import type { createActivity } from './sync/activity.js';
 import type { createFileAddresses } from './sync/file-addresses.js';
 import type { createNotifications } from './sync/notifications.js';
@@ -100,6 +101,7 @@ export interface State {
   rooms: ReadonlyMap<string, Room>;
   nextRooms: string | null | undefined;
   roomsStatus: 'current' | 'stale' | 'partial';
+  sections: OwnSections | null;
   hidden: ReadonlyMap<string, number>;
   timelines: ReadonlyMap<string, Timeline>;
   outbox: ReadonlyMap<string, readonly unknown[]>;

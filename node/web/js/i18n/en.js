@@ -3,6 +3,7 @@
 import accounts from './en/accounts.js';
 import cluster from './en/cluster.js';
 import files from './en/files.js';
+import list from './en/list.js';
 import messages from './en/messages.js';
 import notifications from './en/notifications.js';
 import people from './en/people.js';
@@ -21,6 +22,7 @@ export default {
   ...accounts,
   ...cluster,
   ...files,
+  ...list,
   ...messages,
   ...notifications,
   ...people,

@@ -3,6 +3,7 @@
 import accounts from './ko/accounts.js';
 import cluster from './ko/cluster.js';
 import files from './ko/files.js';
+import list from './ko/list.js';
 import messages from './ko/messages.js';
 import notifications from './ko/notifications.js';
 import people from './ko/people.js';
@@ -21,6 +22,7 @@ export default {
   ...accounts,
   ...cluster,
   ...files,
+  ...list,
   ...messages,
   ...notifications,
   ...people,

@@ -20,6 +20,7 @@ export function toSave(state) {
     open,
     contacts,
     blocks,
+    sections: state.sections,
     rooms: new Map([...rooms].slice(0, ROOMS_SAVED)),
     names: savedNames,
     pictures: new Map([...pictures].filter(([user]) => savedNames.has(user))),

@@ -376,6 +376,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     contact: (body) => store.dispatch({ type: 'contact_heard', ...body }),
     block: (body) => store.dispatch({ type: 'block_heard', ...body }),
     saved: savedMarks.receive,
+    sections: (body) => store.dispatch({ type: 'sections_heard', ...body }),
     presence: (body) => store.dispatch({ type: 'presence_heard', ...body }),
     my_presence: activity.receiveOwnPresence,
     typing: activity.receiveTyping,

@@ -4,6 +4,7 @@ import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
 import { buildPanel } from '../routing/panels.js';
 import { drawProgress } from './files/message-file.js';
+import { listenForKeys } from './keys.js';
 import { noRoomView } from './rooms/first-steps.js';
 import { roomView } from './rooms/room.js';
 import { roomListView } from './rooms/room-list.js';
@@ -34,6 +35,7 @@ export function shellView(app) {
   // It comes first, because Escape alone means something else in many places.
   const unreadKeys = (key) => unreadKeyPressed(app, key);
   document.addEventListener('keydown', unreadKeys, { capture: true });
+  const stopKeys = listenForKeys(list.step);
   for (const width of WIDTHS) width.addEventListener('change', fit);
 
   /**
@@ -95,6 +97,8 @@ export function shellView(app) {
     document.removeEventListener('keydown', unreadKeys, { capture: true });
     room?.destroy();
     status.destroy();
+    list.destroy();
+    stopKeys();
   }
 
   return { el, update, reveal: (seq) => room?.reveal(seq), seek: (seq) => room?.seek(seq), destroy };

@@ -1,7 +1,7 @@
 // Members, contacts, presence and reports.
 
 export default {
-  'people.title': 'People',
+  'people.title': 'Members',
   'people.onlineList': 'Online',
   'people.offlineList': 'Offline',
   'people.invitedList': 'Invited',

@@ -1,7 +1,7 @@
 // 멤버, 연락처, 접속 상태, 신고.
 
 export default {
-  'people.title': '사람들',
+  'people.title': '멤버',
   'people.onlineList': '접속 중',
   'people.offlineList': '오프라인',
   'people.invitedList': '초대됨',

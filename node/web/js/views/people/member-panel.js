@@ -1,20 +1,15 @@
-// The panel beside a room: its topic and settings, and its members with the actions on them.
+// The panel beside a room: its topic, and its members with the actions on them.
 
 import { h, icon, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { membersByPresence } from '../../state/people.js';
 import { allows, isMuted, may, mayActOn, mayWriteTo, ROLES, rankOf } from '../../state/permissions.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
-import { roomFilesPanel } from '../files/room-files.js';
 import { pictureLink } from '../messages/message-content.js';
 import { sanctionDialog } from '../rooms/bans.js';
-import { editRoomDialog } from '../rooms/edit-room.js';
-import { inviteDialog } from '../rooms/invite.js';
+import { inviteDialog, offersInvite } from '../rooms/invite.js';
 import { confirmLeaving, hideRoom, mustHandOver } from '../rooms/leave.js';
 import { openDirectRoom } from '../rooms/new-room.js';
-import { roomPreferencesDialog } from '../rooms/room-preferences.js';
-import { hasSettings, settingsDialog } from '../rooms/room-settings.js';
-import { listenersDialog } from '../rooms/webhooks.js';
 import { actionButton } from '../shared/form.js';
 import { partialNote } from '../shared/partial-note.js';
 import { toast } from '../shared/toast.js';
@@ -133,49 +128,12 @@ function aboutSection(app, room) {
     room.retention?.days && h('p', { class: 'kind' }, t('room.keptDays', { n: room.retention.days })),
     room.retention?.messages && h('p', { class: 'kind' }, t('room.keptMessages', { n: room.retention.messages })),
     room.picture && !room.picture_path && pictureLink(room.picture),
-    h(
-      'button',
-      { type: 'button', data: { do: 'my-room', focus: 'mine' }, onclick: () => roomPreferencesDialog(app, room.room) },
-      icon('person'),
-      t('preferences.title'),
-    ),
-    h(
-      'button',
-      { type: 'button', data: { do: 'room-files', focus: 'files' }, onclick: () => roomFilesPanel(app, room.room) },
-      icon('picture'),
-      t('files.ofRoom'),
-    ),
-    room.kind !== 'direct' &&
-      h(
-        'button',
-        {
-          type: 'button',
-          data: { do: 'listeners', focus: 'listeners' },
-          onclick: () => listenersDialog(app, room.room),
-        },
-        icon('send'),
-        t('listeners.title'),
-      ),
-    may(room, 'describe') &&
-      h(
-        'button',
-        { type: 'button', data: { do: 'edit-room', focus: 'edit' }, onclick: () => editRoomDialog(app, room) },
-        icon('settings'),
-        t('room.edit'),
-      ),
-    may(room, 'invite') &&
+    offersInvite(app.store.state, room) &&
       h(
         'button',
         { type: 'button', data: { do: 'invite', focus: 'invite' }, onclick: () => inviteDialog(app, room) },
         icon('plus'),
         t('room.invite'),
-      ),
-    hasSettings(room) &&
-      h(
-        'button',
-        { type: 'button', data: { do: 'settings', focus: 'settings' }, onclick: () => settingsDialog(app, room.room) },
-        icon('settings'),
-        t('settings.title'),
       ),
   ].filter(Boolean);
 }

@@ -21,6 +21,7 @@ const LENGTHS = [
 export function newPollDialog(app, room, place) {
   const question = field(t('poll.question'), { name: 'question', autocomplete: 'off', autofocus: true });
   const answers = answerFields();
+  question.input.addEventListener('keydown', answers.onkeydown);
   const toggle = (name, label, hint) => switchRow(label, false, () => {}, { name }, hint);
   const ends = selectField(
     t('poll.length'),
@@ -74,10 +75,17 @@ function answerFields() {
   const inputs = [];
 
   function add() {
-    const props = { name: 'answer', autocomplete: 'off', maxlength: ANSWER_LENGTH_MAX, oninput: grow };
+    const props = { name: 'answer', autocomplete: 'off', maxlength: ANSWER_LENGTH_MAX, oninput: grow, onkeydown };
     const made = field(t('poll.answer', { n: inputs.length + 1 }), props);
     inputs.push(made.input);
     el.append(made.el);
+  }
+
+  /** Enter leads to the next answer, and from the last one to the button: a poll cannot be edited. */
+  function onkeydown(key) {
+    if (key.key !== 'Enter' || key.isComposing || key.keyCode === 229) return;
+    key.preventDefault();
+    (inputs[inputs.indexOf(key.target) + 1] ?? key.target.form.querySelector('[type=submit]')).focus();
   }
 
   function grow() {
@@ -97,5 +105,5 @@ function answerFields() {
 
   add();
   add();
-  return { el, read };
+  return { el, read, onkeydown };
 }

@@ -1,10 +1,11 @@
 // What leads somebody through the first minutes: to a room, to other people, and to the first admin.
 
-import { h, logo } from '../../dom.js';
+import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { allows, may } from '../../state/permissions.js';
+import { allows } from '../../state/permissions.js';
 import { hasNoRooms } from '../../state/rooms.js';
-import { inviteDialog } from './invite.js';
+import { teamLogo } from '../../team.js';
+import { inviteDialog, offersInvite } from './invite.js';
 import { newRoomDialog } from './new-room.js';
 import { browseDialog } from './open-rooms.js';
 
@@ -52,7 +53,7 @@ export function noRoomView(app) {
   const steps = firstStepsView(app);
   const pick = h('p', {}, t('room.pick'));
   return {
-    el: h('div', { class: 'empty' }, logo(), pick, steps.el),
+    el: h('div', { class: 'empty' }, teamLogo(), pick, steps.el),
     update(state) {
       steps.update(state);
       pick.hidden = !steps.el.hidden;
@@ -77,7 +78,7 @@ export function aloneView(app, id) {
     el,
     update(state) {
       const room = state.rooms.get(id);
-      el.hidden = room.kind === 'direct' || room.members !== 1 || room.archived || !may(room, 'invite');
+      el.hidden = room.kind === 'direct' || room.members !== 1 || room.archived || !offersInvite(state, room);
     },
   };
 }

@@ -4,7 +4,7 @@ import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { notReached } from '../../state/mention-choices.js';
 import { knownPeople } from '../../state/people.js';
-import { may } from '../../state/permissions.js';
+import { allows, may } from '../../state/permissions.js';
 import { peoplePicker } from '../people/people-picker.js';
 import { openDialog } from '../shared/dialog.js';
 import { form } from '../shared/form.js';
@@ -13,6 +13,10 @@ import { defaultRoomSection } from './default-room.js';
 import { quickLink } from './invite-links.js';
 
 const PEOPLE_MAX = 50;
+
+/** On a closed server a user may be able to invite only those with whom they share another room. */
+export const offersInvite = (state, room) =>
+  may(room, 'invite') && (allows(state, 'find_people') || outsiders(state, room.room).length > 0);
 
 export function inviteDialog(app, { room }) {
   openDialog(t('room.invite'), (close) => {
@@ -49,7 +53,7 @@ export function inviteMentioned(app, room, mentioned) {
   const users = notReached(state, room, mentioned);
   if (users.length === 0) return;
   const text = t('mentions.outsideText', { names: users.map((user) => state.names.get(user) ?? user).join(', ') });
-  if (!may(state.rooms.get(room), 'invite')) return toast(text);
+  if (!offersInvite(state, state.rooms.get(room))) return toast(text);
   openDialog(t('room.invite'), (close) =>
     form({
       fields: [h('p', {}, text)],

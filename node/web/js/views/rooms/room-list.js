@@ -1,174 +1,171 @@
-// The sidebar: the room list, and the buttons for new rooms, open rooms, contacts and the account.
+// The sidebar: the room list in its groups, with the row of panels and the filters above it.
 
-import { h, icon, iconButton, logo, reconcile } from '../../dom.js';
+import { h, icon, reconcile } from '../../dom.js';
 import { shortTime, t } from '../../i18n/index.js';
 import { lastInRoom } from '../../sdk.js';
-import { inviterOf, requestsWaiting } from '../../state/contacts.js';
-import { allows } from '../../state/permissions.js';
+import { inviterOf } from '../../state/contacts.js';
 import { presenceOf } from '../../state/presence.js';
 import { authorName } from '../../state/profiles.js';
 import { hasNoRooms, isSelfChat, mutedUntil, roomName, unreadForUser } from '../../state/rooms.js';
-import { accountDialog } from '../accounts/account.js';
 import { previewText } from '../messages/message-content.js';
 import { askView } from '../notifications/ask.js';
 import { pausedView } from '../notifications/pause.js';
-import { contactsDialog } from '../people/contacts.js';
 import { typingText } from '../people/typing.js';
 import { partialNote } from '../shared/partial-note.js';
+import { PHONE } from '../shared/screen.js';
 import { firstStepsView } from './first-steps.js';
-import { newRoomDialog } from './new-room.js';
-import { browseDialog } from './open-rooms.js';
+import { frameView } from './frame.js';
+import { offerDrags } from './list-drag.js';
+import { oneTabStop } from './list-focus.js';
 import { roomAvatar } from './room-avatar.js';
 import { roomFilter } from './room-filter.js';
 import { offerRoomMenus, roomMenuButton } from './room-menu.js';
+import { groupView } from './sections.js';
 import { shortcutsView } from './shortcuts.js';
 
 /** More than a line of the list has room for. */
 const DRAFT_CHARS = 200;
+/** The order by sections and names needs all rooms. Beyond so many the user asks for more. */
+const ROOMS_LOADED_MAX = 500;
+/** The parts of the state that the list shows. */
+const SHOWN = [
+  'rooms',
+  'sections',
+  'hidden',
+  'open',
+  'presence',
+  'names',
+  'nextRooms',
+  'me',
+  'invitations',
+  'typing',
+  'drafts',
+];
 
 export function roomListView(app) {
-  const requests = h('span', { class: 'dot-count', hidden: true });
-  const contacts = iconButton('people', t('contacts.title'), () => contactsDialog(app), { data: { do: 'contacts' } });
-  contacts.append(requests);
-  const browse = iconButton('compass', t('rooms.browse'), () => browseDialog(app), { data: { do: 'browse' } });
-  const create = iconButton('plus', t('rooms.new'), () => newRoomDialog(app), { data: { do: 'new-room' } });
-  const head = h(
-    'header',
-    { class: 'sidebar-head' },
-    h('div', { class: 'brand' }, logo(), h('h1', {}, t('app.name'))),
-    browse,
-    create,
-    contacts,
-    iconButton('person', t('account.title'), () => accountDialog(app), { data: { do: 'account' } }),
-  );
+  const frame = frameView(app);
   const shortcuts = shortcutsView(app);
   const ask = askView(app);
   const paused = pausedView(app);
-  const items = h('ul', { class: 'rooms' });
-  offerRoomMenus(app, items);
-  const filter = roomFilter(app, items, () => {
-    drawn = {};
-    update(app.store.state);
-  });
-  const more = h(
-    'button',
-    { type: 'button', class: 'quiet', onclick: () => app.sync.loadRooms(false).catch(() => {}) },
-    t('rooms.more'),
-  );
+  const list = h('div', { class: 'room-groups' });
+  offerRoomMenus(app, list);
+  offerDrags(app, list);
+  const keepingFocus = oneTabStop(list);
+  const filter = roomFilter(app, list, redraw);
+  const loadMore = () => app.sync.loadRooms(false).catch(() => {});
+  const more = h('button', { type: 'button', class: 'quiet', onclick: loadMore }, t('rooms.more'));
   const steps = firstStepsView(app);
   const none = h('div', { class: 'no-rooms', hidden: true }, h('p', {}, t('rooms.none')), steps.el);
   const stale = partialNote({ text: t('rooms.stale') });
-  const el = h(
-    'div',
-    { class: 'rooms-scroll' },
-    shortcuts.el,
-    paused.el,
-    stale.el,
-    ...filter.el,
-    items,
-    none,
-    more,
-    ask.el,
-  );
+  const scroll = h('div', { class: 'rooms-scroll' }, paused.el, stale.el, list, filter.none, none, more, ask.el);
+  const el = h('div', { class: 'sidebar-body' }, shortcuts.el, filter.el, scroll, frame.foot);
   let drawn = {};
   let rows = new Map();
+  let groups = new Map();
+  /** The cursor of the page that the list last asked for by itself. */
+  let asked = null;
+  /** The room that was last scrolled into sight. */
+  let revealed = null;
+  PHONE.addEventListener('change', redraw);
+
+  function redraw() {
+    drawn = {};
+    update(app.store.state);
+  }
 
   function update(state) {
-    browse.hidden = !allows(state, 'find_people');
-    create.hidden = !allows(state, 'create_rooms');
-    drawRequests(requestsWaiting(state));
-    shortcuts.update(state);
-    ask.update(state);
-    paused.update(state);
-    steps.update(state);
+    for (const view of [frame, shortcuts, ask, paused, steps]) view.update(state);
     // Without a connection its status says more.
     stale.show(state.roomsStatus !== 'current' && state.connection.state === 'online');
     none.hidden = !hasNoRooms(state);
-    const { rooms, hidden, open, presence, names, nextRooms, me, invitations, typing } = state;
-    if (
-      drawn.rooms === rooms &&
-      drawn.hidden === hidden &&
-      drawn.open === open &&
-      drawn.presence === presence &&
-      drawn.invitations === invitations &&
-      drawn.typing === typing &&
-      drawn.names === names &&
-      drawn.nextRooms === nextRooms &&
-      drawn.drafts === state.drafts &&
-      drawn.me === me
-    )
-      return;
-    drawn = { drafts: state.drafts, rooms, hidden, open, presence, names, nextRooms, me, invitations, typing };
-    more.hidden = !nextRooms;
-    const next = new Map();
-    for (const room of filter.rooms(state)) next.set(room.room, row(state, room));
-    rows = next;
+    if (SHOWN.every((part) => drawn[part] === state[part])) return;
+    drawn = state;
+    more.hidden = !state.nextRooms;
+    keepingFocus(() => drawGroups(state));
+    if (state.open !== revealed && rows.has(state.open) && !PHONE.matches) {
+      revealed = state.open;
+      rows.get(revealed).el.firstChild.scrollIntoView({ block: 'nearest' });
+    }
+    const needsAll = !PHONE.matches || state.sections?.sections.length > 0;
+    if (needsAll && state.nextRooms && state.nextRooms !== asked && state.rooms.size < ROOMS_LOADED_MAX)
+      void loadMore();
+    asked = needsAll ? state.nextRooms : null;
+  }
+
+  function drawGroups(state) {
+    const isCompact = filter.isCompact(state);
+    list.classList.toggle('is-compact', isCompact);
+    const [nextRows, nextGroups] = [new Map(), new Map()];
+    for (const group of filter.groups(state)) {
+      const view = groups.get(group.id) ?? groupView(app, group, redraw);
+      nextGroups.set(group.id, view);
+      view.update(group);
+      for (const room of group.rooms) nextRows.set(room.room, row(state, room, isCompact));
+      reconcile(
+        view.items,
+        group.rooms.map(({ room }) => nextRows.get(room).el),
+      );
+    }
+    [rows, groups] = [nextRows, nextGroups];
     reconcile(
-      items,
-      [...next.values()].map((each) => each.el),
+      list,
+      [...groups.values()].map((view) => view.el),
     );
   }
 
-  function drawRequests(count) {
-    requests.hidden = count === 0;
-    requests.textContent = String(count);
-    const label = count === 0 ? t('contacts.title') : `${t('contacts.title')}, ${t('contacts.waiting', { n: count })}`;
-    if (contacts.getAttribute('aria-label') !== label) contacts.setAttribute('aria-label', label);
+  /** Opens the room that stands below the open one, or above it if `by` is -1. The list goes round. */
+  function step(by) {
+    const ids = [...rows.keys()];
+    const at = ids.indexOf(app.store.state.open);
+    const next = ids.at(at < 0 ? Math.min(by, 0) : (at + by) % ids.length);
+    if (next !== undefined) void app.go(next);
   }
 
   /** Reuses the element of a row that did not change. */
-  function row(state, room) {
+  function row(state, room, isCompact) {
     const here = room.peer && presenceOf(state, room.peer.user);
     const last = lastInRoom(room);
-    const quiet = mutedUntil(room, Date.now());
     const signature = [
+      isCompact,
       room.my.pinned,
-      quiet,
+      mutedUntil(room, Date.now()),
       state.open === room.room,
       here,
       roomName(state, room),
       room.my.state,
       unreadForUser(room),
       room.my.mentions,
-      room.last?.seq,
       room.picture_path,
-      draftOf(state, room),
-      last && previewText(last, state),
-      last && authorName(state, last),
       room.peer && state.pictures.get(room.peer.user),
-      inviterOf(state, room.room),
-      typingText(state, room.room),
+      ...(isCompact
+        ? [draftOf(state, room) !== '']
+        : [
+            room.last?.seq,
+            draftOf(state, room),
+            last && previewText(last, state),
+            last && authorName(state, last),
+            inviterOf(state, room.room),
+            typingText(state, room.room),
+          ]),
     ].join('\n');
     const known = rows.get(room.room);
-    if (known?.signature === signature) return known;
-    const el = rowElement(app, state, room, here);
-    // Keeps the focus when the focused row gets a new element.
-    const focused = [...(known?.el.children ?? [])].indexOf(document.activeElement);
-    if (focused >= 0) queueMicrotask(() => el.children[focused]?.focus());
-    return { signature, el };
+    return known?.signature === signature ? known : { signature, el: rowElement(app, state, room, here, isCompact) };
   }
 
-  return { head, el, update };
+  return { head: frame.head, el, update, step, destroy: () => PHONE.removeEventListener('change', redraw) };
 }
 
-function rowElement(app, state, room, here) {
+function rowElement(app, state, room, here, isCompact) {
   const name = roomName(state, room) ?? t('room.untitled');
-  const { mentions = 0, state: mine } = room.my;
-  const unread = unreadForUser(room);
-  const badge =
-    mine === 'invited'
-      ? h('span', { class: 'badge invited' }, t('rooms.invited'))
-      : unread > 0 &&
-        h(
-          'span',
-          { class: `badge${mentions > 0 ? ' mentioned' : ''}`, 'aria-label': badgeText(unread, mentions) },
-          `${mentions > 0 ? '@' : ''}${unread > 99 ? '99+' : unread}`,
-        );
+  const isQuiet = mutedUntil(room, Date.now()) > 0;
   const sign = (name, text) => h('span', { class: 'icon-mark' }, icon(name), h('span', { class: 'sr-only' }, text));
   const open = (press) => {
     press.preventDefault();
     app.go(room.room);
   };
+  const face = roomAvatar(app, room, name, here);
+  // It is too small for a sign beside the letter.
+  if (isCompact && room.kind === 'open' && !room.picture_path) face.textContent = '#';
   return h(
     'li',
     {},
@@ -176,25 +173,39 @@ function rowElement(app, state, room, here) {
       'a',
       {
         href: `#${room.room}`,
-        class: `room-item${unread > 0 ? ' has-unread' : ''}${mutedUntil(room, Date.now()) > 0 ? ' is-quiet' : ''}`,
+        class: `room-item${unreadForUser(room) > 0 ? ' has-unread' : ''}${isQuiet ? ' is-quiet' : ''}`,
         data: { room: room.room },
+        tabindex: -1,
+        title: isCompact && name,
         'aria-current': state.open === room.room ? 'page' : null,
         onclick: open,
       },
-      roomAvatar(app, room, name, here),
+      face,
       h(
         'span',
         { class: 'room-item-name' },
         h('span', {}, name),
         room.my.pinned && sign('pin', t('rooms.pinned')),
-        mutedUntil(room, Date.now()) > 0 && sign('quiet', t('rooms.dnd')),
+        isQuiet && sign('quiet', t('rooms.dnd')),
+        isCompact && draftOf(state, room) !== '' && sign('pen', t('rooms.draft')),
       ),
-      h('time', {}, shortTime(room.last?.at_ms ?? room.created_ms)),
-      h('span', { class: 'room-item-last' }, preview(app, state, room)),
-      badge,
+      !isCompact && h('time', {}, shortTime(room.last?.at_ms ?? room.created_ms)),
+      !isCompact && h('span', { class: 'room-item-last' }, preview(app, state, room)),
+      badge(room),
     ),
     roomMenuButton(app, room, name),
   );
+}
+
+/** The number of mentions after an "@", or else that of unread messages. */
+function badge(room) {
+  const { mentions = 0, state } = room.my;
+  if (state === 'invited') return h('span', { class: 'badge invited' }, t('rooms.invited'));
+  const unread = unreadForUser(room);
+  const n = mentions || unread;
+  const kind = mentions > 0 ? ' mentioned' : room.kind === 'direct' ? ' direct' : '';
+  const text = `${mentions > 0 ? '@' : ''}${n > 99 ? '99+' : n}`;
+  return unread > 0 && h('span', { class: `badge${kind}`, 'aria-label': badgeText(unread, mentions) }, text);
 }
 
 function badgeText(unread, mentions) {

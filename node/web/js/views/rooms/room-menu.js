@@ -1,22 +1,34 @@
-// The menu of a room in the list: what is done with a room without opening it.
+// The menus of a room: in the list what is done without opening it, and behind its title its settings.
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { allows, may } from '../../state/permissions.js';
 import { isSelfChat, mutedUntil, roomName, unreadInRoom } from '../../state/rooms.js';
+import { roomFilesPanel } from '../files/room-files.js';
 import { openMenu, SEPARATOR } from '../shared/menu.js';
 import { onMenuRequest } from '../shared/menu-request.js';
 import { toast } from '../shared/toast.js';
-import { inviteDialog } from './invite.js';
+import { editRoomDialog } from './edit-room.js';
+import { inviteDialog, offersInvite } from './invite.js';
 import { confirmLeaving, hideRoom, mustHandOver } from './leave.js';
 import { FOREVER_MS, roomPreferencesDialog, setPreferences } from './room-preferences.js';
+import { hasSettings, settingsDialog } from './room-settings.js';
+import { moveRoomMenu, sectionMenu } from './sections.js';
+import { listenersDialog } from './webhooks.js';
 
-/** Gives a menu to each row of `list` that has a `roomMenuButton`. */
+const one = (name, icon, text, run) => ({ name, icon, run, label: t(text) });
+
+/** Gives a menu to each row of `list` that has a `roomMenuButton`, and to the headings of sections. */
 export function offerRoomMenus(app, list) {
   onMenuRequest(
     list,
     (target) => target.closest('li:has(> [data-do=room-menu])')?.querySelector('.room-item'),
     (link, point) => roomMenu(app, link.dataset.room, point ?? link),
+  );
+  onMenuRequest(
+    list,
+    (target) => target.closest('[data-section] > .group-head'),
+    (head, point) => sectionMenu(app, head.parentElement.dataset.section, point ?? head),
   );
 }
 
@@ -25,6 +37,7 @@ export const roomMenuButton = (app, room, name) =>
   room.my.state === 'joined' &&
   iconButton('dots', t('rooms.actions', { name }), (press) => roomMenu(app, room.room, press.currentTarget), {
     'aria-haspopup': 'menu',
+    tabindex: -1,
     data: { do: 'room-menu' },
   });
 
@@ -34,15 +47,16 @@ function roomMenu(app, id, anchor) {
   // It may have gone during a long press.
   if (room?.my?.state !== 'joined') return;
   const name = roomName(state, room) ?? t('room.untitled');
-  openMenu(anchor, items(app, room), {
+  // The row may have a new element by the time the next menu opens.
+  const { x, bottom: y = anchor.y } = anchor.getBoundingClientRect?.() ?? anchor;
+  openMenu(anchor, items(app, room, { x, y }), {
     label: t('rooms.actions', { name }),
     about: h('p', { class: 'about-message', dir: 'auto' }, name),
   });
 }
 
-function items(app, room) {
-  const { room: id, my, kind } = room;
-  const one = (name, icon, text, run) => ({ name, icon, run, label: t(text) });
+function items(app, room, anchor) {
+  const { room: id, my } = room;
   const set = (fields) => () => setPreferences(app, id, fields);
   const { markAllRead, markRoomUnread } = app.sync.readMarks;
   const unread = async () => (await markRoomUnread(id)) || toast(t('rooms.nothingToMark'));
@@ -54,12 +68,37 @@ function items(app, room) {
     mutedUntil(room, Date.now()) > 0
       ? one('end-quiet', 'bell', 'rooms.endDnd', set({ quiet_until_ms: 0 }))
       : one('quiet', 'quiet', 'rooms.dnd', set({ quiet_until_ms: FOREVER_MS })),
-    one('my-room', 'settings', 'preferences.title', () => roomPreferencesDialog(app, id)),
+    ...sharedItems(app, room, anchor, []),
+  ];
+}
+
+/** The menu behind the title of the open room. */
+export function titleMenu(app, id, anchor) {
+  const room = app.store.state.rooms.get(id);
+  if (room?.my?.state !== 'joined') return;
+  const settings = [
+    may(room, 'describe') && one('edit-room', 'pen', 'room.edit', () => editRoomDialog(app, room)),
+    hasSettings(room) && one('settings', 'settings', 'settings.title', () => settingsDialog(app, id)),
+    room.kind !== 'direct' && one('listeners', 'send', 'listeners.title', () => listenersDialog(app, id)),
+  ];
+  const files = one('room-files', 'picture', 'files.ofRoom', () => roomFilesPanel(app, id));
+  const label = t('rooms.actions', { name: anchor.textContent });
+  openMenu(anchor, [files, ...sharedItems(app, room, anchor, settings)], { label });
+}
+
+function sharedItems(app, room, anchor, settings) {
+  const { state } = app.store;
+  const id = room.room;
+  return [
+    state.sections && one('move-room', 'folder', 'sections.move', () => moveRoomMenu(app, id, anchor)),
+    one('my-room', 'person', 'preferences.title', () => roomPreferencesDialog(app, id)),
     SEPARATOR,
-    may(room, 'invite') && one('invite', 'plus', 'room.invite', () => inviteDialog(app, room)),
-    kind === 'direct' && one('hide', 'close', 'room.hide', () => hideRoom(app, id)),
-    !isSelfChat(app.store.state, room) &&
-      allows(app.store.state, 'leave_rooms') &&
+    offersInvite(state, room) && one('invite', 'plus', 'room.invite', () => inviteDialog(app, room)),
+    ...settings,
+    SEPARATOR,
+    room.kind === 'direct' && one('hide', 'close', 'room.hide', () => hideRoom(app, id)),
+    !isSelfChat(state, room) &&
+      allows(state, 'leave_rooms') &&
       !mustHandOver(room) && { ...one('leave', 'leave', 'room.leave', () => confirmLeaving(app, id)), danger: true },
   ];
 }

@@ -1,6 +1,6 @@
 // A room: header, timeline and composer, with the member panel or a thread beside them.
 
-import { h, iconButton } from '../../dom.js';
+import { h, icon, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { inviterOf } from '../../state/contacts.js';
 import { presenceOf, statusOf } from '../../state/presence.js';
@@ -22,12 +22,21 @@ import { toast } from '../shared/toast.js';
 import { aloneView } from './first-steps.js';
 import { noticeView } from './notice.js';
 import { roomAvatar } from './room-avatar.js';
+import { titleMenu } from './room-menu.js';
 import { backButton } from './unread-rooms.js';
 import { whyEmptyView } from './why-empty.js';
 
 export function roomView(app, id) {
   const face = h('span', { class: 'room-face' });
-  const title = h('h1', {}, t('room.label'));
+  const title = h('span', {});
+  const titleButton = h(
+    'button',
+    { type: 'button', class: 'room-title', 'aria-haspopup': 'menu', data: { do: 'room-title' } },
+    title,
+    icon('more'),
+  );
+  titleButton.addEventListener('click', () => titleMenu(app, id, titleButton));
+  const heading = h('h1', {}, t('room.label'));
   const subtitle = h('p', {});
   const peopleButton = iconButton('people', t('people.title'), togglePeople, {
     data: { do: 'people' },
@@ -43,7 +52,7 @@ export function roomView(app, id) {
     { class: 'room-head' },
     back.el,
     face,
-    h('div', { class: 'room-head-text' }, title, subtitle),
+    h('div', { class: 'room-head-text' }, heading, subtitle),
     searchButton,
     pinsButton,
     peopleButton,
@@ -179,6 +188,8 @@ export function roomView(app, id) {
     const name = roomName(state, room) ?? t('room.untitled');
     const here = room.peer && presenceOf(state, room.peer.user);
     title.textContent = name;
+    titleButton.disabled = room.my?.state !== 'joined';
+    if (titleButton.parentElement === null) heading.replaceChildren(titleButton);
     subtitle.textContent = describe(state, room, here);
     face.replaceChildren(room.peer ? peerButton(room, name, here) : roomAvatar(app, room, name, here));
     composer.setName(name);

@@ -2,14 +2,15 @@
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { listedRooms, unreadTotal } from '../../state/rooms.js';
+import { unreadTotal } from '../../state/rooms.js';
+import { IS_APPLE } from '../keys.js';
 import { confirmDialog } from '../shared/dialog.js';
 import { toast } from '../shared/toast.js';
 import { loadAllRooms } from './find-rooms.js';
+import { roomGroups } from './room-groups.js';
 
 /** So many rooms are marked at the same time. */
 const AT_ONCE = 8;
-const IS_APPLE = /Mac|iP(?:hone|ad)/.test(navigator.platform);
 
 /** What these rooms add to the number in the title. Silenced ones add only their mentions. */
 const unreadIn = (state, rooms) => unreadTotal({ ...state, rooms: new Map(rooms.map((room) => [room.room, room])) });
@@ -18,7 +19,8 @@ const unreadIn = (state, rooms) => unreadTotal({ ...state, rooms: new Map(rooms.
 async function goToUnread(app, by) {
   await loadAllRooms(app);
   const { state } = app.store;
-  const rooms = by > 0 ? listedRooms(state) : listedRooms(state).reverse();
+  const rooms = roomGroups(state).flatMap((group) => group.rooms);
+  if (by < 0) rooms.reverse();
   const at = rooms.findIndex(({ room }) => room === state.open);
   const next = [...rooms.slice(at + 1), ...rooms.slice(0, Math.max(at, 0))].find((room) => unreadIn(state, [room]) > 0);
   if (next === undefined) toast(t('unread.none'));
@@ -26,7 +28,7 @@ async function goToUnread(app, by) {
 }
 
 /** Others see it as receipts, which cannot be taken back, so it asks first. */
-const readAllDialog = (app) =>
+export const readAllDialog = (app) =>
   confirmDialog(t('unread.readAll'), t('unread.readAllText'), t('unread.readAll'), () => readAll(app));
 
 /** It asks the server which rooms are unread, since the page may have only the first of them. */

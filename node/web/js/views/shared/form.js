@@ -5,7 +5,12 @@ import { errorText, t } from '../../i18n/index.js';
 
 let nextId = 1;
 
-/** A labelled input with an optional hint below it. */
+/**
+ * A labelled input with an optional hint below it.
+ * @param {string} label
+ * @param {object} [props]
+ * @param {string | null} [hint]
+ */
 export function field(label, props = {}, hint = null) {
   const id = `field-${nextId++}`;
   const hintId = hint ? `${id}-hint` : null;
