@@ -44,7 +44,6 @@ test('somebody with an invitation signs up, corrects what is wrong, and is still
   assert.ok(!guest.page.url().includes('join'));
 
   // On a phone the way back leads from the people to the room, and then to the list.
-  await guest.page.locator('[data-do=people]').click();
   await guest.openMembers();
   await guest.page.goBack();
   await guest.page.locator('.people').waitFor({ state: 'hidden' });

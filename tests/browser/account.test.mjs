@@ -40,6 +40,7 @@ const close = (person) => person.closeDialogs();
 const shown = () => minji.page.locator(`.members li[data-user="${id('haru')}"]`);
 
 test('other users see a status, its owner sees when it ends, and it can be cleared', async () => {
+  await minji.openMembers();
   await haru.openAccount();
   await haru.page.locator('input[name=status_emoji]').fill('🍜');
   await haru.page.locator('input[name=status_text]').fill('noodles');
@@ -138,16 +139,15 @@ test('a user downloads everything they are and have said', async () => {
 
 test('a user pins a room to the top of their list and sets it to do not disturb', async () => {
   const titles = () => minji.page.locator('.room-item-name').allTextContents();
-  await host.post(`rooms/${room}/messages`, { cid: 'newer', text: 'newer' });
-  await until('the newest is first', async () => (await titles())[0].includes(ROOM));
   await minji.openRoom(LATER);
+  assert.ok((await titles())[0].includes(ROOM));
   await minji.roomAction('my-room');
   await minji.page.locator('[data-do=pin-room]').check();
   await until('it is on top', async () => (await titles())[0].includes(LATER));
   await minji.page.locator('dialog input[value=night]').check();
   await minji.page.locator('dialog button[type=submit]').click();
   await minji.page.locator('dialog').waitFor({ state: 'detached' });
-  await until('the focus is back', () => focused(minji, '[data-do=my-room]'));
+  await until('the focus is back', () => focused(minji, '[data-do=room-title]'));
   await minji.page.locator('.room-item.is-quiet').filter({ hasText: LATER }).waitFor();
   const { my } = await host.get(`rooms/${later}`);
   assert.ok(my.pinned && my.quiet_until_ms > Date.now() + 7 * 3_600_000);

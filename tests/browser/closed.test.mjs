@@ -37,8 +37,12 @@ async function offered(name, settings) {
   };
   try {
     await openForBoth([haru], TITLE);
+    await haru.openMembers();
     await page.locator(`.members li[data-user="${id('minji')}"]`).waitFor();
-    await look('browse', 'directory', 'new-room', 'leave');
+    await look('browse', 'directory', 'new-room', 'leave', 'invite');
+    await page.locator('[data-do=room-title]').click();
+    await look('invite');
+    await haru.closeDialogs();
     await checkView(haru, name);
     await page.locator('[data-do=account]').click();
     await page.locator('dialog .own-profile').waitFor();
@@ -51,11 +55,16 @@ async function offered(name, settings) {
   }
 }
 
-test('a customer is not offered to find people, make rooms or bots, leave, or take another name', async () => {
+test('a customer is not offered to find or invite people, make rooms or bots, leave, or take another name', async () => {
   assert.deepEqual(await offered('closed-en', []), []);
 });
 
 test('what the product allows is offered', async () => {
   const allowed = 'product.users_may=create_rooms,rename,leave_rooms';
   assert.deepEqual(await offered('closed-allowed-en', [allowed]), ['new-room', 'leave', 'rename']);
+});
+
+test('who may find people is offered to invite them, beside the members and behind the title', async () => {
+  const allowed = 'product.users_may=find_people';
+  assert.deepEqual(await offered('closed-finds-en', [allowed]), ['browse', 'directory', 'invite', 'invite']);
 });

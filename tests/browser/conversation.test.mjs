@@ -146,6 +146,7 @@ test('a contact request is sent and accepted', async () => {
 });
 
 test('the owner mutes a member, turns off reactions and creates a link', async () => {
+  await minji.openMembers();
   await minji.page.locator(`.members li[data-user="${id('haru')}"] .member`).click();
   await minji.page.locator('.member-actions [data-do=mute]').click();
   await minji.page.locator('dialog button[type=submit]').click();

@@ -7,6 +7,7 @@ import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
 import { startNode } from './node.mjs';
 import { focused, personAt, until } from './person.mjs';
+import { picture } from './samples.mjs';
 
 const run = Date.now().toString(36);
 const TITLES = `announcements api-design backend billing book-club bugs customer-stories data deploys design docs
@@ -30,7 +31,7 @@ const choose = (name) => page.getByRole('menuitem', { name, exact: true }).click
 const closed = () => until('no dialog is open', async () => (await page.locator('dialog').count()) === 0);
 
 before(async () => {
-  node = await startNode();
+  node = await startNode({ settings: [`safety.admins=minji-${run}`] });
   browser = await launch();
   me = await signedUp(node.url, `minji-${run}`, '김민지');
   haru = await signedUp(node.url, `haru-${run}`, 'Haru Sato');
@@ -226,6 +227,17 @@ test('another device has the same sections, and what it changes offline is added
   for (const on of [page, other.page])
     await shows(on.locator('[data-section]'), 'announcements,general,design,bugs,backend,deploys,api-design');
   await other.context.close();
+});
+
+test("the team's name and logo are in the frame, and the name in the tab's title", async () => {
+  await me.patch('community', { team_name: 'Hanbit <Labs>' });
+  const { mimeType, buffer } = picture('logo.png', { width: 128, height: 128 });
+  const headers = { authorization: `Bearer ${me.token}`, 'content-type': mimeType };
+  assert.ok((await fetch(`${node.url}/v1/community/logo`, { method: 'PUT', headers, body: buffer })).ok);
+  await page.reload();
+  await page.locator('.brand').getByText('Hanbit <Labs>').waitFor();
+  await page.waitForFunction(() => document.querySelector('.brand img')?.naturalWidth > 0);
+  assert.match(await page.title(), /Hanbit <Labs>$/);
 });
 
 // All six only where their pictures are wanted.

@@ -191,12 +191,12 @@ test('a picture opens large, the keys lead on, and the focus returns', async () 
 
 test('the pictures and files of a room are listed, and lead to their message', async () => {
   const { page } = haru;
-  await page.locator('[data-do=room-files]').click();
+  await haru.roomAction('room-files');
   const panel = page.locator('.panel');
   await seen(panel.locator('.picture img').first());
   await haru.shot('room-pictures');
   await page.keyboard.press('Escape');
-  await page.locator('[data-do=room-files]').click();
+  await haru.roomAction('room-files');
   await panel.locator('[data-tab=file]').click();
   await keepMarks(haru);
   await panel.locator('li').filter({ hasText: '계획.hwp' }).locator('[data-do=to-message]').click();
@@ -239,7 +239,7 @@ test('open dialogs and panels lose what is deleted, and all of a room that is le
     'they are indexed',
     async () => (await host.get(`search?room=${roomId}&has=image`)).found[0].event.seq === seqs[2],
   );
-  await page.locator('[data-do=room-files]').click();
+  await haru.roomAction('room-files');
   const tile = (seq) => page.locator(`.room-files li[data-seq="${seq}"]`);
   await tile(seqs[1]).locator('.picture').click();
   const viewer = page.locator('dialog.viewer');
@@ -256,14 +256,14 @@ test('open dialogs and panels lose what is deleted, and all of a room that is le
   await remove(seqs[0]);
   await page.locator('dialog').waitFor({ state: 'detached' });
 
-  await page.locator('[data-do=room-files]').click();
+  await haru.roomAction('room-files');
   await page.locator('.room-files .picture').first().waitFor();
   await guest.post(`rooms/${roomId}/leave`);
   await page.locator('.panel').waitFor({ state: 'detached' });
   await host.post(`rooms/${roomId}/invite`, { user: id('haru') });
   await guest.post(`rooms/${roomId}/join`);
   await haru.openRoom(ROOM);
-  await page.locator('[data-do=room-files]').click();
+  await haru.roomAction('room-files');
   await page.locator('.room-files .picture').first().waitFor();
   await haru.closePanel();
 });

@@ -92,6 +92,7 @@ test('the admin adds everybody to the room, and a chat starts from the list of p
   await minji.page.locator('[data-do=stop-everybody]').waitFor();
   await minji.closeDialogs();
   await createClient(node.url).post('users', { user: 'sora', password: 'password-sora' });
+  await minji.openMembers();
   await minji.page.locator('.members li[data-user=sora]').waitFor();
 
   await haru.page.goBack();

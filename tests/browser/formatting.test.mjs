@@ -31,6 +31,7 @@ test('a message is formatted as it was typed, with its mentions and links, and s
   const { minji, haru } = people;
   await minji.openRoom(ROOM);
   await haru.page.locator('.room-item', { hasText: ROOM }).waitFor();
+  await minji.openMembers();
   await minji.page.locator('.people [data-user]').nth(1).waitFor();
   await minji.say(TEXT);
   await haru.page.locator('.room-item', { hasText: '공지(중요)는 꼭 읽어 주세요. 금요일 토요일' }).waitFor();

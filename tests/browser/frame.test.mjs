@@ -80,7 +80,7 @@ test('a room is read and pinned from its menu, without being opened', async () =
   await page.getByRole('menuitem', { name: 'Mark as read' }).click();
   await isGone(`${link} .badge`);
   await page.locator(link).focus();
-  await page.keyboard.press('Tab');
+  await page.keyboard.press('ArrowRight');
   await page.keyboard.press('Enter');
   await page.locator('[role=menuitem]:focus').getByText('Mark as unread').waitFor();
   await page.keyboard.press('ArrowDown');

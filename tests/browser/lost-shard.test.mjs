@@ -56,6 +56,7 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
 
   const known = await personAt(browser, url, { token: minji.token });
   await known.openRoom('Yard');
+  await known.openMembers();
   await known.page.locator('.members').getByText('Jun', { exact: true }).waitFor();
   const restart = await nodes.kill(victim);
 
@@ -69,6 +70,7 @@ test('the other rooms work while a shard is lost, and its rooms come back withou
   await roomNote.waitFor({ state: 'hidden' });
   await known.say('the yard is open');
   await known.hears('the yard is open');
+  await known.openMembers();
   await known.page.locator('.people .partial-note').waitFor();
   assert.equal(await known.page.locator('.members').getByText('Jun', { exact: true }).count(), 1);
   await known.shot('lost-shard');

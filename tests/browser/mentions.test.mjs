@@ -31,6 +31,7 @@ before(async () => {
   await signedUp(url, id('seoyeon'), '서연');
   await host.post('rooms', { kind: 'direct', with: id('seoyeon') });
   await openForBoth([minji, haru], 'Yard');
+  await minji.openMembers();
   await minji.page.locator('.member-name').getByText('홍길동').waitFor({ state: 'attached' });
 });
 after(() => people?.end());
@@ -133,6 +134,7 @@ test('everyone is called by a word of each language', async () => {
 
 test('somebody who is not in the room comes last, and can be invited after the message', async () => {
   await minji.page.reload();
+  await minji.openMembers();
   await minji.page.locator('.member-name').getByText('홍길동').waitFor({ state: 'attached' });
   await box(minji).pressSequentially('@서');
   await minji.page.locator('.composer [role=option]').getByText('이 방에 없음').waitFor();

@@ -39,6 +39,7 @@ const submit = (person) => dialog(person).locator('button[type=submit]').click()
 const gone = (person) => dialog(person).waitFor({ state: 'detached' });
 const settings = (person) => person.roomAction('settings');
 async function towards(user, what) {
+  await minji.openMembers();
   const row = minji.page.locator(`.members li[data-user="${id(user)}"]`);
   await row.locator('.member').waitFor();
   if ((await row.locator('.member').getAttribute('aria-expanded')) !== 'true') await row.locator('.member').click();
@@ -83,6 +84,7 @@ test('how long messages stay is set by an admin and shown to all', async () => {
   await until('the server knows', async () => (await host.get(`rooms/${room}`)).retention?.days === 30);
   await minji.page.keyboard.press('Escape');
   await gone(minji);
+  await minji.openMembers();
   await minji.page.locator('.about').getByText('Messages are removed after 30 days.').waitFor();
 });
 
@@ -91,6 +93,7 @@ test("a room's picture is shown as a link", async () => {
   await minji.page.locator('dialog .picture-address summary').click();
   await minji.page.locator('dialog input[name=picture]').fill('https://example.org/garden.png');
   await submit(minji);
+  await haru.openMembers();
   await haru.page.locator('.about a[href="https://example.org/garden.png"]').waitFor();
 });
 
@@ -185,6 +188,7 @@ test('ownership is transferred after confirmation, and only the owner can delete
 
 test('a room is deleted after confirmation, for everyone', async () => {
   // The dialog is drawn once, for the role that the page knows.
+  await haru.openMembers();
   await haru.page.locator('[data-do=hand-over-to]').waitFor();
   await settings(haru);
   await haru.page.locator('[data-do=delete-room]').click();

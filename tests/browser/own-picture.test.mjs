@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from './harness.mjs';
 import { checkView } from './layout-checks.mjs';
-import { personAt, until } from './person.mjs';
+import { openMembers, personAt, until } from './person.mjs';
 import { picture } from './samples.mjs';
 import { openForBoth, startTwoPeople } from './setup.mjs';
 
@@ -33,8 +33,10 @@ const ofMember = (page, name) => page.locator(`.members li[data-user="${id(name)
 
 test('a picture is shown to its owner at once, and to others once they read the profile', async () => {
   const { minji, haru, url, rooms } = people;
+  await haru.openMembers();
   const otherTab = await minji.context.newPage();
   await otherTab.goto(`${url}/#${rooms[0]}`);
+  await openMembers(otherTab);
   assert.equal(await ofMember(otherTab, 'minji').textContent(), '민');
 
   await minji.page.locator('[data-do=account]').click();

@@ -68,6 +68,7 @@ test('they chat in Korean and English and see each other online', async () => {
   assert.equal(await minji.page.locator('.bubble a').getAttribute('href'), 'https://example.org/yard?a=1');
   assert.match(await minji.page.locator('.bubble a').getAttribute('rel'), /noopener/);
   const here = (person, user) => person.page.locator(`.members li[data-user="${id(user)}"] .avatar.online`).waitFor();
+  for (const person of [minji, haru]) await person.openMembers();
   await here(minji, 'haru');
   await here(haru, 'minji');
 });
@@ -159,6 +160,7 @@ test('an owner renames the room, promotes a member and removes them', async () =
   await minji.page.locator('dialog input[name=title]').fill(`Garden ${run}`);
   await minji.page.locator('dialog button[type=submit]').click();
   await haru.openRoom(`Garden ${run}`);
+  for (const person of [minji, haru]) await person.openMembers();
   const row = minji.page.locator(`.members li[data-user="${id('haru')}"]`);
   await row.locator('button.member').click();
   await row.getByRole('button', { name: '관리자로 지정' }).click();

@@ -47,6 +47,7 @@ test('a group is created with people who are found by name, also with a half-wri
   await minji.page.locator('input[name=title]').fill('Lunch');
   await submit(minji);
   await closed(minji);
+  await minji.openMembers();
   await minji.page.locator(`.members li[data-user="${id('gildong')}"]`).waitFor();
 });
 
@@ -82,12 +83,14 @@ test('the invitation link is copied with one press, and the same one again', asy
 test('the owner hands a room over to a member who is found by name', async () => {
   await minji.openRoom('Yard');
   // The dialog offers the members that the page knows when it opens.
+  await minji.openMembers();
   await minji.page.locator(`.members li[data-user="${id('haru')}"]`).waitFor();
   await minji.page.locator('[data-do=hand-over-to]').click();
   await option(minji, 'Haru').click();
   await submit(minji);
   await minji.page.locator('dialog .danger').click();
   await haru.openRoom('Yard');
+  await haru.openMembers();
   const role = haru.page.locator(`.members li[data-user="${id('haru')}"] .role`);
   await until('Haru is the owner', async () => (await role.textContent()) === 'Owner');
 });
@@ -106,7 +109,6 @@ test('the fields fit on a phone', async () => {
   await checkView(phone, 'people-group-phone', { phone: true });
   await phone.closeDialogs();
   await phone.openRoom('Lunch');
-  await phone.page.locator('[data-do=people]').click();
   await phone.roomAction('invite');
   await checkView(phone, 'people-invite-phone', { phone: true });
   assert.deepEqual([...phone.problems, ...minji.problems, ...haru.problems], []);

@@ -89,6 +89,14 @@ async function load(page, url) {
   page.off('requestfailed', failed);
 }
 
+/** Opens the panel of the room's members, unless it is open. */
+export async function openMembers(page) {
+  await page.locator('.composer').first().waitFor();
+  const button = page.locator('.room-head [data-do=people]');
+  if ((await button.getAttribute('aria-expanded')) === 'false') await button.click();
+  await page.locator('.people .members').first().waitFor();
+}
+
 function actions(page) {
   const rowOf = (text, within = page.locator('.room-column')) =>
     within.locator('.message[data-status=logged]').filter({ hasText: text }).last();
@@ -159,13 +167,7 @@ function actions(page) {
       await page.locator('[data-do=account]').click();
       await page.locator(`dialog [data-tab=${section}]`).click();
     },
-    /** Opens the panel of the room's members, unless it is open. */
-    async openMembers() {
-      await painted();
-      const button = page.locator('.room-head [data-do=people]:visible');
-      if ((await button.getAttribute('aria-expanded')) === 'false') await button.click();
-      await page.locator('.people .members').first().waitFor();
-    },
+    openMembers: () => painted().then(() => openMembers(page)),
     /** Chooses an action from the menu behind the room's title. */
     async roomAction(what) {
       await page.locator('[data-do=room-title]').click();

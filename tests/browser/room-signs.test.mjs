@@ -98,10 +98,10 @@ test('keys lead to the next unread room and read all, and Back counts the other 
   await checkView(phone, 'back-count', { phone: true });
   await phone.context.close();
 
-  // The list is Roof, Kitchen, Yard.
+  // The list is Kitchen, Roof, Yard.
   for (const hasText of ['Roof', 'Kitchen']) await page.locator('.room-item.has-unread', { hasText }).waitFor();
   await page.keyboard.press('Alt+Shift+ArrowUp');
-  await page.locator('.room-head h1').getByText('Kitchen').waitFor();
+  await page.locator('.room-head h1').getByText('Roof').waitFor();
   await page.keyboard.press('Shift+Escape');
   await page.locator('dialog').getByRole('button', { name: 'Mark all as read' }).click();
   await page.locator('dialog').waitFor({ state: 'detached' });

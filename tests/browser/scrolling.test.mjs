@@ -123,7 +123,7 @@ test('a room opens at the first unread message, however many there are', async (
     await haru.page.locator('.room-head h1').getByText(OTHER).waitFor();
     if (reload) await haru.page.reload();
     // The browser keeps the list of rooms, but not the members: they come after the server's list.
-    await haru.page.locator('.members li').first().waitFor({ state: 'attached' });
+    await haru.openMembers();
     const first = await night(count);
     await counted(haru, count);
     await haru.openRoom(ROOM);

@@ -51,6 +51,7 @@ test('the system has a name, and what a server has sent says so', async () => {
 });
 
 test('nobody owns the room or invites to it, and the server removes members', async () => {
+  await minji.openMembers();
   await minji.page.locator(`.members li[data-user="${id('haru')}"]`).waitFor();
   assert.equal(await minji.page.locator('[data-do=invite]:visible').count(), 0);
   await server.delete(`server/rooms/${room}/members/${id('haru')}`);

@@ -72,6 +72,7 @@ test('a bot is created with a token, which ends when it is revoked', async () =>
   assert.equal((await bot.get('me')).owner, id('minji'));
   await dialog(minji).getByText('Done').click();
   await host.post(`rooms/${room}/invite`, { user: id('ci') });
+  await haru.openMembers();
   const member = haru.page.locator(`.members li[data-user="${id('ci')}"]`);
   await member.locator('.role').getByText('봇').waitFor();
   await minji.shot('bot-tokens-en');

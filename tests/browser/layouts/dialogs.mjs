@@ -112,17 +112,22 @@ export async function walk(name, look) {
   await see('edits');
   await closeDialog();
 
-  if (look.phone) await press('people');
+  await person.openMembers();
   await page.locator(`.members li[data-user="${id('haru')}"] .member`).click();
   await see('member');
   await press('ban');
   await dialog().locator('input[name=reason]').waitFor();
   await see('ban');
   await closeDialog();
-  await press('my-room');
+  if (look.phone) {
+    // Escape goes back too. Two steps that overlap would be one.
+    await page.locator('.people .panel-head button').press('Escape');
+    await page.locator('.people').waitFor({ state: 'hidden' });
+  }
+  await person.roomAction('my-room');
   await see('my-room');
   await closeDialog();
-  await press('settings');
+  await person.roomAction('settings');
   await dialog().locator('[data-do=revoke-link]').waitFor();
   await dialog().locator('[data-do=add-everybody]').waitFor();
   await see('settings');
@@ -136,12 +141,7 @@ export async function walk(name, look) {
   await see('create-link');
   await page.keyboard.press('Escape');
   await closeDialog();
-  if (look.phone) {
-    // Escape goes back too. Two steps that overlap would be one.
-    await page.keyboard.press('Escape');
-    await page.locator('.people').waitFor({ state: 'hidden' });
-    await page.goBack();
-  }
+  if (look.phone) await page.goBack();
 
   await press('inbox');
   await page.locator('[data-do=inbox-entry]').getByText('Then by the wall').waitFor();

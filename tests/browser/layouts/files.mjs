@@ -72,8 +72,7 @@ export async function walk(name, look) {
   await page.locator('.recorder-time').getByText('0:01').waitFor();
   await see('recording');
   await page.locator('[data-do=cancel-voice]').click();
-  if (look.phone) await page.locator('[data-do=people]').click();
-  await page.locator('[data-do=room-files]').click();
+  await person.roomAction('room-files');
   await page.locator('.panel .picture').nth(5).waitFor();
   await see('room-pictures');
   await page.locator('.panel [data-tab=file]').click();

@@ -1,3 +1,4 @@
+// @ts-check
 // The room list with its sections, and the list of keys.
 
 export default {
