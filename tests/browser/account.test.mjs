@@ -10,7 +10,7 @@ import { openForBoth, startTwoPeople } from './setup.mjs';
 const run = Date.now().toString(36);
 const id = (name) => `${name}-${run}`;
 const ROOM = `Porch ${run}`;
-const LATER = `Later ${run}`;
+const LATER = `Terrace ${run}`;
 let node;
 let minji;
 let haru;

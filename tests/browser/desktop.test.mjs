@@ -91,6 +91,7 @@ test('18 rooms are in sight, bold means unread, "@" counts mentions, and no mess
 test('the filter leaves the unread rooms and the open one, and the rows can show last messages', async () => {
   await page.locator('[data-do=unread-only]').click();
   await shows(page, 'bugs,general,incidents,support,Haru Sato,박준');
+  await page.locator('[data-do=unread-only] .mentioned').getByText('5').waitFor();
   await page.locator('[data-do=unread-only]').click();
   await page.locator('[data-do=list-options]').click();
   await choose('Show last messages');

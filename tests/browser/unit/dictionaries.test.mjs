@@ -20,6 +20,16 @@ test('the dictionaries have the same keys and placeholders', () => {
     );
 });
 
+test('no key is in two parts of a dictionary, where one would hide the other', async () => {
+  const folder = path.join(JS, 'i18n/en');
+  const parts = await Promise.all((await readdir(folder)).map((file) => import(path.join(folder, file))));
+  const keys = parts.flatMap((part) => Object.keys(part.default));
+  assert.deepEqual(
+    keys.filter((key, at) => keys.indexOf(key) < at),
+    [],
+  );
+});
+
 test('the page uses every text, and every text it uses exists', async () => {
   const files = (await readdir(JS, { recursive: true })).filter(
     (file) => file.endsWith('.js') && !/i18n.(en|ko)/.test(file),

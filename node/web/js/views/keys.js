@@ -18,28 +18,28 @@ const KEYS = [
   [
     'rooms.title',
     [
-      ['keys.switch', COMMAND, 'K'],
-      ['keys.step', ALT, '↑ ↓'],
-      ['keys.stepUnread', ALT, 'Shift', '↑ ↓'],
+      ['keyboard.switch', COMMAND, 'K'],
+      ['keyboard.step', ALT, '↑ ↓'],
+      ['keyboard.stepUnread', ALT, 'Shift', '↑ ↓'],
       ['unread.readAll', 'Shift', 'Esc'],
-      ['keys.inList', '↑ ↓'],
-      ['keys.rowMenu', '→', 'Enter'],
+      ['keyboard.inList', '↑ ↓'],
+      ['keyboard.rowMenu', '→', 'Enter'],
     ],
   ],
   [
     'room.messages',
     [
-      ['keys.newLine', 'Shift', 'Enter'],
-      ['keys.editLast', '↑'],
-      ['keys.messageMenu', 'Enter'],
+      ['keyboard.newLine', 'Shift', 'Enter'],
+      ['keyboard.editLast', '↑'],
+      ['keyboard.messageMenu', 'Enter'],
       ['search.inRoom', COMMAND, 'F'],
     ],
   ],
   [
-    'keys.everywhere',
+    'keyboard.everywhere',
     [
-      ['keys.close', 'Esc'],
-      ['keys.title', COMMAND, '/'],
+      ['keyboard.close', 'Esc'],
+      ['keyboard.title', COMMAND, '/'],
     ],
   ],
 ];
@@ -48,7 +48,7 @@ export function keysDialog() {
   /** @param {[TextKey, ...string[]]} row */
   const line = ([text, ...keys]) =>
     h('div', {}, h('dt', {}, t(text)), h('dd', {}, ...keys.map((key) => h('kbd', {}, key))));
-  openDialog(t('keys.title'), () =>
+  openDialog(t('keyboard.title'), () =>
     KEYS.map(([title, rows]) => h('section', {}, h('h3', {}, t(title)), h('dl', { class: 'keys' }, ...rows.map(line)))),
   );
 }

@@ -33,7 +33,7 @@ export function frameView(app) {
     data: { do: 'account' },
     onclick: () => accountDialog(app),
   });
-  const keys = iconButton('keyboard', t('keys.title'), keysDialog, { data: { do: 'keys' } });
+  const keys = iconButton('keyboard', t('keyboard.title'), keysDialog, { data: { do: 'keys' } });
   const foot = h('div', { class: 'sidebar-foot' }, account, contacts, keys);
   let drawn = '';
 

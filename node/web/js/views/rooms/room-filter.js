@@ -32,10 +32,13 @@ export function roomFilter(app, list, changed) {
     onkeydown,
   });
   const none = h('p', { class: 'hint room-filter-none', role: 'status' });
+  /** The number of unread rooms, which may be out of sight. It has a colour if one has something for the user. */
+  const count = h('span', { class: 'badge', hidden: true });
   const unread = h(
     'button',
     { type: 'button', 'aria-pressed': 'false', data: { do: 'unread-only' }, onclick: toggleUnread },
     t('list.unread'),
+    count,
   );
   const options = iconButton('dots', t('list.options'), openOptions, {
     'aria-haspopup': 'menu',
@@ -98,14 +101,22 @@ export function roomFilter(app, list, changed) {
     el.hidden = input.hidden && !isUnreadOnly && (PHONE.matches || state.rooms.size === 0);
     const isNew = (room) => unreadForUser(room) > 0 || room.my.state === 'invited';
     const stays = (room) => room.room === state.open || isNew(room);
+    const all = roomGroups(state);
+    const news = all.flatMap(({ rooms }) => rooms.filter(isNew));
+    count.hidden = news.length === 0;
+    count.textContent = String(news.length);
+    count.classList.toggle(
+      'mentioned',
+      news.some(({ kind, my }) => kind === 'direct' || my.mentions > 0),
+    );
     const shown = isTyped
       ? [builtInGroup('found', null, findRooms(state, text()))]
-      : roomGroups(state)
+      : all
           .map((group) => ({ ...group, rooms: group.folded || isUnreadOnly ? group.rooms.filter(stays) : group.rooms }))
           .filter(({ rooms }) => !isUnreadOnly || rooms.length > 0);
     const rooms = shown.flatMap((group) => group.rooms);
     if (isTyped) none.textContent = rooms.length === 0 ? t('rooms.noMatch') : '';
-    else none.textContent = isUnreadOnly && !rooms.some(isNew) ? t('list.allRead') : '';
+    else none.textContent = isUnreadOnly && news.length === 0 ? t('list.allRead') : '';
     return shown;
   }
 

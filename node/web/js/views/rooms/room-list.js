@@ -163,9 +163,7 @@ function rowElement(app, state, room, here, isCompact) {
     press.preventDefault();
     app.go(room.room);
   };
-  const face = roomAvatar(app, room, name, here);
-  // It is too small for a sign beside the letter.
-  if (isCompact && room.kind === 'open' && !room.picture_path) face.textContent = '#';
+  const isPlain = isCompact && room.kind !== 'direct' && !room.picture_path;
   return h(
     'li',
     {},
@@ -180,7 +178,7 @@ function rowElement(app, state, room, here, isCompact) {
         'aria-current': state.open === room.room ? 'page' : null,
         onclick: open,
       },
-      face,
+      isPlain ? icon(room.kind === 'open' ? 'hash' : 'lock') : roomAvatar(app, room, name, here),
       h(
         'span',
         { class: 'room-item-name' },
