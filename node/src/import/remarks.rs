@@ -22,6 +22,8 @@ pub enum LeftOut {
     NoTime,
     /// The export has it twice.
     Repeated,
+    /// It is a comment on a canvas, which is in no channel.
+    CanvasComment,
 }
 
 impl LeftOut {
@@ -34,6 +36,7 @@ impl LeftOut {
             Self::NoAuthor => "messages without an author",
             Self::NoTime => "messages without a time",
             Self::Repeated => "repeats of messages that the export has twice",
+            Self::CanvasComment => "comments on canvases",
         }
     }
 }
@@ -56,6 +59,12 @@ pub struct Remarks {
     pub left_out: BTreeMap<LeftOut, u64>,
     /// Reactions whose person the export does not name, or for which a message has no place.
     pub lost_reactions: u64,
+    /// Files of messages that stay at Slack: the messages have their names and addresses.
+    pub linked_files: u64,
+    /// Files of messages for which the export has no address.
+    pub lost_files: u64,
+    /// Whether an export of Slack lists no people.
+    pub lacks_user_list: bool,
     /// Folders that are left out whole.
     pub folders: Vec<UnreadFolder>,
     /// Files that hold no messages, such as pictures.

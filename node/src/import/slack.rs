@@ -25,7 +25,7 @@ use super::{
     ExportedMessage, ExportedPerson, ExportedRoom, ImportError, LeftOut, MemberList, Remarks, UnreadFolder,
 };
 use crate::webhooks::payload::mended;
-use layout::{ROOM_LISTS, SlackLayout, USER_LISTS, WorkspaceFiles, folder_key};
+use layout::{ROOM_LISTS, SlackLayout, USER_LISTS, WorkspaceFiles, folder_key, is_of_canvas};
 use people::{SlackNames, SlackTeams};
 use value::string;
 
@@ -72,11 +72,14 @@ impl SlackExport {
         let contested = export.make_rooms(&channels, &mut workspaces);
         for (workspace, files) in workspaces {
             for (folder, days) in files.folders {
-                let why = match contested.contains(&(workspace.clone(), folder)) {
-                    true => "several channels have its name",
-                    false => "no list of channels names it",
-                };
-                export.leave_out(days.into_iter().map(|(_, number)| number).collect(), why, remarks)?;
+                let days: Vec<usize> = days.into_iter().map(|(_, number)| number).collect();
+                if contested.contains(&(workspace.clone(), folder.clone())) {
+                    export.leave_out(days, "several channels have its name", remarks)?;
+                } else if is_of_canvas(&folder) {
+                    (0..export.count_entries(days)?).for_each(|_| remarks.leave_out(LeftOut::CanvasComment));
+                } else {
+                    export.leave_out(days, "no list of channels names it", remarks)?;
+                }
             }
         }
         for days in strays.into_values() {
@@ -115,6 +118,7 @@ impl SlackExport {
         remarks: &mut Remarks,
     ) -> Result<Vec<ListedChannel>, ImportError> {
         let partial = self.read_people(workspaces)?;
+        remarks.lacks_user_list = self.names.keys().is_empty();
         if !partial.is_empty() {
             let what = "channels that were public in only one of the workspaces become groups, which others cannot read";
             remarks.doubt(what.to_owned());
@@ -201,6 +205,11 @@ impl SlackExport {
         let path = days.first().and_then(|number| self.files.names().get(*number));
         let name =
             one_line(path.and_then(|path| path.rsplit_once('/')).map_or("", |(folder, _)| folder), 200);
+        remarks.folders.push(UnreadFolder { name, entries: self.count_entries(days)?, why });
+        Ok(())
+    }
+
+    fn count_entries(&mut self, days: Vec<usize>) -> Result<u64, ImportError> {
         let mut entries = 0;
         for number in days {
             match self.entries(number, |_, _| entries += 1) {
@@ -209,8 +218,7 @@ impl SlackExport {
                 Err(error) => return Err(error),
             }
         }
-        remarks.folders.push(UnreadFolder { name, entries, why });
-        Ok(())
+        Ok(entries)
     }
 
     pub(super) fn rooms(&self) -> &[ExportedRoom] {
@@ -251,6 +259,8 @@ impl SlackExport {
             match message::read(&entry, &export.names, &mut of_message) {
                 Ok(message) if export.seen.insert(message.cid.clone()) => {
                     remarks.lost_reactions = remarks.lost_reactions.saturating_add(of_message.lost_reactions);
+                    remarks.linked_files += of_message.linked_files;
+                    remarks.lost_files += of_message.lost_files;
                     of_message.doubts.into_iter().for_each(|doubt| remarks.doubt(doubt));
                     messages.push(message);
                 }

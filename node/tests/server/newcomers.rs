@@ -151,6 +151,13 @@ async fn everybody_is_brought_into_a_default_room_once_also_after_a_restart() {
     until_members(&mut admin, &room, &["ara", "invited", "minji"]).await;
     let mut new = node.newcomer("new").await;
     assert_eq!(members(&mut new, &room).await, ["ara", "invited", "minji", "new"]);
+    let events = new.ask("history", in_room.clone()).await["events"].take();
+    let joined = events.as_array().unwrap().iter().filter(|event| event["kind"] == "joined");
+    assert_eq!(
+        joined.map(|event| &event["user"]).collect::<Vec<_>>(),
+        ["gone", "invited"],
+        "the others have no line"
+    );
     new.ask("leave", in_room.clone()).await;
     admin.ask("kick", json!({ "room": room, "user": "invited" })).await;
 

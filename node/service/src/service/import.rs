@@ -18,6 +18,7 @@ use madang_rules::command::{ImportOp, ImportedMessage, Op, Refusal, Reply, RoomO
 use super::{Service, ServiceError};
 use crate::splits;
 
+pub use accounts::GUEST_SUSPENSION;
 pub(super) use handler::ImportRequests;
 pub use present::first_words;
 pub use wire::{

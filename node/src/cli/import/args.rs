@@ -62,6 +62,11 @@ pub(super) struct ImportChoices {
     #[arg(long)]
     pub(super) keep_members: bool,
 
+    /// Import an export of Slack that lists no people. Everybody in it gets a suspended account, whose user name may be
+    /// only an id and can never be changed
+    #[arg(long)]
+    pub(super) without_user_list: bool,
+
     /// The time zone of the device that saved the KakaoTalk file, such as Asia/Seoul. Dates are also shown in this time
     /// zone
     #[arg(long, value_name = "ZONE", value_parser = time_zone)]

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use madang_cluster::Operator;
 use madang_model::id::UserId;
-use madang_service::service::import::{AccountForecast, ImportedPerson, PEOPLE_AT_ONCE_MAX, client};
+use madang_service::service::import::{
+    AccountForecast, GUEST_SUSPENSION, ImportedPerson, PEOPLE_AT_ONCE_MAX, client,
+};
 
 use super::args::TakenNamesChoice;
 use crate::cli::operator::{patiently, stopped};
@@ -149,7 +151,7 @@ impl ImportedPeople {
 pub(super) fn suspended_for(kind: PersonKind) -> Option<&'static str> {
     match kind {
         PersonKind::Ordinary | PersonKind::Program => None,
-        PersonKind::Guest => Some("a guest in Slack"),
+        PersonKind::Guest => Some(GUEST_SUSPENSION),
         PersonKind::Deactivated => Some("deactivated in Slack"),
     }
 }

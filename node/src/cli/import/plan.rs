@@ -96,6 +96,14 @@ impl ImportPlan {
                  `--user {name}=minji`"
             ));
         }
+        if plan.remarks.lacks_user_list && !choices.without_user_list {
+            plan.questions.push(
+                "the export has no list of people (users.json), so everybody would get a suspended account, perhaps \
+                 with only Slack's id as its user name, which can never be changed.\nImport the whole export, or add \
+                 `--without-user-list`"
+                    .to_owned(),
+            );
+        }
         plan.ask_for_taken_names();
         Ok(plan)
     }

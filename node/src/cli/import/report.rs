@@ -158,6 +158,12 @@ fn left_out(plan: &ImportPlan) -> Vec<String> {
         let why = "the export does not say who added them, or their message has too many reactions";
         lines.push(format!("{} reactions: {why}", remarks.lost_reactions));
     }
+    for (files, what) in [
+        (remarks.linked_files, "files that stay at Slack, so download them before you close the workspace"),
+        (remarks.lost_files, "files that Slack has deleted or hides, for which the export has no address"),
+    ] {
+        lines.extend((files > 0).then(|| format!("{what}: {files}")));
+    }
     let needed = plan.needed();
     let idle: Vec<_> = plan.people.0.iter().filter(|(key, _)| !needed.contains(key)).collect();
     if !idle.is_empty() {

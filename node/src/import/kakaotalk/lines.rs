@@ -102,6 +102,12 @@ impl<'a> ChatLines<'a> {
         self.between(head.end, next)
     }
 
+    /// Whether an empty line stands above a head, as above each day on a phone.
+    pub(super) fn has_empty_line_above(&self, head: &LineHead<'_>) -> bool {
+        let above = self.text.get(..head.start).unwrap_or_default();
+        above.get(above.trim_end().len()..).is_some_and(|blank| blank.matches(self.line_end).count() > 1)
+    }
+
     /// The lines of a message whose head ends with `words`.
     pub(super) fn message(
         &self,

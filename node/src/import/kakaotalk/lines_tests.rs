@@ -257,3 +257,24 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_day_without_messages_is_no_text_of_the_message_above() {
+    let file = |between: &str| {
+        format!(
+            "2025년 3월 4일 오전 9:05\n2025년 3월 4일 오전 9:05, 민지 : 아침\n{between}\n\n\
+             2025년 3월 7일 오후 1:15\n2025년 3월 7일 오후 1:15, 하루 : 안녕\n"
+        )
+    };
+    let empty_days = read(&file("\n2025년 3월 5일 오전 7:30\n\n2025년 3월 6일 오전 7:30"));
+    assert_eq!(empty_days.said, ["04 09:05 민지: 아침", "07 13:15 하루: 안녕"]);
+    for typed in ["2025년 3월 5일 오전 7:30", "\n2025년 3월 9일 오전 7:30"] {
+        assert_eq!(read(&file(typed)).said[0], format!("04 09:05 민지: 아침\n{typed}"));
+    }
+}
+
+#[test]
+fn a_table_is_read_without_the_names_of_its_columns() {
+    let chat = read("2025-03-04 09:05:10,\"민지\",\"a : b\"\n2025-03-04 09:06:00,\"하루\",\"안녕\"\n");
+    assert_eq!(chat.said, ["04 09:05 민지: a : b", "04 09:06 하루: 안녕"]);
+}

@@ -17,8 +17,9 @@ const HEAD_LINES_MAX: usize = 10;
 
 /// Where a table begins, and how it is laid out.
 pub(super) struct ChatTable<'a> {
-    /// From the names of the columns on.
+    /// From the names of the columns on, if it has them.
     text: &'a str,
+    has_names: bool,
     lines_above: usize,
     separator: u8,
     /// Where each of [`COLUMNS`] is.
@@ -30,6 +31,25 @@ pub(super) struct ChatTable<'a> {
 impl<'a> ChatTable<'a> {
     /// `None`: the text is no table.
     pub(super) fn find(text: &'a str) -> Option<Self> {
+        Self::with_names(text).or_else(|| Self::without_names(text))
+    }
+
+    /// A table whose first line was taken out. It begins as only macOS writes it: `2025-03-04 09:05:10,"`.
+    fn without_names(text: &'a str) -> Option<Self> {
+        let (date, rest) = text.trim_start().lines().next()?.split_once(',')?;
+        let is_date = date_and_time(date.trim_matches('"')).is_some_and(|(.., rest)| rest.trim().is_empty());
+        let is_row = is_date && !rest.starts_with(' ') && rest.contains(',');
+        is_row.then_some(Self {
+            text,
+            has_names: false,
+            lines_above: 0,
+            separator: b',',
+            columns: [0, 1, 2],
+            width: 3,
+        })
+    }
+
+    fn with_names(text: &'a str) -> Option<Self> {
         let mut rest = text;
         for lines_above in 0..HEAD_LINES_MAX {
             let line = rest.split(['\n', '\r']).next().filter(|line| !is_like_a_message(line))?;
@@ -38,7 +58,14 @@ impl<'a> ChatTable<'a> {
                 let place = |column: &str| names().position(|name| name.trim().eq_ignore_ascii_case(column));
                 if let [Some(date), Some(user), Some(message)] = COLUMNS.map(place) {
                     let (columns, width) = ([date, user, message], names().count());
-                    return Some(Self { text: rest, lines_above, separator, columns, width });
+                    return Some(Self {
+                        text: rest,
+                        has_names: true,
+                        lines_above,
+                        separator,
+                        columns,
+                        width,
+                    });
                 }
             }
             rest = rest.get(line.len()..)?;
@@ -56,6 +83,7 @@ impl<'a> ChatTable<'a> {
         let mut chat = SavedChat { heading, entries: Vec::new(), earlier_first: None };
         let reader = csv::ReaderBuilder::new()
             .flexible(true)
+            .has_headers(self.has_names)
             .delimiter(self.separator)
             .from_reader(self.text.as_bytes());
         let (mut place, mut counted) = (LineOfFile { file, line: self.lines_above + 1 }, 0);

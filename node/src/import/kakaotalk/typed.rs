@@ -72,9 +72,16 @@ fn without_typed_days<'a>(
             let is_day = match form {
                 // A phone names a day above its first message.
                 Some(LineForm::Dated) => {
-                    let next = || later.iter().find(|next| next.date.is_some()).filter(|next| !next.is_day());
-                    !is_open
-                        || (is_alone && head.date != last && next().and_then(|next| next.date) == head.date)
+                    let fits = || match later.iter().find(|next| next.date.is_some()) {
+                        Some(next) if !next.is_day() => next.date == head.date,
+                        // Somebody has taken all messages of the day out.
+                        next => {
+                            head.date > last
+                                && next.is_none_or(|next| next.date > head.date)
+                                && lines.has_empty_line_above(&head)
+                        }
+                    };
+                    !is_open || (is_alone && head.date != last && fits())
                 }
                 _ if last.is_none() => true,
                 // All days of a file have as many hyphens.

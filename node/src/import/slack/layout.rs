@@ -52,6 +52,11 @@ pub(super) fn folder_key(name: &str) -> String {
     unicode::lowercase(name)
 }
 
+/// Whether a folder with this key has the comments on a canvas: `FC:F0123456789:Title`. Windows unpacks `:` as `_`.
+pub(super) fn is_of_canvas(folder: &str) -> bool {
+    folder.starts_with("fc:") || folder.starts_with("fc_f0")
+}
+
 impl SlackLayout {
     pub(super) fn of(paths: &[String]) -> Self {
         let (mut layout, around) = (Self::default(), around(paths).unwrap_or_default());

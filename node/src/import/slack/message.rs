@@ -49,7 +49,7 @@ pub(super) fn read(
     }
     let ts = digits(entry, "ts").ok_or(LeftOut::NoTime)?;
     let (at_ms, own) = at_ms(&ts).zip(cid(&ts)).ok_or(LeftOut::NoTime)?;
-    let mut text = text(entry, subtype, names);
+    let mut text = text(entry, subtype, names, remarks);
     if text.trim().is_empty() {
         return Err(LeftOut::Empty);
     }
@@ -64,7 +64,7 @@ pub(super) fn read(
 }
 
 /// What a message says, with a line for each of its files.
-fn text(entry: &Value, subtype: &str, names: &SlackNames) -> String {
+fn text(entry: &Value, subtype: &str, names: &SlackNames, remarks: &mut Remarks) -> String {
     let comment = entry.get("comment").and_then(|comment| string(comment, "comment"));
     let words = match (subtype, comment) {
         ("file_comment", Some(comment)) => plain_text(comment, names),
@@ -78,7 +78,7 @@ fn text(entry: &Value, subtype: &str, names: &SlackNames) -> String {
     // Old messages about one file have its address in their words, and comments on it only beside them.
     let commented =
         entry.get("file").filter(|file| file.is_object() && (comment.is_some() || words.is_empty()));
-    let files = list(entry, "files").iter().chain(commented).map(file_line);
+    let files = list(entry, "files").iter().chain(commented).map(|file| file_line(file, remarks));
     let lines = std::iter::once(words).filter(|words| !words.is_empty()).chain(files);
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -142,12 +142,18 @@ fn said(message: &Value) -> Value {
 
 /// The name of a file and where it is. Addresses in exports may hold a key to all files of the workspace, which does not
 /// belong into a room.
-fn file_line(file: &Value) -> String {
+fn file_line(file: &Value, remarks: &mut Remarks) -> String {
     let name = string(file, "name").or_else(|| string(file, "title")).unwrap_or("file");
     let address = string(file, "permalink").or_else(|| string(file, "url_private"));
     match address.and_then(|address| address.split(['?', '#']).next()) {
-        Some(address) => format!("{name} ({address})"),
-        None => format!("{name} (not in the export)"),
+        Some(address) => {
+            remarks.linked_files += 1;
+            format!("{name} ({address})")
+        }
+        None => {
+            remarks.lost_files += 1;
+            format!("{name} (not in the export)")
+        }
     }
 }
 

@@ -328,3 +328,24 @@ fn a_person_of_another_company_is_a_guest_and_a_workspace_of_everybody_is_open()
     };
     assert_eq!((kind_with(users.clone()), kind_with(json!([users[0]]))), (RoomKind::Open, RoomKind::Group));
 }
+
+#[test]
+fn comments_on_canvases_files_and_a_missing_list_of_people_are_remarked() {
+    let channels = || ("channels.json", json!([{ "id": "C000000001", "name": "a" }]));
+    let files =
+        json!([{ "mode": "hidden_by_limit" }, { "name": "plan.pdf", "permalink": "https://a.example/p" }]);
+    let entry = json!({ "user": "U0000MINJI", "ts": "1700000001.000100", "files": files });
+    let mut remarks = Remarks::default();
+    let packed = [
+        ("users.json", users()),
+        channels(),
+        ("a/2025-01-06.json", json!([entry, entry])),
+        ("FC:F0CANVAS01:House rules/2025-01-06.json", day("Quiet after ten")),
+    ];
+    open_with(&packed, &mut remarks).unwrap().messages(0, 0, &mut remarks).unwrap();
+    assert_eq!(remarks.left_out, [(LeftOut::Repeated, 1), (LeftOut::CanvasComment, 1)].into());
+    assert_eq!((remarks.linked_files, remarks.lost_files), (1, 1));
+    assert!(remarks.folders.is_empty() && !remarks.lacks_user_list, "{remarks:?}");
+    open_with(&[channels()], &mut remarks).unwrap();
+    assert!(remarks.lacks_user_list);
+}

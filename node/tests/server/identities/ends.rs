@@ -182,6 +182,27 @@ async fn an_imported_account_gets_a_password_until_its_user_logs_in_elsewhere_an
     );
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_export_without_people_is_stopped_and_a_later_one_names_their_accounts() {
+    let (node, mut root) = staffed(Arc::new(TempDir::new().unwrap()), "https://slack.com").await;
+    let folder = node.folder().path().join("export");
+    std::fs::create_dir_all(folder.join("yard")).unwrap();
+    let write = |name: &str, content: Value| std::fs::write(folder.join(name), content.to_string()).unwrap();
+    write("channels.json", json!([{ "id": "C1", "name": "yard", "members": ["U0MINJI001", "U0GUEST002"] }]));
+    write("yard/2024-03-02.json", json!([{ "user": "U0MINJI001", "text": "hi", "ts": "1709380000.000100" }]));
+    let import = ["import", folder.to_str().unwrap(), "--yes", "--without-user-list"];
+    assert!(operate(&node, &import[..3]).unwrap_err().contains("no list of people"));
+    operate(&node, &import).unwrap();
+    let suspended = |page: Value| ["u0minji001", "u0guest002"].map(|user| page.to_string().contains(user));
+    assert_eq!(suspended(root.ask("suspensions", json!({})).await), [true, true]);
+
+    let guest = json!({ "id": "U0GUEST002", "name": "guest", "is_restricted": true });
+    write("users.json", json!([{ "id": "U0MINJI001", "name": "minji", "real_name": "Minji" }, guest]));
+    operate(&node, &import[..3]).unwrap();
+    assert_eq!(suspended(root.ask("suspensions", json!({})).await), [false, true]);
+    assert!(operate(&node, &["user", "show", "u0minji001"]).unwrap().contains("Minji"));
+}
+
 /// Stores accounts by the commands of format 7: each name with what happens after its first login.
 async fn store_as_format_7(data: &Path, accounts: Vec<(&str, Option<AccountOp>)>) {
     let log = LogStore::open(&data.join("log"), &LogOptions::default()).unwrap();

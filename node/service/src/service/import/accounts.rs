@@ -3,7 +3,7 @@
 use futures_util::{StreamExt, TryStreamExt, stream};
 use madang_model::Since;
 use madang_model::id::{IdentityId, UserId};
-use madang_rules::command::{Authority, Refusal};
+use madang_rules::command::{AccountOp, Authority, Refusal, StaffOp};
 use sha2::{Digest, Sha256};
 
 use super::operator;
@@ -13,6 +13,9 @@ use crate::service::{Expiry, Service, ServiceError, VouchedIdentity};
 
 /// Accounts that are created at the same time.
 const ACCOUNTS_AT_ONCE: usize = 8;
+
+/// Why an import suspends a guest, or somebody whom the export does not describe.
+pub const GUEST_SUSPENSION: &str = "a guest in Slack";
 
 /// What is known of somebody before the import.
 enum FoundAccount {
@@ -107,7 +110,10 @@ impl Service {
         }
         let accounts = people.into_iter().zip(found).map(|(person, found)| async move {
             let user = match found {
-                FoundAccount::Known(user) => user,
+                FoundAccount::Known(user) => {
+                    self.name_imported(&person, &user).await?;
+                    user
+                }
                 FoundAccount::SameName(user) if taken == TakenNames::Use => {
                     self.assign(&author_id(&person.identity), user).await?
                 }
@@ -130,6 +136,38 @@ impl Service {
         });
         let accounts = stream::iter(accounts).buffered(ACCOUNTS_AT_ONCE).try_collect().await?;
         Ok(ImportAnswer::People(accounts))
+    }
+
+    /// Gives a name to an unused account of which an earlier export had only Slack's id, and lifts the suspension that it
+    /// got for that, if this export has no reason for one.
+    async fn name_imported(&self, person: &ImportedPerson, user: &UserId) -> Result<(), ServiceError> {
+        let id = user.as_str().to_ascii_uppercase();
+        if !id.starts_with(['U', 'W'])
+            || !id.contains(|c: char| c.is_ascii_digit())
+            || person.display_name == id
+        {
+            return Ok(());
+        }
+        let readers = self.readers();
+        let row = readers.of_user(user).await?.user(user).await?;
+        let has_only_id = row.is_some_and(|row| {
+            row.display_name == id
+                && row.password_hash.is_empty()
+                && row.sessions.is_empty()
+                && !row.is_deleted()
+        });
+        if !has_only_id || self.identity_name(&person.identity).await?.as_ref() != Some(user) {
+            return Ok(());
+        }
+        // The name comes last, so that an import that was stopped in between does both again.
+        let by = operator()?;
+        let suspensions = readers.of_staff().await?.suspensions_of(vec![user.clone()]).await?;
+        let is_by_import = suspensions.iter().any(|(_, row)| row.by == by && row.reason == GUEST_SUSPENSION);
+        if is_by_import && person.suspended_for.is_none() {
+            self.change_staff_as((by, Authority::Named), StaffOp::Restore(user.clone())).await?;
+        }
+        let (display_name, names) = (person.display_name.clone(), self.folding().names(&person.display_name));
+        self.change_user(user, AccountOp::SetProfile { display_name, names }).await
     }
 
     /// Suspends an account that an import has made and nobody has used. Only once: whoever lifts that means it.
