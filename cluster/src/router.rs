@@ -322,6 +322,9 @@ fn is_repeatable(op: &Op) -> bool {
                 | RoomOp::ByServer { .. }
                 | RoomOp::Live(_)
         ),
+        Op::User { op: AccountOp::LogIn { open, .. }, .. } => {
+            matches!(**open, AccountOp::OpenIdentitySession { .. })
+        }
         Op::User { op, .. } => {
             matches!(
                 op,

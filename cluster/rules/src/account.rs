@@ -11,11 +11,15 @@ mod contacts_tests;
 pub(super) mod deletion;
 #[cfg(test)]
 mod deletion_tests;
+mod displaced;
 pub(super) mod files;
 pub(super) mod identity;
 #[cfg(test)]
 mod identity_tests;
 mod left_rooms;
+pub mod links;
+#[cfg(test)]
+mod links_tests;
 pub(super) mod mentions;
 #[cfg(test)]
 mod mentions_tests;
@@ -98,7 +102,7 @@ fn change(
     match op {
         AccountOp::SignUp { .. } | AccountOp::SignUpInvited { .. } | AccountOp::SignUpIdentity { .. } => {}
         AccountOp::Readmit { .. } | AccountOp::Server(_) => return Ok(None),
-        AccountOp::OpenSession { .. } | AccountOp::OpenIdentitySession { .. } => {
+        AccountOp::OpenSession { .. } | AccountOp::OpenIdentitySession { .. } | AccountOp::LogIn { .. } => {
             if log_in(scope, (user, &mut row), op)? == SessionOpening::Repeated {
                 return Ok(None);
             }
@@ -123,6 +127,7 @@ fn change(
             let (kept, ended) = row.sessions.iter().partition(|session| *session == keep);
             row.sessions = kept;
             end(scope, user, &ended, SessionEnd::Revoked)?;
+            links::end_links(scope, user)?;
         }
         AccountOp::RenewPassword { old_hash, new_hash } => {
             if row.password_hash != *old_hash && row.password_hash != *new_hash {
@@ -146,6 +151,7 @@ fn change(
         AccountOp::SetSections { version, sections } => {
             return sections::set(scope, user, *version, sections).map(|()| None);
         }
+        AccountOp::Link(op) => return links::decide(scope, (user, row), op).map(|()| None),
         AccountOp::Contact(op) => return contacts::decide(scope, user, op).map(|()| None),
         AccountOp::SessionSeen(session) => return Ok(mark_seen(scope, user, session).map(|()| None)?),
         AccountOp::Notification(op) => return notifications::decide(scope, (user, &row), op),
@@ -184,12 +190,16 @@ pub const NO_PASSWORD: &str = "";
 
 /// Whether it is only for accounts with a password, which bots have not.
 fn needs_password(op: &AccountOp) -> bool {
+    if let AccountOp::LogIn { open, .. } = op {
+        return needs_password(open);
+    }
     matches!(
         op,
         AccountOp::OpenSession { .. }
             | AccountOp::SetPassword { .. }
             | AccountOp::GivePassword { .. }
             | AccountOp::RenewPassword { .. }
+            | AccountOp::Link(_)
     )
 }
 
@@ -265,6 +275,10 @@ fn log_in(
     (user, row): (&UserId, &mut UserRow),
     op: &AccountOp,
 ) -> Result<SessionOpening, CommandStop> {
+    let (op, in_use) = match op {
+        AccountOp::LogIn { open, in_use } => (&**open, Some(in_use.as_slice())),
+        _ => (op, None),
+    };
     let (session, token_hash, device, sessions_max, (created_ms, kept_ms)) = match op {
         AccountOp::OpenSession { session, token_hash, device, sessions_max, checked } => {
             if checked.as_ref().is_some_and(|checked| *checked != row.password_hash) {
@@ -300,20 +314,24 @@ fn log_in(
     }
     let (token_hash, device) = (*token_hash, device.clone());
     let opened = SessionRow { token_hash, device, created_ms, seen_ms: scope.at_ms, scopes: None, late };
-    open(scope, (user, row), (session, &opened), *sessions_max)?;
+    open(scope, (user, row), (session, &opened), (*sessions_max, in_use))?;
     Ok(SessionOpening::Done)
 }
 
-/// Adds a session. If there are too many, the oldest ones end.
+/// Adds a session. If there are too many, those end that were unused longest; without `in_use`, the oldest ones.
 fn open(
     scope: &mut CommandScope<'_, '_>,
     (user, row): (&UserId, &mut UserRow),
     (session, opened): (&SessionId, &SessionRow),
-    sessions_max: u16,
+    (sessions_max, in_use): (u16, Option<&[SessionId]>),
 ) -> Result<(), StorageError> {
     scope.rows.save(table::SESSION, (user, session), opened)?;
+    let excess = (row.sessions.len() + 1).saturating_sub(usize::from(sessions_max).max(1));
+    let ended: Vec<SessionId> = match in_use {
+        Some(in_use) => displaced::choose(scope, (user, session), (row.sessions.as_slice(), in_use), excess)?,
+        None => row.sessions.iter().take(excess).copied().collect(),
+    };
+    row.sessions.retain(|open| !ended.contains(open));
     row.sessions.push(*session);
-    let excess = row.sessions.len().saturating_sub(usize::from(sessions_max).max(1));
-    let ended: Vec<SessionId> = row.sessions.drain(..excess).collect();
     end(scope, user, &ended, SessionEnd::DeviceLimit)
 }

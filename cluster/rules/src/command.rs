@@ -3,6 +3,7 @@
 //! fields come last, with `#[serde(default)]`. Golden bytes: `command/golden_tests.rs`.
 
 mod account;
+mod account_link;
 mod bot;
 mod contacts;
 mod file;
@@ -50,6 +51,7 @@ use madang_model::row::{Effect, UnreadCounts};
 use serde::{Deserialize, Serialize};
 
 pub use account::AccountOp;
+pub use account_link::AccountLinkOp;
 pub use bot::BotOp;
 pub use contacts::ContactOp;
 pub use file::FileOp;

@@ -1,18 +1,20 @@
 //! What a backup and a restored cluster keep of a row: nobody is logged in, and what waited to be sent to devices is not
-//! sent, since it may have been. META's live key is left out too. Effects between shards stay, and so do the server keys.
+//! sent, since it may have been. META's live key is left out too, and so are reset links and links that confirm a mail
+//! address, which may have been used since. Effects between shards stay, and so do the server keys.
 
 use bytes::Bytes;
 use madang_model::StorageError;
 use madang_model::id::UserId;
 use madang_model::row::table::TableKey;
-use madang_model::row::{NotificationSettingsRow, PushDueRow, Row, UserRow, table};
+use madang_model::row::{MailRow, NotificationSettingsRow, PushDueRow, Row, UserRow, table};
 use madang_rules::meta::{META_KEY, MetaRow};
 
 /// The value that is kept of a row; `None`: nothing. The tokens of bots are sessions too. `key` begins with the table.
 pub(crate) fn kept(key: &[u8], value: Bytes) -> Result<Option<Bytes>, StorageError> {
     let row = match key.first().copied() {
         Some(table::id::SESSION | table::id::USER) if is_of_server(key) => return Ok(Some(value)),
-        Some(table::id::SESSION | table::id::PUSH_QUEUE) => return Ok(None),
+        Some(table::id::SESSION | table::id::PUSH_QUEUE | table::id::RESET_LINK) => return Ok(None),
+        Some(table::id::MAIL) => MailRow { link: None, ..MailRow::decode(&value)? }.encode()?,
         Some(table::id::USER) => UserRow { sessions: Vec::new(), ..UserRow::decode(&value)? }.encode()?,
         Some(table::id::NOTIFICATION_SETTINGS) => {
             let row = NotificationSettingsRow::decode(&value)?;
@@ -36,7 +38,7 @@ fn is_of_server(key: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use madang_model::id::SessionId;
-    use madang_model::row::{AccountState, PushAddress, PushDevice, PushLanguage};
+    use madang_model::row::{AccountState, OneTimeLink, PushAddress, PushDevice, PushLanguage};
 
     use super::*;
 
@@ -71,6 +73,14 @@ mod tests {
         }
         let other = Bytes::from_static(b"anything");
         assert_eq!(kept(&[table::id::OUTBOX], other.clone()).unwrap(), Some(other));
+    }
+
+    #[test]
+    fn a_mail_address_stays_and_no_link_does() {
+        let link = Some(OneTimeLink { hash: [1; 32], made_ms: 1, for_ms: 2 });
+        let mail = MailRow { address: "a@b".into(), is_confirmed: false, link };
+        assert_eq!(after(table::id::MAIL, &mail), MailRow { link: None, ..mail.clone() });
+        assert_eq!(kept(&[table::id::RESET_LINK], Bytes::new()).unwrap(), None);
     }
 
     #[test]

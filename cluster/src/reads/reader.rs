@@ -6,6 +6,7 @@
 //! Reading order: `local.rs` (the rows on this node), `read_table.rs` (how a read is declared), `query.rs` (the table of
 //! reads), `scope.rs`, this file, then the tables of the subjects, such as `votes.rs` and `rooms.rs`.
 
+mod account_links;
 mod contacts;
 mod files;
 #[cfg(test)]

@@ -5,12 +5,14 @@
 //! Only the service uses it. Absent on purpose: the storage of accounts and sessions, whose rows belong to
 //! the cluster. Plain passwords are kept no longer than one call.
 
+mod account_link;
 mod file_address;
 mod password;
 mod stream_ticket;
 mod token;
 mod web_picture_address;
 
+pub use account_link::AccountLinkCode;
 pub use file_address::FileAddress;
 pub use password::{Checked, PasswordError, PasswordForm, PasswordOptions, Passwords};
 pub use stream_ticket::{STREAM_TICKET_MS, SignedTicket};

@@ -21,6 +21,12 @@ pub enum ServiceError {
     /// No valid token, or a wrong user name or password.
     #[error("{0}")]
     Unauthenticated(&'static str),
+    /// The token's session has ended, because its user logged in too often elsewhere.
+    #[error(
+        "this device was logged out, because the account had too many sessions (`limits.sessions_per_user_max`) and this \
+         one was unused longest: log in again"
+    )]
+    SessionDisplaced,
     /// The settings let nobody sign up, or only people with an invitation.
     #[error("{0}")]
     SignUpClosed(&'static str),

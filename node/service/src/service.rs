@@ -71,6 +71,7 @@ use search_names::Folding;
 
 pub use accounts::identities::{DeviceToken, VouchedIdentity};
 pub use accounts::last_seen::{SeenMetrics, SeenOptions};
+pub use accounts::mail::MailedLink;
 pub use accounts::picture::PictureOwner;
 pub use accounts::stream_tickets::TicketStream;
 pub use files::uploads::{NewUpload, UploadState};
@@ -97,7 +98,7 @@ pub struct ServiceOptions {
     pub history_page_max: usize,
     /// Bytes in a page of history at most, however few events that is.
     pub history_bytes_max: usize,
-    /// Sessions of one user at most; one more ends the oldest.
+    /// Sessions of one user at most; one more ends the one that was unused longest.
     pub sessions_max: u16,
     /// Bots of one user at most.
     pub bots_per_user_max: u16,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use madang_protocol::accounts::invitations::{FirstAdmin, GetSignUpPolicy, LoginProvider, SignUpPolicyInfo};
+use madang_protocol::accounts::reset_links::ResetPassword;
 use madang_protocol::accounts::{
     Connect, Connected, Empty, LoggedIn, Login, Nodes, RenewToken, SignUp, TokenRenewed,
 };
@@ -48,6 +49,13 @@ pub(super) async fn sign_up_policy(
 
 pub(super) async fn login(operations: &Operations, request: Login) -> Result<LoggedIn, ServiceError> {
     Ok(operations.with_nodes(operations.service.login(request).await?))
+}
+
+pub(super) async fn reset_password(
+    operations: &Operations,
+    request: ResetPassword,
+) -> Result<LoggedIn, ServiceError> {
+    Ok(operations.with_nodes(operations.service.reset_password(request).await?))
 }
 
 pub(super) async fn nodes(operations: &Operations, caller: &Caller, _: Empty) -> Result<Nodes, ServiceError> {

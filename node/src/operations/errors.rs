@@ -15,7 +15,7 @@ const RETRY_AFTER_MS: u64 = 500;
 pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError {
     let kind = match error {
         ServiceError::BadRequest { .. } => ErrorKind::BadRequest,
-        ServiceError::Unauthenticated(_) => ErrorKind::Unauthenticated,
+        ServiceError::Unauthenticated(_) | ServiceError::SessionDisplaced => ErrorKind::Unauthenticated,
         ServiceError::SignUpClosed(_) => ErrorKind::SignUpClosed,
         ServiceError::Refused(refusal) | ServiceError::RefusedBecause { refusal, .. } => refused(refusal),
         ServiceError::LacksScope(_) | ServiceError::KeyLacksScope(_) => ErrorKind::Forbidden,
@@ -53,6 +53,7 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::Refused(Refusal::WrongOffset { length }) => {
             ApiError { length: Some(*length), ..api_error }
         }
+        ServiceError::SessionDisplaced => ApiError { reason: Some("too_many_sessions"), ..api_error },
         _ => api_error,
     }
 }

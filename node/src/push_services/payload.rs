@@ -101,6 +101,7 @@ fn reason(reason: NotificationReason) -> &'static str {
         NotificationReason::Invitation => "invitation",
         NotificationReason::ContactRequest => "contact_request",
         NotificationReason::Report => "report",
+        NotificationReason::Login => "login",
     }
 }
 

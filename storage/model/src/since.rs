@@ -94,6 +94,8 @@ features! {
         KeysAsMembers,
         /// Permits of single users, and bots that belong to the product.
         ClosedServers,
+        /// Reset links and mail addresses. A login ends the session that was unused longest, and is told to the user.
+        ResetLinks,
         /// A user can leave a direct room.
         ClosedDirectRooms,
         /// A live message is unread from its end on, can fail, and names who may stop it.

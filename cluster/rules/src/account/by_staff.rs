@@ -6,6 +6,7 @@ use madang_model::id::{SessionId, UserId};
 use madang_model::row::{AuditAction, UserRow};
 
 use super::account_row::end;
+use super::links;
 use crate::command_scope::CommandScope;
 use crate::event::SessionEnd;
 
@@ -36,6 +37,8 @@ pub(super) fn give_password(
         return Ok(());
     }
     new_hash.clone_into(&mut row.password_hash);
+    links::remove_mail(scope, user)?;
+    links::end_links(scope, user)?;
     end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
     scope.audit(by, AuditAction::PasswordRenewed { user: user.clone() })
 }

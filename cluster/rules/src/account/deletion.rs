@@ -38,6 +38,9 @@ pub(super) fn delete(
     search_names::forget(scope, user)?;
     super::saved::forget(scope, user)?;
     super::sections::forget(scope, user)?;
+    super::displaced::forget(scope, user)?;
+    super::links::remove_mail(scope, user)?;
+    super::links::end_links(scope, user)?;
     super::identity::set_subject(scope, user, None)?;
     for table in ROWS {
         scope.rows.write((table, user.key_bytes()), None);

@@ -18,6 +18,8 @@ use crate::event::ShardEvent;
 
 /// How many entries an inbox keeps; each further one deletes the oldest.
 pub const INBOX_MAX: usize = 100;
+/// How many logins it keeps besides.
+pub const LOGINS_MAX: usize = 5;
 
 /// Applies one command.
 pub(super) fn decide(
@@ -152,9 +154,16 @@ fn add_entry(inbox: &mut InboxRow, call: &NotificationCall) -> bool {
     let unread_reason = before.filter(|entry| entry.unread == Switch::On).map(|entry| entry.reason);
     let reason: NotificationReason = unread_reason.map_or(call.reason, |before| before.max(call.reason));
     let NotificationCall { subject, by, seq, at_ms, .. } = call.clone();
+    let is_login = subject.login().is_some();
     inbox.entries.push(InboxEntry { subject, reason, by, seq, at_ms, unread: Switch::On });
-    let excess = inbox.entries.len().saturating_sub(INBOX_MAX);
-    inbox.entries.drain(..excess);
+    let is_alike = |entry: &InboxEntry| entry.subject.login().is_some() == is_login;
+    let alike = inbox.entries.iter().filter(|entry| is_alike(entry)).count();
+    let mut excess = alike.saturating_sub(if is_login { LOGINS_MAX } else { INBOX_MAX });
+    inbox.entries.retain(|entry| {
+        let goes = excess > 0 && is_alike(entry);
+        excess -= usize::from(goes);
+        !goes
+    });
     true
 }
 

@@ -5,7 +5,7 @@ use madang_model::row::{PictureRow, SectionEntry, Switch, Until};
 use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;
-use super::{BotOp, NotificationOp, PresenceOp, ServerAccountOp};
+use super::{AccountLinkOp, BotOp, NotificationOp, PresenceOp, ServerAccountOp};
 
 /// An operation on an account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -195,6 +195,17 @@ pub enum AccountOp {
         /// Who allows it.
         by: UserId,
     },
+    /// Log a device in. If the user then has too many sessions, those end that were unused longest. From format 12 on.
+    #[serde(rename = "140")]
+    LogIn {
+        /// [`Self::OpenSession`] or [`Self::OpenIdentitySession`].
+        open: Box<AccountOp>,
+        /// The sessions that are in use now, whatever is stored about them. They end last.
+        in_use: Vec<SessionId>,
+    },
+    /// An operation on the user's reset link or mail address. From format 12 on.
+    #[serde(rename = "141")]
+    Link(AccountLinkOp),
     /// An operation on the server keys, or by one. From format 11 on.
     #[serde(rename = "160")]
     Server(ServerAccountOp),

@@ -24,6 +24,12 @@ pub(super) fn check(base: &MemoryBase) {
     }
     assert!(pictures.is_empty(), "pictures of nobody: {pictures:?}");
     let accounts = rows(base, table::USER);
+    let mails = rows(base, table::MAIL);
+    for key in mails.keys().chain(rows(base, table::RESET_LINK).keys()) {
+        assert!(!accounts[key].is_deleted(), "a deleted account has an address or a link");
+    }
+    let confirmed = mails.values().filter(|mail| mail.is_confirmed).count();
+    assert_eq!(count(base, table::id::MAIL_ADDRESS, &[]), confirmed as u64, "{mails:?}");
     for (key, row) in rows(base, table::ACCOUNT_IDENTITY) {
         assert!(accounts.contains_key(&key), "{row:?} has no account");
         let ended: BTreeSet<_> = row.ended.iter().map(|(session, _)| session).collect();

@@ -106,6 +106,8 @@ kinds! {
     "close a session": Op::User { op: AccountOp::CloseSession(_), .. },
     "end a session of another": Op::User { op: AccountOp::EndSession { .. }, .. },
     "give a password": Op::User { op: AccountOp::GivePassword { .. }, .. },
+    "log in by last use": Op::User { op: AccountOp::LogIn { .. }, .. },
+    "change a reset link or a mail address": Op::User { op: AccountOp::Link(_), .. },
     "see a session": Op::User { op: AccountOp::SessionSeen(_), .. },
     "set the password": Op::User { op: AccountOp::SetPassword { .. }, .. },
     "renew the password": Op::User { op: AccountOp::RenewPassword { .. }, .. },

@@ -34,6 +34,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
                 AccountOp::Delete { .. }
                 | AccountOp::EndSession { .. }
                 | AccountOp::GivePassword { .. }
+                | AccountOp::Link(_)
                 | AccountOp::Server(_)
                 | AccountOp::Readmit { .. },
         } => table == table::id::AUDIT || of_user(user, table, key),
@@ -126,6 +127,9 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::PICTURE
         | table::id::SAVED
         | table::id::SECTIONS
+        | table::id::DISPLACED_SESSIONS
+        | table::id::RESET_LINK
+        | table::id::MAIL
         | table::id::PRESENCE
         | table::id::CONTACT_SETTINGS
         | table::id::SUSPENDED
@@ -142,7 +146,9 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         table::id::NOTIFICATION_SETTINGS | table::id::INBOX => key == user.key_bytes(),
         table::id::PUSH_DUE => key.starts_with(&user.key_prefix()),
         table::id::PUSH_QUEUE => key[8..].starts_with(&user.key_prefix()),
-        table::id::NAME | table::id::HIDDEN_NAME => key.ends_with(user.as_str().as_bytes()),
+        table::id::NAME | table::id::HIDDEN_NAME | table::id::MAIL_ADDRESS => {
+            key.ends_with(user.as_str().as_bytes())
+        }
         _ => false,
     }
 }

@@ -1,13 +1,13 @@
 //! Arbitrary commands on accounts.
 
 use madang_model::id::{FileId, IdentityId, LinkId, SessionId};
-use madang_model::row::{FileHash, PictureRow, SectionEntry, Status, StoredFile, Visibility};
+use madang_model::row::{FileHash, PictureRow, ResetLinkMaker, SectionEntry, Status, StoredFile, Visibility};
 use proptest::prelude::*;
 
 use super::commands::{room, switch, user};
 use super::moderation::for_ms;
 use super::{bots, notifications, people};
-use crate::command::{AccountOp, Op, PresenceOp, StatusChange};
+use crate::command::{AccountLinkOp, AccountOp, Op, PresenceOp, StatusChange};
 
 pub(super) fn session() -> impl Strategy<Value = SessionId> {
     (0..6_u8).prop_map(|n| SessionId([n; 16]))
@@ -82,6 +82,43 @@ fn open_for_identity() -> impl Strategy<Value = AccountOp> {
     )
 }
 
+fn log_in() -> impl Strategy<Value = AccountOp> {
+    (session(), 1..4_u16, prop::collection::vec(session(), 0..3)).prop_map(
+        |(session, sessions_max, in_use)| {
+            let (token_hash, device) = ([session.0[0]; 32], String::new());
+            let open = AccountOp::OpenSession { session, token_hash, device, sessions_max, checked: None };
+            AccountOp::LogIn { open: Box::new(open), in_use }
+        },
+    )
+}
+
+fn link() -> impl Strategy<Value = AccountLinkOp> {
+    let (secret, for_ms) = ([1_u8; 32], 2_000_u64);
+    let maker = prop_oneof![
+        session().prop_map(ResetLinkMaker::Device),
+        Just(ResetLinkMaker::Mail("A@b".to_owned())),
+        user().prop_map(ResetLinkMaker::Operator),
+    ];
+    prop_oneof![
+        maker.prop_map(move |maker| AccountLinkOp::MakeReset { hash: secret, for_ms, maker }),
+        (hash(), session()).prop_map(move |(new_hash, session)| AccountLinkOp::UseReset {
+            hash: secret,
+            new_hash,
+            session,
+            token_hash: secret,
+            device: String::new(),
+        }),
+        hash().prop_map(move |checked| AccountLinkOp::SetMail {
+            address: "A@b".to_owned(),
+            hash: secret,
+            for_ms,
+            checked,
+        }),
+        Just(AccountLinkOp::ConfirmMail { hash: secret }),
+        Just(AccountLinkOp::RemoveMail),
+    ]
+}
+
 /// An operation on an account.
 pub(super) fn op() -> impl Strategy<Value = AccountOp> {
     let names = || prop::collection::vec("[xy]{1,2}", 0..2);
@@ -109,6 +146,8 @@ pub(super) fn op() -> impl Strategy<Value = AccountOp> {
         3 => open_for_identity().boxed(),
         1 => user().prop_map(|by| AccountOp::Readmit { by }).boxed(),
         3 => open,
+        2 => log_in().boxed(),
+        4 => link().prop_map(AccountOp::Link).boxed(),
         1 => session().prop_map(AccountOp::CloseSession),
         1 => (session(), user()).prop_map(|(session, by)| AccountOp::EndSession { session, by }),
         1 => (hash(), user()).prop_map(|(new_hash, by)| AccountOp::GivePassword { new_hash, by }),

@@ -19,6 +19,7 @@ fn subject() -> impl Strategy<Value = NotificationSubject> {
         1 => (room(), 1..3_u64).prop_map(|(room, root)| NotificationSubject::Thread(room, root)),
         1 => user().prop_map(NotificationSubject::ContactRequest),
         1 => Just(NotificationSubject::Reports),
+        1 => super::accounts::session().prop_map(|session| NotificationSubject::Login(session, String::new())),
     ]
 }
 

@@ -9,6 +9,7 @@ use madang_model::row::{
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use super::account_links::{AccountLinksQuery, AccountLinksResponse};
 use super::contacts::{ContactsQuery, ContactsResponse};
 use super::files::{FilesQuery, FilesResponse};
 use super::notifications::NotificationsQuery;
@@ -59,6 +60,27 @@ fn queries_between_nodes() {
     check(&Query::AccountIdentity(user.clone()), "81a3313131a56d696e6a69");
     check(&Query::Identity(IdentityId([1; 32])), &format!("81a3313030c420{}", "01".repeat(32)));
     check(&Query::Safety(StaffQuery::SuspensionsOf(vec![user])), "81a2363181a2393091a56d696e6a69");
+}
+
+#[test]
+fn reads_of_links_and_addresses_between_nodes() {
+    let user = || UserId::parse("minji").unwrap();
+    for (query, golden) in [
+        (AccountLinksQuery::ResetLink(user()), "81a131a56d696e6a69"),
+        (AccountLinksQuery::Mail(user()), "81a132a56d696e6a69"),
+        (AccountLinksQuery::WithMail { address: "a".into(), limit: 5 }, "81a13392a16105"),
+        (AccountLinksQuery::Displaced(user()), "81a134a56d696e6a69"),
+    ] {
+        check(&Query::AccountLinks(query), &format!("81a3313430{golden}"));
+    }
+    for (response, golden) in [
+        (AccountLinksResponse::ResetLink(None), "81a131c0"),
+        (AccountLinksResponse::Mail(None), "81a132c0"),
+        (AccountLinksResponse::WithMail(vec![user()]), "81a13391a56d696e6a69"),
+        (AccountLinksResponse::Displaced(None), "81a134c0"),
+    ] {
+        check(&QueryResponse::AccountLinks(response), &format!("81a3313430{golden}"));
+    }
 }
 
 #[test]

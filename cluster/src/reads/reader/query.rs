@@ -12,6 +12,7 @@ use madang_model::row::{
 use madang_rules::event::RoomEvent;
 
 use super::LocalReader;
+use super::account_links::{AccountLinksQuery, AccountLinksResponse};
 use super::contacts::{ContactsQuery, ContactsResponse};
 use super::files::{FilesQuery, FilesResponse};
 use super::log_page::{EventPage, LogEnds, LogPage};
@@ -44,6 +45,7 @@ reads! {
     "110" Webhooks(WebhooksQuery => WebhooksResponse);
     "112" Unread(UnreadQuery => UnreadResponse);
     "122" Votes(VotesQuery => VotesResponse);
+    "140" AccountLinks(AccountLinksQuery => AccountLinksResponse);
     "160" Servers(ServersQuery => ServersResponse);
     "200" OwnWebhooks(OwnWebhooksQuery => OwnWebhooksResponse);
 

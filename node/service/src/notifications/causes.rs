@@ -110,7 +110,9 @@ impl<'a> Causes<'a> {
             Subject::Room(room) | Subject::Thread(room, _) | Subject::Reactions(room, _) => {
                 return self.in_room(entry, room, least).await;
             }
-            Subject::Reports => return Ok(Some(InboxCause { entry: entry.clone(), message: None })),
+            Subject::Reports | Subject::Login(..) => {
+                return Ok(Some(InboxCause { entry: entry.clone(), message: None }));
+            }
             Subject::Invitation(room) => self
                 .membership(room)
                 .await?

@@ -44,7 +44,7 @@ impl CallDecision {
 /// like reading.
 pub(super) fn decide(facts: CallFacts, later: Duration) -> CallDecision {
     let is_wanted = match (facts.reason, facts.room) {
-        (Reason::Invitation | Reason::ContactRequest | Reason::Report, _) => true,
+        (Reason::Invitation | Reason::ContactRequest | Reason::Report | Reason::Login, _) => true,
         (_, RoomNotifications::Nothing) | (Reason::Message, RoomNotifications::Mentions) => false,
         _ => true,
     };
@@ -84,6 +84,7 @@ mod tests {
         (Reaction, All, "device", "I"),
         (Invitation, All, "device", "I!"),
         (ContactRequest, All, "device", "I!"),
+        (Login, All, "device", "I!"),
         // No device wants to be called.
         (Message, All, "", "-"),
         (Direct, All, "", "I"),

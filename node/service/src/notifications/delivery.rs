@@ -293,6 +293,7 @@ fn push(
     let DueNotification { id, entry, .. } = due;
     let room = entry.subject.room().map(ToString::to_string);
     let path = match (&entry.subject, &room) {
+        (Subject::Login(..), _) => "/#devices".to_owned(),
         (Subject::Invitation(_) | Subject::ContactRequest(_), _) | (_, None) => "/#inbox".to_owned(),
         // The event of a reaction is not shown; its message is.
         (Subject::Reactions(_, seq), Some(room)) => format!("/#{room}/{seq}"),

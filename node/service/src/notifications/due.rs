@@ -51,7 +51,9 @@ impl NotificationsShared {
         let shown = inbox.delivered.iter().find(|shown| shown.entry.subject == row.subject);
         let (show, mut devices) = (callee.settings.show, callee.settings.devices.clone());
         if let Some(cause) = self.ringing(causes, row, (callee, shown)).await? {
-            devices.retain(|device| !row.reached.contains(&device.session));
+            let logged_in = row.subject.login().map(|(session, _)| session);
+            devices
+                .retain(|device| !row.reached.contains(&device.session) && Some(device.session) != logged_in);
             let (about, edits) = (Some(self.about(causes, &row.user, &cause, show).await?), cause.edits());
             let InboxCause { entry, .. } = cause;
             return Ok(Some(DueNotification { id: id(&entry), entry, edits, about, change: None, devices }));
@@ -121,6 +123,9 @@ impl NotificationsShared {
                 None => self.name_of(&entry.by).await?.unwrap_or_else(|| entry.by.to_string()),
             };
         let mut about = NotificationAbout { show, sender, ..NotificationAbout::default() };
+        if let Some((_, device)) = entry.subject.login() {
+            device.clone_into(&mut about.device);
+        }
         let Some(id) = entry.subject.room() else { return Ok(about) };
         let Some((room, member)) = causes.membership(id).await? else { return Ok(about) };
         if let Some(event) = message.as_deref().filter(|_| !matches!(entry.subject, Subject::Reactions(..)))

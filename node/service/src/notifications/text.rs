@@ -29,6 +29,8 @@ pub(super) struct NotificationAbout {
     /// How many messages are unread in the room, without replies that stand only in threads; 0 if it is about
     /// such a reply.
     pub(super) unread: u64,
+    /// The name of the device that has logged in; may be empty.
+    pub(super) device: String,
 }
 
 impl NotificationAbout {
@@ -48,6 +50,10 @@ impl NotificationAbout {
             Reason::Invitation => say("invites you to a room", "방에 초대했어요"),
             Reason::ContactRequest => say("wants to add you as a contact", "친구 요청을 보냈어요"),
             Reason::Report => say("reported something to the staff", "운영진에게 신고를 보냈어요"),
+            Reason::Login => {
+                let said = say("New login to your account", "내 계정에 새로 로그인했어요");
+                if self.device.is_empty() { said } else { format!("{said}: {}", self.device) }
+            }
             Reason::Reaction => say("reacted to your message", "내 메시지에 반응했어요"),
             Reason::Mention | Reason::Everybody => say("mentioned you", "나를 언급했어요"),
             Reason::Reply | Reason::Thread => say("replied", "답글을 남겼어요"),
@@ -151,6 +157,7 @@ mod tests {
             room_title: Some("점심 모임".into()),
             message: Some(("비밀 얘기".into(), Content::Text)),
             unread: 1,
+            device: String::new(),
         }
     }
 

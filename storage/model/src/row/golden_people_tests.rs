@@ -87,3 +87,31 @@ fn rows_for_newcomers_keep_their_bytes() {
     };
     check(LinksRow { links: vec![link] }, &format!("919198{id}{id}{by}0203c004c3"));
 }
+
+#[test]
+fn rows_of_reset_links_keep_their_bytes() {
+    let (session, id) = (crate::id::SessionId([1; 16]), format!("c410{}", "01".repeat(16)));
+    let link = OneTimeLink { hash: [9; 32], made_ms: 1, for_ms: 2 };
+    let (bytes, by) = (format!("93c420{}0102", "09".repeat(32)), "a56d696e6a69");
+    for (maker, golden) in [
+        (ResetLinkMaker::Device(session), format!("81a131{id}")),
+        (ResetLinkMaker::Mail("a".into()), "81a132a161".to_owned()),
+        (ResetLinkMaker::Admin { user: user(), password_mark: 3 }, format!("81a13392{by}03")),
+        (ResetLinkMaker::Operator(user()), format!("81a134{by}")),
+    ] {
+        check(ResetLinkRow { link, maker }, &format!("92{bytes}{golden}"));
+    }
+    check(
+        MailRow { address: "a".into(), is_confirmed: false, link: Some(link) },
+        &format!("93a161c2{bytes}"),
+    );
+    check(DisplacedSessionsRow { sessions: vec![session] }, &format!("9191{id}"));
+    let made = AuditRow { by: user(), act: AuditAction::ResetLinkMade { user: user() } };
+    check(made, &format!("92{by}81a331343091{by}"));
+    let (subject, reason) = (NotificationSubject::Login(session, "d".into()), NotificationReason::Login);
+    assert_eq!(subject.key(), [[7].as_slice(), session.0.as_slice()].concat());
+    let entries = vec![InboxEntry { subject, reason, by: user(), seq: 0, at_ms: 1, unread: Switch::On }];
+    let inbox = InboxRow { entries, delivered: Vec::new() }.encode().unwrap();
+    let hex: String = inbox.iter().map(|byte| format!("{byte:02x}")).collect();
+    assert!(hex.starts_with(&format!("91919681a13792{id}a164a23131{by}0001")), "{hex}");
+}

@@ -115,6 +115,11 @@ tables! {
     OWNER_SUSPENDED = 111: &UserId => SuspendedRow, slot: User;
     SAVED = 129: &UserId => SavedRow, slot: User;
     SECTIONS = 230: &UserId => SectionsRow, slot: User;
+    DISPLACED_SESSIONS = 140: &UserId => DisplacedSessionsRow, slot: User;
+    RESET_LINK = 141: &UserId => ResetLinkRow, slot: User;
+    MAIL = 142: &UserId => MailRow, slot: User;
+    /// Users by their confirmed mail address, in lower case. Several may have the same.
+    MAIL_ADDRESS = 143: (&str, &UserId) => (), slot: UserAtEnd;
     BOT_COMMANDS = 162: &UserId => BotCommandsRow, slot: User;
 
     // The staff's shard.

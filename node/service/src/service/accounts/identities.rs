@@ -136,7 +136,12 @@ impl Service {
         let (token_hash, device) = (rand::random(), String::new());
         let wanted = WantedSession { session, token_hash, device, issued_ms: token.issued_ms };
         let opened = self.open_identity_session(identity, &wanted).await;
-        if let Err(refusal @ (ServiceError::Refused(_) | ServiceError::Unauthenticated(_))) = &opened {
+        if let Err(
+            refusal @ (ServiceError::Refused(_)
+            | ServiceError::Unauthenticated(_)
+            | ServiceError::SessionDisplaced),
+        ) = &opened
+        {
             known.refused.insert((session, token.issued_ms), refusal.clone());
         }
         Ok(caller(opened?))
@@ -153,7 +158,9 @@ impl Service {
         let wanted = WantedSession { session, token_hash, device, issued_ms: self.now_ms() };
         let user = self.open_identity_session(identity, &wanted).await?;
         let token = SessionToken::with_secret(user.clone(), session, secret).reveal();
-        Ok(LoggedIn { user, session, token, nodes: Vec::new() })
+        let login = LoggedIn { user, session, token, nodes: Vec::new() };
+        self.announce_login(&login, wanted.device).await;
+        Ok(login)
     }
 
     /// Opens a session, and creates the account before if there is none. Answers the user. Logins at the same time,
@@ -196,7 +203,8 @@ impl Service {
                 if account.is_none() {
                     self.sign_up_identity(identity, &user).await?;
                 }
-                self.change_user(&user, open.clone()).await
+                let op = self.login_command(&user, open.clone()).await?;
+                self.change_user(&user, op).await
             };
             match opened.await {
                 Ok(()) => {
@@ -213,6 +221,10 @@ impl Service {
                 Err(ServiceError::Refused(Refusal::NoUser)) => {}
                 Err(ServiceError::Refused(Refusal::UserExists | Refusal::OtherIdentity)) => {
                     self.name_identity(identity, Some(user), None).await?;
+                }
+                Err(outdated @ ServiceError::Refused(Refusal::TokenOutdated)) => {
+                    let is_displaced = self.is_displaced(&user, &wanted.session).await;
+                    return Err(if is_displaced { ServiceError::SessionDisplaced } else { outdated });
                 }
                 Err(error) => return Err(error),
             }

@@ -179,6 +179,11 @@ impl LastSeenWriter {
         self.shared.notes.lock().back(&caller.session);
     }
 
+    /// Whether the device was active on this node so recently that this is not stored yet.
+    pub(crate) fn is_waiting(&self, session: &SessionId) -> bool {
+        self.shared.notes.lock().waiting.contains_key(session)
+    }
+
     /// Writes all pending entries at once, because the node stops. What is not done within `limit` is lost.
     pub(crate) async fn write_all(&self, limit: Duration) {
         let all = async {

@@ -9,7 +9,7 @@ use madang_actors::session_lease::SessionLeases;
 use madang_cluster::Freshness;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::SessionRow;
-use madang_rules::command::{AccountOp, ServerAccountOp};
+use madang_rules::command::{AccountLinkOp, AccountOp, ServerAccountOp};
 
 use super::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
@@ -26,6 +26,7 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
             | AccountOp::EndSession { .. }
             | AccountOp::SetPassword { .. }
             | AccountOp::GivePassword { .. }
+            | AccountOp::Link(AccountLinkOp::UseReset { .. })
             | AccountOp::Delete { .. }
             | AccountOp::Server(ServerAccountOp::RevokeKey { .. } | ServerAccountOp::DeleteUser { .. })
     )

@@ -113,7 +113,11 @@ impl Service {
                 // The hash was replaced after the check: the password has changed, or another device has
                 // renewed the hash.
                 Err(ServiceError::Refused(Refusal::PasswordChanged)) => {}
-                other => return other,
+                Ok(login) => {
+                    self.announce_login(&login, device).await;
+                    return Ok(login);
+                }
+                Err(error) => return Err(error),
             }
         }
         Err(ServiceError::Unauthenticated(WRONG_LOGIN))
@@ -152,7 +156,10 @@ impl Service {
     pub async fn authenticate(&self, token: &str) -> Result<Caller, ServiceError> {
         const WRONG: ServiceError = ServiceError::Unauthenticated(WRONG_TOKEN);
         let token = SessionToken::parse(token).map_err(|_| WRONG)?;
-        let row = self.session_row(&token.user, &token.session).await?.ok_or(WRONG)?;
+        let Some(row) = self.session_row(&token.user, &token.session).await? else {
+            let is_displaced = Box::pin(self.is_displaced(&token.user, &token.session)).await;
+            return Err(if is_displaced { ServiceError::SessionDisplaced } else { WRONG });
+        };
         if !token.fits(&row.token_hash) {
             return Err(WRONG);
         }
@@ -227,16 +234,19 @@ impl Service {
         request: ChangePassword,
     ) -> Result<(), ServiceError> {
         let (old, new) = (request.old_password.expose(), request.new_password.expose());
-        let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
-        let row = row.ok_or_else(|| ServiceError::NoUser(caller.user.clone()))?;
-        let old_hash =
-            password_of(row).ok_or_else(|| ServiceError::BadRequest { what: NO_PASSWORD_HERE.to_owned() })?;
+        let old_hash = self.own_password(caller).await?;
         if self.0.passwords.check(old, Some(&old_hash)).await? == Checked::Wrong {
             return Err(ServiceError::Unauthenticated(WRONG_PASSWORD));
         }
         let new_hash = self.0.passwords.hash(new, self.password_form()).await?;
         let op = AccountOp::SetPassword { old_hash, new_hash, keep: caller.session };
         self.with_new_password(&caller.user, Some(caller.session), op).await
+    }
+
+    /// The hash of the caller's password. Errors: the account has none.
+    pub(super) async fn own_password(&self, caller: &Caller) -> Result<String, ServiceError> {
+        let row = self.account_row(&caller.user).await?;
+        password_of(row).ok_or_else(|| ServiceError::BadRequest { what: NO_PASSWORD_HERE.to_owned() })
     }
 
     /// The caller's sessions, oldest first.
@@ -262,7 +272,8 @@ impl Service {
                 let (online, current) = (connected.contains(&session), current == Some(session));
                 let SessionRow { device, created_ms, seen_ms, .. } = row;
                 let seen_ms = seen_ms.max(created_ms);
-                sessions.push(SessionInfo { session, device, created_ms, seen_ms, online, current });
+                let used_ms = if online { self.now_ms() } else { seen_ms };
+                sessions.push(SessionInfo { session, device, created_ms, seen_ms, used_ms, online, current });
             }
         }
         Ok(sessions)
@@ -287,6 +298,7 @@ impl Service {
         let token = SessionToken::new(user.clone(), session);
         let (token_hash, sessions_max) = (token.hash(), self.0.options.sessions_max);
         let op = AccountOp::OpenSession { session, token_hash, device, sessions_max, checked };
+        let op = self.login_command(&user, op).await?;
         self.change_user(&user, op).await?;
         Ok(LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() })
     }

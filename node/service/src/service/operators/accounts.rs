@@ -115,13 +115,9 @@ impl Service {
         Ok((summary, rooms, sessions))
     }
 
-    /// Replaces the password with a random one, which ends all sessions. Answers it. Who logs in elsewhere gets no
-    /// first one: it would open the account after the issuer has closed it.
-    pub(in crate::service) async fn renew_password_as(
-        &self,
-        user: &UserId,
-        by: UserId,
-    ) -> Result<String, ServiceError> {
+    /// Refuses a bot. Who logs in elsewhere gets no first password either: it would open the account after the issuer has
+    /// closed it.
+    pub(in crate::service) async fn check_gets_password(&self, user: &UserId) -> Result<(), ServiceError> {
         let row = self.account_row(user).await?;
         if row.bot_owner().is_some() {
             return Err(Refusal::NoUser.into());
@@ -131,6 +127,16 @@ impl Service {
                 format!("{user} logs in elsewhere and gets no password here: renew it where {user} logs in");
             return Err(ServiceError::BadRequest { what });
         }
+        Ok(())
+    }
+
+    /// Replaces the password with a random one, which ends all sessions. Answers it.
+    pub(in crate::service) async fn renew_password_as(
+        &self,
+        user: &UserId,
+        by: UserId,
+    ) -> Result<String, ServiceError> {
+        self.check_gets_password(user).await?;
         let password = random_password();
         let new_hash = self.0.passwords.hash(&password, self.password_form()).await?;
         if self.0.cluster.supports(Since::ManagedAccounts) {
@@ -203,7 +209,8 @@ impl Service {
         Ok(AccountAnswer::Done)
     }
 
-    async fn account_row(&self, user: &UserId) -> Result<UserRow, ServiceError> {
+    /// The row of an account that is not deleted.
+    pub(in crate::service) async fn account_row(&self, user: &UserId) -> Result<UserRow, ServiceError> {
         let row = self.readers().of_user(user).await?.user(user).await?;
         let row = row.filter(|row| !row.is_deleted());
         row.ok_or_else(|| ServiceError::NoUser(user.clone()))

@@ -40,6 +40,14 @@ pub async fn renew_password(node: &Operator, user: UserId) -> Answered<String> {
     }
 }
 
+/// Makes a link with which a user chooses a new password. Answers its code, and when it expires.
+pub async fn reset_link(node: &Operator, user: UserId) -> Answered<(String, u64)> {
+    match ask(node, AccountRequest::ResetLink(user)).await? {
+        AccountAnswer::ResetLink(code, expires_ms) => Ok(Ok((code, expires_ms))),
+        other => refused(other),
+    }
+}
+
 /// Suspends a user from the whole cluster; without `for_ms` until the user is restored.
 pub async fn suspend(node: &Operator, user: UserId, for_ms: Option<u64>, reason: String) -> Answered<()> {
     done(ask(node, AccountRequest::Suspend { user, for_ms, reason }).await?)

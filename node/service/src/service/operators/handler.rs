@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use madang_cluster::PeerService;
+use madang_model::row::ResetLinkMaker;
 use madang_rules::command::StaffOp;
 
 use super::accounts::operator;
@@ -42,6 +43,11 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
         AccountRequest::Show(user) => Ok(AccountAnswer::Show(service.account_details(&user).await?)),
         AccountRequest::RenewPassword(user) => {
             Ok(AccountAnswer::Password(service.renew_password_as(&user, operator()?.0).await?))
+        }
+        AccountRequest::ResetLink(user) => {
+            service.check_gets_password(&user).await?;
+            let made = service.make_reset_link(&user, ResetLinkMaker::Operator(operator()?.0)).await?;
+            Ok(AccountAnswer::ResetLink(made.link, made.expires_ms))
         }
         AccountRequest::Suspend { user, for_ms, reason } => {
             service.suspend_by_operator(user, for_ms, reason).await

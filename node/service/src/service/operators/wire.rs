@@ -89,6 +89,9 @@ pub(super) enum AccountRequest {
     /// Ends a server key.
     #[serde(rename = "15")]
     RevokeKey(SessionId),
+    /// Makes a link with which a user chooses a new password.
+    #[serde(rename = "16")]
+    ResetLink(UserId),
 }
 
 /// The answer of a node.
@@ -111,6 +114,9 @@ pub(super) enum AccountAnswer {
     Key(IssuedServerKey),
     #[serde(rename = "8")]
     Keys(Vec<ServerKeyView>),
+    /// The code of a reset link, and when it expires.
+    #[serde(rename = "9")]
+    ResetLink(String, u64),
 }
 
 /// Why a node refuses.

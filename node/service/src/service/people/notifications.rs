@@ -2,7 +2,7 @@
 
 use madang_cluster::Freshness;
 use madang_model::Since;
-use madang_model::id::UserId;
+use madang_model::id::{SessionId, UserId};
 use madang_model::row::{
     InboxEntry, NotificationReason, NotificationSubject, PushAddress, PushDevice, PushLanguage, QuietHours,
     Switch,
@@ -131,6 +131,9 @@ impl Service {
         let after = page_cursor::parse::<(u64, u64)>(request.next.as_deref())?;
         let (mut entries, freshness) = self.entries_of(&caller.user).await?;
         let unread = unread(&entries);
+        let lists =
+            |(session, _): (SessionId, &str)| request.logins == Some(true) && session != caller.session;
+        entries.retain(|cause| cause.entry.subject.login().is_none_or(lists));
         let place = |cause: &InboxCause| (cause.entry.at_ms, cause.entry.seq);
         entries.retain(|cause| after.is_none_or(|after| place(cause) < (after.0, after.1)));
         entries.sort_by_key(|cause| std::cmp::Reverse(place(cause)));
@@ -214,7 +217,7 @@ impl Service {
 }
 
 fn unread(entries: &[InboxCause]) -> u32 {
-    let unread = entries.iter().filter(|cause| cause.entry.unread == Switch::On).count();
+    let unread = entries.iter().filter(|cause| cause.entry.counts_as_unread()).count();
     u32::try_from(unread).unwrap_or(u32::MAX)
 }
 

@@ -1,7 +1,8 @@
-//! Accounts, as the staff sees and changes them. Staff members are dismissed before somebody acts on their account.
+//! Accounts, as the staff sees and changes them. Nobody acts on the account of somebody with the same role or a higher one.
 
 use madang_model::Since;
 use madang_model::id::UserId;
+use madang_model::row::StaffRole;
 use madang_protocol::Operation;
 use madang_protocol::people::OfUser;
 use madang_protocol::rows::until_ms;
@@ -14,6 +15,7 @@ use madang_rules::command::{AccountOp, Refusal};
 use crate::service::caller::Caller;
 use crate::service::operators::{AccountSummary, AccountSuspension};
 use crate::service::{Service, ServiceError};
+use crate::validity::current;
 
 impl Service {
     /// Accounts whose user name or display name begins with `search`, or all of them by user name. Only for the staff.
@@ -46,8 +48,8 @@ impl Service {
     pub async fn end_session(&self, caller: &Caller, request: EndSession) -> Result<(), ServiceError> {
         let (user, session) = (&request.user, request.session);
         self.check_format(Since::ManagedAccounts)?;
-        self.check_staff(caller).await?;
-        self.check_not_staff(user).await?;
+        let role = self.staff_role(caller).await?;
+        self.check_ranks_below(user, role).await?;
         if self.readers().of_user(user).await?.session(user, &session).await?.is_none() {
             return Err(ServiceError::NoSession(session));
         }
@@ -63,7 +65,7 @@ impl Service {
     ) -> Result<RenewedPassword, ServiceError> {
         self.check_format(Since::ManagedAccounts)?;
         self.check_admin(caller).await?;
-        self.check_not_staff(&user).await?;
+        self.check_ranks_below(&user, StaffRole::Admin).await?;
         Ok(RenewedPassword { password: self.renew_password_as(&user, caller.user.clone()).await? })
     }
 
@@ -73,10 +75,25 @@ impl Service {
         self.readmit_as(&request.user, caller.user.clone()).await
     }
 
-    async fn check_not_staff(&self, user: &UserId) -> Result<(), ServiceError> {
-        let is_staff =
-            self.is_named_admin(user).await? || self.staff_reader().await?.staff(user).await?.is_some();
-        if is_staff { Err(Refusal::OfStaff.into()) } else { Ok(()) }
+    /// Refuses if the user has this role in the staff, or a higher one.
+    pub(in crate::service) async fn check_ranks_below(
+        &self,
+        user: &UserId,
+        role: StaffRole,
+    ) -> Result<(), ServiceError> {
+        if self.current_staff_role(user).await? < Some(role) { Ok(()) } else { Err(Refusal::OfStaff.into()) }
+    }
+
+    /// A user's role in the staff. Errors: also if the staff's rows may be outdated.
+    pub(in crate::service) async fn current_staff_role(
+        &self,
+        user: &UserId,
+    ) -> Result<Option<StaffRole>, ServiceError> {
+        if self.is_named_admin(user).await? {
+            return Ok(Some(StaffRole::Admin));
+        }
+        let reader = current(&self.0.cluster, self.0.cluster.slots().staff_shard()).await?;
+        Ok(reader.staff(user).await?.map(|row| row.role))
     }
 }
 

@@ -263,7 +263,7 @@ impl Service {
     }
 
     /// The caller's role, or a refusal.
-    async fn staff_role(&self, caller: &Caller) -> Result<StaffRole, ServiceError> {
+    pub(crate) async fn staff_role(&self, caller: &Caller) -> Result<StaffRole, ServiceError> {
         if caller.scopes.is_some() {
             return Err(Refusal::NotStaff.into());
         }

@@ -1,0 +1,113 @@
+//! A user's mail address, and the links that go to it. The node sends the mails.
+
+use madang_model::Since;
+use madang_model::id::UserId;
+use madang_model::row::{MailRow, ResetLinkMaker};
+use madang_protocol::accounts::Empty;
+use madang_protocol::accounts::reset_links::{ByAccountLink, MyMail, SetMail};
+use madang_rules::command::{AccountLinkOp, AccountOp, Refusal};
+
+use crate::auth::{AccountLinkCode, Checked};
+use crate::service::caller::Caller;
+use crate::service::{Service, ServiceError};
+use crate::validity::current;
+
+/// For how long a link is valid that confirms an address.
+const CONFIRMATION_MS: u64 = 24 * 3_600_000;
+/// If more accounts have one address, only the first by name get a reset link.
+const ACCOUNTS_MAX: usize = 5;
+
+/// A link that is to be mailed.
+pub struct MailedLink {
+    /// The address, as its user wrote it.
+    pub address: String,
+    /// The account.
+    pub user: UserId,
+    /// The user's display name.
+    pub display_name: String,
+    /// The secret code.
+    pub code: String,
+}
+
+impl Service {
+    /// The caller's mail address.
+    pub async fn mail(&self, caller: &Caller, _: Empty) -> Result<MyMail, ServiceError> {
+        if !self.0.cluster.supports(Since::ResetLinks) {
+            return Ok(MyMail::default());
+        }
+        let row = self.readers().of_user(&caller.user).await?.mail(&caller.user).await?;
+        Ok(row
+            .map(|row| MyMail { address: Some(row.address), confirmed: row.is_confirmed })
+            .unwrap_or_default())
+    }
+
+    /// Replaces the caller's address, if the password is right and `admit` then agrees. Returns the link that confirms it.
+    pub async fn set_mail(
+        &self,
+        caller: &Caller,
+        request: &SetMail,
+        admit: impl FnOnce() -> Result<(), ServiceError>,
+    ) -> Result<MailedLink, ServiceError> {
+        self.check_format(Since::ResetLinks)?;
+        let checked = self.own_password(caller).await?;
+        if self.0.passwords.check(request.password.expose(), Some(&checked)).await? == Checked::Wrong {
+            return Err(ServiceError::Unauthenticated("the password is wrong"));
+        }
+        admit()?;
+        let (user, address) = (caller.user.clone(), request.address.as_str().to_owned());
+        let display_name = self.account_row(&user).await?.display_name;
+        let code = AccountLinkCode::new(user.clone());
+        let (hash, for_ms) = (code.hash(), CONFIRMATION_MS);
+        let op = AccountLinkOp::SetMail { address: address.clone(), hash, for_ms, checked };
+        self.change_user(&user, AccountOp::Link(op)).await?;
+        Ok(MailedLink { address, user, display_name, code: code.reveal() })
+    }
+
+    /// Confirms the address to which this link was sent.
+    pub async fn confirm_mail(&self, request: ByAccountLink) -> Result<Empty, ServiceError> {
+        let (code, cluster) = (self.link_code(&request.link)?, &self.0.cluster);
+        // A guess causes no command, and does not show whether the account exists.
+        let mail = current(cluster, cluster.slots().of_user(&code.user)).await?.mail(&code.user).await?;
+        let hash = code.hash();
+        if !mail.and_then(|mail| mail.link).is_some_and(|link| link.opens(&hash, self.now_ms())) {
+            return Err(Refusal::LinkExpired.into());
+        }
+        self.change_user(&code.user, AccountOp::Link(AccountLinkOp::ConfirmMail { hash })).await?;
+        Ok(Empty {})
+    }
+
+    /// Removes the caller's address, if there is one.
+    pub async fn remove_mail(&self, caller: &Caller, _: Empty) -> Result<(), ServiceError> {
+        self.check_format(Since::ResetLinks)?;
+        self.change_user(&caller.user, AccountOp::Link(AccountLinkOp::RemoveMail)).await
+    }
+
+    /// The accounts that have confirmed this address. Errors: also if none was found and a shard could not be read.
+    pub async fn users_with_mail(&self, address: &str) -> Result<Vec<UserId>, ServiceError> {
+        self.check_format(Since::ResetLinks)?;
+        self.read_across_splits(|| self.find_by_mail(address)).await
+    }
+
+    async fn find_by_mail(&self, address: &str) -> Result<Vec<UserId>, ServiceError> {
+        let readers = &self.readers();
+        let read = |shard| async move {
+            Ok::<_, ServiceError>(readers.of(shard).await?.users_with_mail(address, ACCOUNTS_MAX).await?)
+        };
+        let mut users: Vec<UserId> = readers.of_each_shard(read).await?.into_iter().flatten().collect();
+        if users.is_empty() && readers.completeness().is_partial() {
+            return Err(ServiceError::Unavailable("a shard with accounts cannot be read".to_owned()));
+        }
+        users.sort();
+        users.truncate(ACCOUNTS_MAX);
+        Ok(users)
+    }
+
+    /// Makes a reset link that is to be sent to a user's confirmed address.
+    pub async fn reset_link_by_mail(&self, user: UserId) -> Result<MailedLink, ServiceError> {
+        let mail = self.readers().of_user(&user).await?.mail(&user).await?;
+        let MailRow { address, .. } = mail.ok_or(Refusal::LinkExpired)?;
+        let display_name = self.account_row(&user).await?.display_name;
+        let code = self.make_reset_link(&user, ResetLinkMaker::Mail(address.clone())).await?.link;
+        Ok(MailedLink { address, user, display_name, code })
+    }
+}

@@ -1,0 +1,124 @@
+//! Links with which a user chooses a new password. The user's shard decides whether a link is valid. Only the right of
+//! an admin who made it is read here, since it is in other shards.
+
+use madang_model::Since;
+use madang_model::id::{SessionId, UserId};
+use madang_model::row::{ResetLinkMaker, StaffRole, UserRow};
+use madang_protocol::accounts::LoggedIn;
+use madang_protocol::accounts::reset_links::{
+    ByAccountLink, CheckedResetLink, CreateResetLink, NewResetLink, ResetPassword,
+};
+use madang_protocol::fields::{DeviceName, Secret};
+use madang_rules::account::links;
+use madang_rules::command::{AccountLinkOp, AccountOp, Refusal};
+use sha2::{Digest, Sha256};
+
+use crate::auth::{AccountLinkCode, SessionToken};
+use crate::service::caller::Caller;
+use crate::service::{Service, ServiceError, fresh_id};
+use crate::validity::current;
+
+/// For how long a link is valid that a user has asked for.
+const OWN_LINK_MS: u64 = 3_600_000;
+/// The same for one of an admin or an operator, who has to get it to the user first.
+const STAFF_LINK_MS: u64 = 24 * 3_600_000;
+
+impl Service {
+    /// Creates a reset link for the caller, or as an admin for somebody else.
+    pub async fn create_reset_link(
+        &self,
+        caller: &Caller,
+        CreateResetLink { user }: CreateResetLink,
+    ) -> Result<NewResetLink, ServiceError> {
+        self.check_format(Since::ResetLinks)?;
+        let Some(user) = user.filter(|user| *user != caller.user) else {
+            self.own_password(caller).await?;
+            return self.make_reset_link(&caller.user, ResetLinkMaker::Device(caller.session)).await;
+        };
+        self.check_admin(caller).await?;
+        self.check_ranks_below(&user, StaffRole::Admin).await?;
+        self.check_gets_password(&user).await?;
+        let password_mark = password_mark(&self.account_row(&caller.user).await?);
+        self.make_reset_link(&user, ResetLinkMaker::Admin { user: caller.user.clone(), password_mark }).await
+    }
+
+    /// Replaces a user's reset link. The caller has checked the maker's right.
+    pub(in crate::service) async fn make_reset_link(
+        &self,
+        user: &UserId,
+        maker: ResetLinkMaker,
+    ) -> Result<NewResetLink, ServiceError> {
+        self.check_format(Since::ResetLinks)?;
+        let code = AccountLinkCode::new(user.clone());
+        let for_ms = if maker.staff().is_some() { STAFF_LINK_MS } else { OWN_LINK_MS };
+        let expires_ms = self.now_ms().saturating_add(for_ms);
+        let op = AccountLinkOp::MakeReset { hash: code.hash(), for_ms, maker };
+        self.change_user(user, AccountOp::Link(op)).await?;
+        Ok(NewResetLink { link: code.reveal(), expires_ms })
+    }
+
+    /// Says whose link it is, if it is valid.
+    pub async fn check_reset_link(&self, request: ByAccountLink) -> Result<CheckedResetLink, ServiceError> {
+        let AccountLinkCode { user, .. } = self.valid_reset_link(&request.link).await?;
+        let second_factor = self.has_second_factor(&user).await?;
+        Ok(CheckedResetLink { user, second_factor })
+    }
+
+    /// Sets the password, ends all sessions and logs in, in one command. The node fills in `nodes`.
+    pub async fn reset_password(&self, request: ResetPassword) -> Result<LoggedIn, ServiceError> {
+        let ResetPassword { link, password, device, .. } = request;
+        let device = device.map_or_else(String::new, DeviceName::into_string);
+        let link = self.valid_reset_link(&link).await?;
+        let new_hash = self.0.passwords.hash(password.expose(), self.password_form()).await?;
+        let (user, session) = (link.user.clone(), SessionId(fresh_id(self.now_ms())));
+        let token = SessionToken::new(user.clone(), session);
+        let (hash, token_hash) = (link.hash(), token.hash());
+        let op = AccountLinkOp::UseReset { hash, new_hash, session, token_hash, device: device.clone() };
+        self.with_new_password(&user, None, AccountOp::Link(op)).await?;
+        let login = LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() };
+        self.announce_login(&login, device).await;
+        Ok(login)
+    }
+
+    /// Reads the code of a link. Whatever is wrong with it, the error is the same.
+    pub(super) fn link_code(&self, text: &Secret) -> Result<AccountLinkCode, ServiceError> {
+        let code =
+            AccountLinkCode::parse(text.expose()).filter(|_| self.0.cluster.supports(Since::ResetLinks));
+        code.ok_or(ServiceError::Refused(Refusal::LinkExpired))
+    }
+
+    async fn valid_reset_link(&self, text: &Secret) -> Result<AccountLinkCode, ServiceError> {
+        let (code, cluster) = (self.link_code(text)?, &self.0.cluster);
+        let reader = current(cluster, cluster.slots().of_user(&code.user)).await?;
+        let found = reader.reset_link(&code.user).await?.zip(reader.user(&code.user).await?);
+        let found =
+            found.filter(|(reset, account)| links::opens(reset, account, &code.hash(), self.now_ms()));
+        let (reset, _) = found.ok_or(Refusal::LinkExpired)?;
+        match self.check_maker(&code.user, &reset.maker).await {
+            Ok(()) => Ok(code),
+            Err(ServiceError::Refused(_) | ServiceError::NoUser(_) | ServiceError::BadRequest { .. }) => {
+                Err(Refusal::LinkExpired.into())
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Refuses if the maker could not make the link again.
+    async fn check_maker(&self, user: &UserId, maker: &ResetLinkMaker) -> Result<(), ServiceError> {
+        self.check_gets_password(user).await?;
+        let ResetLinkMaker::Admin { user: admin, password_mark: mark } = maker else { return Ok(()) };
+        let cluster = &self.0.cluster;
+        let account = current(cluster, cluster.slots().of_user(admin)).await?.user(admin).await?;
+        let is_same = account.is_some_and(|row| !row.is_deleted() && password_mark(&row) == *mark);
+        if !is_same || self.current_staff_role(admin).await? != Some(StaffRole::Admin) {
+            return Err(Refusal::NotStaff.into());
+        }
+        self.check_ranks_below(user, StaffRole::Admin).await
+    }
+}
+
+/// A number that changes with the password. It is made from the salted hash, and so tells nothing about the password.
+fn password_mark(account: &UserRow) -> u64 {
+    let hash: [u8; 32] = Sha256::digest(account.password_hash.as_bytes()).into();
+    hash.first_chunk().copied().map_or(0, u64::from_be_bytes)
+}
