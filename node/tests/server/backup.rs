@@ -89,6 +89,27 @@ async fn restored(folder: &TempDir) -> TestNode {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_community_its_logo_and_sections_are_restored() {
+    let with_root = |config: &mut Config| {
+        with_secret(config);
+        config.safety.admins = vec!["root".to_owned()];
+    };
+    let (node, folder) = (TestNode::start_with(with_root).await, TempDir::new().unwrap());
+    let mut root = node.newcomer("root").await;
+    root.ask("set_community", json!({ "team_name": "Yard", "sign_up": "closed" })).await;
+    assert_eq!(crate::community::put_logo(&node, &root, crate::pictures::photo(9)).await.status(), 200);
+    let sections = json!({ "version": 0, "sections": [crate::sections::section("a", &[])] });
+    let sections = root.ask("set_sections", sections).await;
+    let before = crate::community::policy(&node).await;
+    back_up(&node, &folder, 1).unwrap();
+
+    let node = restored(&folder).await;
+    assert_eq!(crate::community::policy(&node).await, before);
+    assert_eq!(crate::pictures::get(&node, before["team_logo"].as_str().unwrap()).await.status(), 200);
+    assert_eq!(node.again("root").await.ask("sections", json!({})).await, sections);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_folder_belongs_to_one_cluster_and_to_those_restored_from_it() {
     let (real, folder) = start().await;
     let mut minji = real.again("minji").await;

@@ -140,6 +140,9 @@ async function moderation(story) {
   await show(minji, 'links', { room });
   await show(minji, 'revoke_link', { room, link });
   await show(jun, 'set_my_room', { room, notify: 'mentions', pinned: true });
+  const work = { id: 'work', name: 'Work', rooms: [room], folded: false };
+  await show(jun, 'set_sections', { version: 0, sections: [work] });
+  await show(jun, 'sections');
   await show(minji, 'set_role', { room, user: 'jun', role: 'moderator' });
   await show(jun, 'mute', { room, user: 'ara', for_ms: HOUR_MS });
   await show(jun, 'unmute', { room, user: 'ara' });
@@ -211,6 +214,8 @@ async function staff({ call, show, node, minji, jun, ara, hiking: room }) {
   await show(minji, 'revoke_server_key', { id: keys[0].id });
   await show(minji, 'tune', { name: 'joins.per_s', value: 100 });
   await show(minji, 'tunables');
+  await show(minji, 'set_community', { team_name: 'Plum Garden' });
+  await show(minji, 'remove_logo');
   const { link } = await show(minji, 'invite_to_sign_up', { for_ms: 24 * HOUR_MS, uses_max: 5 });
   await show(minji, 'sign_up_invitations');
   await show(minji, 'revoke_sign_up_invitation', { link });

@@ -13,6 +13,7 @@ pub(super) fn rows() -> Vec<Row> {
     let in_room = |end: &str| format!("/v1/rooms/{ROOM}/{end}");
     let (jun, of_room) = (json!({"user": "jun"}), json!({"room": ROOM}));
     let seq = json!({"seq": 9});
+    let (sections, team) = (json!({"version": 0, "sections": []}), json!({"team_name": "Yard"}));
     vec![
         row("POST", &in_room("received"), Some(seq), "mark_received", json!({"room": ROOM, "seq": 9})),
         row("GET", &in_room("receipts"), None, "receipts", of_room.clone()),
@@ -25,6 +26,10 @@ pub(super) fn rows() -> Vec<Row> {
         ),
         row("GET", "/v1/me/threads?limit=5", None, "threads", json!({"limit": 5})),
         row("GET", "/v1/people?limit=5", None, "people", json!({"limit": 5})),
+        row("GET", "/v1/me/sections", None, "sections", json!({})),
+        row("PUT", "/v1/me/sections", Some(sections.clone()), "set_sections", sections),
+        row("PATCH", "/v1/community", Some(team.clone()), "set_community", team),
+        row("DELETE", "/v1/community/logo", None, "remove_logo", json!({})),
         row("GET", "/v1/first-admin", None, "first_admin", json!({})),
         row("GET", "/v1/default-rooms", None, "default_rooms", json!({})),
         row(

@@ -239,6 +239,10 @@ async fn the_staff_hears_of_a_report_removes_what_it_is_about_and_has_its_file_u
     assert_eq!(moderator.refused("delete_any_room", here.clone()).await, "forbidden");
     let direct = minji.ask("create_room", json!({ "kind": "direct", "with": "jun" })).await["room"].take();
     assert_eq!(root.refused("delete_any_room", json!({ "room": direct })).await, "not_found");
+    // What another member of the staff has taken is not resolved by the deletion.
+    for report in &reports {
+        root.ask("move_report", json!({ "report": report["report"], "state": "taken" })).await;
+    }
     moderator.ask("archive_any_room", here.clone()).await;
     assert_eq!(jun.refused("send", json!({ "room": room, "cid": "c", "text": "more" })).await, "archived");
     for report in [&reports[0], &reports[0], &reports[1]] {

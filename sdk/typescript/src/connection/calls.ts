@@ -46,6 +46,7 @@ const REPEATABLE: ReadonlySet<string> = new Set([
   'server_set_room',
   'server_user',
   'set_commands',
+  'set_sections',
   'unsave_message',
 ]);
 /** Without a key each `server_room` makes another room. */

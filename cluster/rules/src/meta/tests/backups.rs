@@ -1,6 +1,6 @@
 //! What META knows about backups: when the last one was made, and from which cluster this one was restored.
 
-use madang_model::row::Row;
+use madang_model::row::{CommunityValues, Row};
 
 use super::Meta;
 use crate::command::{MetaOp, NewNode};
@@ -67,4 +67,16 @@ fn the_last_backup_and_the_origin_keep_their_bytes() {
     let expected = format!("dc0013{rest}c0c090c0c0c000c091c410{}", "07".repeat(16));
     assert_eq!(hex(&MetaRow { predecessors, ..plain.clone() }), expected);
     assert_eq!(hex(&MetaRow { origin, ..plain }), format!("9f{rest}c0c090c0c410{}", "07".repeat(16)));
+}
+
+#[test]
+fn changes_of_the_community_add_up_and_are_restored() {
+    let mut meta = Meta::formed();
+    let named = CommunityValues { team_name: Some("Yard".to_owned()), ..CommunityValues::default() };
+    let limited = CommunityValues { file_bytes_max: Some(7), ..CommunityValues::default() };
+    for change in [&named, &limited] {
+        meta.run(MetaOp::SetCommunity(Box::new(change.clone()))).unwrap();
+    }
+    meta.unchanged(MetaOp::SetCommunity(Box::new(limited)));
+    assert_eq!(restore(&meta.row(), 20).community, CommunityValues { file_bytes_max: Some(7), ..named });
 }
