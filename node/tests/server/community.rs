@@ -129,6 +129,18 @@ async fn a_setting_that_the_operator_names_wins_even_if_it_is_the_default() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_admin_who_demands_a_second_factor_without_having_one_can_set_one_up() {
+    let node = TestNode::start_with(with_root).await;
+    let mut root = node.newcomer("root").await;
+    root.ask("set_community", json!({ "second_factor": "staff" })).await;
+    let (http, url) = (Http::new(), node.url("/v1/me/second-factor"));
+    let state = json_of(http.get(&url).bearer_auth(&root.token).send().await.unwrap()).await;
+    assert_eq!(json!([state["required"], state["enabled"]]), json!([true, false]));
+    let begin = http.post(&url).bearer_auth(&root.token).json(&json!({ "password": PASSWORD }));
+    assert!(json_of(begin.send().await.unwrap()).await["secret"].is_string());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn no_admin_opens_the_sign_up_of_a_closed_server() {
     let node = TestNode::start_with(with_root).await;
     node.newcomer("root").await;

@@ -44,24 +44,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
             (table == table::id::SWEEP && key == user.key_prefix()) || of_user(user, table, key)
         }
         Op::Effect(effect) => of_effect(effect, table, key),
-        Op::Staff { .. } => {
-            [
-                table::id::STAFF,
-                table::id::REPORT,
-                table::id::REPORT_QUEUE,
-                table::id::AUDIT,
-                table::id::SUSPENSION,
-            ]
-            .contains(&table)
-                || [
-                    table::id::SIGN_UP_LINKS,
-                    table::id::SIGN_UP_USE,
-                    table::id::DEFAULT_ROOMS,
-                    table::id::COMMUNITY,
-                ]
-                .contains(&table)
-                || (table == table::id::SWEEP && key.len() == 17)
-        }
+        Op::Staff { .. } => of_staff(table, key),
         Op::Sweep(SweepOp::Members { room, .. }) => {
             [table::id::ROOM, table::id::MEMBER].contains(&table) && key.starts_with(&room.0)
         }
@@ -97,6 +80,21 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
         Op::NameIdentity { identity, .. } => table == table::id::IDENTITY && key == identity.0,
         Op::Noticed(_) => table == table::id::SHARD && key == NOTICED_KEY,
         Op::Sweep(SweepOp::TimesCorrected) | Op::OutboxDone(_) | Op::Split(_) | Op::Meta(_) => false,
+    }
+}
+
+fn of_staff(table: u8, key: &[u8]) -> bool {
+    match table {
+        table::id::STAFF
+        | table::id::REPORT
+        | table::id::REPORT_QUEUE
+        | table::id::AUDIT
+        | table::id::SUSPENSION
+        | table::id::SIGN_UP_LINKS
+        | table::id::SIGN_UP_USE
+        | table::id::DEFAULT_ROOMS
+        | table::id::COMMUNITY => true,
+        table => table == table::id::SWEEP && key.len() == 17,
     }
 }
 

@@ -270,9 +270,7 @@ async fn the_staff_hears_of_a_report_removes_what_it_is_about_and_has_its_file_u
     assert_eq!(status(&files[0], &jun.token).await, 404);
     let direct = text(&direct);
     assert_eq!(upload(&node, &jun, &direct, "c.txt", "text/plain", b"c").await.status(), 413);
-    for state in ["taken", "dismissed"] {
-        root.ask("move_report", json!({ "report": reports[0]["report"], "state": state })).await;
-    }
+    root.ask("move_report", json!({ "report": reports[0]["report"], "state": "dismissed" })).await;
     ask_until("the file is gone", LIMIT, async || status(&files[0], &root.token).await == 404).await;
     ask_until("it counts no more", LIMIT, async || {
         upload(&node, &jun, &direct, "c.txt", "text/plain", b"c").await.status() == 201

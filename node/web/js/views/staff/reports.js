@@ -47,11 +47,11 @@ function reportRow(app, report, reload) {
       { data: { do: to } },
       toast,
     );
-  const outcome = h('small', { role: 'status' });
   const remove = () =>
     confirmDialog(t('reports.delete'), t('reports.deleteText', { user }), t('reports.delete'), async () => {
       await app.call('delete_reported', { report: id });
-      outcome.textContent = t('reports.deleted');
+      toast(t('reports.deleted'));
+      await reload();
     });
   const last = steps.at(-1);
   return h(
@@ -64,7 +64,6 @@ function reportRow(app, report, reload) {
       h('small', {}, t('reports.by', { by, time: fullTime(at_ms) })),
       note && h('p', {}, note),
       last && h('small', {}, `${t(`reports.${state}`)} · @${last.by}`),
-      outcome,
     ),
     context.length > 0 &&
       h(
