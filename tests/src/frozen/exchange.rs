@@ -112,7 +112,13 @@ pub fn compare(place: &str, old: &Value, new: &Value, found: &mut Vec<String>) {
             }
         }
         (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
-            for (index, (old, new)) in old.iter().zip(new).enumerate() {
+            let (mut old, mut new): (Vec<&Value>, Vec<&Value>) = (old.iter().collect(), new.iter().collect());
+            // Up to format 11 a user's rooms are ordered by their newest event, and since then by their newest message.
+            if place.ends_with("/v1/rooms .body.rooms") || place.ends_with("/v1/rooms.rooms") {
+                old.sort_by_key(|room| room["room"].to_string());
+                new.sort_by_key(|room| room["room"].to_string());
+            }
+            for (index, (old, new)) in old.into_iter().zip(new).enumerate() {
                 compare(&format!("{place}[{index}]"), old, new, found);
             }
         }
