@@ -26,15 +26,15 @@ mod variable;
 mod warnings;
 
 pub use check::check;
-pub use choice::{HookDown, LinkRule, LogFormat, SignUpRule};
+pub use choice::{HookDown, LinkRule, LogFormat, MailSecurity, SignUpRule};
 pub use error::{ConfigError, Origin};
 pub use live::{LiveConfig, LiveSource};
 pub use load::{Flag, Layers, Loaded};
 pub use print::{defaults_toml, loaded_toml};
 pub use secret::SecretText;
 pub use section::{
-    Auth, Config, Drain, Files, Http, Jwt, Limits, Log, Node, Openid, Peer, ProductSettings, PushSettings,
-    Raft, Rooms, Safety, Session, Storage, Traces, Webhooks,
+    Auth, Config, Drain, Files, Http, Jwt, Limits, Log, MailSettings, Node, Openid, Peer, ProductSettings,
+    PushSettings, Raft, Rooms, Safety, Session, Storage, Traces, Webhooks,
 };
 pub use setting::{Applies, Prominence, Section, SettingInfo, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};

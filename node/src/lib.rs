@@ -23,6 +23,7 @@ pub mod http;
 pub mod identity;
 pub mod import;
 pub mod login_rate;
+pub mod mail;
 pub mod nodes;
 pub mod operations;
 mod outgoing_http;

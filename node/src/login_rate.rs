@@ -1,4 +1,4 @@
-//! Limits sign-ups and logins per address, before they cost a password hash, and what links show without an account.
+//! Limits sign-ups and logins per address, before they cost a password hash, and what links show without an account, and mails.
 //!
 //! A [`LoginRate`] wraps another [`Dispatch`], so WebSocket and HTTP share its counts. Memory is bounded:
 //! counts of idle addresses are removed, and while there are still too many, new addresses share one count.
@@ -30,6 +30,8 @@ pub struct LoginRate<D, C: Clock = DefaultClock> {
     logins: Option<AddressCounts<C>>,
     /// As many as logins, in a count of their own: who opens a link must still be able to log in.
     link_cards: Option<AddressCounts<C>>,
+    /// As many as sign-ups, in a count of their own.
+    mails: Option<AddressCounts<C>>,
     loopback_exempt: bool,
 }
 
@@ -48,6 +50,7 @@ impl<D: Dispatch, C: Clock + Clone> LoginRate<D, C> {
             sign_ups: counts(limits.sign_ups_per_minute),
             logins: counts(limits.logins_per_minute),
             link_cards: counts(limits.logins_per_minute),
+            mails: counts(limits.sign_ups_per_minute),
             loopback_exempt: limits.loopback_exempt,
         }
     }
@@ -55,8 +58,11 @@ impl<D: Dispatch, C: Clock + Clone> LoginRate<D, C> {
     fn check(&self, remote: ClientAddress, operation: Operation) -> Result<(), ApiError> {
         let (counts, limit) = match operation {
             Operation::SignUp => (&self.sign_ups, "limits.sign_ups_per_minute"),
-            Operation::Login => (&self.logins, "limits.logins_per_minute"),
-            Operation::LinkCard => (&self.link_cards, "limits.logins_per_minute"),
+            Operation::Login | Operation::ResetPassword => (&self.logins, "limits.logins_per_minute"),
+            Operation::LinkCard | Operation::CheckResetLink | Operation::ConfirmMail => {
+                (&self.link_cards, "limits.logins_per_minute")
+            }
+            Operation::RequestReset | Operation::SetMail => (&self.mails, "limits.sign_ups_per_minute"),
             _ => return Ok(()),
         };
         match counts {

@@ -10,6 +10,7 @@ mod accounts;
 mod dispatch;
 mod errors;
 mod files;
+mod mail;
 mod own_messages;
 mod sending;
 mod server;

@@ -33,7 +33,7 @@ const CRATES: [&str; 20] = [
 const LAYERS: [&str; 4] = ["storage", "cluster", "actors", "node"];
 
 /// A big library, and the only places that may name it.
-const HOMES: [(&str, &[&str]); 11] = [
+const HOMES: [(&str, &[&str]); 12] = [
     ("rocksdb::", &["storage/src", "storage/benches"]),
     ("image::", &["storage/media"]),
     ("tantivy::", &["storage/search"]),
@@ -44,6 +44,7 @@ const HOMES: [(&str, &[&str]); 11] = [
     ("ractor_cluster::", &["cluster/link/src/carrier", "node/src/telemetry/log.rs"]),
     ("actix_web::", &["node/src", "node/tests", "node/benches"]),
     ("actix_web_actors::", &["node/src/edge"]),
+    ("lettre::", &["node/src/mail"]),
     ("goose::", &["loadtest/src", "loadtest/examples", "tests/tests/promises/load_test.rs"]),
     ("turmoil::", &["tests/sim"]),
 ];

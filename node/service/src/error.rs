@@ -102,6 +102,14 @@ pub enum ServiceError {
         /// After how long to try again.
         retry_after_ms: u64,
     },
+    /// The rate limit of mails is reached.
+    #[error(
+        "too many mails to this address or for this user (`mail.per_address_per_hour`): wait {retry_after_ms} ms"
+    )]
+    TooManyMails {
+        /// After how long to try again.
+        retry_after_ms: u64,
+    },
     /// A queue is full. Nothing was done.
     #[error("the node is overloaded; nothing was done")]
     Overloaded,

@@ -34,6 +34,18 @@ pub enum SignUpRule {
     Closed,
 }
 
+/// How the connection to the SMTP server is encrypted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum MailSecurity {
+    /// It must switch to TLS (RFC 3207).
+    Starttls,
+    /// It begins with TLS (RFC 8314).
+    Tls,
+    /// Not at all.
+    None,
+}
+
 /// How log lines look.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]

@@ -3,6 +3,7 @@
 mod files;
 mod identity;
 mod limits;
+mod mail;
 mod notifications;
 mod product;
 mod safety;
@@ -24,6 +25,7 @@ use notifications::Notifications;
 pub use files::Files;
 pub use identity::{Jwt, Openid};
 pub use limits::Limits;
+pub use mail::MailSettings;
 pub use notifications::PushSettings;
 pub use product::ProductSettings;
 pub use safety::Safety;
@@ -72,6 +74,8 @@ pub struct Config {
     pub safety: Safety,
     /// Notifications to devices.
     pub push: PushSettings,
+    /// Mail.
+    pub mail: MailSettings,
     /// Webhooks of rooms.
     pub webhooks: Webhooks,
     /// The product that embeds madang.
@@ -107,6 +111,7 @@ impl Config {
         Notifications::SECTION,
         Safety::SECTION,
         PushSettings::SECTION,
+        MailSettings::SECTION,
         Webhooks::SECTION,
         ProductSettings::SECTION,
         Presence::SECTION,

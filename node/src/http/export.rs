@@ -25,9 +25,10 @@ use crate::operations::Operations;
 
 /// What is asked, how its lines are called, and the list that has them; without one the answer is a line. The first one
 /// refuses bots.
-const PARTS: [(Operation, &str, Option<&str>); 11] = [
+const PARTS: [(Operation, &str, Option<&str>); 12] = [
     (Operation::Sessions, "device", Some("sessions")),
     (Operation::Me, "profile", None),
+    (Operation::Mail, "mail", None),
     (Operation::Privacy, "privacy", None),
     (Operation::NotificationSettings, "notification_settings", None),
     (Operation::Contacts, "contact", Some("contacts")),

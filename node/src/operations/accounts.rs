@@ -44,7 +44,8 @@ pub(super) async fn sign_up_policy(
     });
     let community = operations.service.community();
     let team_name = Some(community.team_name).filter(|name| !name.is_empty());
-    Ok(SignUpPolicyInfo { sign_up, team_name, team_logo: community.team_logo, provider })
+    let mail = operations.mailer.is_on() && operations.service.check_sends_links().is_ok();
+    Ok(SignUpPolicyInfo { sign_up, team_name, team_logo: community.team_logo, provider, mail })
 }
 
 pub(super) async fn login(operations: &Operations, request: Login) -> Result<LoggedIn, ServiceError> {

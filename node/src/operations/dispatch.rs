@@ -12,12 +12,13 @@ use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
 use super::access::{acting_caller, check_access, check_source};
-use super::{accounts, errors, sending, server, tunables, web_previews, webhooks};
+use super::{accounts, errors, mail, sending, server, tunables, web_previews, webhooks};
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
 use crate::content_filter::ContentFilter;
 use crate::dispatch::{ClientCaller, Dispatch};
 use crate::identity::{DeviceTokens, Issuers};
+use crate::mail::Mailer;
 use crate::nodes::Directory;
 use crate::rate_limit::UserRateLimits;
 use crate::telemetry::{OperationTimes, traces};
@@ -44,6 +45,8 @@ pub struct OperationParts {
     pub limits: ClientLimits,
     /// Those who vouch for users that log in elsewhere.
     pub issuers: Issuers,
+    /// Sends mail.
+    pub mailer: Mailer,
     /// How operators run a command for this node, as far as users may know it.
     pub command_line: OperatorCommandLine,
 }
@@ -60,6 +63,7 @@ pub struct Operations {
     pub(super) public_url: Arc<str>,
     pub(super) limits: Arc<ClientLimits>,
     pub(super) issuers: Issuers,
+    pub(super) mailer: Mailer,
     pub(super) command_line: Arc<OperatorCommandLine>,
     times: OperationTimes,
 }
@@ -82,6 +86,7 @@ impl Operations {
             public_url: parts.public_url.into(),
             limits: Arc::new(parts.limits),
             issuers: parts.issuers,
+            mailer: parts.mailer,
             command_line: Arc::new(parts.command_line),
             times: OperationTimes::default(),
         }
@@ -186,6 +191,11 @@ impl Operations {
     /// The nodes that clients are sent to.
     pub fn directory(&self) -> &Directory {
         &self.directory
+    }
+
+    /// Sends mail.
+    pub fn mailer(&self) -> &Mailer {
+        &self.mailer
     }
 
     /// How long operations take.

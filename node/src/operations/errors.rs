@@ -25,7 +25,7 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         | ServiceError::TooManyRooms { .. }
         | ServiceError::LongRoomList { .. }
         | ServiceError::TooManyInvitations { .. } => ErrorKind::TooLarge,
-        ServiceError::RateLimited { .. } => ErrorKind::RateLimited,
+        ServiceError::RateLimited { .. } | ServiceError::TooManyMails { .. } => ErrorKind::RateLimited,
         ServiceError::Overloaded => ErrorKind::Overloaded,
         ServiceError::Unavailable(_) => ErrorKind::Unavailable,
         ServiceError::Timeout => ErrorKind::Timeout,
@@ -40,7 +40,9 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
     };
     let api_error = ApiError::new(kind, message);
     match error {
-        ServiceError::RateLimited { retry_after_ms } => api_error.retry_after_ms(*retry_after_ms),
+        ServiceError::RateLimited { retry_after_ms } | ServiceError::TooManyMails { retry_after_ms } => {
+            api_error.retry_after_ms(*retry_after_ms)
+        }
         ServiceError::Refused(
             Refusal::Muted { retry_after_ms: Some(wait_ms) }
             | Refusal::Banned { retry_after_ms: Some(wait_ms) }

@@ -9,6 +9,7 @@ use tokio_util::sync::CancellationToken;
 use super::drain::{self, ClientDrain};
 use super::{canary, in_place};
 use crate::edge::EdgeHandle;
+use crate::operations::Operations;
 use crate::telemetry::Readiness;
 
 /// The background tasks of a node. Dropping this aborts them.
@@ -32,6 +33,14 @@ impl BackgroundTasks {
     ) {
         let stop = self.stop.clone();
         self.tasks.push(self.supervisor.start(name, move || run(parts.clone(), stop.clone())));
+    }
+
+    /// Starts the task that sends mail, if the settings name an SMTP server.
+    pub(super) fn send_mail(&mut self, operations: &Operations) {
+        if operations.mailer().is_on() {
+            let parts = (operations.mailer().clone(), operations.service().clone());
+            self.start("mail", parts, |(mailer, service), stop| mailer.run(service, stop));
+        }
     }
 
     /// Starts the canary, and the tasks that follow META and report the load.

@@ -11,6 +11,7 @@ use super::secret::SecretForms;
 use super::{bucket, options};
 use crate::config::{Config, ConfigError};
 use crate::identity::Issuers;
+use crate::mail::Mailer;
 use crate::push_services::PushServices;
 
 /// Reads every file that the settings name.
@@ -28,6 +29,7 @@ pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
     note(Passwords::new(options::passwords(config)).map(drop).map_err(|error| format!("auth: {error}")));
     note(PushServices::new(config, || None).map(drop).map_err(|error| error.to_string()));
     note(Issuers::new(config, Arc::new(|| None)).map(drop).map_err(|error| error.to_string()));
+    note(Mailer::new(config).map(drop).map_err(|error| error.to_string()));
     note(data_dir(config));
     for (key, address) in [("http.listen", config.http.listen), ("peer.listen", config.peer.listen)] {
         note(is_here(address).map_err(|error| format!("{key} {address}: {error}")));

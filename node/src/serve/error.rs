@@ -16,6 +16,7 @@ use crate::acme::AcmeError;
 use crate::content_filter::WebhookError;
 use crate::edge::TlsError;
 use crate::identity::IdentitySettingsError;
+use crate::mail::MailSettingsError;
 use crate::push_services::PushError;
 
 /// Why a node cannot start.
@@ -42,6 +43,9 @@ pub enum NodeError {
     /// Users who log in elsewhere.
     #[error(transparent)]
     Identity(#[from] IdentitySettingsError),
+    /// The settings of mail.
+    #[error(transparent)]
+    Mail(#[from] MailSettingsError),
     /// The push services.
     #[error(transparent)]
     Push(#[from] PushError),

@@ -43,6 +43,7 @@ use crate::http::state::HttpState;
 use crate::http::{ClusterAccess, LiveClusterSource, app};
 use crate::identity::Issuers;
 use crate::login_rate::LoginRate;
+use crate::mail::Mailer;
 use crate::nodes::Directory;
 use crate::operations::{OperationParts, Operations};
 use crate::push_services::{PushServices, page_address};
@@ -143,6 +144,7 @@ impl RunningNode {
         };
         let own_webhooks = OwnWebhookSender::new(&config, operations.clone())?;
         beside.start("own webhooks", own_webhooks, OwnWebhookSender::run);
+        beside.send_mail(&operations);
         let metrics = metrics(&push, &operations, measured);
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
         let edge = Arc::new(start_edge(&live, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
@@ -276,6 +278,7 @@ fn metrics(push: &PushServices, operations: &Operations, measured: MeasuredParts
     Arc::new(Metrics::new(|registry| {
         push.metrics().register(registry);
         operations.times().register(registry);
+        operations.mailer().register(registry);
         measured.register(registry, operations.openid().cloned());
     }))
 }
@@ -408,6 +411,7 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         webhook_pace: WebhookPace::new(config.webhooks.messages_per_minute),
         limits: options::client_limits(config),
         issuers,
+        mailer: Mailer::new(config)?,
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
     }))
 }

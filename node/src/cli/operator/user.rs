@@ -2,6 +2,7 @@
 
 mod invitations;
 mod report;
+mod reset_link;
 mod text;
 
 use std::io::IsTerminal;
@@ -58,6 +59,14 @@ pub(in crate::cli) enum UserAction {
     },
     /// Reset a user's password, and log out all their devices. The new password is printed only once.
     Password {
+        #[command(flatten)]
+        user: UserName,
+
+        #[command(flatten)]
+        output: Output,
+    },
+    /// Print a link with which a user chooses a new password. It works once, within 24 hours.
+    ResetLink {
         #[command(flatten)]
         user: UserName,
 
@@ -235,6 +244,7 @@ pub(in crate::cli) fn run(action: UserAction) -> anyhow::Result<CommandEnd> {
             note(&text::new_password_note(&user));
             Ok(ended)
         }
+        UserAction::ResetLink { user, output } => reset_link::make(user.user, output),
         UserAction::Add { user, display_name, output: Output { json, contact } } => {
             let mut contact = contact.open()?;
             let add = async |node| client::add(&node, user.clone(), display_name.clone()).await;

@@ -19,7 +19,8 @@ section! {
         /// slow reader. The results of a client's own commands may fill half of the queue; after that, its next
         /// commands wait.
         outbound_bytes_max: usize = 1024 * 1024, number("bytes", 64 * KIB, GIB), Restart;
-        /// How many sessions (logged-in devices) a user may have. A further login ends the oldest session.
+        /// How many sessions (logged-in devices) a user may have. A further login ends the session that was unused
+        /// longest.
         sessions_per_user_max: usize = 16, number("sessions", 1, 1000), Restart;
         /// How many rooms a user may be in. A bot of the product may be in more, but then cannot connect or read all its
         /// rooms at once, and gets its events by its webhook.
@@ -61,12 +62,12 @@ section! {
         /// How often one user may try to change their password on one node per minute. Each attempt costs as much CPU
         /// time as a login. 0: no limit.
         password_changes_per_minute: u32 = 5, number("changes per minute", 0, 1_000_000), Restart;
-        /// How many accounts may be created from one IP address per minute. For IPv6, a /64 counts as one address. 0:
-        /// no limit.
+        /// How many accounts may be created from one IP address per minute. For IPv6, a /64 counts as one address. The
+        /// same limit applies to requests that send a mail. 0: no limit.
         sign_ups_per_minute: u32 = 10, number("sign-ups per minute", 0, 1_000_000), Restart, Common;
         /// How many logins may be attempted from one IP address per minute. For IPv6, a /64 counts as one address. A
         /// login through an OpenID Connect provider counts as two. The same limit applies to opening invite links
-        /// without an account. 0: no limit.
+        /// without an account, reset links, and links that confirm a mail address. 0: no limit.
         logins_per_minute: u32 = 30, number("logins per minute", 0, 1_000_000), Restart, Common;
         /// For how many IP addresses the node counts sign-ups and logins separately. All further addresses share one
         /// counter.

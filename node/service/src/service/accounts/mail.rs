@@ -82,9 +82,13 @@ impl Service {
         self.change_user(&caller.user, AccountOp::Link(AccountLinkOp::RemoveMail)).await
     }
 
+    /// Refuses while the cluster's upgrade is not finished.
+    pub fn check_sends_links(&self) -> Result<(), ServiceError> {
+        self.check_format(Since::ResetLinks)
+    }
+
     /// The accounts that have confirmed this address. Errors: also if none was found and a shard could not be read.
     pub async fn users_with_mail(&self, address: &str) -> Result<Vec<UserId>, ServiceError> {
-        self.check_format(Since::ResetLinks)?;
         self.read_across_splits(|| self.find_by_mail(address)).await
     }
 

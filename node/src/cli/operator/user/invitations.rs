@@ -83,7 +83,7 @@ pub(super) fn revoke(mut contact: OperatorContact, link: LinkId) -> anyhow::Resu
 }
 
 /// Where clients reach the node that was asked, or else another one.
-fn origin(overview: &Overview) -> Option<String> {
+pub(super) fn origin(overview: &Overview) -> Option<String> {
     let mut nodes: Vec<_> = overview.nodes.iter().filter(|node| !node.http.is_empty()).collect();
     nodes.sort_by_key(|node| node.node != overview.node);
     let http = &nodes.first()?.http;

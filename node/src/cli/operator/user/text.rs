@@ -111,17 +111,30 @@ pub(super) fn invitation_note(report: &InvitationReport) -> String {
     };
     let until =
         report.until_ms.map(|until_ms| format!(" until {} UTC", minute(until_ms))).unwrap_or_default();
-    let address = match &report.address {
+    let address = address_note(report.address.as_deref(), "sign-up");
+    format!("{people} can sign up with it{until}.\n{address}")
+}
+
+/// Who can use a reset link, and how long.
+pub(super) fn reset_link_note(user: &UserId, expires_ms: u64, address: Option<&str>) -> String {
+    let (until, address) = (minute(expires_ms), address_note(address, "reset"));
+    format!("Give it only to {user}: it sets a new password, once, until {until} UTC.\n{address}")
+}
+
+/// What to do if the address of a link is unknown, or of no use to others. `route` follows the `#` in it.
+fn address_note(address: Option<&str>, route: &str) -> String {
+    match address {
         Some(address)
             if ["://127.", "://[::1]", "://localhost"].iter().any(|host| address.contains(host)) =>
         {
-            "This address works only on the node's machine. For others, put the address at which they open the chat before \
-             /#sign-up.\n"
+            format!(
+                "This address works only on the node's machine. For others, put the address at which they open the chat \
+                 before /#{route}.\n"
+            )
         }
-        Some(_) => "",
-        None => "This is its code: add /#sign-up/ and the code to the address of the chat.\n",
-    };
-    format!("{people} can sign up with it{until}.\n{address}")
+        Some(_) => String::new(),
+        None => format!("This is its code: add /#{route}/ and the code to the address of the chat.\n"),
+    }
 }
 
 /// The table of invitations.

@@ -1,0 +1,244 @@
+//! Sends the mails that confirm an address or bring a reset link. The only user of `lettre`.
+//!
+//! A request only puts a job into a bounded queue. The account of an address is looked up afterwards, so the response
+//! tells nothing about it. Absent on purpose: retries and a queue on disk. A mail holds a secret, and its user can ask again.
+
+mod smtp;
+mod text;
+
+use std::num::NonZeroU32;
+use std::sync::Arc;
+
+use futures_util::{StreamExt, stream};
+use governor::Quota;
+use madang_model::id::UserId;
+use madang_protocol::accounts::reset_links::{RequestReset, SetMail};
+use madang_protocol::people::notifications::Language;
+use madang_rules::command::Refusal;
+use madang_service::service::caller::Caller;
+use madang_service::service::{MailedLink, Service, ServiceError};
+use prometheus_client::encoding::EncodeLabelSet;
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::family::Family;
+use prometheus_client::registry::Registry;
+use tokio::sync::{Mutex, mpsc};
+use tokio_util::sync::CancellationToken;
+
+use crate::config::Config;
+use crate::rate_limit::{OverLimit, RateLimit};
+pub use smtp::MailSettingsError;
+use smtp::SmtpServer;
+use text::MailKind;
+
+/// Connections to the SMTP server at a time.
+const SENT_AT_ONCE: usize = 4;
+const OUTCOMES: [&str; 4] = ["sent", "failed", "limited", "overloaded"];
+
+/// The mail of a node. Clones share everything.
+#[derive(Clone)]
+pub struct Mailer(Arc<MailerShared>);
+
+struct MailerShared {
+    /// `None`: this node sends no mail.
+    server: Option<SmtpServer>,
+    queue: mpsc::Sender<MailJob>,
+    /// Here, so that it outlives a panic of the task.
+    jobs: Mutex<mpsc::Receiver<MailJob>>,
+    rates: RateLimit<MailRateKey>,
+    outcomes: Family<MailOutcomeLabel, Counter>,
+}
+
+enum MailJob {
+    Confirm(MailedLink, Language),
+    /// For an address that may be nobody's.
+    Reset(String, Language),
+}
+
+/// What has a count of its own. Confirmations, which any user can cause, do not use up the resets of an address.
+#[derive(Clone, PartialEq, Eq, Hash)]
+enum MailRateKey {
+    ResetsTo(String),
+    ConfirmationsTo(String),
+    ConfirmationsBy(UserId),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct MailOutcomeLabel {
+    outcome: &'static str,
+}
+
+impl Mailer {
+    /// Reads the settings and the files that they name. It connects to nothing yet.
+    ///
+    /// # Errors
+    /// A setting is missing or wrong.
+    pub fn new(config: &Config) -> Result<Self, MailSettingsError> {
+        let server = (!config.mail.host.is_empty()).then(|| SmtpServer::new(config)).transpose()?;
+        let (queue, jobs) = mpsc::channel(config.mail.queue_max.max(1));
+        let rates = RateLimit::new(NonZeroU32::new(config.mail.per_address_per_hour).map(Quota::per_hour));
+        let outcomes = Family::<MailOutcomeLabel, Counter>::default();
+        // All of them exist from the start, so that a first failure is an increase.
+        for outcome in OUTCOMES {
+            drop(outcomes.get_or_create(&MailOutcomeLabel { outcome }));
+        }
+        Ok(Self(Arc::new(MailerShared { server, queue, jobs: Mutex::new(jobs), rates, outcomes })))
+    }
+
+    /// Whether the settings name an SMTP server.
+    pub fn is_on(&self) -> bool {
+        self.0.server.is_some()
+    }
+
+    /// Adds its counters to the node's metrics, as `madang_mails_total`.
+    pub fn register(&self, registry: &mut Registry) {
+        registry.register("mails", "Mails that were asked for, by outcome", self.0.outcomes.clone());
+    }
+
+    /// Queues the search for an address, and the reset links for its accounts.
+    pub(crate) fn request_reset(&self, request: &RequestReset) -> Result<(), ServiceError> {
+        let address = request.address.as_str().to_ascii_lowercase();
+        self.place()?.send(MailJob::Reset(address, request.language.unwrap_or_default()));
+        Ok(())
+    }
+
+    /// Sets the caller's address, and queues the link that confirms it. The address stays as it was if no mail may be sent.
+    pub(crate) async fn set_address(
+        &self,
+        service: &Service,
+        caller: &Caller,
+        request: &SetMail,
+    ) -> Result<(), ServiceError> {
+        let place = self.place()?;
+        smtp::recipient(request.address.as_str()).map_err(|what| ServiceError::BadRequest { what })?;
+        let admit = || {
+            self.admit(&MailRateKey::ConfirmationsBy(caller.user.clone()))?;
+            self.admit(&MailRateKey::ConfirmationsTo(request.address.as_str().to_ascii_lowercase()))
+        };
+        let link = service.set_mail(caller, request, admit).await?;
+        place.send(MailJob::Confirm(link, request.language.unwrap_or_default()));
+        Ok(())
+    }
+
+    /// Works the queue off until `stop` is cancelled.
+    pub async fn run(self, service: Service, stop: CancellationToken) {
+        let mut jobs = self.0.jobs.lock().await;
+        let jobs = stream::poll_fn(|context| jobs.poll_recv(context));
+        let work = jobs.for_each_concurrent(SENT_AT_ONCE, |job| self.carry_out(&service, job));
+        tokio::select! {
+            () = work => {}
+            () = stop.cancelled() => {}
+        }
+    }
+
+    async fn carry_out(&self, service: &Service, job: MailJob) {
+        match job {
+            MailJob::Confirm(link, language) => self.send(MailKind::Confirm, &link, language).await,
+            MailJob::Reset(address, language) => {
+                if let Err(error) = self.send_resets(service, address, language).await {
+                    self.count("failed");
+                    tracing::warn!(%error, "a reset link that was asked for by mail could not be made");
+                }
+            }
+        }
+    }
+
+    async fn send_resets(
+        &self,
+        service: &Service,
+        address: String,
+        language: Language,
+    ) -> Result<(), ServiceError> {
+        let users = service.users_with_mail(&address).await?;
+        // Over the limit no link is made, so the last one that was sent stays valid.
+        if users.is_empty() || self.admit(&MailRateKey::ResetsTo(address)).is_err() {
+            return Ok(());
+        }
+        for user in users {
+            let link = service.reset_link_by_mail(user).await?;
+            self.send(MailKind::Reset, &link, language).await;
+        }
+        Ok(())
+    }
+
+    async fn send(&self, kind: MailKind, link: &MailedLink, language: Language) {
+        let Some(server) = &self.0.server else { return };
+        match server.send(kind, link, language).await {
+            Ok(()) => self.count("sent"),
+            Err(why) => {
+                self.count("failed");
+                // The server's reply may quote the mail.
+                let why = why.replace(&link.code, "…").replace(&link.address, "…");
+                tracing::warn!(user = %link.user, why, "a mail was not sent: check the settings `mail.*`");
+            }
+        }
+    }
+
+    /// A place in the queue.
+    fn place(&self) -> Result<mpsc::Permit<'_, MailJob>, ServiceError> {
+        if !self.is_on() {
+            let why = "this server sends no mail (`mail.host`): an admin can make a reset link";
+            return Err(ServiceError::RefusedBecause { refusal: Refusal::SwitchedOff, why });
+        }
+        self.0.queue.try_reserve().map_err(|_| {
+            self.count("overloaded");
+            ServiceError::Overloaded
+        })
+    }
+
+    fn admit(&self, key: &MailRateKey) -> Result<(), ServiceError> {
+        let Err(OverLimit::Wait(wait)) = self.0.rates.check(key, NonZeroU32::MIN) else { return Ok(()) };
+        self.count("limited");
+        let retry_after_ms = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX).saturating_add(1);
+        Err(ServiceError::TooManyMails { retry_after_ms })
+    }
+
+    fn count(&self, outcome: &'static str) {
+        self.0.outcomes.get_or_create(&MailOutcomeLabel { outcome }).inc();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::config::MailSecurity;
+
+    fn config() -> Config {
+        let mut config = Config::default();
+        config.mail.host = "127.0.0.1".into();
+        config.mail.from = "Our chat <chat@example.org>".into();
+        config.mail.page_url = "https://chat.example.org/".into();
+        config
+    }
+
+    #[test]
+    fn a_full_queue_refuses_and_so_does_a_node_without_mail() {
+        let request: RequestReset = serde_json::from_value(json!({ "address": "a@example.org" })).unwrap();
+        let mut config = config();
+        config.mail.queue_max = 1;
+        let mailer = Mailer::new(&config).unwrap();
+        assert_eq!(mailer.request_reset(&request), Ok(()));
+        assert_eq!(mailer.request_reset(&request), Err(ServiceError::Overloaded));
+        let off = Mailer::new(&Config::default()).unwrap().request_reset(&request).unwrap_err();
+        assert!(off.to_string().contains("mail.host"), "{off}");
+    }
+
+    #[test]
+    fn a_setting_that_is_missing_or_wrong_is_named() {
+        let said = |change: fn(&mut Config)| {
+            let mut config = config();
+            change(&mut config);
+            Mailer::new(&config).err().map(|error| error.to_string()).unwrap_or_default()
+        };
+        assert!(said(|config| config.mail.from.clear()).starts_with("mail.from"));
+        assert!(said(|config| config.mail.page_url.clear()).starts_with("mail.page_url"));
+        assert!(said(|config| config.mail.ca_file = "/nowhere/ca.pem".into()).starts_with("mail.ca_file"));
+        assert!(said(|config| config.mail.user = "chat".into()).starts_with("mail.password"));
+        let in_clear = said(|config| {
+            (config.mail.user, config.mail.password) = ("chat".into(), "5ecret".into());
+            config.mail.security = MailSecurity::None;
+        });
+        assert!(in_clear.starts_with("mail.security"), "{in_clear}");
+    }
+}

@@ -1,0 +1,25 @@
+//! The handlers that send a mail.
+
+use madang_protocol::accounts::Empty;
+use madang_protocol::accounts::reset_links::{MyMail, RequestReset, SetMail};
+use madang_service::service::ServiceError;
+use madang_service::service::caller::Caller;
+
+use super::dispatch::Operations;
+
+pub(super) async fn request_reset(
+    operations: &Operations,
+    request: RequestReset,
+) -> Result<Empty, ServiceError> {
+    operations.service.check_sends_links()?;
+    operations.mailer.request_reset(&request).map(Empty::from)
+}
+
+pub(super) async fn set_mail(
+    operations: &Operations,
+    caller: &Caller,
+    request: SetMail,
+) -> Result<MyMail, ServiceError> {
+    operations.mailer.set_address(&operations.service, caller, &request).await?;
+    Ok(MyMail { address: Some(request.address.as_str().to_owned()), confirmed: false })
+}
