@@ -83,7 +83,7 @@ for_tests() {
   build
   nextest
   install chromium chromium-headless-shell fonts-noto-cjk fonts-noto-color-emoji e2fsprogs iproute2 procps git \
-    strace xz-utils libfaketime curl jq openssl
+    strace xz-utils libfaketime curl jq openssl oathtool
   node_packages tests/generated
   python_packages
 }

@@ -33,6 +33,9 @@ mod presence_tests;
 pub(super) mod room_list;
 pub mod saved;
 mod search_names;
+mod second_factor;
+#[cfg(test)]
+mod second_factor_tests;
 mod sections;
 mod server;
 #[cfg(test)]
@@ -76,7 +79,7 @@ pub(super) fn decide(
         return after_deletion(scope, user, op).map(|()| None);
     }
     let row = known.filter(|row| row.bot_owner().is_none() || !needs_password(op)).ok_or(Refusal::NoUser)?;
-    change(scope, (user, row), op)
+    second_factor::guard(scope, user, op, |scope, op| change(scope, (user, row), op))
 }
 
 /// Applies operations on the notifications of several users, each like a command of its own.
@@ -139,6 +142,8 @@ fn change(
             row.display_name.clone_from(display_name);
             search_names::rename(scope, user, names)?;
         }
+        AccountOp::SecondFactor(op) => second_factor::decide(scope, (user, &mut row), op)?,
+        AccountOp::WithCode { .. } => return Err(Refusal::WrongGroup.into()),
         AccountOp::SetPicture(picture) => picture::set(scope, (user, &mut row), picture.as_ref())?,
         AccountOp::SetRoom { room, quiet, pinned, quiet_for_ms } => {
             let for_ms = *quiet_for_ms;
@@ -198,6 +203,8 @@ fn needs_password(op: &AccountOp) -> bool {
         AccountOp::OpenSession { .. }
             | AccountOp::SetPassword { .. }
             | AccountOp::GivePassword { .. }
+            | AccountOp::SecondFactor(_)
+            | AccountOp::WithCode { .. }
             | AccountOp::RenewPassword { .. }
             | AccountOp::Link(_)
     )

@@ -36,6 +36,7 @@ mod presence;
 mod refusal;
 mod reindex;
 mod room;
+mod second_factor;
 mod server;
 mod staff;
 mod sweep;
@@ -70,6 +71,7 @@ pub use presence::{PresenceOp, StatusChange};
 pub use refusal::{MetaRefusal, Refusal};
 pub use reindex::ReindexOp;
 pub use room::{BotEntry, MarkerMove, NewcomerOp, RoomOp, StaffRoomOp, StandsIn};
+pub use second_factor::{CodeProof, SecondFactorOp};
 pub use server::{RoomSetup, ServerAccountOp, ServerRoomOp};
 pub use staff::{Authority, StaffOp};
 pub use sweep::{AccountSweep, SweepOp};
@@ -249,6 +251,10 @@ pub enum Reply {
     /// The read markers are moved. With the counts if nothing is unread; else only the log tells them. From format 9 on.
     #[serde(rename = "131")]
     Marked(Option<Box<UnreadCounts>>),
+    /// The code of a second factor is wrong or used, so its operation was not applied. This is no refusal, because the
+    /// guess is stored. From format 12 on.
+    #[serde(rename = "180")]
+    WrongCode,
     /// META has admitted the node.
     #[serde(rename = "4")]
     Joined {

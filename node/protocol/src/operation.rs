@@ -192,11 +192,11 @@ macro_rules! for_each_operation {
                 /// Errors: `wrong_code`; `conflict` if this session has not run `begin_second_factor`, or if the account
                 /// has a second factor already.
                 ConfirmSecondFactor "confirm_second_factor" [POST "/v1/me/second-factor/confirm" 200] (ConfirmSecondFactor => RecoveryCodes)
-                    (Session, Never, Passwords, Small, Hidden, Service::confirm_second_factor);
+                    (Session, Never, Commands, Small, Hidden, Service::confirm_second_factor);
                 /// Replaces all recovery codes of the caller with ten new ones.
                 ///
                 /// Errors: `unauthenticated` if the password is wrong; `wrong_code`; `rate_limited` after too many wrong
-                /// codes; `conflict` if the account has no second factor.
+                /// codes; `code_required` if `code` is empty; `conflict` if the account has no second factor.
                 RenewRecoveryCodes "renew_recovery_codes" [POST "/v1/me/second-factor/recovery-codes" 200] (PasswordAndCode => RecoveryCodes)
                     (Session, Never, Passwords, Small, Hidden, Service::renew_recovery_codes);
                 /// Turns the caller's second factor off.
@@ -204,7 +204,7 @@ macro_rules! for_each_operation {
                 /// If the server demands one, the caller must set up a new one next. That is how to change to another app.
                 ///
                 /// Errors: `unauthenticated` if the password is wrong; `wrong_code`; `rate_limited` after too many wrong
-                /// codes; `conflict` if the account has no second factor.
+                /// codes; `code_required` if `code` is empty; `conflict` if the account has no second factor.
                 EndSecondFactor "end_second_factor" [POST "/v1/me/second-factor/end" 200] (PasswordAndCode => Empty)
                     (Session, Never, Passwords, Small, Hidden, Service::end_second_factor);
                 /// Returns a user's profile. That of `_server` has the name of the system user, `product.name`.

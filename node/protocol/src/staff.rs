@@ -327,6 +327,12 @@ pub enum Act {
         #[schema(value_type = String)]
         user: UserId,
     },
+    /// Removed the second factor of a user.
+    SecondFactorRemoved {
+        /// The user.
+        #[schema(value_type = String)]
+        user: UserId,
+    },
     /// Ended a session of a user.
     SessionEnded {
         /// The user.

@@ -1,13 +1,15 @@
 //! Authentication: passwords ([`Passwords`]), session tokens ([`SessionToken`]), and signed addresses of files
 //! ([`FileAddress`]) and of pictures on other sites ([`WebPictureAddress`]), and tickets for event streams
-//! ([`SignedTicket`]).
+//! ([`SignedTicket`]), and the codes of a second factor.
 //!
 //! Only the service uses it. Absent on purpose: the storage of accounts and sessions, whose rows belong to
 //! the cluster. Plain passwords are kept no longer than one call.
 
 mod account_link;
 mod file_address;
+pub(crate) mod one_time_code;
 mod password;
+mod random_password;
 mod stream_ticket;
 mod token;
 mod web_picture_address;
@@ -15,6 +17,7 @@ mod web_picture_address;
 pub use account_link::AccountLinkCode;
 pub use file_address::FileAddress;
 pub use password::{Checked, PasswordError, PasswordForm, PasswordOptions, Passwords};
+pub(crate) use random_password::random_password;
 pub use stream_ticket::{STREAM_TICKET_MS, SignedTicket};
 pub use token::{SessionToken, TokenError};
 pub use web_picture_address::WebPictureAddress;

@@ -41,6 +41,12 @@ pub enum ServiceError {
         /// The cause, and what to do.
         why: &'static str,
     },
+    /// The code of a second factor is wrong or used.
+    #[error("the code is wrong, or was used before: enter the next one that the app shows")]
+    WrongCode,
+    /// The server demands a second factor of the caller, who has none.
+    #[error("this server demands a second factor: set one up with `begin_second_factor`, over HTTP")]
+    SecondFactorRequired,
     /// The token of a bot may not do this.
     #[error("this token lacks the scope `{}`: the bot's owner can make one that has it", .0.name())]
     LacksScope(BotScope),

@@ -60,6 +60,7 @@ use crate::webhooks::WebhookDelivery;
 use accounts::deletion::AccountRemoval;
 use accounts::identities::KnownIdentities;
 use accounts::last_seen::LastSeenWriter;
+use accounts::second_factor::MetDemands;
 use files::reported::ReportedFileReview;
 use files::uploads::FileTurns;
 use readers::ShardReaders;
@@ -172,6 +173,7 @@ struct ServiceShared {
     options: ServiceOptions,
     seen: LastSeenWriter,
     identities: KnownIdentities,
+    met_demands: MetDemands,
     /// Set once the system user has the name that this node's settings give it.
     system_named: OnceCell<()>,
     _reindexing: Reindexing,
@@ -221,6 +223,7 @@ impl Service {
             options,
             seen,
             identities: KnownIdentities::default(),
+            met_demands: MetDemands::default(),
             system_named: OnceCell::new(),
             room_orders,
             list_counts: ListCounts::default(),
@@ -312,7 +315,9 @@ impl Service {
     async fn change_user(&self, user: &UserId, op: AccountOp) -> Result<(), ServiceError> {
         let shard = self.0.cluster.slots().of_user(user);
         let ends_sessions = accounts::session_check::ends_sessions(&op);
-        self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await??;
+        if self.0.cluster.propose(shard, Op::User { user: user.clone(), op }).await?? == Reply::WrongCode {
+            return Err(ServiceError::WrongCode);
+        }
         if ends_sessions {
             self.0.session_ends.tell_all_nodes(user).await;
         }

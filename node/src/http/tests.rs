@@ -5,6 +5,7 @@ mod operators;
 mod people;
 mod products;
 mod routes;
+mod second_factor;
 
 use std::sync::{Arc, Mutex};
 
@@ -264,6 +265,7 @@ async fn every_route_makes_the_request_that_the_command_makes() {
     ];
     rows.extend(moderation::rows());
     rows.extend(people::rows());
+    rows.extend(second_factor::rows());
     rows.extend(messages::rows());
     rows.extend(messages::of_polls());
     rows.extend(products::rows());

@@ -11,7 +11,7 @@ use madang_protocol::{ApiError, ErrorKind, Operation, Request, Response};
 use madang_service::service::caller::Caller;
 use madang_service::service::{Service, ServiceError};
 
-use super::access::{acting_caller, check_access, check_source};
+use super::access::{acting_caller, check_access, check_source, works_without_factor};
 use super::{accounts, errors, mail, sending, server, tunables, web_previews, webhooks};
 use crate::client::RequestSource;
 use crate::command_line::OperatorCommandLine;
@@ -116,17 +116,26 @@ impl Operations {
         }
     }
 
-    /// Calls the handler, on a closed server after its checks. Sends need none of them, and must be queued at once.
+    /// Calls the handler, after the checks of a closed server and of a demand for a second factor. Sends must be queued at
+    /// once: they need none of the former, and the latter was made with their token.
     fn begin(&self, caller: Caller, request: Request) -> ResponseFuture {
         let operation = request.operation();
-        if self.service.options().closed.is_none() || operation.access() == Access::Ordered {
+        let is_closed = self.service.options().closed.is_some();
+        let meets_demand =
+            || works_without_factor(operation) || self.service.is_known_to_meet_demand(&caller);
+        if operation.access() == Access::Ordered || (!is_closed && meets_demand()) {
             return self.begin_allowed(caller, request);
         }
         let operations = self.clone();
         async move {
             let service = &operations.service;
-            let checked = service.read_across_splits(|| service.check_closed(&caller, &request)).await;
-            checked.map_err(|error| errors::api_error(operation, &error))?;
+            if !works_without_factor(operation) {
+                operations.check_demand(&caller).await?;
+            }
+            if is_closed {
+                let checked = service.read_across_splits(|| service.check_closed(&caller, &request)).await;
+                checked.map_err(|error| errors::api_error(operation, &error))?;
+            }
             operations.begin_allowed(caller, request).await
         }
         .boxed()
@@ -152,8 +161,13 @@ impl Operations {
 
     /// The caller of a request that changes something. Errors: also if this node cannot tell whether the session has ended.
     pub async fn authenticate_command(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
+        let caller = self.identify_for_command(token, needed).await?;
+        self.check_demand(&caller).await.map(|()| caller)
+    }
+
+    async fn identify_for_command(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
         let began = Instant::now();
-        let caller = self.authenticate_for(token, needed).await?;
+        let caller = self.identify(token, needed).await?;
         let checked = self.service.check_before_command(&caller, began).await;
         checked.map(|()| caller).map_err(|error| errors::api_error(Operation::Connect, &error))
     }
@@ -175,8 +189,24 @@ impl Operations {
         errors::api_error(operation, &ServiceError::session_unconfirmed())
     }
 
-    /// The caller of a request that reads. Errors: a bot's token lacks a scope for it.
+    /// The caller of a request that reads. Errors: a bot's token lacks a scope for it, or an account the second
+    /// factor that the server demands.
     pub async fn authenticate_for(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
+        let caller = self.identify(token, needed).await?;
+        self.check_demand(&caller).await.map(|()| caller)
+    }
+
+    async fn check_demand(&self, caller: &Caller) -> Result<(), ApiError> {
+        if self.service.is_known_to_meet_demand(caller) {
+            return Ok(());
+        }
+        // Boxed, so that this rare path does not enlarge the future of every request.
+        let checked = Box::pin(self.service.check_demand(caller)).await;
+        checked.map_err(|error| errors::api_error(Operation::Connect, &error))
+    }
+
+    /// Whose token it is, whether or not the account meets a demand for a second factor.
+    async fn identify(&self, token: &str, needed: &[BotAccess]) -> Result<Caller, ApiError> {
         let caller = match &self.issuers.tokens {
             Some(tokens) if DeviceTokens::takes(token) => {
                 let checked = tokens.check(token, self.service.now_ms()).await;
@@ -310,9 +340,12 @@ impl Dispatch for Operations {
         async move {
             let (operation, began) = (request.operation(), Instant::now());
             let caller = match operation.only_reads() {
-                true => operations.authenticate_for(token.expose(), Self::ANY_TOKEN).await?,
-                false => operations.authenticate_command(token.expose(), Self::ANY_TOKEN).await?,
+                true => operations.identify(token.expose(), Self::ANY_TOKEN).await?,
+                false => operations.identify_for_command(token.expose(), Self::ANY_TOKEN).await?,
             };
+            if !works_without_factor(operation) {
+                operations.check_demand(&caller).await?;
+            }
             let acting =
                 operations.acting((&caller, &client), operation.bots(), operation.key_rule()).await?;
             let response = operations.run(acting, request).await?;

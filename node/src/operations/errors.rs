@@ -19,6 +19,8 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
         ServiceError::SignUpClosed(_) => ErrorKind::SignUpClosed,
         ServiceError::Refused(refusal) | ServiceError::RefusedBecause { refusal, .. } => refused(refusal),
         ServiceError::LacksScope(_) | ServiceError::KeyLacksScope(_) => ErrorKind::Forbidden,
+        ServiceError::WrongCode => ErrorKind::WrongCode,
+        ServiceError::SecondFactorRequired => ErrorKind::SecondFactorRequired,
         ServiceError::ContentRefused(_) => ErrorKind::ContentRefused,
         ServiceError::NoUser(_) | ServiceError::NoRoom(_) | ServiceError::NoSession(_) => ErrorKind::NotFound,
         ServiceError::TooLarge { .. }
@@ -47,6 +49,7 @@ pub(super) fn api_error(operation: Operation, error: &ServiceError) -> ApiError 
             Refusal::Muted { retry_after_ms: Some(wait_ms) }
             | Refusal::Banned { retry_after_ms: Some(wait_ms) }
             | Refusal::Suspended { retry_after_ms: Some(wait_ms), .. }
+            | Refusal::TooManyCodes { retry_after_ms: wait_ms }
             | Refusal::SlowMode { retry_after_ms: wait_ms },
         ) => api_error.retry_after_ms(*wait_ms),
         ServiceError::Overloaded | ServiceError::Unavailable(_) | ServiceError::Timeout => {
@@ -119,6 +122,9 @@ fn refused(refusal: &Refusal) -> ErrorKind {
         | Refusal::RoomFull { .. }
         | Refusal::RoomExists
         | Refusal::PasswordChanged => ErrorKind::Conflict,
+        Refusal::CodeRequired => ErrorKind::CodeRequired,
+        Refusal::TooManyCodes { .. } => ErrorKind::RateLimited,
+        Refusal::HasSecondFactor | Refusal::NoSecondFactor => ErrorKind::Conflict,
         Refusal::TokenOutdated => ErrorKind::Unauthenticated,
         Refusal::Private | Refusal::NotStaff => ErrorKind::Forbidden,
         Refusal::OfStaff => ErrorKind::Conflict,

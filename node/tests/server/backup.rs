@@ -18,7 +18,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::checked_http;
-use crate::node::{LIMIT, TestNode};
+use crate::node::{LIMIT, PASSWORD, TestNode};
+use crate::second_factor::{Authenticator, log_in};
 
 const SECRET: &str = "4f0c1d7be2a9483c9d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f708192a3b4";
 
@@ -107,6 +108,22 @@ async fn the_community_its_logo_and_sections_are_restored() {
     assert_eq!(crate::community::policy(&node).await, before);
     assert_eq!(crate::pictures::get(&node, before["team_logo"].as_str().unwrap()).await.status(), 200);
     assert_eq!(node.again("root").await.ask("sections", json!({})).await, sections);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_second_factor_holds_after_a_restore() {
+    if !Authenticator::is_installed() {
+        return;
+    }
+    let (node, folder) = start().await;
+    let app = Authenticator::set_up(&node, &node.again("minji").await.token).await;
+    assert_eq!(log_in(&node, PASSWORD, Some(&app.recovery[0])).await, "in");
+    back_up(&node, &folder, 1).unwrap();
+    let child = restored(&folder).await;
+    assert_eq!(log_in(&child, PASSWORD, None).await, "code_required");
+    assert_eq!(log_in(&child, PASSWORD, Some(&app.recovery[0])).await, "wrong_code");
+    assert_eq!(log_in(&child, PASSWORD, Some(&app.recovery[1])).await, "in");
+    assert_eq!(log_in(&child, PASSWORD, Some(&app.current_code())).await, "in");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -61,6 +61,7 @@ mod rooms;
 mod safety;
 mod saved;
 mod search;
+mod second_factor;
 mod sections;
 mod sending;
 mod server_as_member;

@@ -23,6 +23,7 @@ const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile r
     unread invitations decline contacts request_contact accept_contact decline_contact remove_contact blocks unblock \
     find_users people default_rooms first_admin privacy set_privacy focus unsubscribe notification_settings set_notification_settings notification_shown \
     poll_votes end_poll \
+    second_factor begin_second_factor confirm_second_factor renew_recovery_codes end_second_factor remove_second_factor \
     inbox read_inbox report reports move_report delete_reported staff restore readmit suspensions sign_up_invitations \
     revoke_sign_up_invitation audit accounts account all_rooms inspect_room archive_any_room unarchive_any_room tunables \
     tune bots delete_bot bot_tokens revoke_bot_token webhooks delete_webhook listeners presence set_presence typing \

@@ -12,7 +12,7 @@ use crate::node::{LIMIT, PASSWORD, TestNode};
 pub(crate) struct StompClient(WebSocketStream<MaybeTlsStream<TcpStream>>);
 
 impl StompClient {
-    async fn open(node: &TestNode) -> Self {
+    pub(crate) async fn open(node: &TestNode) -> Self {
         let address = node.url("/v1/stomp").replace("http", "ws");
         Self(connect_async(address).await.unwrap().0)
     }

@@ -105,7 +105,10 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     return this.#enterAs('users', fields, () => false);
   }
 
-  /** Logs in and connects. Tries all addresses for as long as a call may take. */
+  /**
+   * Logs in and connects. Tries all addresses for as long as a call may take. If it rejects with `code_required`, call it
+   * again with `code`.
+   */
   logIn(fields: Operations['login']['request']): Promise<Session> {
     return this.#enterAs('login', fields, ({ temporary }) => temporary);
   }

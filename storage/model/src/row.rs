@@ -43,6 +43,7 @@ mod room;
 mod room_activity;
 mod room_settings;
 mod saved;
+mod second_factor;
 mod sections;
 mod serialize;
 mod server;
@@ -98,6 +99,7 @@ pub use room::{MemberRow, MemberState, Role, RoomKind, RoomRow, SentRow};
 pub use room_activity::RoomActivity;
 pub use room_settings::{Feature, Features, Right, Rights, RoomChange, RoomLife, Until};
 pub use saved::{SavedEntry, SavedRow};
+pub use second_factor::{AuthenticatorKey, RecoveryHash, SecondFactorRow};
 pub use sections::{SectionEntry, SectionsRow, sections_bytes};
 pub use server::{CustomData, ServerAct, ServerRoomRow, UserPermit};
 pub use staff::{

@@ -92,6 +92,8 @@ features! {
         LongRoomLists,
         /// Server keys run the operations of members, and find their rooms by custom data.
         KeysAsMembers,
+        /// An account can have a second factor.
+        SecondFactors,
         /// Permits of single users, and bots that belong to the product.
         ClosedServers,
         /// Reset links and mail addresses. A login ends the session that was unused longest, and is told to the user.

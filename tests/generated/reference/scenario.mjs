@@ -2,13 +2,15 @@
 // operation's example; `call` only prepares something. A new operation needs one `show`. A response must be the same in
 // each run, so where the node works in the background, a last argument says which response to wait for.
 
+import { execFileSync } from 'node:child_process';
+
 const PASSWORD = 'correct horse';
 const HOUR_MS = 3_600_000;
 
 /** Runs all parts in order. Each part adds to `story` the users and rooms that later parts need. */
 export async function runScenario(recorder, node, site) {
   const story = { ...recorder, node, site };
-  const parts = [accounts, rooms, messages, reading, people, notifications, moderation, bots, products, staff, endings];
+  const parts = [accounts, rooms, messages, reading, people, notifications, moderation, bots, products, staff, secondFactor, endings];
   for (const part of parts) await part(story);
 }
 
@@ -245,6 +247,18 @@ async function staff({ call, show, node, minji, jun, ara, hiking: room }) {
   await show(minji, 'set_default_room', { room, on: true });
   await show(jun, 'default_rooms');
   await show(minji, 'delete_any_room', { room });
+}
+
+async function secondFactor({ call, show, minji }) {
+  const password = PASSWORD;
+  const sora = await call(null, 'sign_up', { user: 'sora', password });
+  const { secret } = await show(sora, 'begin_second_factor', { password });
+  const code = execFileSync('oathtool', ['--totp', '--base32', secret], { encoding: 'utf8' }).trim();
+  const first = await show(sora, 'confirm_second_factor', { code });
+  await show(sora, 'second_factor');
+  const renewed = await show(sora, 'renew_recovery_codes', { password, code: first.recovery_codes[0] });
+  await show(sora, 'end_second_factor', { password, code: renewed.recovery_codes[0] });
+  await show(minji, 'remove_second_factor', { user: 'sora' });
 }
 
 async function endings({ show, minji, jun }) {

@@ -37,6 +37,7 @@ pub(super) fn delete(
     end(scope, user, &std::mem::take(&mut row.sessions), SessionEnd::Revoked)?;
     search_names::forget(scope, user)?;
     super::saved::forget(scope, user)?;
+    super::second_factor::forget(scope, user)?;
     super::sections::forget(scope, user)?;
     super::displaced::forget(scope, user)?;
     super::links::remove_mail(scope, user)?;

@@ -5,6 +5,7 @@ use madang_model::row::{PictureRow, SectionEntry, Switch, Until};
 use serde::{Deserialize, Serialize};
 
 use super::contacts::ContactOp;
+use super::second_factor::{CodeProof, SecondFactorOp};
 use super::{AccountLinkOp, BotOp, NotificationOp, PresenceOp, ServerAccountOp};
 
 /// An operation on an account.
@@ -37,6 +38,17 @@ pub enum AccountOp {
         /// is refused. `None` right after sign-up.
         #[serde(default)]
         checked: Option<String>,
+    },
+    /// An operation on the second factor. From format 12 on.
+    #[serde(rename = "180")]
+    SecondFactor(SecondFactorOp),
+    /// An operation that an account with a second factor accepts only with a code. From format 12 on.
+    #[serde(rename = "181")]
+    WithCode {
+        /// The code.
+        proof: CodeProof,
+        /// The operation.
+        op: Box<AccountOp>,
     },
     /// Log a device out.
     #[serde(rename = "3")]

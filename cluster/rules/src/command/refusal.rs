@@ -108,6 +108,27 @@ pub enum Refusal {
     #[serde(rename = "23")]
     #[error("the root of a thread must be a message that is in no thread itself")]
     NoThread,
+    /// The account has a second factor, and the command has no code. From format 12 on, like the next three.
+    #[serde(rename = "180")]
+    #[error("this account has a second factor: add `code`, from the authenticator app or a recovery code")]
+    CodeRequired,
+    /// Too many wrong codes in a row.
+    #[serde(rename = "181")]
+    #[error("too many wrong codes were tried for this account: wait {retry_after_ms} ms")]
+    TooManyCodes {
+        /// How long until the next code is looked at.
+        retry_after_ms: u64,
+    },
+    /// The account has a second factor already.
+    #[serde(rename = "182")]
+    #[error("this account has a second factor already: `end_second_factor` turns it off")]
+    HasSecondFactor,
+    /// The account has no second factor, or not the one that is to be confirmed.
+    #[serde(rename = "183")]
+    #[error(
+        "there is no such second factor: set one up with `begin_second_factor`, and confirm it in the same session"
+    )]
+    NoSecondFactor,
     /// An edit cannot change the type of a message's content.
     #[serde(rename = "24")]
     #[error("an edit needs `text` for a text message, and `data` for an opaque one")]

@@ -106,6 +106,8 @@ kinds! {
     "close a session": Op::User { op: AccountOp::CloseSession(_), .. },
     "end a session of another": Op::User { op: AccountOp::EndSession { .. }, .. },
     "give a password": Op::User { op: AccountOp::GivePassword { .. }, .. },
+    "change the second factor": Op::User { op: AccountOp::SecondFactor(_), .. },
+    "give a code": Op::User { op: AccountOp::WithCode { .. }, .. },
     "log in by last use": Op::User { op: AccountOp::LogIn { .. }, .. },
     "change a reset link or a mail address": Op::User { op: AccountOp::Link(_), .. },
     "see a session": Op::User { op: AccountOp::SessionSeen(_), .. },

@@ -32,6 +32,7 @@ fn is_its_own(op: &Op, table: u8, key: &[u8]) -> bool {
             user,
             op:
                 AccountOp::Delete { .. }
+                | AccountOp::SecondFactor(_)
                 | AccountOp::EndSession { .. }
                 | AccountOp::GivePassword { .. }
                 | AccountOp::Link(_)
@@ -124,6 +125,7 @@ fn of_user(user: &UserId, table: u8, key: &[u8]) -> bool {
         | table::id::USER
         | table::id::PICTURE
         | table::id::SAVED
+        | table::id::SECOND_FACTOR
         | table::id::SECTIONS
         | table::id::DISPLACED_SESSIONS
         | table::id::RESET_LINK

@@ -1,13 +1,15 @@
 //! Arbitrary commands on accounts.
 
 use madang_model::id::{FileId, IdentityId, LinkId, SessionId};
-use madang_model::row::{FileHash, PictureRow, ResetLinkMaker, SectionEntry, Status, StoredFile, Visibility};
+use madang_model::row::{
+    AuthenticatorKey, FileHash, PictureRow, RecoveryHash, ResetLinkMaker, SectionEntry, Status, StoredFile, Visibility,
+};
 use proptest::prelude::*;
 
 use super::commands::{room, switch, user};
 use super::moderation::for_ms;
 use super::{bots, notifications, people};
-use crate::command::{AccountLinkOp, AccountOp, Op, PresenceOp, StatusChange};
+use crate::command::{AccountLinkOp, AccountOp, CodeProof, Op, PresenceOp, SecondFactorOp, StatusChange};
 
 pub(super) fn session() -> impl Strategy<Value = SessionId> {
     (0..6_u8).prop_map(|n| SessionId([n; 16]))
@@ -82,6 +84,24 @@ fn open_for_identity() -> impl Strategy<Value = AccountOp> {
     )
 }
 
+/// Operations on the second factor, and those that need it, with a code or without.
+fn second_factor() -> BoxedStrategy<AccountOp> {
+    let (key, recovery) = (AuthenticatorKey([1; 20]), RecoveryHash([1; 32]));
+    let own = prop_oneof![
+        3 => (session(), hash())
+            .prop_map(move |(session, checked)| SecondFactorOp::Begin { id: 1, key, session, checked }),
+        3 => Just(SecondFactorOp::Confirm { id: 1, step: 1, recovery: vec![recovery] }),
+        1 => Just(SecondFactorOp::RenewRecovery(vec![recovery])),
+        1 => Just(SecondFactorOp::End),
+        1 => user().prop_map(|by| SecondFactorOp::Remove { by }),
+    ];
+    let guarded = prop_oneof![log_in(), link().prop_map(AccountOp::Link), Just(AccountOp::SecondFactor(SecondFactorOp::End))];
+    let app = (0..4_u64).prop_map(|step| CodeProof::App { id: 1, step });
+    let proof = prop_oneof![app, Just(CodeProof::Recovery(recovery)), Just(CodeProof::Wrong)];
+    let with_code = (proof, guarded).prop_map(|(proof, op)| AccountOp::WithCode { proof, op: Box::new(op) });
+    prop_oneof![2 => own.prop_map(AccountOp::SecondFactor), 1 => with_code].boxed()
+}
+
 fn log_in() -> impl Strategy<Value = AccountOp> {
     (session(), 1..4_u16, prop::collection::vec(session(), 0..3)).prop_map(
         |(session, sessions_max, in_use)| {
@@ -146,6 +166,7 @@ pub(super) fn op() -> impl Strategy<Value = AccountOp> {
         3 => open_for_identity().boxed(),
         1 => user().prop_map(|by| AccountOp::Readmit { by }).boxed(),
         3 => open,
+        3 => second_factor(),
         2 => log_in().boxed(),
         4 => link().prop_map(AccountOp::Link).boxed(),
         1 => session().prop_map(AccountOp::CloseSession),

@@ -110,6 +110,12 @@ fn responses_between_nodes() {
 }
 
 #[test]
+fn the_query_for_a_second_factor() {
+    check(&Query::SecondFactor(UserId::parse("minji").unwrap()), "81a3313830a56d696e6a69");
+    check(&QueryResponse::SecondFactor(None), "81a3313830c0");
+}
+
+#[test]
 fn queries_about_saved_messages_and_pictures_of_rooms() {
     let (room, id) = (RoomId([1; 16]), format!("c410{}", "01".repeat(16)));
     check(&Query::Sections(UserId::parse("minji").unwrap()), "81a3323330a56d696e6a69");

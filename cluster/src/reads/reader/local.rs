@@ -11,7 +11,7 @@ use madang_model::id::{IdentityId, RoomId, SessionId, ShardId, UserId};
 use madang_model::row::table::{Table, TableKey};
 use madang_model::row::{
     AccountIdentityRow, DirectBlocksRow, Effect, EventRow, IdentityRow, MemberRow, OutboxRow, PresenceRow,
-    RoomActivity, RoomRow, Row, SessionRow, UserRoomRow, UserRow, table,
+    RoomActivity, RoomRow, Row, SecondFactorRow, SessionRow, UserRoomRow, UserRow, table,
 };
 use madang_rules::command_scope::{COUNTERS_KEY, ShardCounters};
 use madang_rules::event::RoomEvent;
@@ -176,6 +176,11 @@ impl LocalReader {
     /// Which user an identity is.
     pub(crate) fn identity(&self, identity: &IdentityId) -> Result<Option<IdentityRow>, ClusterError> {
         self.load(table::IDENTITY, identity)
+    }
+
+    /// The second factor of an account.
+    pub(crate) fn second_factor(&self, user: &UserId) -> Result<Option<SecondFactorRow>, ClusterError> {
+        self.load(table::SECOND_FACTOR, user)
     }
 
     /// To which identity an account belongs.

@@ -7,7 +7,7 @@ use madang_model::StorageError;
 use madang_model::id::{Emoji, IdentityId, RoomId, SessionId, UserId};
 use madang_model::row::{
     AccountIdentityRow, DirectBlocksRow, IdentityRow, MemberRow, MentionRow, PinsRow, PresenceRow, RoomRow,
-    SavedRow, SectionsRow, SessionRow, UserRoomRow, UserRow, VersionRow,
+    SavedRow, SecondFactorRow, SectionsRow, SessionRow, UserRoomRow, UserRow, VersionRow,
 };
 use madang_rules::event::RoomEvent;
 
@@ -145,6 +145,12 @@ reads! {
         wire: "9" Session(user: UserId, session: SessionId) => "9" Session,
         scope: of_user(user), many_rows: false,
         read: |local| local.session(user, session);
+
+    /// The second factor of an account, also one that is not confirmed yet. Only from format 12 on.
+    pub fn second_factor(user: &UserId) -> Option<SecondFactorRow>,
+        wire: "180" SecondFactor(user: UserId) => "180" SecondFactor,
+        scope: of_user(user), many_rows: false,
+        read: |local| local.second_factor(user);
 
     /// The user name of an identity. Only in its own shard, and only from format 4 on.
     pub fn identity(identity: &IdentityId) -> Option<IdentityRow>,

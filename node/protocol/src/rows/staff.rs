@@ -93,6 +93,7 @@ impl From<AuditAction> for Act {
             AuditAction::SessionEnded { user } => Self::SessionEnded { user },
             AuditAction::PasswordRenewed { user } => Self::PasswordRenewed { user },
             AuditAction::ResetLinkMade { user } => Self::ResetLinkMade { user },
+            AuditAction::SecondFactorRemoved { user } => Self::SecondFactorRemoved { user },
             AuditAction::Readmitted { user } => Self::Readmitted { user },
             AuditAction::AccountDeleted { user } => Self::AccountDeleted { user },
             AuditAction::CommunitySet { field, value } => Self::CommunitySet { field, value },

@@ -11,6 +11,7 @@ pub(crate) mod logins;
 pub(crate) mod mail;
 pub(crate) mod picture;
 pub(crate) mod readmission;
+pub(crate) mod second_factor;
 pub(crate) mod reset_links;
 pub(crate) mod session_check;
 pub(crate) mod sessions;

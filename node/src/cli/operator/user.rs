@@ -153,6 +153,14 @@ pub(in crate::cli) enum UserAction {
         #[command(flatten)]
         contact: ContactFlags,
     },
+    /// Remove the second factor of a user who has lost the authenticator app and the recovery codes.
+    RemoveSecondFactor {
+        #[command(flatten)]
+        user: UserName,
+
+        #[command(flatten)]
+        contact: ContactFlags,
+    },
     /// Make a user an admin or a moderator, or remove them from the staff.
     Admin {
         #[command(flatten)]
@@ -278,6 +286,7 @@ pub(in crate::cli) fn run(action: UserAction) -> anyhow::Result<CommandEnd> {
         }
         UserAction::Delete { user: UserName { user }, yes, contact } => delete(&user, yes, contact.open()?),
         UserAction::Readmit { user: UserName { user }, contact } => readmit(&user, contact.open()?),
+        UserAction::RemoveSecondFactor { user, contact } => remove_second_factor(&user.user, contact.open()?),
         UserAction::Admin { user: UserName { user }, role, contact } => {
             let given = match role {
                 GivenRole::Admin => Some(StaffRole::Admin),
@@ -312,6 +321,12 @@ fn delete(user: &UserId, yes: bool, mut contact: OperatorContact) -> anyhow::Res
 fn readmit(user: &UserId, mut contact: OperatorContact) -> anyhow::Result<CommandEnd> {
     wait(async { Ok(contact.account(async |node| client::readmit(&node, user.clone()).await).await?) })?;
     said(&format!("the person who had {user} gets a new, empty account at the next login\n"))
+}
+
+fn remove_second_factor(user: &UserId, mut contact: OperatorContact) -> anyhow::Result<CommandEnd> {
+    let remove = async |node| client::remove_second_factor(&node, user.clone()).await;
+    wait(async { Ok(contact.account(remove).await?) })?;
+    said(&format!("{user} has no second factor, and logs in with the password alone\n"))
 }
 
 fn list(

@@ -5,7 +5,7 @@ use madang_protocol::operation::{Access, BotAccess, KeyRule};
 use madang_protocol::{ErrorKind, Operation};
 
 /// The errors that every operation can return. A row lists one only to say when it occurs.
-pub(super) const COMMON_ERRORS: [ErrorKind; 10] = [
+pub(super) const COMMON_ERRORS: [ErrorKind; 11] = [
     ErrorKind::BadRequest,
     ErrorKind::Unauthenticated,
     ErrorKind::Forbidden,
@@ -16,6 +16,7 @@ pub(super) const COMMON_ERRORS: [ErrorKind; 10] = [
     ErrorKind::Timeout,
     ErrorKind::Internal,
     ErrorKind::Suspended,
+    ErrorKind::SecondFactorRequired,
 ];
 
 pub(super) struct RowComment {

@@ -40,6 +40,7 @@ fn rows_of_the_desk_keep_their_bytes() {
     check(audit(AuditAction::Restored { user: user() }), &format!("92{by}81a13591{by}"));
     check(audit(AuditAction::SessionEnded { user: user() }), &format!("92{by}81a2393391{by}"));
     check(audit(AuditAction::PasswordRenewed { user: user() }), &format!("92{by}81a2393491{by}"));
+    check(audit(AuditAction::SecondFactorRemoved { user: user() }), &format!("92{by}81a331383091{by}"));
     check(audit(AuditAction::Readmitted { user: user() }), &format!("92{by}81a2393591{by}"));
     let row = SuspensionRow { by: user(), at_ms: 1, until, reason: reason.clone() };
     check(row, &format!("94{by}0107a172"));

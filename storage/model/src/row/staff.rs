@@ -186,6 +186,7 @@ impl AuditRow {
             | AuditAction::Suspended { user, .. }
             | AuditAction::Restored { user }
             | AuditAction::AccountDeleted { user }
+            | AuditAction::SecondFactorRemoved { user }
             | AuditAction::SessionEnded { user }
             | AuditAction::PasswordRenewed { user }
             | AuditAction::ResetLinkMade { user }
@@ -268,6 +269,12 @@ pub enum AuditAction {
     /// Ended a session of somebody else. From format 4 on.
     #[serde(rename = "93")]
     SessionEnded {
+        /// The user.
+        user: UserId,
+    },
+    /// Removed the second factor of somebody else. From format 12 on.
+    #[serde(rename = "180")]
+    SecondFactorRemoved {
         /// The user.
         user: UserId,
     },

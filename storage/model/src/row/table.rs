@@ -114,6 +114,7 @@ tables! {
     /// By bot: the suspension of its owner.
     OWNER_SUSPENDED = 111: &UserId => SuspendedRow, slot: User;
     SAVED = 129: &UserId => SavedRow, slot: User;
+    SECOND_FACTOR = 180: &UserId => SecondFactorRow, slot: User;
     SECTIONS = 230: &UserId => SectionsRow, slot: User;
     DISPLACED_SESSIONS = 140: &UserId => DisplacedSessionsRow, slot: User;
     RESET_LINK = 141: &UserId => ResetLinkRow, slot: User;

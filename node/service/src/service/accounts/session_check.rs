@@ -9,7 +9,7 @@ use madang_actors::session_lease::SessionLeases;
 use madang_cluster::Freshness;
 use madang_model::id::{SessionId, UserId};
 use madang_model::row::SessionRow;
-use madang_rules::command::{AccountLinkOp, AccountOp, ServerAccountOp};
+use madang_rules::command::{AccountLinkOp, AccountOp, SecondFactorOp, ServerAccountOp};
 
 use super::sessions::WRONG_TOKEN;
 use crate::service::caller::Caller;
@@ -20,6 +20,9 @@ const REMOTE_CHECK_COUNTS: Duration = Duration::from_millis(500);
 
 /// Whether a command may end sessions of its user.
 pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
+    if let AccountOp::WithCode { op, .. } = op {
+        return ends_sessions(op);
+    }
     matches!(
         op,
         AccountOp::CloseSession(_)
@@ -28,6 +31,7 @@ pub(in crate::service) fn ends_sessions(op: &AccountOp) -> bool {
             | AccountOp::GivePassword { .. }
             | AccountOp::Link(AccountLinkOp::UseReset { .. })
             | AccountOp::Delete { .. }
+            | AccountOp::SecondFactor(SecondFactorOp::Confirm { .. })
             | AccountOp::Server(ServerAccountOp::RevokeKey { .. } | ServerAccountOp::DeleteUser { .. })
     )
 }

@@ -23,7 +23,7 @@ const WRONG_LOGIN: &str = "the user name or the password is wrong";
 pub(crate) const WRONG_TOKEN: &str = "the token is not valid (any more)";
 const WRONG_PASSWORD: &str = "the old password is wrong";
 
-const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs in elsewhere";
+pub(super) const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs in elsewhere";
 
 /// How often a log-in is tried if the stored hash changes between check and log-in.
 const LOOKS: usize = 2;
@@ -200,7 +200,7 @@ impl Service {
         Ok(Profile { without_password, subject, may: self.permissions(&caller.user).await?, ..profile })
     }
 
-    async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
+    pub(super) async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
         let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
         Ok(row.and_then(password_of).is_some())
     }

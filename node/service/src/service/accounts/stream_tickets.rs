@@ -43,6 +43,7 @@ impl Service {
         let caller = Caller { token_until_ms, ..self.caller(user, session, scopes).await? };
         // While older signatures count, whoever has a token can sign tickets with it.
         caller.check_scope(BotScope::Read)?;
+        self.check_demand(&caller).await?;
         Ok(TicketStream { caller, proof })
     }
 }

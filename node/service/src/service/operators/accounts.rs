@@ -12,12 +12,12 @@ use madang_model::row::{AccountState, MemberState, StaffRole, SuspensionRow, Use
 use madang_protocol::accounts::SessionInfo;
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Authority, Refusal, StaffOp};
-use rand::seq::IndexedRandom;
 
 use super::wire::{
     AccountAnswer, AccountDetails, AccountDevice, AccountPage, AccountRefusal, AccountSummary,
     AccountSuspension,
 };
+use crate::auth::random_password;
 use crate::service::people::search::NameIndex;
 use crate::service::readers::ShardReaders;
 use crate::service::{Completeness, Expiry, Service, ServiceError, fresh_id, page_cursor};
@@ -28,12 +28,6 @@ const PAGE_MAX: usize = 200;
 const READS_AT_ONCE: usize = 32;
 /// How often a new password is tried if another one is set at the same time.
 const LOOKS: usize = 3;
-
-/// The characters of generated passwords: none is taken for another one.
-const PASSWORD_LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyz23456789";
-/// 79 random bits.
-const PASSWORD_GROUPS: usize = 4;
-const PASSWORD_GROUP: usize = 4;
 
 impl Service {
     /// Accounts whose user name or display name begins with `search`, or all of them by user name.
@@ -288,28 +282,6 @@ pub(super) fn operator() -> Result<(UserId, Authority), ServiceError> {
     Ok((name, Authority::Named))
 }
 
-fn random_password() -> String {
-    let mut random = rand::rng();
-    let groups = (0..PASSWORD_GROUPS).map(|_| {
-        let letters = (0..PASSWORD_GROUP).filter_map(|_| PASSWORD_LETTERS.choose(&mut random));
-        letters.map(|letter| char::from(*letter)).collect::<String>()
-    });
-    groups.collect::<Vec<_>>().join("-")
-}
-
 fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn generated_passwords_differ_and_can_be_read_aloud() {
-        let password = random_password();
-        assert_eq!(password.len(), PASSWORD_GROUPS * (PASSWORD_GROUP + 1) - 1);
-        assert!(password.bytes().all(|letter| letter == b'-' || PASSWORD_LETTERS.contains(&letter)));
-        assert_ne!(password, random_password());
-    }
 }

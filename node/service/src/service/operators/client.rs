@@ -81,6 +81,11 @@ pub async fn readmit(node: &Operator, user: UserId) -> Answered<()> {
     done(ask(node, AccountRequest::Readmit(user)).await?)
 }
 
+/// Removes the second factor of an account, if it has one.
+pub async fn remove_second_factor(node: &Operator, user: UserId) -> Answered<()> {
+    done(ask(node, AccountRequest::RemoveSecondFactor(user)).await?)
+}
+
 /// Makes an invitation to sign up.
 pub async fn invite(node: &Operator, for_ms: Option<u64>, uses_max: Option<u32>) -> Answered<Vec<RoomLink>> {
     links(ask(node, AccountRequest::Invite { for_ms, uses_max }).await?)

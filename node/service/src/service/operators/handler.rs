@@ -71,6 +71,9 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             service.readmit_as(&user, operator()?.0).await?;
             Ok(AccountAnswer::Done)
         }
+        AccountRequest::RemoveSecondFactor(user) => {
+            service.remove_second_factor_as(&user, operator()?.0).await.map(|()| AccountAnswer::Done)
+        }
         AccountRequest::CreateKey { name, scopes } => {
             Ok(AccountAnswer::Key(service.create_key(name, scopes, operator()?.0).await?))
         }

@@ -75,6 +75,9 @@ pub(super) enum AccountRequest {
     /// Lets the user of a deleted account, who logs in elsewhere, have a new one.
     #[serde(rename = "12")]
     Readmit(UserId),
+    /// Removes the second factor of an account. From format 12 on.
+    #[serde(rename = "30")]
+    RemoveSecondFactor(UserId),
     /// Makes a server key.
     #[serde(rename = "13")]
     CreateKey {
@@ -228,6 +231,7 @@ mod tests {
         check(&AccountRequest::Invitations, "a139");
         let link = LinkId([4; 16]);
         check(&AccountRequest::RevokeInvitation(link), &format!("81a23130c410{}", "04".repeat(16)));
+        check(&AccountRequest::RemoveSecondFactor(user.clone()), &format!("81a23330{jun}"));
         check(&AccountRequest::Delete(user.clone()), &format!("81a23131{jun}"));
         check(&AccountRequest::Readmit(user.clone()), &format!("81a23132{jun}"));
         check(&AccountAnswer::Invitations(Vec::new()), "81a13690");

@@ -210,6 +210,7 @@ fn needs_of(request: &Request) -> Vec<ClosedNeed<'_>> {
         | Request::Suspend(_)
         | Request::Restore(_)
         | Request::Account(_)
+        | Request::RemoveSecondFactor(_)
         | Request::EndSession(_)
         | Request::RenewPassword(_)
         | Request::Readmit(_) => vec![Staff],

@@ -41,7 +41,8 @@ impl Service {
     ) -> Result<AccountWithSessions, ServiceError> {
         self.check_staff(caller).await?;
         let (summary, rooms, sessions) = self.account_parts(&request.user, Some(caller.session)).await?;
-        Ok(AccountWithSessions { account: account(summary), rooms, sessions })
+        let second_factor = self.has_second_factor(&request.user).await?;
+        Ok(AccountWithSessions { account: account(summary), rooms, sessions, second_factor })
     }
 
     /// Ends a session of another user. Only for the staff.
@@ -67,6 +68,17 @@ impl Service {
         self.check_admin(caller).await?;
         self.check_ranks_below(&user, StaffRole::Admin).await?;
         Ok(RenewedPassword { password: self.renew_password_as(&user, caller.user.clone()).await? })
+    }
+
+    /// Removes the second factor of another user. Only for admins.
+    pub async fn remove_second_factor(
+        &self,
+        caller: &Caller,
+        OfUser { user }: OfUser,
+    ) -> Result<(), ServiceError> {
+        self.check_admin(caller).await?;
+        self.check_not_staff(&user).await?;
+        self.remove_second_factor_as(&user, caller.user.clone()).await
     }
 
     /// Lets somebody who logs in elsewhere have a new account after an operator deleted theirs. Only for admins.

@@ -208,10 +208,14 @@ impl Service {
         (by, standing): (UserId, Authority),
         op: StaffOp,
     ) -> Result<(), ServiceError> {
+        let changes_role = matches!(op, StaffOp::Appoint { .. });
         let op = Op::Staff { by, standing, op };
         let desk = self.0.cluster.slots().staff_shard();
         if let Reply::Done { outbox } = self.0.cluster.propose(desk, op).await?? {
             splits::settle(&self.0.cluster, desk, self.0.cluster.slots().staff_shard(), &outbox).await;
+        }
+        if changes_role {
+            self.0.met_demands.forget();
         }
         Ok(())
     }

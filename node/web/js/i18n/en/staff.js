@@ -49,6 +49,7 @@ export default {
   'audit.session_ended': '{by} logged {user} out on a device',
   'audit.password_renewed': '{by} gave {user} a new password',
   'audit.account_deleted': '{by} deleted the account {user}',
+  'audit.second_factor_removed': '{by} removed the second factor of {user}',
   'audit.readmitted': '{by} let the user of the deleted account {user} come back',
   'audit.invited': '{by} made an invitation to sign up',
   'audit.invitation_revoked': '{by} revoked an invitation to sign up',

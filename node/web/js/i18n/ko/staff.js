@@ -49,6 +49,7 @@ export default {
   'audit.session_ended': '{by}님이 {user}님을 기기에서 로그아웃시킴',
   'audit.password_renewed': '{by}님이 {user}님에게 새 비밀번호를 발급',
   'audit.account_deleted': '{by}님이 {user} 계정을 삭제',
+  'audit.second_factor_removed': '{by}님이 {user}님의 2단계 인증을 해제',
   'audit.readmitted': '{by}님이 삭제된 {user} 계정 사용자의 재가입을 허용',
   'audit.invited': '{by}님이 가입 초대를 만듦',
   'audit.invitation_revoked': '{by}님이 가입 초대를 취소',

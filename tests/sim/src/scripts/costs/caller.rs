@@ -8,6 +8,7 @@ use madang_loadtest::client::{ClientConnection, ClientError, HttpClient, Pushes}
 use madang_tests::people::LIMIT;
 use reqwest::Method;
 use serde_json::{Map, Value};
+use totp_rs::Totp;
 
 use super::table::{TableRequest, numbered};
 use crate::script::secs;
@@ -48,7 +49,7 @@ impl Caller {
         Self { url, http, routes }
     }
 
-    /// Returns the response, or what went wrong.
+    /// Returns the response, or what went wrong. That of `begin_second_factor` also gets the `code` that an app would show.
     pub(super) async fn call(
         &self,
         request: &TableRequest,
@@ -64,7 +65,12 @@ impl Caller {
             Some(route) => self.over_http(route, token, fields).await,
             None => self.over_websocket(request.operation, token, fields).await,
         };
-        response.map_err(|error| format!("{error}; the request was {text}"))
+        let mut response = response.map_err(|error| format!("{error}; the request was {text}"))?;
+        if request.operation == "begin_second_factor" {
+            let app = Totp::from_url(plain(&response["uri"])).map_err(|error| error.to_string())?;
+            response["code"] = app.generate_current().to_string().into();
+        }
+        Ok(response)
     }
 
     async fn over_http(
