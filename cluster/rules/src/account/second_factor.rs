@@ -29,7 +29,9 @@ fn needs_code(op: &AccountOp) -> bool {
         op,
         AccountOp::OpenSession { .. }
             | AccountOp::Link(AccountLinkOp::UseReset { .. })
-            | AccountOp::SecondFactor(SecondFactorOp::RenewRecovery(_) | SecondFactorOp::End)
+            | AccountOp::SecondFactor(
+                SecondFactorOp::RenewRecovery(_) | SecondFactorOp::End | SecondFactorOp::Check
+            )
     )
 }
 
@@ -46,8 +48,8 @@ pub(super) fn guard(
     };
     let factor = if needs_code(op) { enabled(scope, user)? } else { None };
     let Some(factor) = factor else { return apply(scope, op) };
-    let retry_after_ms = wait_ms(&factor, scope.at_ms);
     let proof = proof.ok_or(Refusal::CodeRequired)?;
+    let retry_after_ms = wait_ms(&factor, scope.at_ms);
     if retry_after_ms > 0 {
         return Err(Refusal::TooManyCodes { retry_after_ms }.into());
     }
@@ -57,7 +59,9 @@ pub(super) fn guard(
         return Ok(Some(Reply::WrongCode));
     }
     let reply = apply(scope, op)?;
-    use_up(scope, user, proof)?;
+    if !matches!(op, AccountOp::SecondFactor(SecondFactorOp::Check)) {
+        use_up(scope, user, proof)?;
+    }
     Ok(reply)
 }
 
@@ -96,6 +100,7 @@ pub(super) fn decide(
         SecondFactorOp::RenewRecovery(recovery) => {
             SecondFactorRow { recovery: recovery.clone(), ..known.ok_or(Refusal::NoSecondFactor)? }
         }
+        SecondFactorOp::Check => return Ok(()),
         SecondFactorOp::End => return Ok(forget(scope, user)?),
         SecondFactorOp::Remove { by } => {
             if is_enabled {

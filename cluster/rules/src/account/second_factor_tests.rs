@@ -87,6 +87,7 @@ fn no_command_without_a_code_opens_a_session_or_changes_the_factor() {
 fn a_code_works_once_and_a_refused_login_does_not_use_it_up() {
     let mut shard = enabled();
     assert_eq!(shard.tell("minji", with(app(101), open(3, "old"))), Err(Refusal::PasswordChanged));
+    assert_eq!(shard.tell("minji", with(app(101), AccountOp::SecondFactor(SecondFactorOp::Check))), DONE);
     for (proof, outcome) in [
         (app(100), WRONG),
         (CodeProof::App { id: 8, step: 101 }, WRONG),

@@ -41,6 +41,10 @@ pub enum SecondFactorOp {
         /// Who removes it.
         by: UserId,
     },
+    /// Only check a code, before steps that must not happen without a right one. A wrong code counts, and a right one is
+    /// not used up.
+    #[serde(rename = "6")]
+    Check,
 }
 
 /// What a node has made of a code that a user typed. The state machine decides whether it is accepted.
@@ -78,6 +82,7 @@ mod tests {
         check(confirm, &format!("81a13293010291{hash_bytes}"));
         check(SecondFactorOp::RenewRecovery(Vec::new()), "81a13390");
         check(SecondFactorOp::Remove { by: UserId::parse("jun").unwrap() }, "81a13591a36a756e");
+        check(SecondFactorOp::Check, "a136");
         check(CodeProof::App { id: 1, step: 2 }, "81a131920102");
         check(CodeProof::Recovery(hash), &format!("81a132{hash_bytes}"));
         let op = Box::new(AccountOp::SecondFactor(SecondFactorOp::End));

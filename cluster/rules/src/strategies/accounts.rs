@@ -2,7 +2,8 @@
 
 use madang_model::id::{FileId, IdentityId, LinkId, SessionId};
 use madang_model::row::{
-    AuthenticatorKey, FileHash, PictureRow, RecoveryHash, ResetLinkMaker, SectionEntry, Status, StoredFile, Visibility,
+    AuthenticatorKey, FileHash, PictureRow, RecoveryHash, ResetLinkMaker, SectionEntry, Status, StoredFile,
+    Visibility,
 };
 use proptest::prelude::*;
 
@@ -92,10 +93,15 @@ fn second_factor() -> BoxedStrategy<AccountOp> {
             .prop_map(move |(session, checked)| SecondFactorOp::Begin { id: 1, key, session, checked }),
         3 => Just(SecondFactorOp::Confirm { id: 1, step: 1, recovery: vec![recovery] }),
         1 => Just(SecondFactorOp::RenewRecovery(vec![recovery])),
+        1 => Just(SecondFactorOp::Check),
         1 => Just(SecondFactorOp::End),
         1 => user().prop_map(|by| SecondFactorOp::Remove { by }),
     ];
-    let guarded = prop_oneof![log_in(), link().prop_map(AccountOp::Link), Just(AccountOp::SecondFactor(SecondFactorOp::End))];
+    let guarded = prop_oneof![
+        log_in(),
+        link().prop_map(AccountOp::Link),
+        Just(AccountOp::SecondFactor(SecondFactorOp::End))
+    ];
     let app = (0..4_u64).prop_map(|step| CodeProof::App { id: 1, step });
     let proof = prop_oneof![app, Just(CodeProof::Recovery(recovery)), Just(CodeProof::Wrong)];
     let with_code = (proof, guarded).prop_map(|(proof, op)| AccountOp::WithCode { proof, op: Box::new(op) });

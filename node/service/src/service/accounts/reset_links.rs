@@ -66,15 +66,18 @@ impl Service {
 
     /// Sets the password, ends all sessions and logs in, in one command. The node fills in `nodes`.
     pub async fn reset_password(&self, request: ResetPassword) -> Result<LoggedIn, ServiceError> {
-        let ResetPassword { link, password, device, .. } = request;
+        let ResetPassword { link, password, code, device } = request;
         let device = device.map_or_else(String::new, DeviceName::into_string);
         let link = self.valid_reset_link(&link).await?;
+        // First by itself, because tokens of bots and webhooks end before the password changes.
+        self.check_code(&link.user, code.as_ref()).await?;
         let new_hash = self.0.passwords.hash(password.expose(), self.password_form()).await?;
         let (user, session) = (link.user.clone(), SessionId(fresh_id(self.now_ms())));
         let token = SessionToken::new(user.clone(), session);
         let (hash, token_hash) = (link.hash(), token.hash());
         let op = AccountLinkOp::UseReset { hash, new_hash, session, token_hash, device: device.clone() };
-        self.with_new_password(&user, None, AccountOp::Link(op)).await?;
+        let op = self.with_code(&user, AccountOp::Link(op), code.as_ref()).await?;
+        self.with_new_password(&user, None, op).await?;
         let login = LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() };
         self.announce_login(&login, device).await;
         Ok(login)

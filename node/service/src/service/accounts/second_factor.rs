@@ -12,7 +12,6 @@ use madang_protocol::staff::community::SecondFactorPolicy;
 use madang_rules::command::{AccountOp, CodeProof, Refusal, SecondFactorOp};
 use moka::sync::Cache;
 
-use super::sessions::{NO_PASSWORD_HERE, password_of};
 use crate::auth::{Checked, one_time_code, random_password};
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError};
@@ -145,6 +144,13 @@ impl Service {
         Ok(AccountOp::WithCode { proof, op: Box::new(op) })
     }
 
+    /// Refuses if the user has a second factor and the code is not right, without using the code up. It counts as a guess
+    /// too.
+    pub(super) async fn check_code(&self, user: &UserId, code: Option<&Secret>) -> Result<(), ServiceError> {
+        let op = self.with_code(user, AccountOp::SecondFactor(SecondFactorOp::Check), code).await?;
+        self.change_user(user, op).await
+    }
+
     /// Whether it is known without a read that the caller needs no second factor, or has one.
     pub fn is_known_to_meet_demand(&self, caller: &Caller) -> bool {
         let policy = self.second_factor_policy();
@@ -201,9 +207,7 @@ impl Service {
         password: &Secret,
     ) -> Result<String, ServiceError> {
         self.check_format(Since::SecondFactors)?;
-        let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
-        let hash = row.and_then(password_of);
-        let hash = hash.ok_or_else(|| ServiceError::BadRequest { what: NO_PASSWORD_HERE.to_owned() })?;
+        let hash = self.own_password(caller).await?;
         if self.0.passwords.check(password.expose(), Some(&hash)).await? == Checked::Wrong {
             return Err(ServiceError::Unauthenticated("the password is wrong"));
         }

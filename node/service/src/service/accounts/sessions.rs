@@ -8,7 +8,7 @@ use madang_protocol::accounts::{
     ChangePassword, Empty, GetProfile, LoggedIn, Login, Profile, Revoke, SessionInfo, Sessions, SetProfile,
     SignUp,
 };
-use madang_protocol::fields::{DeviceName, DisplayName};
+use madang_protocol::fields::{DeviceName, DisplayName, Secret};
 use madang_rules::account::NO_PASSWORD;
 use madang_rules::command::{AccountOp, Refusal, RoomOp};
 
@@ -23,7 +23,7 @@ const WRONG_LOGIN: &str = "the user name or the password is wrong";
 pub(crate) const WRONG_TOKEN: &str = "the token is not valid (any more)";
 const WRONG_PASSWORD: &str = "the old password is wrong";
 
-pub(super) const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs in elsewhere";
+const NO_PASSWORD_HERE: &str = "this account has no password here: its user logs in elsewhere";
 
 /// How often a log-in is tried if the stored hash changes between check and log-in.
 const LOOKS: usize = 2;
@@ -57,7 +57,7 @@ impl Service {
         }
         self.enter_default_rooms(&user).await;
         // An error that says "nothing was done" would be wrong from here on.
-        self.open_session(user, device, None).await.map_err(|error| match error {
+        self.open_session(user, device, None, None).await.map_err(|error| match error {
             ServiceError::Overloaded => ServiceError::Unavailable(
                 "the account is made, but this device is not logged in: log in".to_owned(),
             ),
@@ -94,7 +94,10 @@ impl Service {
     }
 
     /// Logs a device in. Here as in `sign_up`, the node fills in `nodes`.
-    pub async fn login(&self, Login { user, password, device }: Login) -> Result<LoggedIn, ServiceError> {
+    pub async fn login(
+        &self,
+        Login { user, password, code, device }: Login,
+    ) -> Result<LoggedIn, ServiceError> {
         let (password, device) =
             (password.expose(), device.map_or_else(String::new, DeviceName::into_string));
         for _ in 0..LOOKS {
@@ -109,7 +112,7 @@ impl Service {
                     }
                 }
             }
-            match self.open_session(user.clone(), device.clone(), stored).await {
+            match self.open_session(user.clone(), device.clone(), stored, code.as_ref()).await {
                 // The hash was replaced after the check: the password has changed, or another device has
                 // renewed the hash.
                 Err(ServiceError::Refused(Refusal::PasswordChanged)) => {}
@@ -293,12 +296,14 @@ impl Service {
         user: UserId,
         device: String,
         checked: Option<String>,
+        code: Option<&Secret>,
     ) -> Result<LoggedIn, ServiceError> {
         let session = SessionId(fresh_id(self.now_ms()));
         let token = SessionToken::new(user.clone(), session);
         let (token_hash, sessions_max) = (token.hash(), self.0.options.sessions_max);
         let op = AccountOp::OpenSession { session, token_hash, device, sessions_max, checked };
         let op = self.login_command(&user, op).await?;
+        let op = self.with_code(&user, op, code).await?;
         self.change_user(&user, op).await?;
         Ok(LoggedIn { user, session, token: token.reveal(), nodes: Vec::new() })
     }

@@ -77,7 +77,7 @@ impl Service {
         OfUser { user }: OfUser,
     ) -> Result<(), ServiceError> {
         self.check_admin(caller).await?;
-        self.check_not_staff(&user).await?;
+        self.check_ranks_below(&user, StaffRole::Admin).await?;
         self.remove_second_factor_as(&user, caller.user.clone()).await
     }
 
