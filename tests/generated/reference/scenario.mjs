@@ -10,7 +10,20 @@ const HOUR_MS = 3_600_000;
 /** Runs all parts in order. Each part adds to `story` the users and rooms that later parts need. */
 export async function runScenario(recorder, node, site) {
   const story = { ...recorder, node, site };
-  const parts = [accounts, rooms, messages, reading, people, notifications, moderation, bots, products, staff, secondFactor, endings];
+  const parts = [
+    accounts,
+    rooms,
+    messages,
+    reading,
+    people,
+    notifications,
+    moderation,
+    bots,
+    products,
+    staff,
+    secondFactor,
+    endings,
+  ];
   for (const part of parts) await part(story);
 }
 
