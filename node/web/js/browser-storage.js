@@ -4,6 +4,7 @@
 const PREFIX = 'madang.';
 const TOKEN = 'madang.token';
 const TOKEN_USER = 'madang.tokenUser';
+const DISPLACED = 'madang.displaced';
 const LANGUAGE = 'madang.language';
 /** start.js reads it too. */
 const THEME = 'madang.theme';
@@ -73,6 +74,12 @@ export const token = {
     return known === value ? user : undefined;
   },
   belongsTo: (value, user) => browser.write(TOKEN_USER, `${user} ${value}`),
+};
+
+/** The user whose session here had to make room for a newer one. What they have not sent waits for their next login. */
+export const displacedUser = {
+  read: () => browser.read(DISPLACED),
+  write: (user) => (user ? browser.write(DISPLACED, user) : browser.forget(DISPLACED)),
 };
 
 export const language = {

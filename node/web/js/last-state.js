@@ -1,6 +1,7 @@
 // Stores what the page shows, so that it opens at once and without a connection. Each session has its own: whoever logs
 // in next finds nothing.
 
+import { displacedUser } from './browser-storage.js';
 import { clear, LAST_STATE, read, SESSION, write } from './shared-storage.js';
 import { toSave } from './state/restored.js';
 
@@ -36,9 +37,11 @@ export function createLastState(store, isCurrent) {
   async function open(token) {
     session = null;
     details = {};
+    // The connection may come first, and end the user's claim.
+    const butUnsent = displacedUser.read() !== null;
     const [known, last] = await Promise.all([read(SESSION), read(LAST_STATE)]);
     const isSame = known?.token === token;
-    if (!isSame) await clear();
+    if (!isSame) await clear({ butUnsent });
     // The user may have logged out meanwhile.
     if (!isCurrent()) return null;
     session = { ...(isSame && known), token };
@@ -57,7 +60,7 @@ export function createLastState(store, isCurrent) {
     session = null;
     clearTimeout(timer);
     timer = 0;
-    await clear();
+    await clear({ butUnsent: displacedUser.read() !== null });
   }
 
   return { open, describe, save, forget };

@@ -2,7 +2,7 @@
 
 import { createActions } from './actions.js';
 import { parseAddress } from './address.js';
-import { emojiMemory, foldedNotices, forgetUnsent, language, token, webPreviewsShown } from './browser-storage.js';
+import { displacedUser, emojiMemory, foldedNotices, language, token, webPreviewsShown } from './browser-storage.js';
 import { keepHiddenRooms } from './hidden-rooms.js';
 import { applyLanguage, chooseLanguage, errorText, t } from './i18n/index.js';
 import { createLastState } from './last-state.js';
@@ -35,6 +35,7 @@ import { loadTeam, showTitle } from './team.js';
 import { createUnsentBackup } from './unsent-backup.js';
 import { createUnsentFiles } from './unsent-files.js';
 import { createUnsentStorage } from './unsent-storage.js';
+import { createGate } from './views/accounts/gate.js';
 import { authView } from './views/accounts/login.js';
 import { guardDrops } from './views/files/drop-zone.js';
 import { createVoicePlayer } from './views/files/voice-player.js';
@@ -121,6 +122,7 @@ const app = {
 };
 
 const target = createNotificationTarget(app);
+const gate = createGate(app, { mount, hasSession: () => ownToken !== null });
 const notes = createNotes(app, target.follow);
 const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 
@@ -195,6 +197,7 @@ async function showLastState(value) {
 
 /** All tabs log out. The page does not wait for the server to end the session. */
 function logOut() {
+  displacedUser.write(null);
   client.logOut().catch(() => {});
   endSession(null);
 }
@@ -207,6 +210,7 @@ function endSession(message) {
   app.activity.ended();
   if (token.read() === ownToken) token.forget();
   ownToken = null;
+  gate.demandFactor(null);
   unsent.clear();
   if (token.read() === null) {
     void lastState.forget();
@@ -222,7 +226,15 @@ function endSession(message) {
 }
 
 function connectionChanged(link) {
-  if (link.state === 'ended') return endSession(t('auth.ended'));
+  if (link.state === 'ended') {
+    // Another tab may have been first, and the login screen says why.
+    if (link.isDisplaced && token.read() === ownToken) displacedUser.write(token.user(ownToken));
+    return endSession(displacedUser.read() === null ? t('auth.ended') : null);
+  }
+  if (link.state === 'held') {
+    gate.demandFactor(ownToken);
+    return mount();
+  }
   store.dispatch({ type: 'connection_changed', connection: { ...link, showsWebPreviews: webPreviewsShown.read() } });
   if (link.state !== 'online') {
     app.sync.disconnected();
@@ -292,7 +304,7 @@ function setLanguage(tag) {
 
 function mount() {
   view?.destroy?.();
-  view = (ownToken === null ? authView : shellView)(app);
+  view = gate.view() ?? (ownToken === null ? authView : shellView)(app);
   document.body.querySelector('#app').replaceChildren(view.el);
   view.update?.(store.state);
 }
@@ -328,6 +340,7 @@ function mayReload() {
   const { uploads, keepsFiles } = store.state;
   return (
     ownToken !== null &&
+    !gate.isShown() &&
     uploads.size === 0 &&
     keepsFiles &&
     !app.player.isPlaying() &&
@@ -348,8 +361,8 @@ chooseLanguage();
 const storedToken = token.read();
 if (storedToken === null) {
   // The browser may restore a closed tab whose user has logged out elsewhere since.
-  forgetUnsent();
-  void files.open(null);
+  unsent.clear();
+  void files.open(displacedUser.read());
   void lastState.forget();
   mount();
 } else startSession(storedToken);

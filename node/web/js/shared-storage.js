@@ -27,7 +27,13 @@ export const write = (key, value) =>
 
 export const forget = (key) => attempt('readwrite', (table) => table.delete(key));
 
-export const clear = () => attempt('readwrite', (table) => table.clear());
+/** With `butUnsent`, what tabs have not sent stays. */
+export const clear = ({ butUnsent }) =>
+  attempt('readwrite', (table) => {
+    if (!butUnsent) return table.clear();
+    table.delete(IDBKeyRange.upperBound(UNSENT, true));
+    return table.delete(IDBKeyRange.lowerBound(`${UNSENT}\uffff`));
+  });
 
 /** All entries whose key begins with `prefix`, as a map from the rest of the key. */
 export async function readAll(prefix) {

@@ -45,7 +45,8 @@ export function createUnsentBackup() {
         const left = [...(await readAll(UNSENT))].filter(([tab]) => !isOpen(tab));
         const later = new Map();
         for (const [tab, unsent] of left) if (tab !== before && unsent.user === user) later.set(tab, use(unsent));
-        if (latest !== null) await save();
+        // What this tab kept may be another user's.
+        await (latest === null ? forget(UNSENT + id) : save());
         for (const [tab] of left) {
           const drafts = later.get(tab) ?? [];
           await (drafts.length > 0 ? write(UNSENT + tab, { user, outbox: [], drafts }) : forget(UNSENT + tab));

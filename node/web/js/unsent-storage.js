@@ -1,7 +1,7 @@
 // Stores the outbox and the drafts in the browser's tab, and their files (unsent-files.js). They outlive a reload and end
-// with the session.
+// with the session, unless a newer login has displaced it: then they wait for the same user.
 
-import { forgetUnsent, unsentStore } from './browser-storage.js';
+import { displacedUser, forgetUnsent, unsentStore } from './browser-storage.js';
 
 /** Messages with status `sent` are in the log already. */
 const waiting = (outbox) =>
@@ -38,6 +38,7 @@ export function createUnsentStorage(store, files = NO_FILES, backup = NO_BACKUP)
     restore(newUser) {
       if (user === newUser) return;
       user = newUser;
+      displacedUser.write(null);
       forgetUnsent({ but: newUser });
       void files.open(newUser);
       store.dispatch({
@@ -51,12 +52,13 @@ export function createUnsentStorage(store, files = NO_FILES, backup = NO_BACKUP)
         return unsent.drafts.filter(([key, draft]) => own.has(key) && !isSame(own.get(key), draft));
       });
     },
-    /** Deletes it for the next user of the browser. */
+    /** Deletes it for the next user of the browser, but for that of a displaced user. */
     clear() {
+      const but = displacedUser.read();
       user = null;
-      forgetUnsent();
+      forgetUnsent({ but });
       backup.clear();
-      void files.clear();
+      if (but === null) void files.clear();
     },
   };
 }

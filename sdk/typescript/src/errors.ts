@@ -9,6 +9,7 @@ export interface ErrorFields {
   retry_after_ms?: number;
   status?: number;
   length?: number | undefined;
+  reason?: string | null | undefined;
 }
 
 /**
@@ -26,8 +27,11 @@ export class MadangError extends Error {
   readonly status: number;
   /** Of `wrong_offset`: the byte from which to send again. */
   readonly length: number | undefined;
+  /** Of `unauthenticated`: `too_many_sessions` if a newer login has ended the session. */
+  readonly reason: string | undefined;
 
-  constructor({ name, message, code = 0, temporary = false, retry_after_ms = 0, status = 0, length }: ErrorFields) {
+  constructor(fields: ErrorFields) {
+    const { name, message, code = 0, temporary = false, retry_after_ms = 0, status = 0, length, reason } = fields;
     super(message);
     this.name = name;
     this.code = code;
@@ -35,12 +39,21 @@ export class MadangError extends Error {
     this.retryAfterMs = retry_after_ms;
     this.status = status;
     this.length = length;
+    this.reason = reason ?? undefined;
   }
 
   /** @internal The error for another tab, where `new MadangError` makes it again. */
   get fields(): ErrorFields {
-    const { name, message, code, temporary, retryAfterMs: retry_after_ms, length } = this;
-    return { name, message, code, temporary, retry_after_ms, ...(length !== undefined && { length }) };
+    const { name, message, code, temporary, retryAfterMs: retry_after_ms, length, reason } = this;
+    return {
+      name,
+      message,
+      code,
+      temporary,
+      retry_after_ms,
+      ...(length !== undefined && { length }),
+      ...(reason && { reason }),
+    };
   }
 }
 

@@ -12,6 +12,7 @@ import programs from './en/programs.js';
 import rooms from './en/rooms.js';
 import saved from './en/saved.js';
 import search from './en/search.js';
+import security from './en/security.js';
 import shared from './en/shared.js';
 import staff from './en/staff.js';
 import staffPage from './en/staff-page.js';
@@ -31,6 +32,7 @@ export default {
   ...rooms,
   ...saved,
   ...search,
+  ...security,
   ...shared,
   ...staff,
   ...staffPage,

@@ -12,6 +12,7 @@ import programs from './ko/programs.js';
 import rooms from './ko/rooms.js';
 import saved from './ko/saved.js';
 import search from './ko/search.js';
+import security from './ko/security.js';
 import shared from './ko/shared.js';
 import staff from './ko/staff.js';
 import staffPage from './ko/staff-page.js';
@@ -31,6 +32,7 @@ export default {
   ...rooms,
   ...saved,
   ...search,
+  ...security,
   ...shared,
   ...staff,
   ...staffPage,

@@ -2,6 +2,7 @@
 
 import { h } from '../dom.js';
 import { dateText, errorText, fullTime, shortTime, t } from '../i18n/index.js';
+import { resetLinkDialog } from '../views/accounts/reset-link.js';
 import { personAvatar } from '../views/people/person-avatar.js';
 import { confirmDialog, openDialog } from '../views/shared/dialog.js';
 import { form, selectField } from '../views/shared/form.js';
@@ -64,7 +65,8 @@ export function accountView(app, user) {
 }
 
 function drawAccount(app, account, reload) {
-  const { user, display_name, created_ms, rooms, role, suspended, sessions, logs_in_elsewhere } = account;
+  const { user, display_name, created_ms, rooms, role, suspended, sessions, logs_in_elsewhere, second_factor } =
+    account;
   const isOwn = user === app.store.state.me?.user;
   return [
     h(
@@ -77,11 +79,12 @@ function drawAccount(app, account, reload) {
       [t('accounts.created'), fullTime(created_ms)],
       [t('manage.rooms'), String(rooms)],
       [t('staff.as'), role ? t(`staff.${role}`) : t('accounts.noRole')],
+      [t('factor.title'), second_factor !== undefined && t(`configured.${second_factor}`)],
       [t('suspensions.title'), suspended && suspensionText(suspended)],
     ]),
     logs_in_elsewhere && h('p', { class: 'hint' }, t('accounts.elsewhereText')),
     // What the staff does to accounts is not done to their own, and their role comes first.
-    role && h('p', { class: 'hint' }, t(isOwn ? 'accounts.own' : 'accounts.ofStaff')),
+    !outranks(app, role) && h('p', { class: 'hint' }, t(isOwn ? 'accounts.own' : 'accounts.ofStaff')),
     h('div', { class: 'staff-actions' }, accountActions(app, account, isOwn, reload)),
     h('h3', {}, t('accounts.sessions')),
     sessions.length === 0 && h('p', { class: 'hint' }, t('accounts.noDevices')),
@@ -93,8 +96,12 @@ function drawAccount(app, account, reload) {
   ].filter(Boolean);
 }
 
-function accountActions(app, { user, role, suspended, logs_in_elsewhere }, isOwn, reload) {
+/** Whether the user of the page may log out somebody with this role. */
+const outranks = (app, role) => !role || (role === 'moderator' && app.store.state.role === 'admin');
+
+function accountActions(app, { user, role, suspended, logs_in_elsewhere, second_factor }, isOwn, reload) {
   const isAdmin = app.store.state.role === 'admin';
+  const mayLetIn = isAdmin && outranks(app, role) && !logs_in_elsewhere;
   const button = (name, label, onclick, danger = true) =>
     h('button', { type: 'button', class: danger && 'danger', data: { do: name }, onclick }, label);
   return [
@@ -115,12 +122,24 @@ function accountActions(app, { user, role, suspended, logs_in_elsewhere }, isOwn
         false,
       ),
     !role && !suspended && button('suspension', t('suspensions.suspend'), () => suspendDialog(app, user, reload)),
-    !role &&
-      !logs_in_elsewhere &&
-      isAdmin &&
-      button('new-password', t('accounts.newPassword'), () => passwordDialog(app, user, reload)),
+    // A node of an older release makes no links, and says nothing of a second factor.
+    mayLetIn &&
+      second_factor !== undefined &&
+      button('reset-link', t('reset.link'), () => resetLinkDialog(app, user), false),
+    mayLetIn && button('new-password', t('accounts.newPassword'), () => passwordDialog(app, user, reload)),
+    mayLetIn &&
+      second_factor &&
+      button('remove-factor', t('accounts.removeFactor'), () => removeFactor(app, user, reload)),
     !isOwn && isAdmin && button('set-role', t('accounts.setRole'), () => roleDialog(app, user, role, reload), false),
   ];
+}
+
+function removeFactor(app, user, reload) {
+  const label = t('accounts.removeFactor');
+  confirmDialog(label, t('accounts.removeFactorText', { user }), label, async () => {
+    await app.call('remove_second_factor', { user });
+    await reload();
+  });
 }
 
 /** For an entry of the audit log, which is the only place that still has a deleted account. */
@@ -207,7 +226,7 @@ function sessionRow(app, { user, role }, { session, device, created_ms, seen_ms,
       h('strong', {}, name),
       h('small', {}, `${seen} · ${t('account.since', { time: fullTime(created_ms) })}`),
     ),
-    !role &&
+    outranks(app, role) &&
       h('button', { type: 'button', class: 'danger', data: { do: 'end-session' }, onclick: ask }, t('account.revoke')),
   );
 }

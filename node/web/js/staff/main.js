@@ -1,8 +1,9 @@
 // The staff page: accounts, reports, rooms, and settings of the running cluster. It uses the session of the chat page.
 
-import { language, token } from '../browser-storage.js';
+import { displacedUser, language, token } from '../browser-storage.js';
 import { applyLanguage, chooseLanguage, errorText, t } from '../i18n/index.js';
 import { createClient, createUserCall } from '../sync/client.js';
+import { createGate } from '../views/accounts/gate.js';
 import { authView } from '../views/accounts/login.js';
 import { closeDialogs } from '../views/shared/dialog.js';
 import { clearToasts, toast } from '../views/shared/toast.js';
@@ -28,11 +29,15 @@ const app = {
   addressOfRoom: (room) => addressOf('rooms', room),
   /** Invitations to sign up open the chat page. */
   invitation: null,
+  request: (path, options) => client.request(path, options),
   startSession,
+  logOut,
   setLanguage,
   loadRole,
   reconnect: () => (client.state.state === 'closed' ? connect() : client.check()),
 };
+
+const gate = createGate(app, { mount, hasSession: () => ownToken !== null });
 
 function dispatch(input) {
   state = reduce(state, input);
@@ -50,20 +55,34 @@ function startSession(value) {
 /** The answer to a refusal comes as a state. */
 const connect = () => void client.connect({ user: token.user(ownToken), token: ownToken }).catch(() => {});
 
+function logOut() {
+  displacedUser.write(null);
+  client.logOut().catch(() => {});
+  endSession(null);
+}
+
 /** The chat page removes what it has stored of the session when it opens the next time. */
-function endSession() {
+function endSession(message) {
   client.close();
   if (token.read() === ownToken) token.forget();
   ownToken = null;
+  gate.demandFactor(null);
   closeDialogs();
   clearToasts();
   dispatch({ type: 'session_ended' });
   mount();
-  toast(t('auth.ended'));
+  if (message) toast(message);
 }
 
 function connectionChanged(connection) {
-  if (connection.state === 'ended') return endSession();
+  if (connection.state === 'ended') {
+    if (connection.isDisplaced && token.read() === ownToken) displacedUser.write(token.user(ownToken));
+    return endSession(displacedUser.read() === null ? t('auth.ended') : null);
+  }
+  if (connection.state === 'held') {
+    gate.demandFactor(ownToken);
+    return mount();
+  }
   dispatch({ type: 'connection_changed', connection });
   if (connection.state !== 'online') return;
   if (token.read() === ownToken) token.belongsTo(ownToken, connection.user);
@@ -91,7 +110,7 @@ function setLanguage(tag) {
 function mount() {
   document.title = `${t('app.name')} · ${t('manage.title')}`;
   view?.destroy?.();
-  view = (state.hasSession ? staffPageView : authView)(app);
+  view = gate.view() ?? (state.hasSession ? staffPageView : authView)(app);
   document.querySelector('#app').replaceChildren(view.el);
   view.update?.(state);
 }

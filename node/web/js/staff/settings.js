@@ -1,23 +1,14 @@
 // The server's settings: first what a community needs, then the rest, and who changed them.
 
 import { h } from '../dom.js';
-import { errorText, fullTime, knownText, sizeText, t } from '../i18n/index.js';
+import { errorText, fullTime, knownText, t } from '../i18n/index.js';
 import { confirmDialog } from '../views/shared/dialog.js';
 import { field, form, refuse } from '../views/shared/form.js';
 import { toast } from '../views/shared/toast.js';
+import { communityList } from './community.js';
 
 /** These come first. A change of them may remove messages. */
 const RETENTION = ['retention.days', 'retention.messages', 'retention.longer'];
-
-const onOff = (on) => t(on ? 'configured.on' : 'configured.off');
-/** What the configuration decides: the field of `configured`, the setting, and its value in words. */
-const CONFIGURED = [
-  ['sign_up', 'auth.sign_up', (who) => knownText(`configured.${who}`, who)],
-  ['web_previews', 'safety.web_previews', onOff],
-  ['file_bytes_max', 'files.file_bytes_max', (bytes) => (bytes > 0 ? sizeText(bytes) : t('configured.noFiles'))],
-  ['user_bytes_max', 'files.user_bytes_max', (bytes) => (bytes > 0 ? sizeText(bytes) : t('configured.noLimit'))],
-  ['web_push', 'push.contact', onOff],
-];
 
 /** The end of a setting's name → the unit in which people read it, and how many of the server's that is. */
 const UNITS = [
@@ -44,7 +35,7 @@ export function settingsView(app) {
     el.replaceChildren(
       h('h2', {}, t('configured.title')),
       h('p', { class: 'hint' }, t('configured.hint')),
-      list(CONFIGURED.map((row) => configuredRow(row, settings.configured))),
+      communityList(app, settings.configured),
       h('h2', {}, t('tunables.retention')),
       h('p', { class: 'hint' }, t('tunables.hint')),
       tunables((name) => RETENTION.includes(name)),
@@ -71,16 +62,6 @@ export function settingsView(app) {
   });
   return [el];
 }
-
-/** A node of an older release does not tell the values. */
-const configuredRow = ([name, setting, words], configured) =>
-  h(
-    'li',
-    { class: 'configured', data: { configured: setting } },
-    h('span', {}, t(`configured.${name}`)),
-    h('strong', {}, configured ? words(configured[name]) : t('configured.unknown')),
-    h('p', { class: 'hint' }, h('code', {}, setting), ' ', t(`configured.${name}.how`)),
-  );
 
 /** A setting with its own form. Its description is in the page's language if this version knows the setting. */
 function settingRow(app, { name, value, default: usual, min, max, what }, changed) {

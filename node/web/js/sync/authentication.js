@@ -2,6 +2,8 @@
 
 import { post, request } from '../sdk.js';
 
+/** @import { Call, RequestOf, ResponseOf } from '../types.js' */
+
 const LIMIT_MS = 20_000;
 
 export const signUp = (fields) => post('v1/users', fields, LIMIT_MS);
@@ -25,3 +27,28 @@ export async function linkCard(code) {
   const url = `v1/links/${encodeURIComponent(code)}/card`;
   return (await request({ method: 'GET', url, timeoutMs: LIMIT_MS })).json();
 }
+
+/** @type {(fields: RequestOf<'request_reset'>) => Promise<ResponseOf<'request_reset'>>} */
+export const requestReset = (fields) => post('v1/reset-links/request', fields, LIMIT_MS);
+/** @type {(fields: RequestOf<'check_reset_link'>) => Promise<ResponseOf<'check_reset_link'>>} */
+export const checkResetLink = (fields) => post('v1/reset-links/check', fields, LIMIT_MS);
+/** @type {(fields: RequestOf<'reset_password'>) => Promise<ResponseOf<'reset_password'>>} */
+export const resetPassword = (fields) => post('v1/reset-links/use', fields, LIMIT_MS);
+/** @type {(fields: RequestOf<'confirm_mail'>) => Promise<ResponseOf<'confirm_mail'>>} */
+export const confirmMail = (fields) => post('v1/mail/confirm', fields, LIMIT_MS);
+
+const FACTOR_ROUTES = {
+  second_factor: ['GET', 'v1/me/second-factor'],
+  begin_second_factor: ['POST', 'v1/me/second-factor'],
+  confirm_second_factor: ['POST', 'v1/me/second-factor/confirm'],
+};
+
+/**
+ * Carries out the operations that are left to a session which must set up a second factor. It cannot connect.
+ * @type {(token: string) => Call}
+ */
+export const factorCall = (token) => async (operation, fields) => {
+  const [method, url] = FACTOR_ROUTES[operation];
+  const body = fields && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(fields) };
+  return (await request({ method, url, token, timeoutMs: LIMIT_MS, ...body })).json();
+};

@@ -2,9 +2,14 @@
 
 import { BaseClient, MadangError, READS } from '../sdk.js';
 
+/** The close code of a session that had to make room for a newer one. */
+const DEVICE_LIMIT = 3503;
 const CALL_TIMEOUT_MS = 15_000;
 /** After these the user must log in again. */
 const LOGGED_OUT = new Set(['logged_out', 'unauthenticated', 'suspended']);
+const HELD = 'second_factor_required';
+/** Client → what to do if the demand for a second factor comes while it is connected. */
+const holds = new WeakMap();
 
 /**
  * Connects to the node that served the page. `onLink({ state, … })` reports the state of the connection:
@@ -12,7 +17,8 @@ const LOGGED_OUT = new Set(['logged_out', 'unauthenticated', 'suspended']);
  * - `online`, with the server's answer to `connect`. With `resume: 'ok'`, `onPush` has received all missed events.
  * - `waiting`, with `untilMs`
  * - `stopped`, with `code`
- * - `ended`: the session is no longer valid.
+ * - `ended`: the session is no longer valid. It `isDisplaced` if the user has logged in on too many other devices.
+ * - `held`: the session can do nothing until the user has set up a second factor.
  */
 export function createClient({ onLink, onPush }) {
   const client = new BaseClient(new URL('.', location.href).href, {
@@ -23,12 +29,19 @@ export function createClient({ onLink, onPush }) {
   client.on('state', (now) => {
     if (now.state === 'online') onLink({ ...now.server, state: 'online', resume: now.resume });
     else if (now.state !== 'closed') onLink(now);
-    else if (LOGGED_OUT.has(now.error.name)) onLink({ state: 'ended' });
+    else if (LOGGED_OUT.has(now.error.name)) onLink({ state: 'ended', isDisplaced: isDisplaced(now.error) });
+    else if (now.error.name === HELD) onLink({ state: 'held' });
     // Otherwise the page itself has closed it.
     else if (now.error.name !== 'closed') onLink({ state: 'stopped', code: now.error.code });
   });
+  holds.set(client, () => {
+    client.close();
+    onLink({ state: 'held' });
+  });
   return client;
 }
+
+const isDisplaced = ({ reason, code }) => reason === 'too_many_sessions' || code === DEVICE_LIMIT;
 
 /** Carries out an operation now or never: what the page shows is loaded again after each connect. */
 export const createCall =
@@ -37,6 +50,7 @@ export const createCall =
     try {
       return await client.call(operation, fields, { once: true });
     } catch (error) {
+      if (error.name === HELD && client.state.state !== 'closed') holds.get(client)?.();
       // With whatever error it was closed: `onLink` has reported that.
       if (client.state.state === 'closed')
         throw new MadangError({ name: 'offline', message: error.message, temporary: true });

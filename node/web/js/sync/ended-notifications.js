@@ -4,7 +4,7 @@ import { inTurn } from '../notification-list.js';
 import { unreadForUser } from '../state/rooms.js';
 
 /** Tags of notifications that always have an entry in the inbox. Those of rooms need not. */
-const IN_INBOX = /^(?:thread-|invitation-|contact-|reports$)/;
+const IN_INBOX = /^(?:thread-|invitation-|contact-|login-|reports$)/;
 /** The answers for what the user may not read any more. */
 const LOST = new Set(['not_found', 'forbidden']);
 
@@ -55,12 +55,16 @@ export function createEndedNotifications(store, call, registration) {
   return { close, check: () => check().catch(() => {}) };
 }
 
-/** All entries of the inbox, newest first. It has at most 100. */
+/** All entries of the inbox, newest first. It has at most 100, and the last logins. */
 export async function allEntries(call) {
   const entries = [];
   let next;
   do {
-    const page = await call('inbox', { limit: 100, ...(next && { next }) });
+    const fields = { limit: 100, ...(next && { next }) };
+    // A node of an older release does not know `logins`.
+    const page = await call('inbox', { ...fields, logins: true }).catch((error) =>
+      error.name === 'bad_request' ? call('inbox', fields) : Promise.reject(error),
+    );
     entries.push(...page.entries);
     next = page.next;
   } while (next);

@@ -17,9 +17,13 @@ import { botsSection } from './bots.js';
 import { deleteSection } from './delete-account.js';
 import { devicesSection } from './devices.js';
 import { invitationsSection } from './invitations.js';
+import { mailSection } from './mail.js';
 import { ownDataSection } from './own-data.js';
 import { ownPicture } from './own-picture.js';
 import { privacySection } from './privacy.js';
+import { resetLinkDialog } from './reset-link.js';
+import { factorSection } from './second-factor.js';
+import { passwordField } from './secret-fields.js';
 import { statusSection } from './status.js';
 
 /** Section → its parts. `close` closes the dialog. */
@@ -34,20 +38,21 @@ const SECTIONS = {
   privacy: (app) => [privacySection(app), ownDataSection(app), deleteSection(app)],
   security: (app) => [
     devicesSection(app),
-    !app.store.state.me?.without_password && passwordSection(app),
+    ...(app.store.state.me?.without_password ? [] : [passwordSection(app), factorSection(app), mailSection(app)]),
     botsSection(app),
   ],
 };
 
-export function accountDialog(app) {
-  openDialog(t('account.title'), (close) => accountView(app, close), 'account');
+export function accountDialog(app, section = 'profile') {
+  openDialog(t('account.title'), (close) => accountView(app, close, section), 'account');
 }
 
-function accountView(app, close) {
+function accountView(app, close, section) {
   const tab = (name, parts) => ({ name, label: t(`account.section.${name}`), build: () => parts(app, close) });
   const tabs = tabsView(
     t('account.title'),
     Object.entries(SECTIONS).map(([name, parts]) => tab(name, parts)),
+    section,
   );
   // The server answers this to the staff only.
   app.call('staff').then(
@@ -126,16 +131,14 @@ function profileSection(app) {
 }
 
 function passwordSection(app) {
-  const old = field(t('account.oldPassword'), {
-    type: 'password',
-    name: 'old_password',
-    autocomplete: 'current-password',
-  });
-  const wanted = field(
-    t('account.newPassword'),
-    { type: 'password', name: 'new_password', autocomplete: 'new-password' },
-    t('auth.passwordHint'),
-  );
+  const old = passwordField(t('account.oldPassword'), 'current', 'old_password');
+  const wanted = passwordField(t('account.newPassword'), 'new', 'new_password');
+  const forgot = {
+    type: 'button',
+    class: 'quiet',
+    data: { do: 'reset-link' },
+    onclick: () => resetLinkDialog(app, null),
+  };
   return h(
     'section',
     {},
@@ -153,5 +156,6 @@ function passwordSection(app) {
         },
       }),
     ),
+    h('div', {}, h('button', forgot, t('forgot.title'))),
   );
 }

@@ -1,15 +1,18 @@
 // The login and sign-up forms.
 
 import { parseAddress } from '../../address.js';
-import { acceptedLink, deviceName } from '../../browser-storage.js';
-import { h, logo } from '../../dom.js';
+import { acceptedLink, deviceName, displacedUser } from '../../browser-storage.js';
+import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { linkCard, logIn, signUp, signUpPolicy } from '../../sync/authentication.js';
 import { linkCardView } from '../rooms/link-card.js';
 import { field, form } from '../shared/form.js';
 import { languageSwitch } from '../shared/language-switch.js';
 import { newPasswordIn, userIdIn } from './account-rules.js';
+import { authBrand } from './auth-frame.js';
+import { forgotButton } from './forgot-password.js';
 import { providerLogin } from './provider-login.js';
+import { codeField, passwordField, unlessRefused } from './secret-fields.js';
 
 const ROOM_CODE_LENGTH = 52;
 
@@ -19,10 +22,18 @@ export function authView(app) {
   // A provider sends the browser back without the link.
   const code = address.openid === null ? address.code : acceptedLink.read();
   acceptedLink.write(address.openid === null ? null : code);
-  const head = h('div', { class: 'auth-brand' }, logo(), h('h1', {}, t('app.name')), h('p', {}, t('app.tagline')));
+  const head = authBrand();
   const invited = h('div', { class: 'invitation', role: 'status', hidden: true });
   const card = h('div', { class: 'auth-card', hidden: code !== null || app.invitation !== null });
-  const el = h('main', { class: `auth${code === null ? '' : ' with-link'}` }, head, invited, card, languageSwitch(app));
+  const el = h(
+    'main',
+    { class: `auth${code === null ? '' : ' with-link'}` },
+    head,
+    displacedNote(),
+    invited,
+    card,
+    languageSwitch(app),
+  );
   /** Who may sign up. Until the server has said it, everybody may try. */
   let policy = 'open';
   /** What the link shows. Who has seen it and logs in enters the room. */
@@ -152,21 +163,32 @@ const userProps = {
 
 function loginForm(start, link) {
   const user = field(t('auth.user'), userProps);
-  const password = field(t('auth.password'), {
-    name: 'password',
-    type: 'password',
-    autocomplete: 'current-password',
-    required: true,
+  const password = passwordField(t('auth.password'), 'current');
+  const code = codeField('any');
+  code.el.hidden = true;
+  user.input.addEventListener('input', () => {
+    code.el.hidden = true;
+    code.input.value = '';
   });
-  return form({
-    fields: [user.el, password.el],
+  const el = form({
+    fields: [user.el, password.el, code.el],
     submit: t(link ? 'start.logInAndJoin' : 'auth.login'),
     action: async () => {
       const id = userIdIn(user.input);
       if (id === null) return;
-      start((await logIn({ user: id, password: password.input.value, device: deviceName() })).token);
+      const fields = { user: id, password: password.input.value, device: deviceName() };
+      const session = await unlessRefused(logIn({ ...fields, ...(code.read() && { code: code.read() }) }), { code });
+      if (session !== null) start(session.token);
     },
   });
+  el.append(forgotButton());
+  return el;
+}
+
+/** Why the last session has ended, if the user could not know it. */
+function displacedNote() {
+  const user = displacedUser.read();
+  return user && h('p', { class: 'invited', role: 'status', data: { do: 'displaced' } }, t('auth.displaced', { user }));
 }
 
 /** Asks for an invitation. `then` is called with its code once one is valid. The link of a room opens its card. */
@@ -204,11 +226,7 @@ function signUpForm(start, invitation, link) {
     t('auth.displayNameHint'),
   );
   const user = field(t('auth.user'), userProps, t('auth.userHint'));
-  const password = field(
-    t('auth.password'),
-    { name: 'password', type: 'password', autocomplete: 'new-password', minlength: 8, required: true },
-    t('auth.passwordHint'),
-  );
+  const password = passwordField(t('auth.password'), 'new');
   return form({
     fields: [user.el, name.el, password.el],
     submit: t(link ? 'start.signUpAndJoin' : 'auth.signup'),

@@ -2,10 +2,8 @@
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
+import { saveFile } from '../../save-file.js';
 import { form } from '../shared/form.js';
-
-/** A browser may begin to read the file only after the click. */
-const READ_WITHIN_MS = 60_000;
 
 export function ownDataSection(app) {
   return h(
@@ -18,14 +16,8 @@ export function ownDataSection(app) {
       form({
         fields: [h('p', {}, t('export.holds'))],
         submit: t('export.save'),
-        action: async () => save(await app.ownProfile.allData(), `madang-${app.store.state.me.user}.jsonl`),
+        action: async () => saveFile(await app.ownProfile.allData(), `madang-${app.store.state.me.user}.jsonl`),
       }),
     ),
   );
-}
-
-function save(file, name) {
-  const url = URL.createObjectURL(file);
-  h('a', { href: url, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(url), READ_WITHIN_MS);
 }

@@ -5,6 +5,7 @@ import { avatar, h, iconButton, reconcile } from '../../dom.js';
 import { errorText, shortTime, t } from '../../i18n/index.js';
 import { handleOf } from '../../state/profiles.js';
 import { allEntries } from '../../sync/ended-notifications.js';
+import { accountDialog } from '../accounts/account.js';
 import { previewText } from '../messages/message-content.js';
 import { messageLink, roomTitle } from '../messages/message-link.js';
 import { contactsDialog } from '../people/contacts.js';
@@ -35,6 +36,7 @@ const REASONS = new Set([
   'invitation',
   'contact_request',
   'report',
+  'login',
 ]);
 
 export function inboxPanel(app) {
@@ -165,20 +167,21 @@ function entryList(app, leave, isWanted) {
 }
 
 function entryButton(app, entry, leave) {
-  const { tag, reason, room, seq, thread, user, at_ms, unread, message } = entry;
+  const { tag, reason, room, seq, thread, user, at_ms, unread, message, device } = entry;
   const { state } = app.store;
   const name = (reason !== 'reaction' && message?.webhook?.name) || (state.names.get(user) ?? handleOf(user));
   const open = () => {
     const read = (answer) => app.notifications.receivePush('inbox', answer);
     if (unread) app.call('read_inbox', { tags: [tag] }).then(read, () => {});
     if (reason === 'contact_request') return contactsDialog(app);
+    if (reason === 'login') return accountDialog(app, 'security');
     if (reason === 'report') return reportQueueDialog(app);
     leave();
     if (seq && reason !== 'invitation') void app.showMessage(room, reason === 'reaction' ? thread : seq);
     else void app.go(room);
   };
-  const why = t(`inbox.${REASONS.has(reason) ? reason : 'message'}`);
-  const where = room && reason !== 'direct' && roomTitle(state, room);
+  const why = t(`inbox.${REASONS.has(reason) ? reason : 'message'}`, { device: device || t('account.unknownDevice') });
+  const where = reason === 'login' ? t('inbox.notYou') : room && reason !== 'direct' && roomTitle(state, room);
   return h(
     'button',
     {

@@ -3,13 +3,17 @@
 import { h } from '../../dom.js';
 import { errorText, t } from '../../i18n/index.js';
 
+/** @import { Child, Props } from '../../types.js' */
+
 let nextId = 1;
 
 /**
  * A labelled input with an optional hint below it.
+ * @template {'input' | 'textarea'} [Tag='input']
  * @param {string} label
- * @param {object} [props]
+ * @param {Props & { tag?: Tag }} [props]
  * @param {string | null} [hint]
+ * @returns {{ el: HTMLElement, input: HTMLElementTagNameMap[Tag] }}
  */
 export function field(label, props = {}, hint = null) {
   const id = `field-${nextId++}`;
@@ -65,15 +69,22 @@ function refuseField(form, error) {
   return true;
 }
 
-/** A labelled select. `options` are `[value, text]` pairs. */
-export function selectField(label, name, options) {
+/**
+ * A labelled select.
+ * @param {string} label
+ * @param {string} name
+ * @param {string[][]} options `[value, text]` pairs.
+ * @param {string | null} [hint]
+ */
+export function selectField(label, name, options, hint = null) {
   const id = `field-${nextId++}`;
   const input = h(
     'select',
-    { id, name },
+    { id, name, 'aria-describedby': hint && `${id}-hint` },
     options.map(([value, text]) => h('option', { value }, text)),
   );
-  return { el: h('div', { class: 'field' }, h('label', { for: id }, label), input), input };
+  const below = hint && h('p', { class: 'hint', id: `${id}-hint` }, hint);
+  return { el: h('div', { class: 'field' }, h('label', { for: id }, label), input, below), input };
 }
 
 /** A switch that applies its change at once. If the server refuses, it goes back and shows the error. */
@@ -124,6 +135,7 @@ export function choice(legend, name, choices, onchange) {
 /**
  * A form that runs `action` on submit. The button is inactive meanwhile, and an error appears above it. `beside` is
  * another button.
+ * @param {{ fields: Child | Child[], submit: string, action(el: HTMLFormElement): unknown, danger?: boolean, beside?: Child }} parts
  */
 export function form({ fields, submit, action, danger = false, beside = null }) {
   const problem = h('p', { class: 'problem', role: 'alert' });

@@ -18,7 +18,7 @@ export const secretContent = (secrets, note, close) => [
   h('div', { class: 'actions' }, h('button', { type: 'button', class: 'primary', onclick: close }, t('secret.done'))),
 ];
 
-function secretField(label, text) {
+export function secretField(label, text) {
   const input = h('input', { readonly: true, value: text, 'aria-label': label, onfocus: () => input.select() });
   const copy = async () => {
     const copied = await copyText(text);

@@ -4,8 +4,11 @@ import { h } from '../../dom.js';
 
 let nextId = 1;
 
-/** `tabs` are `{ name, label, build }`. Returns the `list` of tabs, their `content`, and `add(tab)` for a late one. */
-export function tabsView(label, tabs) {
+/**
+ * `tabs` are `{ name, label, build }`, and that named `first` is open. Returns the `list` of tabs, their `content`, and
+ * `add(tab)` for a late one.
+ */
+export function tabsView(label, tabs, first = tabs[0].name) {
   const list = h('div', { class: 'tabs', role: 'tablist', 'aria-label': label, onkeydown: pressed });
   const content = h('div', { class: 'tab-content' });
   const all = [];
@@ -44,6 +47,6 @@ export function tabsView(label, tabs) {
   }
 
   tabs.forEach(add);
-  show(all[0]);
+  show(all[tabs.findIndex(({ name }) => name === first)]);
   return { list, content, add };
 }

@@ -1,7 +1,7 @@
 // The audit log: what staff, room moderators and server keys did, newest first.
 
 import { h } from '../../dom.js';
-import { fullTime, knownText, t } from '../../i18n/index.js';
+import { fullTime, knownText, sizeText, t } from '../../i18n/index.js';
 import { handleOf, SYSTEM } from '../../state/profiles.js';
 import { roomTitle } from '../messages/message-link.js';
 import { openDialog } from '../shared/dialog.js';
@@ -69,7 +69,13 @@ const auditLog = (app, actionFor = () => false, filter = {}) =>
 /** An entry as a sentence. An unknown act shows the server's name for it. */
 function entryText(entry, state) {
   const { name, room } = entry;
-  const values = { by: handleOf(entry.by), user: handleOf(entry.user ?? ''), room: room && titleIn(state, room), name };
+  const values = {
+    by: handleOf(entry.by),
+    user: handleOf(entry.user ?? ''),
+    room: room && titleIn(state, entry),
+    name,
+  };
+  if (entry.act === 'community_set') return communityText(entry, values);
   if (entry.act === 'server')
     return knownText(`audit.server.${entry.deed}`, `${name}: ${entry.deed}`, {
       ...values,
@@ -86,5 +92,14 @@ function entryText(entry, state) {
   return knownText(`audit.${entry.act}`, `${values.by}: ${entry.act}`, values);
 }
 
-/** The staff page knows no rooms, so it names them by their id. */
-const titleIn = (state, room) => (state.rooms ? roomTitle(state, room) : room);
+function communityText({ field, value }, { by }) {
+  const name = knownText(`configured.${field}`, field);
+  if (field === 'team_logo' && value !== '') return t('audit.logo_set', { by });
+  if (value === '') return t('audit.community_cleared', { by, name });
+  const isText = ['team_name', 'push_contact'].includes(field);
+  const words = field.endsWith('_bytes_max') ? sizeText(Number(value)) : knownText(`configured.${value}`, value);
+  return t('audit.community_set', { by, name, value: isText ? value : words });
+}
+
+/** A direct or deleted room has no title, and the staff page knows no rooms. Then the id stands for it. */
+const titleIn = (state, { room, room_title }) => room_title ?? (state.rooms ? roomTitle(state, room) : room);

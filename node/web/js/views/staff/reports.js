@@ -50,8 +50,10 @@ function reportRow(app, report, reload) {
   const remove = () =>
     confirmDialog(t('reports.delete'), t('reports.deleteText', { user }), t('reports.delete'), async () => {
       await app.call('delete_reported', { report: id });
-      toast(t('reports.deleted'));
+      // That has resolved the report.
       await reload();
+      // After the question has closed, which would take the notice with it.
+      setTimeout(() => toast(t('reports.deleted')));
     });
   const last = steps.at(-1);
   return h(

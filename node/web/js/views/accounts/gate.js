@@ -1,0 +1,79 @@
+// @ts-check
+// What stands in front of the login and of the page: the screen of a secret link, or the demand for a second factor.
+
+import { currentLanguage } from '../../i18n/index.js';
+import { closeDialogs } from '../shared/dialog.js';
+import { clearToasts } from '../shared/toast.js';
+import { confirmMailView, resetView } from './link-screens.js';
+import { factorDemandView } from './second-factor.js';
+
+/** @import { App, View } from '../../types.js' */
+/** @typedef {{ kind: 'reset' | 'mail' | 'factor', secret: string }} Reason */
+
+/**
+ * `mount()` draws the page again, with `view()` if that is not null.
+ * @param {Pick<App, 'setLanguage' | 'logOut' | 'startSession'>} app
+ * @param {{ mount(): void, hasSession(): boolean }} page
+ */
+export function createGate(app, { mount, hasSession }) {
+  /** It is only here, not in the address or in any storage. @type {Reason | null} */
+  let link = null;
+  /** @type {Reason | null} */
+  let demand = null;
+  /**
+   * A session may end behind a link's screen, which keeps what was typed.
+   * @type {{ reason: Reason, language: string, view: View & { close?(): void } } | null}
+   */
+  let shown = null;
+
+  function leave() {
+    link = null;
+    mount();
+  }
+
+  /** @param {string} token The session that the link has opened. It takes the place of the browser's. */
+  function start(token) {
+    link = null;
+    if (hasSession()) app.logOut();
+    clearToasts();
+    app.startSession(token);
+  }
+
+  /** @param {Reason} reason */
+  function draw({ kind, secret }) {
+    if (kind === 'reset') return resetView(app, secret, { leave, start });
+    if (kind === 'mail') return confirmMailView(app, secret, { leave });
+    return factorDemandView(app, secret, () => {
+      demand = null;
+      app.startSession(secret);
+    });
+  }
+
+  return {
+    /** @returns {View | null} */
+    view() {
+      const reason = link ?? demand;
+      const language = currentLanguage();
+      if (shown?.reason !== reason || shown.language !== language) {
+        shown?.view.close?.();
+        if (reason !== null) closeDialogs();
+        shown = reason && { reason, language, view: draw(reason) };
+      }
+      return shown?.view ?? null;
+    },
+    isShown: () => shown !== null,
+    /**
+     * Takes the link of an address. Returns whether it has one.
+     * @param {{ reset: string | null, confirmMail: string | null }} address
+     */
+    takeLink({ reset, confirmMail }) {
+      const secret = reset ?? confirmMail;
+      if (secret !== null && secret !== link?.secret) link = { kind: reset === null ? 'mail' : 'reset', secret };
+      return secret !== null;
+    },
+    /** @param {string | null} token The session that needs a second factor, or null when it has ended. */
+    demandFactor(token) {
+      if (token !== demand?.secret) demand = token === null ? null : { kind: 'factor', secret: token };
+    },
+  };
+}
