@@ -2,6 +2,7 @@
 // What the fragment of the page's address means.
 // - A place: `#<room>` or `#<room>/thread/<seq>`, then `?panel=<name>`, `?people` or both. The list has no room.
 // - What leads to a place: `#<room>/<seq>`, `#inbox`, `#join/<code>`, `#sign-up/<invitation>`.
+// - What opens over a place: `#devices`, and the secret links `#reset/<link>` and `#confirm-mail/<link>`.
 // - How a login at a provider ended: `#openid`, `#openid/<problem>`.
 
 /**
@@ -12,9 +13,12 @@
 /**
  * What the address does not name is null. `openid` is `ok` or the name of the problem.
  * @typedef {Place & { seq: number | null, inbox: boolean, code: string | null, invitation: string | null,
- *   openid: string | null }} Address
+ *   openid: string | null, devices: boolean, link: SecretLink | null }} Address
  */
 
+/** @typedef {{ kind: 'reset' | 'confirm-mail', secret: string }} SecretLink */
+
+const SECRET_LINK = /^(reset|confirm-mail)\/([\w-]*)/;
 const JOIN = 'join/';
 const SIGN_UP = 'sign-up/';
 const OPENID = /^openid(\/([a-z]+))?$/;
@@ -30,7 +34,20 @@ const seqOf = (text = '') => (/^[1-9]\d{0,14}$/.test(text) ? Number(text) : null
  */
 export function parseAddress(fragment) {
   const text = fragment.replace(/^#/, '');
-  const nothing = { ...LIST, seq: null, inbox: false, code: null, invitation: null, openid: null };
+  const nothing = {
+    ...LIST,
+    seq: null,
+    inbox: false,
+    code: null,
+    invitation: null,
+    openid: null,
+    devices: false,
+    link: null,
+  };
+  // A mail program may take the full stop of a sentence into the link.
+  const [, kind, secret = ''] = SECRET_LINK.exec(text) ?? [];
+  if (kind === 'reset' || kind === 'confirm-mail') return { ...nothing, link: { kind, secret } };
+  if (text === 'devices') return { ...nothing, devices: true };
   if (text.startsWith(JOIN)) return { ...nothing, code: text.slice(JOIN.length) };
   if (text.startsWith(SIGN_UP)) return { ...nothing, invitation: text.slice(SIGN_UP.length) };
   const openid = OPENID.exec(text);
@@ -60,6 +77,7 @@ export function fragmentOf({ room, thread, panel, people }) {
  * @param {{ reason: string, room?: string, seq?: number, thread?: number }} notification
  */
 export function notificationAddress({ reason, room, seq, thread }) {
+  if (reason === 'login') return '#devices';
   if (!room || reason === 'invitation') return '#inbox';
   // The event of a reaction is not shown, but its message is.
   const shown = reason === 'reaction' ? thread : seq;

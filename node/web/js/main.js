@@ -128,7 +128,8 @@ const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 
 /** Whether somebody sees the open 'room' or 'thread' now. On narrow screens a thread or the members cover the room. */
 function sees(part) {
-  if (!attention.isAttended() || document.querySelector('dialog[open], [aria-modal]') !== null) return false;
+  if (gate.isShown() || !attention.isAttended() || document.querySelector('dialog[open], [aria-modal]') !== null)
+    return false;
   return part === 'thread' || THREE_COLUMNS.matches || (store.state.thread === null && !store.state.peopleShown);
 }
 
@@ -256,7 +257,9 @@ function connectionChanged(link) {
 }
 
 /** Follows an invite link or an invitation in the address. */
-function followLink({ code, invitation }) {
+function followLink({ code, invitation, link, devices }) {
+  if (link !== null) gate.openLink(link);
+  if (devices) target.showDevices();
   if (code !== null) {
     joinCode = code;
     if (ownToken === null && view.code !== code) mount();

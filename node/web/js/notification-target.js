@@ -1,7 +1,8 @@
 // @ts-check
-// Leads to what a notification is about: a message, a room or the inbox.
+// Leads to what a notification is about: a message, a room, the inbox or the devices.
 
 import { forget, read, TARGET } from './shared-storage.js';
+import { accountDialog } from './views/accounts/account.js';
 
 /** A phone may open the page at its start instead. After this time the user meant to do that. */
 const FRESH_MS = 60_000;
@@ -22,5 +23,13 @@ export function createNotificationTarget(app) {
     else void forget(TARGET);
   }
 
-  return { follow, followStored };
+  /** The devices wait until the page knows whose they are. */
+  let wantsDevices = false;
+  function showDevices() {
+    wantsDevices = app.store.state.me === null;
+    if (!wantsDevices) accountDialog(app, 'security');
+  }
+  app.store.subscribe(({ me }) => wantsDevices && me !== null && showDevices());
+
+  return { follow, followStored, showDevices };
 }

@@ -36,6 +36,7 @@ export function applyLanguage(tag) {
   };
 }
 
+/** @type {() => 'en' | 'ko'} */
 export const currentLanguage = () => current;
 
 /**

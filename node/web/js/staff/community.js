@@ -75,11 +75,11 @@ const text = (setting, empty, maxlength) => ({
 
 /** Field of `set_community` → the setting of a node that overrides it, and how it is shown. @type {Record<Name, Row>} */
 const ROWS = {
-  team_name: text('team.name', 'app.name', 64),
+  team_name: text('', 'app.name', 64),
   sign_up: oneOf('auth.sign_up', ['open', 'invited', 'closed']),
   second_factor: oneOf('auth.second_factor', ['optional', 'staff', 'everybody']),
   web_previews: oneOf('safety.web_previews', [true, false]),
-  push_contact: text('push.contact', 'configured.false', 254),
+  push_contact: text('push.contact', 'configured.false', 256),
   file_bytes_max: size('files.file_bytes_max', 'configured.noFiles'),
   user_bytes_max: size('files.user_bytes_max', 'configured.noLimit'),
 };

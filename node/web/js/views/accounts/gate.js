@@ -7,8 +7,9 @@ import { clearToasts } from '../shared/toast.js';
 import { confirmMailView, resetView } from './link-screens.js';
 import { factorDemandView } from './second-factor.js';
 
+/** @import { SecretLink } from '../../address.js' */
 /** @import { App, View } from '../../types.js' */
-/** @typedef {{ kind: 'reset' | 'mail' | 'factor', secret: string }} Reason */
+/** @typedef {SecretLink | { kind: 'factor', secret: string }} Reason */
 
 /**
  * `mount()` draws the page again, with `view()` if that is not null.
@@ -42,7 +43,7 @@ export function createGate(app, { mount, hasSession }) {
   /** @param {Reason} reason */
   function draw({ kind, secret }) {
     if (kind === 'reset') return resetView(app, secret, { leave, start });
-    if (kind === 'mail') return confirmMailView(app, secret, { leave });
+    if (kind === 'confirm-mail') return confirmMailView(app, secret, { leave });
     return factorDemandView(app, secret, () => {
       demand = null;
       app.startSession(secret);
@@ -62,14 +63,10 @@ export function createGate(app, { mount, hasSession }) {
       return shown?.view ?? null;
     },
     isShown: () => shown !== null,
-    /**
-     * Takes the link of an address. Returns whether it has one.
-     * @param {{ reset: string | null, confirmMail: string | null }} address
-     */
-    takeLink({ reset, confirmMail }) {
-      const secret = reset ?? confirmMail;
-      if (secret !== null && secret !== link?.secret) link = { kind: reset === null ? 'mail' : 'reset', secret };
-      return secret !== null;
+    /** @param {SecretLink} wanted */
+    openLink(wanted) {
+      link = wanted;
+      mount();
     },
     /** @param {string | null} token The session that needs a second factor, or null when it has ended. */
     demandFactor(token) {

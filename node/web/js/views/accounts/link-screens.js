@@ -47,7 +47,7 @@ export function resetView(app, link, { leave, start }) {
     // A password manager stores the password under this name.
     const name = field(t('auth.user'), { name: 'user', autocomplete: 'username', readonly: true, value: user });
     const password = passwordField(t('account.newPassword'), 'new');
-    const code = codeField('any');
+    const code = codeField('either');
     code.el.hidden = !second_factor;
     const action = async () => {
       const secret = newPasswordIn(password.input);

@@ -164,7 +164,7 @@ const userProps = {
 function loginForm(start, link) {
   const user = field(t('auth.user'), userProps);
   const password = passwordField(t('auth.password'), 'current');
-  const code = codeField('any');
+  const code = codeField('either');
   code.el.hidden = true;
   user.input.addEventListener('input', () => {
     code.el.hidden = true;

@@ -19,14 +19,11 @@ export function resetLinkDialog(app, user) {
     const { link, expires_ms } = await app.call('create_reset_link', user === null ? {} : { user });
     const href = new URL(`./#reset/${link}`, location.href).href;
     const note = t(user === null ? 'reset.ownNote' : 'reset.note', { user, time: fullTime(expires_ms) });
-    const use = h('a', { class: 'button', href, data: { do: 'use-link' }, onclick: useHere }, t('reset.useHere'));
+    const use = h('a', { class: 'button', href, data: { do: 'use-link' } }, t('reset.useHere'));
     const [text, ...rest] = secretContent([[t('reset.link'), href]], note, close);
     const shown = h('div', { class: 'fields' }, text, user === null && use, rest);
     question.replaceWith(shown);
     (user === null ? use : shown.querySelector('input'))?.focus();
-  };
-  const useHere = () => {
-    for (const dialog of document.querySelectorAll('dialog')) dialog.close();
   };
   const question = form({
     fields: [h('p', {}, t(user === null ? 'reset.ownText' : 'reset.text', { user }))],

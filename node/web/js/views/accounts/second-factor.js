@@ -62,7 +62,7 @@ function setupDialog(app, reload) {
  */
 function proofDialog(what, request, then) {
   const password = passwordField(t('account.oldPassword'), 'current');
-  const code = codeField('any');
+  const code = codeField('either');
   const action = async () => {
     const proof = { password: password.input.value, code: code.read() };
     const response = await unlessRefused(request(proof), { password, code });

@@ -42,7 +42,7 @@ export function passwordField(label, kind, name = 'password') {
 
 /**
  * A code. `read()` returns it without the space that apps show in it.
- * @param {'app' | 'any'} kind Whether a recovery code would do as well.
+ * @param {'app' | 'either'} kind Whether a recovery code would do as well.
  * @returns {Field & { read(): string }}
  */
 export function codeField(kind) {
