@@ -102,9 +102,8 @@ test('an admin gives a new password, which is shown once and works', async () =>
 test('an admin changes a setting, and the page says who did', async () => {
   const person = await openPage(admin, {}, '#settings');
   const setting = person.page.locator('[data-setting="joins.per_s"]');
-  await person.page.locator('.settings li').first().getByText('Who can sign up').waitFor();
-  await person.page.locator('[data-configured="auth.sign_up"]').getByText('Anyone').waitFor();
-  await person.page.locator('[data-configured="files.file_bytes_max"] strong').getByText('1 GB').waitFor();
+  assert.equal(await person.page.locator('[data-configured=sign_up] select').inputValue(), 'open');
+  assert.equal(await person.page.locator('[data-configured=file_bytes_max] input').inputValue(), '1024');
   assert.equal(await setting.isVisible(), false);
   await person.page.getByText('Advanced').click();
   await setting.locator('input').fill('5000000');
@@ -180,6 +179,7 @@ test('the staff hears of a report, deletes the message, and archives and deletes
   await page.locator(`[data-report="${report}"] [data-do=delete-reported]`).click();
   await confirm(person);
   await page.getByText('The message is deleted.').waitFor();
+  await page.locator(`[data-report="${report}"]`).waitFor({ state: 'detached' });
   await person.shot('staff-report-deleted');
   assert.doesNotMatch(JSON.stringify(await reader.get(`rooms/${room}/messages`)), /BUY A BENCH/);
 
@@ -188,6 +188,9 @@ test('the staff hears of a report, deletes the message, and archives and deletes
   await page.getByRole('button', { name: 'Unarchive room' }).waitFor();
   await person.shot('staff-room-archived');
   assert.equal((await reader.get(`rooms/${room}`)).archived, true);
+  await openPart(person, 'audit');
+  await page.locator('.entry').getByText('archived Cheap benches').waitFor();
+  await page.goBack();
   await page.locator('[data-do=delete-room]').click();
   await confirm(person);
   await page.locator('input[name=search]').waitFor();

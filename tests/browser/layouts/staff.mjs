@@ -74,7 +74,7 @@ export async function walk(name, look) {
   await row(person, 'haru').locator('a').click();
   await page.locator('[data-do=end-session]').first().waitFor();
   await checkView(person, `${name}-staff-account`, look);
-  for (const what of ['suspension', 'new-password', 'set-role', 'end-session']) {
+  for (const what of ['suspension', 'reset-link', 'new-password', 'set-role', 'end-session']) {
     await page.locator(`[data-do=${what}]`).first().click();
     await checkView(person, `${name}-staff-${what}`, look);
     await person.closeDialogs();
