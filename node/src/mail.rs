@@ -34,6 +34,9 @@ use text::MailKind;
 const SENT_AT_ONCE: usize = 4;
 const OUTCOMES: [&str; 4] = ["sent", "failed", "limited", "overloaded"];
 
+/// Takes the links instead of the SMTP server, where there is no real network.
+pub type MailSink = Arc<dyn Fn(&MailedLink) + Send + Sync>;
+
 /// The mail of a node. Clones share everything.
 #[derive(Clone)]
 pub struct Mailer(Arc<MailerShared>);
@@ -41,6 +44,7 @@ pub struct Mailer(Arc<MailerShared>);
 struct MailerShared {
     /// `None`: this node sends no mail.
     server: Option<SmtpServer>,
+    sink: Option<MailSink>,
     queue: mpsc::Sender<MailJob>,
     /// Here, so that it outlives a panic of the task.
     jobs: Mutex<mpsc::Receiver<MailJob>>,
@@ -72,7 +76,7 @@ impl Mailer {
     ///
     /// # Errors
     /// A setting is missing or wrong.
-    pub fn new(config: &Config) -> Result<Self, MailSettingsError> {
+    pub fn new(config: &Config, sink: Option<MailSink>) -> Result<Self, MailSettingsError> {
         let server = (!config.mail.host.is_empty()).then(|| SmtpServer::new(config)).transpose()?;
         let (queue, jobs) = mpsc::channel(config.mail.queue_max.max(1));
         let rates = RateLimit::new(NonZeroU32::new(config.mail.per_address_per_hour).map(Quota::per_hour));
@@ -81,7 +85,7 @@ impl Mailer {
         for outcome in OUTCOMES {
             drop(outcomes.get_or_create(&MailOutcomeLabel { outcome }));
         }
-        Ok(Self(Arc::new(MailerShared { server, queue, jobs: Mutex::new(jobs), rates, outcomes })))
+        Ok(Self(Arc::new(MailerShared { server, sink, queue, jobs: Mutex::new(jobs), rates, outcomes })))
     }
 
     /// Whether the settings name an SMTP server.
@@ -161,6 +165,10 @@ impl Mailer {
     }
 
     async fn send(&self, kind: MailKind, link: &MailedLink, language: Language) {
+        if let Some(sink) = &self.0.sink {
+            self.count("sent");
+            return sink(link);
+        }
         let Some(server) = &self.0.server else { return };
         match server.send(kind, link, language).await {
             Ok(()) => self.count("sent"),
@@ -217,10 +225,10 @@ mod tests {
         let request: RequestReset = serde_json::from_value(json!({ "address": "a@example.org" })).unwrap();
         let mut config = config();
         config.mail.queue_max = 1;
-        let mailer = Mailer::new(&config).unwrap();
+        let mailer = Mailer::new(&config, None).unwrap();
         assert_eq!(mailer.request_reset(&request), Ok(()));
         assert_eq!(mailer.request_reset(&request), Err(ServiceError::Overloaded));
-        let off = Mailer::new(&Config::default()).unwrap().request_reset(&request).unwrap_err();
+        let off = Mailer::new(&Config::default(), None).unwrap().request_reset(&request).unwrap_err();
         assert!(off.to_string().contains("mail.host"), "{off}");
     }
 
@@ -229,7 +237,7 @@ mod tests {
         let said = |change: fn(&mut Config)| {
             let mut config = config();
             change(&mut config);
-            Mailer::new(&config).err().map(|error| error.to_string()).unwrap_or_default()
+            Mailer::new(&config, None).err().map(|error| error.to_string()).unwrap_or_default()
         };
         assert!(said(|config| config.mail.from.clear()).starts_with("mail.from"));
         assert!(said(|config| config.mail.page_url.clear()).starts_with("mail.page_url"));

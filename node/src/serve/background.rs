@@ -7,10 +7,13 @@ use madang_supervision::{TaskGuard, TaskSupervisor};
 use tokio_util::sync::CancellationToken;
 
 use super::drain::{self, ClientDrain};
+use super::error::NodeError;
 use super::{canary, in_place};
+use crate::config::Config;
 use crate::edge::EdgeHandle;
 use crate::operations::Operations;
 use crate::telemetry::Readiness;
+use crate::webhooks::OwnWebhookSender;
 
 /// The background tasks of a node. Dropping this aborts them.
 pub(super) struct BackgroundTasks {
@@ -35,12 +38,18 @@ impl BackgroundTasks {
         self.tasks.push(self.supervisor.start(name, move || run(parts.clone(), stop.clone())));
     }
 
-    /// Starts the task that sends mail, if the settings name an SMTP server.
-    pub(super) fn send_mail(&mut self, operations: &Operations) {
+    /// Starts the tasks that post to account-wide webhooks and, if the settings name an SMTP server, send mail.
+    pub(super) fn start_senders(
+        &mut self,
+        config: &Config,
+        operations: &Operations,
+    ) -> Result<(), NodeError> {
+        self.start("own webhooks", OwnWebhookSender::new(config, operations.clone())?, OwnWebhookSender::run);
         if operations.mailer().is_on() {
             let parts = (operations.mailer().clone(), operations.service().clone());
             self.start("mail", parts, |(mailer, service), stop| mailer.run(service, stop));
         }
+        Ok(())
     }
 
     /// Starts the canary, and the tasks that follow META and report the load.

@@ -29,7 +29,7 @@ pub(crate) fn check(config: &Config) -> Result<(), ConfigError> {
     note(Passwords::new(options::passwords(config)).map(drop).map_err(|error| format!("auth: {error}")));
     note(PushServices::new(config, || None).map(drop).map_err(|error| error.to_string()));
     note(Issuers::new(config, Arc::new(|| None)).map(drop).map_err(|error| error.to_string()));
-    note(Mailer::new(config).map(drop).map_err(|error| error.to_string()));
+    note(Mailer::new(config, None).map(drop).map_err(|error| error.to_string()));
     note(data_dir(config));
     for (key, address) in [("http.listen", config.http.listen), ("peer.listen", config.peer.listen)] {
         note(is_here(address).map_err(|error| format!("{key} {address}: {error}")));

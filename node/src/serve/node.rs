@@ -52,7 +52,7 @@ use crate::session::{JsonFrames, SessionParts, WebSocketSession};
 use crate::stomp::StompSession;
 use crate::telemetry::{MeasuredParts, Metrics, Readiness, Ready};
 use crate::web_previews::WebPreviews;
-use crate::webhooks::{OwnWebhookSender, WebhookPace, WebhookSender};
+use crate::webhooks::{WebhookPace, WebhookSender};
 
 /// The time limit for recording when the connected devices were last seen.
 const LAST_SEEN_TIMEOUT: Duration = Duration::from_secs(1);
@@ -128,6 +128,7 @@ impl RunningNode {
             push: overrides.push_gateway(Arc::new(push.clone())),
             bucket,
             files_removed_after: overrides.files_removed_after(),
+            mailer: Mailer::new(&config, overrides.mail_sink())?,
             disk,
         };
         let operations = operations(&live, below).await?;
@@ -142,9 +143,7 @@ impl RunningNode {
             tls: tls.clone(),
             service: service.clone(),
         };
-        let own_webhooks = OwnWebhookSender::new(&config, operations.clone())?;
-        beside.start("own webhooks", own_webhooks, OwnWebhookSender::run);
-        beside.send_mail(&operations);
+        beside.start_senders(&config, &operations)?;
         let metrics = metrics(&push, &operations, measured);
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
         let edge = Arc::new(start_edge(&live, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);
@@ -331,6 +330,7 @@ struct BelowService<'a> {
     push: Arc<dyn PushGateway>,
     bucket: Option<BucketOptions>,
     files_removed_after: Duration,
+    mailer: Mailer,
     disk: &'a DiskWatch,
 }
 
@@ -351,8 +351,7 @@ pub(super) async fn blocking<T: Send + 'static>(
 async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operations, NodeError> {
     let (settings, community) = (live.get(), options::community(live));
     let config = &*settings;
-    let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, files_removed_after, disk } =
-        below;
+    let BelowService { cluster, actors, hubs, encoder, directory, push, bucket, disk, .. } = below;
     let options = options::passwords(config);
     let passwords = blocking("hashing a first password", move || Passwords::new(options)).await??;
     let (folder, data_disk) = (config.node.data_dir.join("files"), stores::data_disk(config));
@@ -360,7 +359,7 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         blocking("opening the folder for files", move || FileStore::open(&folder, data_disk)).await??;
     files.on_fence(disk.listener());
     let bucket = bucket::open(&config.files, bucket, cluster.cluster_id())?;
-    let files = ClusterFiles::start(cluster.clone(), files, bucket, files_removed_after);
+    let files = ClusterFiles::start(cluster.clone(), files, bucket, below.files_removed_after);
     let folder = config.node.data_dir.join("search");
     let index = blocking("opening the search index", move || {
         SearchIndex::open(&folder, IndexOptions::default(), Instant::now())
@@ -411,7 +410,7 @@ async fn operations(live: &LiveConfig, below: BelowService<'_>) -> Result<Operat
         webhook_pace: WebhookPace::new(config.webhooks.messages_per_minute),
         limits: options::client_limits(config),
         issuers,
-        mailer: Mailer::new(config)?,
+        mailer: below.mailer,
         command_line: OperatorCommandLine::for_users(&config.peer, cluster.peer_address()),
     }))
 }

@@ -8,6 +8,8 @@ use madang_cluster::ClusterOptions;
 use madang_service::notifications::PushGateway;
 use madang_storage::{LogOptions, StateOptions};
 
+use crate::mail::MailSink;
+
 /// Changes what the settings have given, before each part starts. The simulator reaches rare paths with small limits.
 pub trait Overrides: Sync {
     /// The options of the two stores.
@@ -27,6 +29,11 @@ pub trait Overrides: Sync {
     /// What brings notifications to devices.
     fn push_gateway(&self, configured: Arc<dyn PushGateway>) -> Arc<dyn PushGateway> {
         configured
+    }
+
+    /// What takes the links of mails instead of the SMTP server.
+    fn mail_sink(&self) -> Option<MailSink> {
+        None
     }
 }
 

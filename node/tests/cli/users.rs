@@ -102,6 +102,23 @@ fn a_new_password_is_the_only_output_and_ends_all_sessions() {
 }
 
 #[test]
+fn a_reset_link_is_the_only_output_and_lets_its_user_choose_a_password() {
+    let node = Accounts::start();
+    node.sign_up("minji", "Minji");
+    node.done(&["admin", "minji"]);
+    assert_eq!(node.user(&["reset-link", "nobody"]).code, Some(1));
+    let said = node.user(&["reset-link", "minji"]);
+    let link = said.out.trim_end().rsplit("/#reset/").next().unwrap();
+    assert!(said.code == Some(0) && said.err.contains("only to minji"), "{}{}", said.out, said.err);
+    assert!(!said.err.contains(link), "{}", said.err);
+    assert_eq!(node.login("minji", PASSWORD).0, 200);
+    let reset = json!({ "link": link, "password": "battery staple" });
+    assert_eq!(node.post("/v1/reset-links/use", &reset).0, 200);
+    assert_eq!(node.post("/v1/reset-links/use", &reset).0, 410);
+    assert_eq!(node.login("minji", "battery staple").0, 200);
+}
+
+#[test]
 fn who_is_suspended_reads_why_and_an_admin_loses_the_role_first() {
     let node = Accounts::start();
     node.sign_up("jun", "Jun");

@@ -81,7 +81,7 @@ async fn a_new_password_ends_all_other_sessions() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_session_too_many_ends_the_oldest() {
+async fn one_session_too_many_ends_the_oldest_if_all_are_connected() {
     let node = TestNode::start_with(|config| config.limits.sessions_per_user_max = 2).await;
     let mut oldest = node.newcomer("minji").await;
     let mut second = node.again("minji").await;

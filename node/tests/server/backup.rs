@@ -18,6 +18,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::checked_http;
+use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
 use crate::second_factor::{Authenticator, log_in};
 
@@ -262,6 +263,27 @@ async fn a_backup_has_no_sessions_and_no_tokens_of_bots() {
     let sessions: Vec<usize> = users.map(|(_, row)| UserRow::decode(row).unwrap().sessions.len()).collect();
     assert_eq!(sessions, [0, 0]);
     minji.ask("me", json!({})).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_keeps_mail_addresses_and_no_link() {
+    let (node, mut mailbox) = crate::mail::with_mail(with_secret).await;
+    let (mut minji, mut jun) = (node.newcomer("minji").await, node.newcomer("jun").await);
+    mailbox.confirm(&node, &mut minji, "minji@example.org").await;
+    Client::open(&node).await.ask("request_reset", json!({ "address": "minji@example.org" })).await;
+    let reset = json!({ "link": mailbox.next().await });
+    jun.ask("set_mail", json!({ "address": "jun@example.org", "password": PASSWORD })).await;
+    let confirmation = json!({ "link": mailbox.next().await });
+    let folder = TempDir::new().unwrap();
+    back_up(&node, &folder, 1).unwrap();
+    Client::open(&node).await.ask("check_reset_link", reset.clone()).await;
+
+    let node = restored(&folder).await;
+    let mut anybody = Client::open(&node).await;
+    assert_eq!(anybody.refused("check_reset_link", reset).await, "link_expired");
+    assert_eq!(anybody.refused("confirm_mail", confirmation).await, "link_expired");
+    let mail = node.again("minji").await.ask("mail", json!({})).await;
+    assert_eq!(mail, json!({ "address": "minji@example.org", "confirmed": true }));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -286,6 +286,8 @@ async fn what_is_read_elsewhere_is_closed_by_apps_that_can_and_by_the_next_push_
     let (mut two, mut service, browser) =
         (TwoPeople::meet(&node, 0).await, PushService::that_says(201).await, Browser::new());
     two.open_direct().await;
+    // So that the logins ring nowhere.
+    two.user.ask("unsubscribe", json!({})).await;
     let (mut old_app, mut new_app) = (node.again("jun0").await, node.again("jun0").await);
     old_app.ask("subscribe", json!({ "type": "webhook", "address": "old" })).await;
     new_app.ask("subscribe", json!({ "type": "webhook", "address": "new", "closes": true })).await;

@@ -84,7 +84,9 @@ async fn who_seems_to_look_is_called_later_unless_they_have_read() {
     assert_eq!(called["notification"]["data"]["reason"], "mention", "the first message was read: {called}");
 
     // The screen is locked: the device shows the room, and nobody reads.
-    let (mut minji, mut jun) = (node.again("minji").await, node.again("jun").await);
+    let (token, mut minji, mut jun) =
+        (jun.token.clone(), node.again("minji").await, Client::open(&node).await);
+    jun.connect(&token).await;
     jun.ask("subscribe", json!({ "type": "page" })).await;
     jun.ask("focus", json!({ "room": room })).await;
     let seq = say(&mut minji, &room, "c3", json!({ "mentions": { "users": ["jun"] } })).await;

@@ -171,15 +171,3 @@ async fn people_are_found_by_how_ids_and_names_begin_unless_they_hide() {
     minji.ask("find_users", json!({ "prefix": "x" })).await;
     assert_eq!(minji.refused("find_users", json!({ "prefix": "x" })).await, "rate_limited");
 }
-
-#[tokio::test(flavor = "multi_thread")]
-async fn one_device_too_many_ends_the_oldest_and_says_so() {
-    let node = TestNode::start_with(|config| config.limits.sessions_per_user_max = 2).await;
-    let mut first = node.newcomer("minji").await;
-    let login = json!({ "user": "minji", "password": crate::node::PASSWORD, "device": "phone" });
-    let mut other = Client::open(&node).await;
-    for _ in 0..2 {
-        other.ask("login", login.clone()).await;
-    }
-    assert_eq!(first.closed().await, 3503);
-}

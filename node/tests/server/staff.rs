@@ -78,12 +78,36 @@ async fn the_staff_finds_accounts_and_ends_their_sessions() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_admin_helps_a_moderator_and_nobody_an_equal() {
+    let (node, mut root, mut moderator) = staffed().await;
+    let (mut phone, other) = (node.again("mod").await, node.newcomer("other").await);
+    let end_other = json!({ "user": "other", "session": other.session });
+    root.ask("appoint", json!({ "user": "other", "role": "moderator" })).await;
+    assert_eq!(moderator.refused("end_session", end_other.clone()).await, "conflict");
+    assert_eq!(moderator.refused("create_reset_link", json!({ "user": "other" })).await, "forbidden");
+    root.ask("appoint", json!({ "user": "other", "role": "admin" })).await;
+    assert_eq!(root.refused("end_session", end_other).await, "conflict");
+    for operation in ["create_reset_link", "renew_password"] {
+        assert_eq!(root.refused(operation, json!({ "user": "other" })).await, "conflict");
+    }
+
+    root.ask("end_session", json!({ "user": "mod", "session": phone.session })).await;
+    assert_eq!(phone.closed().await, 3502);
+    for operation in ["create_reset_link", "renew_password"] {
+        root.ask(operation, json!({ "user": "mod" })).await;
+    }
+    assert_eq!(moderator.closed().await, 3502);
+    let acts = acts(&mut root).await;
+    assert_eq!(acts[..3], ["root password_renewed", "root reset_link_made", "root session_ended"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn only_admins_give_new_passwords() {
     let (node, mut root, mut moderator) = staffed().await;
     let mut minji = node.newcomer("minji").await;
     let user = json!({ "user": "minji" });
     assert_eq!(moderator.refused("renew_password", user.clone()).await, "forbidden");
-    assert_eq!(root.refused("renew_password", json!({ "user": "mod" })).await, "conflict");
+    assert_eq!(root.refused("renew_password", json!({ "user": "root" })).await, "conflict");
     assert_eq!(root.refused("renew_password", json!({ "user": "nobody" })).await, "not_found");
     let password = root.ask("renew_password", user).await["password"].clone();
     assert_eq!(minji.closed().await, 3502);

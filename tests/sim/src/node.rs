@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::path::PathBuf;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use futures_util::FutureExt;
@@ -13,9 +13,11 @@ use madang_cluster::{Cluster, ClusterOptions, Leader};
 use madang_model::id::ShardId;
 use madang_model::row::PushAddress;
 use madang_node::config::{Layers, LiveConfig};
+use madang_node::mail::MailSink;
 use madang_node::serve::{DiskWatch, Overrides, RunningNode};
 use madang_node::telemetry::Metrics;
 use madang_service::notifications::{PushGateway, PushMessage, PushOutcome, PushWays};
+use madang_service::service::MailedLink;
 use madang_storage::{DataDisk, LogOptions, LogWriter, StateOptions};
 use madang_tests::workload::Workload;
 use tokio::sync::{Notify, watch};
@@ -35,6 +37,9 @@ const COUNTED_PATHS: [(&str, &str); 6] = [
     ("queue of the log full", "log_overloads_total"),
     ("file fetched later", "files_copied_total"),
 ];
+
+/// The code of the last link that a node has mailed.
+pub(crate) static MAILED: Mutex<String> = Mutex::new(String::new());
 
 /// A node, as the other processes see it.
 #[derive(Default)]
@@ -174,6 +179,10 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
 struct PlanOverrides(&'static World);
 
 impl Overrides for PlanOverrides {
+    fn mail_sink(&self) -> Option<MailSink> {
+        Some(Arc::new(|link: &MailedLink| MAILED.lock().expect("no panic").clone_from(&link.code)))
+    }
+
     fn stores(&self, log: &mut LogOptions, state: &mut StateOptions) {
         // The free space of the real disk differs from run to run.
         (log.disk, state.disk) = (DataDisk::default(), DataDisk::default());

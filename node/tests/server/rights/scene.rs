@@ -127,6 +127,9 @@ impl<'a> Scene<'a> {
             self.ask(who, "subscribe", address).await;
         }
         self.kept["ticket"] = self.ask("phone", "stream_ticket", json!({})).await["ticket"].take();
+        self.kept["own reset"] = self.ask("phone", "create_reset_link", json!({})).await["link"].take();
+        let of_guest = json!({ "user": self.name("guest") });
+        self.kept["given reset"] = self.ask("phone", "create_reset_link", of_guest).await["link"].take();
     }
 
     pub(super) async fn lose(&mut self, loss: &str) {
@@ -170,6 +173,8 @@ impl<'a> Scene<'a> {
         match thing {
             "session" => self.may("phone", "me", json!({})).await,
             "ticket" => self.opens(&format!("/v1/stream?ticket={}", text(&self.kept["ticket"]))).await,
+            "reset link: for oneself" => self.resets("own reset").await,
+            "reset link: for another user" => self.resets("given reset").await,
             "URL of a file" => self.opens(&text(&self.kept["file"])).await,
             "followed thread" => {
                 self.answer("jun", "threads", json!({})).await.is_some_and(|it| it["threads"] != json!([]))
@@ -314,6 +319,10 @@ impl<'a> Scene<'a> {
     async fn signs_up(&self, who: &str, invitation: &Value) -> Option<Value> {
         let fields = json!({ "user": self.name(who), "password": PASSWORD, "invitation": invitation });
         attempt(self.node, None, "sign_up", fields).await
+    }
+
+    async fn resets(&self, link: &str) -> bool {
+        attempt(self.node, None, "check_reset_link", json!({ "link": self.kept[link] })).await.is_some()
     }
 
     async fn opens(&self, path: &str) -> bool {

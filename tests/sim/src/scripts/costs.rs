@@ -20,6 +20,7 @@ use tokio::time::sleep;
 
 use self::caller::{Caller, filled};
 use self::table::{Growth, Line, Step, Table};
+use crate::node::MAILED;
 use crate::script::{Script, SimCluster, millis};
 use crate::timeline::{complain, note_measured};
 
@@ -150,6 +151,7 @@ impl Round<'_> {
             Step::Delete(user) => return self.delete_account(line, user).await,
             Step::Request(request) => request,
         };
+        self.saved["mailed"] = json!(MAILED.lock().expect("no panic").as_str());
         let numbers: Vec<usize> = (0..if request.is_repeated { self.size } else { 1 }).collect();
         for numbers in numbers.chunks(REQUESTS_AT_ONCE) {
             let (caller, saved) = (self.caller, &self.saved);
