@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 /** The list only shrinks: lower this number with it, and never raise it. */
-const UNTYPED_MAX = 269;
+const UNTYPED_MAX = 267;
 
 const WEB = new URL('../../../node/web/', import.meta.url);
 const read = (name) => readFileSync(new URL(name, WEB), 'utf8');
