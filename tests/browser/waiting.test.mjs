@@ -42,6 +42,7 @@ test('a vote, a reaction, saving and marking as unread wait, and a room says why
   await haru.rowOf('Bring a saw').getByRole('button', { name: /👍/ }).click();
   await haru.act('Bring a saw', 'save');
   await haru.act('Bring a saw', 'markUnread');
+  assert.ok((await page.locator('.toast').count()) <= 1, 'the same notice stands only once');
   await haru.openRoom('Kitchen');
   await page.getByText('appear once there is a connection').waitFor();
   await haru.shot('room-not-loaded');

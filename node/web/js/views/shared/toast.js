@@ -8,7 +8,9 @@ export function toast(text) {
   const note = h('div', { class: 'toast' }, text);
   // An open dialog hides everything else, from screen readers too. So the notice goes into the topmost dialog.
   const places = document.querySelectorAll('#toasts, dialog[open] > .toasts');
-  places[places.length - 1].append(note);
+  const place = places[places.length - 1];
+  [...place.children].find((earlier) => earlier.textContent === text)?.remove();
+  place.append(note);
   setTimeout(() => note.remove(), SHOWN_MS);
 }
 
