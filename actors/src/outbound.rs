@@ -75,7 +75,7 @@ impl Close {
     pub const AUTH_DEADLINE: Self = Self::new(3501, "auth_deadline");
     /// The user ended the session.
     pub const REVOKED: Self = Self::new(3502, "revoked");
-    /// The user logged in on more devices than allowed; this was the oldest session.
+    /// The user logged in on more devices than allowed; this session was unused longest.
     pub const DEVICE_LIMIT: Self = Self::new(3503, "device_limit");
     /// The staff suspended the user.
     pub const SUSPENDED: Self = Self::new(3505, "suspended");

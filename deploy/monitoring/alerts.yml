@@ -168,6 +168,12 @@ groups:
         expr: increase(madang_notifications_given_up_total[1h]) > 10
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} gave up {{ $value }} notifications" }
+      - alert: MadangMailFails
+        expr: >-
+          increase(madang_mails_total{outcome="failed"}[1h])
+          > ignoring (outcome) increase(madang_mails_total{outcome="sent"}[1h])
+        labels: { severity: warning }
+        annotations: { summary: "most mails of {{ $labels.instance }} are not sent" }
       - alert: MadangPushRefused
         expr: >-
           increase(madang_push_attempts_total{outcome="refused"}[30m])

@@ -115,7 +115,7 @@ macro_rules! for_each_operation {
                 ///
                 /// What the sessions have set up ends too, as with `change_password`.
                 ///
-                /// Errors: `link_expired` as for `check_reset_link`; `suspended`; `code_required` if the account has a second
+                /// Errors: `link_expired` if `check_reset_link` would refuse the link; `suspended`; `code_required` if the account has a second
                 /// factor and `code` is absent; `wrong_code`; `rate_limited` after too many wrong codes.
                 ResetPassword "reset_password" [POST "/v1/reset-links/use" 200] (ResetPassword => LoggedIn)
                     (Public, Never, Commands, Small, Hidden, accounts::reset_password);

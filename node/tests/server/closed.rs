@@ -94,6 +94,7 @@ async fn no_operation_tells_a_stranger_from_a_name_that_does_not_exist() {
     let (node, mut shop) = closed(|config| {
         config.product.users_may = vec![Permission::CreateRooms, Permission::Rename, Permission::LeaveRooms];
         config.limits.commands_per_second = 100_000;
+        config.limits.password_changes_per_minute = 0;
     })
     .await;
     let mut eve = customer(&node, &mut shop, "eve").await;

@@ -8,6 +8,7 @@ use madang_node::serve::Overrides;
 use madang_service::service::MailedLink;
 use madang_test_support::ask_until;
 use serde_json::{Value, json};
+use tempfile::TempDir;
 use tokio::sync::mpsc;
 
 use crate::checked_http::{self, Http};
@@ -41,16 +42,22 @@ impl Mailbox {
     }
 }
 
+/// For a node whose mail goes to a sink, so that it connects to no server.
+pub(crate) fn settings(config: &mut Config) {
+    config.mail.host = "127.0.0.1".to_owned();
+    config.mail.security = MailSecurity::None;
+    config.mail.from = "chat@example.org".to_owned();
+    config.mail.page_url = "https://chat.example.org".to_owned();
+}
+
 pub(crate) async fn with_mail(change: impl Fn(&mut Config)) -> (TestNode, Mailbox) {
     let (codes, mailed) = mpsc::unbounded_channel();
-    let settings = |config: &mut Config| {
-        config.mail.host = "127.0.0.1".to_owned();
-        config.mail.security = MailSecurity::None;
-        config.mail.from = "chat@example.org".to_owned();
-        config.mail.page_url = "https://chat.example.org".to_owned();
+    let change = |config: &mut Config| {
+        settings(config);
         change(config);
     };
-    (TestNode::start_overridden(1, settings, &ToChannel(codes)).await.remove(0), Mailbox(mailed))
+    let node = TestNode::start_one(Arc::new(TempDir::new().unwrap()), change, &ToChannel(codes)).await;
+    (node, Mailbox(mailed))
 }
 
 async fn request(node: &TestNode, address: &str) -> Value {

@@ -100,7 +100,7 @@ impl TestNode {
         Self::start_one(folder, change, &AsConfigured).await
     }
 
-    async fn start_one(
+    pub(crate) async fn start_one(
         folder: Arc<TempDir>,
         change: impl FnOnce(&mut Config),
         overrides: &dyn Overrides,

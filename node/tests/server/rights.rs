@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::node::TestNode;
-use scene::{Product, Scene};
+use scene::{KeepsMail, Product, Scene};
 
 /// The operations that set nothing up and take no right. Some end one thing by its name, or give a right back.
 const NEITHER: &str = "connect renew_token sign_up_policy nodes me set_profile remove_picture sessions profile rooms \
@@ -90,12 +90,14 @@ fn every_operation_sets_something_up_takes_a_right_or_does_neither() {
 async fn each_thing_ends_and_stays_as_the_table_says() {
     let node = TestNode::start().await;
     let root = node.newcomer("root").await.token;
-    let node = TestNode::start_in(node.stop().await, |config| {
+    let change = |config: &mut Config| {
         settings(config);
+        crate::mail::settings(config);
+        config.limits.password_changes_per_minute = 0;
         config.auth.sign_up = SignUpRule::Invited;
         config.limits.live_idle_ms = 3_600_000;
-    })
-    .await;
+    };
+    let node = TestNode::start_one(node.stop().await, change, &KeepsMail).await;
     let invitation =
         attempt(&node, Some(&root), "invite_to_sign_up", json!({})).await.unwrap()["code"].take();
 

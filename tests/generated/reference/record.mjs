@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startMailbox } from '../../browser/mailbox.mjs';
 import { OWN_NODE, startNode } from '../../browser/node.mjs';
 import { needs } from '../../browser/skip.mjs';
 import { httpRequest, isOperation, JSON_TYPE, routesOf } from './document.mjs';
@@ -22,20 +23,22 @@ export async function record() {
   const folder = await mkdtemp(join(tmpdir(), 'madang-reference-'));
   // The web page of a link, and the receiver of webhooks.
   const server = createServer((_, response) => response.setHeader('content-type', 'text/html').end(PAGE));
+  const mailbox = await startMailbox();
   let node;
   try {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const site = `http://127.0.0.1:${server.address().port}`;
-    node = await startNode({ settings: await settings(folder) });
+    node = await startNode({ settings: [...(await settings(folder)), ...mailbox.settings] });
     const document = await (await fetch(`${node.url}/v1/openapi.json`)).json();
     const routes = routesOf(document).filter(isOperation);
     const examples = {};
-    await runScenario(recorder(node.url, routes, examples), node, site);
+    await runScenario({ ...recorder(node.url, routes, examples), mailbox }, node, site);
     const missing = routes.map(({ operationId }) => operationId).filter((name) => !examples[name]);
     assert.deepEqual(missing, [], 'each operation needs a `show` in tests/generated/reference/scenario.mjs');
     return { document, examples: stabilise(examples, { node: node.url, site }) };
   } finally {
     await node?.stop();
+    mailbox.stop();
     server.close().closeAllConnections();
     await rm(folder, { recursive: true, force: true });
   }

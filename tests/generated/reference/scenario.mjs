@@ -12,6 +12,7 @@ export async function runScenario(recorder, node, site) {
   const story = { ...recorder, node, site };
   const parts = [
     accounts,
+    resetLinks,
     rooms,
     messages,
     reading,
@@ -49,6 +50,21 @@ async function accounts(story) {
   await show(minji, 'remove_picture');
   await show(minji, 'profile', { user: 'jun' });
   await show(minji, 'change_password', { old_password: PASSWORD, new_password: 'battery staple' });
+}
+
+async function resetLinks({ call, show, mailbox }) {
+  const address = 'sol@example.org';
+  const sol = await call(null, 'sign_up', { user: 'sol', password: PASSWORD, display_name: 'Sol' });
+  await show(sol, 'set_mail', { address, password: PASSWORD, language: 'ko' });
+  await show(null, 'confirm_mail', { link: (await mailbox.next(address)).match(/#confirm-mail\/([\w-]+)/)[1] });
+  await show(sol, 'mail');
+  await show(null, 'request_reset', { address });
+  await mailbox.next(address);
+  await show(sol, 'remove_mail');
+  const { link } = await show(sol, 'create_reset_link');
+  await show(null, 'check_reset_link', { link });
+  const laptop = await show(null, 'reset_password', { link, password: 'battery staple', device: 'Laptop' });
+  await call(laptop, 'delete_account', { password: 'battery staple' });
 }
 
 async function rooms(story) {

@@ -80,14 +80,19 @@ async fn exactly_those_ring_whom_it_concerns_also_when_a_home_is_killed_meanwhil
     for name in names {
         let person = Person::sign_up(others[0], &name).await;
         person.join(others[0], &room).await;
-        subscribe(&person.http(others[0]), &service, &browser, &name).await;
+        if name != "haru" {
+            subscribe(&person.http(others[0]), &service, &browser, &name).await;
+        }
         people.insert(name, person);
     }
     // Haru has four more devices: an open page, one that fell asleep, one that is closed, and one that wants silence.
     let haru = &people["haru"];
     let (awake, asleep) = (another_device(others[0], haru).await, another_device(others[0], haru).await);
     let (closed, _silent) = (another_device(others[0], haru).await, another_device(others[0], haru).await);
-    for (device, name) in [(&awake, "haru-awake"), (&asleep, "haru-asleep"), (&closed, "haru-closed")] {
+    // After the logins, which would ring too.
+    for (device, name) in
+        [(haru, "haru"), (&awake, "haru-awake"), (&asleep, "haru-asleep"), (&closed, "haru-closed")]
+    {
         subscribe(&device.http(others[0]), &service, &browser, name).await;
     }
     let pages = [open_page(others[0], &awake, true).await, open_page(others[1], &asleep, false).await];

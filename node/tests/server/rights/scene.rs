@@ -3,8 +3,12 @@
 
 mod products;
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
+use madang_node::mail::MailSink;
+use madang_node::serve::Overrides;
+use madang_service::service::MailedLink;
 use madang_test_support::push_service::{Browser, PushService};
 use madang_test_support::{ask_until, wait_until};
 use serde_json::{Value, json};
@@ -17,6 +21,19 @@ use crate::node::{LIMIT, PASSWORD, TestNode};
 
 /// What is said once the right is lost.
 const AFTERWARDS: &str = "afterwards";
+
+/// The last link that was mailed, by address.
+static MAILED: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
+
+pub(super) struct KeepsMail;
+
+impl Overrides for KeepsMail {
+    fn mail_sink(&self) -> Option<MailSink> {
+        Some(Arc::new(|link: &MailedLink| {
+            MAILED.lock().unwrap().insert(link.address.clone(), link.code.clone());
+        }))
+    }
+}
 
 pub(super) struct Scene<'a> {
     node: &'a TestNode,
@@ -127,6 +144,11 @@ impl<'a> Scene<'a> {
             self.ask(who, "subscribe", address).await;
         }
         self.kept["ticket"] = self.ask("phone", "stream_ticket", json!({})).await["ticket"].take();
+        let address = format!("{}@example.org", self.name("jun"));
+        self.ask("phone", "set_mail", json!({ "address": address, "password": PASSWORD })).await;
+        wait_until("the mail", LIMIT, || MAILED.lock().unwrap().contains_key(&address)).await;
+        let confirmation = json!({ "link": MAILED.lock().unwrap()[&address].clone() });
+        attempt(self.node, None, "confirm_mail", confirmation).await.unwrap();
         self.kept["own reset"] = self.ask("phone", "create_reset_link", json!({})).await["link"].take();
         let of_guest = json!({ "user": self.name("guest") });
         self.kept["given reset"] = self.ask("phone", "create_reset_link", of_guest).await["link"].take();
@@ -175,6 +197,9 @@ impl<'a> Scene<'a> {
             "ticket" => self.opens(&format!("/v1/stream?ticket={}", text(&self.kept["ticket"]))).await,
             "reset link: for oneself" => self.resets("own reset").await,
             "reset link: for another user" => self.resets("given reset").await,
+            "mail address" => {
+                self.answer("jun", "mail", json!({})).await.is_some_and(|it| it["confirmed"] == true)
+            }
             "URL of a file" => self.opens(&text(&self.kept["file"])).await,
             "followed thread" => {
                 self.answer("jun", "threads", json!({})).await.is_some_and(|it| it["threads"] != json!([]))
