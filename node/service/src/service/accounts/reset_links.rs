@@ -97,7 +97,7 @@ impl Service {
         let found =
             found.filter(|(reset, account)| links::opens(reset, account, &code.hash(), self.now_ms()));
         let (reset, _) = found.ok_or(Refusal::LinkExpired)?;
-        match self.check_maker(&code.user, &reset.maker).await {
+        match self.check_reset_link_maker(&code.user, &reset.maker).await {
             Ok(()) => Ok(code),
             Err(ServiceError::Refused(_) | ServiceError::NoUser(_) | ServiceError::BadRequest { .. }) => {
                 Err(Refusal::LinkExpired.into())
@@ -107,7 +107,11 @@ impl Service {
     }
 
     /// Refuses if the maker could not make the link again.
-    async fn check_maker(&self, user: &UserId, maker: &ResetLinkMaker) -> Result<(), ServiceError> {
+    async fn check_reset_link_maker(
+        &self,
+        user: &UserId,
+        maker: &ResetLinkMaker,
+    ) -> Result<(), ServiceError> {
         self.check_gets_password(user).await?;
         let ResetLinkMaker::Admin { user: admin, password_mark: mark } = maker else { return Ok(()) };
         let cluster = &self.0.cluster;
