@@ -220,6 +220,7 @@ impl AudienceState {
                     let heal = self.audience.table.lock().fed(event, &mut sink);
                     self.heal(heal, myself);
                 }
+                ShardEvent::Resized(room) => resized.push(*room),
                 ShardEvent::UserRoom { user, room, state, pos } => {
                     self.progress.heard(*pos);
                     self.user_events.moved(user, *room, *state, *pos);

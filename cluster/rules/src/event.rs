@@ -150,6 +150,9 @@ pub enum ShardEvent {
         /// The new sections, with the event's position in the feed.
         row: SectionsRow,
     },
+    #[serde(rename = "231")]
+    /// Somebody has entered this room without an event in its log. From format 12 on.
+    Resized(RoomId),
     #[serde(rename = "106")]
     /// A user saved a message, or took it out of the saved ones; for the user's devices. From format 9 on.
     Saved {

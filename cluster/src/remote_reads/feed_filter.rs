@@ -109,6 +109,7 @@ fn is_wanted(event: &ShardEvent, topics: &BTreeSet<FeedTopic>) -> bool {
     let has_user = |user: &UserId| topics.contains(&FeedTopic::User(user.clone()));
     match event {
         ShardEvent::Room(event) => has_room(&event.room),
+        ShardEvent::Resized(room) => has_room(room),
         // Markers are in the room's shard, which is not told of the users of other shards.
         ShardEvent::Receipt { room, .. }
         | ShardEvent::Read { room, .. }

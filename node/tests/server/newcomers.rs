@@ -128,6 +128,17 @@ async fn with_open_sign_up_any_link_leads_in_nobody_is_admin_by_being_first_and_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn members_hear_the_size_of_a_room_that_somebody_enters_without_a_line() {
+    let node = TestNode::start_with(with_admin).await;
+    let mut admin = node.newcomer("minji").await;
+    let room = admin.create_room("group", &[]).await;
+    admin.push("room_added").await;
+    admin.ask("set_default_room", json!({ "room": room, "on": true })).await;
+    node.newcomer("new").await;
+    while admin.push("size").await["members"] != 2 {}
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn everybody_is_brought_into_a_default_room_once_also_after_a_restart() {
     let node = TestNode::start_with(with_admin).await;
     let mut admin = node.newcomer("minji").await;

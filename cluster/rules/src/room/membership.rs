@@ -8,6 +8,7 @@ use super::rights::RoomAction;
 use super::{MemberContext, moderation, roles, server};
 use crate::command::Refusal;
 use crate::command_scope::{CommandScope, CommandStop};
+use crate::event::ShardEvent;
 
 /// Joins an open room, or accepts an invitation. Repeats change nothing.
 pub(super) fn join(
@@ -72,6 +73,7 @@ pub(super) fn arrive(
     context.room_row.joined += 1;
     let seq = if is_quiet {
         scope.rows.save(table::ROOM, context.room, &context.room_row)?;
+        scope.tell(ShardEvent::Resized(*context.room));
         context.room_row.last_seq
     } else {
         scope.log(context.room, &mut context.room_row, context.user, EventBody::Joined)?

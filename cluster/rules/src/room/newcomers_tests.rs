@@ -6,6 +6,7 @@ use madang_model::row::{Role, RoomChange, RoomKind, Until, table};
 use super::links::link_id;
 use super::test_room::{ROOM, TestRoom, user};
 use crate::command::{ModerationOp, NewcomerOp, Refusal, RoomOp};
+use crate::event::ShardEvent;
 
 const SECRET: LinkSecret = LinkSecret([7; 16]);
 const TAKE: RoomOp = RoomOp::Newcomer(NewcomerOp::TakeUse(SECRET));
@@ -115,4 +116,10 @@ fn who_is_brought_in_quietly_has_no_event_unless_the_seq_is_taken() {
         assert_eq!((after.last_seq, after.joined), (before.last_seq + events, before.joined + 1), "{who}");
         assert_eq!(yard.role(who), Some(Role::Member));
     }
+}
+
+#[test]
+fn the_event_of_a_quiet_entry_keeps_its_bytes() {
+    let bytes = rmp_serde::to_vec(&ShardEvent::Resized(ROOM)).unwrap();
+    assert_eq!(bytes, [b"\x81\xa3231\xc4\x10".as_slice(), &ROOM.0].concat());
 }
