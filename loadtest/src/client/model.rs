@@ -149,9 +149,6 @@ pub struct ClientFoundPage {
     /// Whether some rooms could not be searched.
     #[serde(default)]
     pub partial: bool,
-    /// What was searched instead, if the words found nothing.
-    #[serde(default)]
-    pub searched_for: Option<String>,
 }
 
 /// A message that was found.

@@ -27,9 +27,7 @@ pub(super) async fn check_known(
             let wanted = FindMessages { text: &asked, room: None, limit: 20, next: None };
             let search = async |user: usize| {
                 let person = people.get(user).context("nobody has this number")?;
-                let page = person.search(wanted, rooms.limit).await?;
-                // What other words find is not the phrase.
-                anyhow::Ok(if page.searched_for.is_some() { Vec::new() } else { page.found })
+                anyhow::Ok(person.search(wanted, rooms.limit).await?.found)
             };
             let found = search(saying.user).await?;
             let is_it = match found.as_slice() {

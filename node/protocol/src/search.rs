@@ -40,6 +40,9 @@ pub struct SearchMessages {
     pub after_ms: Option<u64>,
     /// Only messages before this time.
     pub before_ms: Option<u64>,
+    /// Whether to repeat a search that finds nothing in other forms, at last without one of its words. The response
+    /// then has `searched_for`.
+    pub other_forms: Option<bool>,
     /// Messages on the page, 1 to 100; 20 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     pub limit: Option<PageLimit<100>>,
@@ -68,7 +71,7 @@ pub struct FoundMessages {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub partial: bool,
-    /// Present if `text` found nothing, and the search was repeated in another form: the words that were searched.
+    /// Present if `text` found nothing, and `other_forms` had the search repeated: the words that were searched.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub searched_for: Option<String>,
 }

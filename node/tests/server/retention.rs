@@ -103,7 +103,7 @@ async fn what_a_room_does_not_keep_is_gone_for_everybody_and_nothing_breaks() {
     assert_eq!(jun.ask("mark_read", json!({ "room": room, "seq": 5 })).await["unread"], 1);
     assert_eq!(jun.ask("mark_read", json!({ "room": room, "seq": new })).await["unread"], 0);
     ask_until("the search has forgotten them", LIMIT, async || {
-        minji.ask("search", json!({ "text": "\"old words\"" })).await["found"] == json!([])
+        minji.ask("search", json!({ "text": "old words" })).await["found"] == json!([])
     })
     .await;
 

@@ -15,7 +15,12 @@ async fn found(who: &mut Client, fields: Value) -> Vec<String> {
 
 /// The texts of all pages, with one on each.
 async fn all_pages(who: &mut Client, text: &str) -> Vec<String> {
-    let (mut texts, mut fields) = (Vec::new(), json!({ "text": text, "limit": 1 }));
+    pages_of(who, json!({ "text": text, "limit": 1 })).await
+}
+
+/// The first text of each page.
+async fn pages_of(who: &mut Client, mut fields: Value) -> Vec<String> {
+    let mut texts = Vec::new();
     loop {
         let page = who.ask("search", fields.clone()).await;
         texts.extend(page["found"][0]["event"]["text"].as_str().map(str::to_owned));
@@ -175,9 +180,13 @@ async fn a_search_that_finds_nothing_is_repeated_in_another_form_on_all_its_page
         ("\"roadmap\"", None, &[][..]),
         ("\"merger\" road", None, &[][..]),
     ] {
-        assert_eq!(all_pages(&mut minji, text).await, expected, "{text}");
-        let first = minji.ask("search", json!({ "text": text, "limit": 1 })).await;
-        let second = minji.ask("search", json!({ "text": text, "next": first["next"] })).await;
+        let unasked = if searched_for.is_some() { &[][..] } else { expected };
+        assert_eq!(all_pages(&mut minji, text).await, unasked, "{text} without `other_forms`");
+        let mut fields = json!({ "text": text, "limit": 1, "other_forms": true });
+        assert_eq!(pages_of(&mut minji, fields.clone()).await, expected, "{text}");
+        let first = minji.ask("search", fields.clone()).await;
+        fields["next"] = first["next"].clone();
+        let second = minji.ask("search", fields).await;
         assert_eq!([&first, &second].map(|page| page["searched_for"].as_str()), [searched_for; 2], "{text}");
     }
 }

@@ -31,11 +31,11 @@ export function createSearcher(store, call, { loadRoom, requestName }) {
       if (store.state.search?.asked !== asked) return;
       sender = typed;
       if (problem) return store.dispatch({ type: 'search_loaded', asked, first: true, found: [], problem });
-      const page = await call('search', {
-        ...searchFields({ ...question, ...typed }),
-        limit: PAGE,
-        ...(!first && { next }),
-      });
+      const fields = { ...searchFields({ ...question, ...typed }), limit: PAGE, ...(!first && { next }) };
+      // A node of an older release does not know `other_forms`. The cursor keeps the form for the next pages.
+      const page = await call('search', { ...fields, ...(first && { other_forms: true }) }).catch((error) =>
+        first && error.name === 'bad_request' ? call('search', fields) : Promise.reject(error),
+      );
       const events = page.found.map(({ event }) => event);
       const unknown = new Set(events.map(({ room }) => room).filter((room) => !store.state.rooms.has(room)));
       await Promise.all([...unknown].map((room) => loadRoom(room).catch(() => {})));

@@ -39,7 +39,7 @@ impl Service {
         let limit = Operation::Search.page_items(request.limit);
         let cursor = page_cursor::parse::<SearchCursor>(request.next.as_deref())?;
         let (before, mut repeat) = cursor.map_or((None, None), |cursor| (Some(cursor.behind), cursor.repeat));
-        let SearchMessages { text: words, room, from, has, after_ms, before_ms, .. } = request;
+        let SearchMessages { text: words, room, from, has, after_ms, before_ms, other_forms, .. } = request;
         let has = has.map(|has| match has {
             HasContent::Image => SearchedContent::Image,
             HasContent::File => SearchedContent::File,
@@ -68,7 +68,10 @@ impl Service {
             before,
             options: WordOptions::default(),
         };
-        let MessageHits { hits, more, partial, .. } = self.hits_in_any_form(&mut search, &mut repeat).await?;
+        let MessageHits { hits, more, partial, .. } = match other_forms == Some(true) || repeat.is_some() {
+            true => self.hits_in_any_form(&mut search, &mut repeat).await?,
+            false => self.hits_as_meant(&mut search).await?,
+        };
         let words = matcher(&search)?;
         let (events, completeness) = self.found_events(caller, &hits).await?;
         let partial = partial || completeness.is_partial();
