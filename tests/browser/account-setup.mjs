@@ -14,8 +14,11 @@ export const PHONE = { phone: true, locale: 'ko-KR' };
 /** `open(path, who, look)` opens a page in a new browser profile, logged in if `who` has a token. */
 export async function startWithAdmin(settings = []) {
   needs(!process.env.MADANG_URL, OWN_NODE);
-  const browser = await launch();
   const node = await startNode({ settings: ['safety.admins=minji', ...settings] });
+  const browser = await launch().catch(async (error) => {
+    await node.stop();
+    throw error;
+  });
   const { url } = node;
   return {
     node,

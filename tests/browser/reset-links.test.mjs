@@ -17,6 +17,7 @@ describe('without mail', () => {
   test('“Forgot your password?” says whom to ask, and a password can be shown in clear', async () => {
     const person = await site.open('/', null, PHONE);
     const password = person.page.locator('input[name=password]');
+    await password.waitFor();
     await person.check('login');
     await person.press('forgot');
     await person.sees('이 서버의 관리자에게');

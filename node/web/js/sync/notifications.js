@@ -80,6 +80,8 @@ export function createNotifications(store, call, { registration, registered, not
     const notification = { ...push, ...partsOf(push.text) };
     const { id, badge, reason } = notification;
     inboxHeard({ unread: badge });
+    // This device knows of its own login.
+    if (reason === 'login' && notification.session === store.state.session) return confirm(id);
     if (PERSONAL.has(reason)) store.dispatch({ type: 'conversation_begun' });
     if (!notifies('device') || !(await claim(id))) return;
     const isInSight = !document.hidden;

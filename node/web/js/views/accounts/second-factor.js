@@ -106,6 +106,8 @@ export function factorDemandView(app, token, done) {
   const watching = new AbortController();
   const steps = factorSetup(call, (codes) => {
     watching.abort();
+    // Another language would draw the screen anew, without the codes.
+    el.querySelector('.language-switch')?.remove();
     show(recoveryCodes(codes, done));
   });
   /** The factor may have been set up in another tab, or the demand or the session may have ended. */
