@@ -372,7 +372,12 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
       refreshSoon(room);
       if (isBehind(store.state, room)) void fillGap(room);
     },
-    size: (body) => store.dispatch({ type: 'size_heard', ...body }),
+    size(body) {
+      // People enter a default room without an event.
+      const known = store.state.rooms.get(body.room)?.members;
+      if (known !== undefined && known !== body.members && body.members <= RECEIPTS_MEMBERS_MAX) refreshSoon(body.room);
+      store.dispatch({ type: 'size_heard', ...body });
+    },
     contact: (body) => store.dispatch({ type: 'contact_heard', ...body }),
     block: (body) => store.dispatch({ type: 'block_heard', ...body }),
     saved: savedMarks.receive,
