@@ -94,6 +94,9 @@ fn responses_between_nodes() {
         &format!("81a2343081a1379192{id}02"),
     );
     check(&QueryResponse::Rooms(RoomsResponse::Left(vec![room])), &format!("81a2343081a2353991{id}"));
+    let brought_in = RoomsQuery::BroughtIn { room, after: None, limit: 2 };
+    check(&Query::Rooms(brought_in), &format!("81a2343081a332333093{id}c002"));
+    check(&QueryResponse::Rooms(RoomsResponse::BroughtIn(Vec::new())), "81a2343081a332333090");
     let sends = vec![(Cid::parse("c").unwrap(), 2)];
     check(&QueryResponse::Rooms(RoomsResponse::Sends(sends)), "81a2343081a231309192a16302");
     let shared = SharedRooms { rooms: Vec::new(), down_to: Some(room) };

@@ -66,6 +66,12 @@ reads! {
         scope: of_room(room), many_rows: true,
         read: |local| people(local, table::BAN, (room, ""), after.as_ref(), *limit);
 
+    /// Those who were brought into a default room, by user id, after `after`. Only from format 12 on.
+    pub fn brought_in(room: &RoomId, after: Option<&UserId>, limit: usize) -> Vec<UserId>,
+        wire: "230" BroughtIn { room: RoomId, after: Option<UserId>, limit: usize } => "230" BroughtIn,
+        scope: of_room(room), many_rows: true,
+        read: |local| brought_in(local, room, after.as_ref(), *limit);
+
     /// The invitation links of a room.
     pub fn links(room: &RoomId) -> LinksRow,
         wire: "5" Links(room: RoomId) => "5" Links,
@@ -276,6 +282,17 @@ fn people<R: Row>(
         let user = [prefix.as_bytes(), key].concat();
         Ok((text_id(&user, UserId::parse)?, R::decode(bytes)?))
     })
+}
+
+/// Those who were brought into a default room, in order, after `after`.
+fn brought_in(
+    local: &LocalReader,
+    room: &RoomId,
+    after: Option<&UserId>,
+    limit: usize,
+) -> Result<Vec<UserId>, ClusterError> {
+    let after = after.map(|after| after.as_str().as_bytes());
+    local.list(table::BROUGHT_IN, room.0.as_slice(), after, limit, |key, _| text_id(key, UserId::parse))
 }
 
 /// Open rooms whose sorted titles begin with `prefix`, in order, after `after`.

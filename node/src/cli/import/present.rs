@@ -16,7 +16,7 @@ pub(super) struct PresentRoom {
     /// Imported messages, and all deleted ones.
     pub(super) messages: Vec<PresentMessage>,
     pub(super) members: Vec<UserId>,
-    /// Who was invited, joined, left or was removed here. An import changes nothing for them.
+    /// Who was invited or brought in, joined, left or was removed here. An import changes nothing for them.
     pub(super) came_or_went: HashSet<UserId>,
 }
 
@@ -29,6 +29,13 @@ impl PresentRoom {
         let mut room = Self { id, head: log.head.clone(), messages, members, came_or_went };
         if room.head.life == RoomLife::Deleted {
             return Ok(Some(room));
+        }
+        let (mut goes_on, mut behind) = (log.has_brought_in, None);
+        while goes_on {
+            let (users, next) =
+                patiently(async || client::brought_in(node, id, behind.clone()).await).await?;
+            room.came_or_went.extend(users);
+            (goes_on, behind) = (next.is_some(), next);
         }
         loop {
             room.messages.extend(log.messages);

@@ -203,6 +203,33 @@ async fn an_export_without_people_is_stopped_and_a_later_one_names_their_account
     assert!(operate(&node, &["user", "show", "u0minji001"]).unwrap().contains("Minji"));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_export_removes_nobody_who_was_brought_into_its_group() {
+    let (node, mut root) = staffed(Arc::new(TempDir::new().unwrap()), "https://slack.com").await;
+    let folder = node.folder().path().join("export");
+    std::fs::create_dir_all(folder.join("yard")).unwrap();
+    let write = |name: &str, content: Value| std::fs::write(folder.join(name), content.to_string()).unwrap();
+    let said = |ts: &str| json!([{ "user": "U0ROOT0001", "text": ts, "ts": ts }]);
+    write("users.json", json!([{ "id": "U0ROOT0001", "name": "root" }]));
+    write("channels.json", json!([]));
+    write("groups.json", json!([{ "id": "G1", "name": "yard", "members": ["U0ROOT0001"] }]));
+    write("yard/2024-03-02.json", said("1709380000.000100"));
+    let import = ["import", folder.to_str().unwrap(), "--yes", "--taken-names", "use"];
+    operate(&node, &import).unwrap();
+    ask_until("the room is listed", LIMIT, async || {
+        root.ask("rooms", json!({})).await["rooms"][0].is_object()
+    })
+    .await;
+    let room = root.ask("rooms", json!({})).await["rooms"][0]["room"].take();
+    root.ask("set_default_room", json!({ "room": room, "on": true })).await;
+    node.newcomer("new").await;
+
+    write("yard/2024-03-03.json", said("1709466400.000100"));
+    operate(&node, &import).unwrap();
+    let room = root.ask("room", json!({ "room": room })).await;
+    assert_eq!((&room["members"], &room["last"]["text"]), (&json!(2), &json!("1709466400.000100")));
+}
+
 /// Stores accounts by the commands of format 7: each name with what happens after its first login.
 async fn store_as_format_7(data: &Path, accounts: Vec<(&str, Option<AccountOp>)>) {
     let log = LogStore::open(&data.join("log"), &LogOptions::default()).unwrap();

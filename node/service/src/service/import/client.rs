@@ -57,6 +57,18 @@ pub async fn members(
     }
 }
 
+/// A page of those who were brought into a default room, and the user behind whom to go on.
+pub async fn brought_in(
+    node: &Operator,
+    room: RoomId,
+    after: Option<UserId>,
+) -> Result<(Vec<UserId>, Option<UserId>), ClusterError> {
+    match ask(node, &ImportRequest::BroughtIn { room, after }).await? {
+        ImportAnswer::Members(users, next) => Ok((users, next)),
+        other => Err(odd(&other)),
+    }
+}
+
 /// Takes somebody out of a room. `successor` gets it, if that is its owner.
 pub async fn leave(
     node: &Operator,

@@ -42,6 +42,7 @@ async fn answer(service: &Service, request: ImportRequest) -> Result<ImportAnswe
         ImportRequest::Forecast(people) => service.forecast_accounts(people).await,
         ImportRequest::Log { room, after } => service.present_log(room, after).await,
         ImportRequest::Members { room, after } => service.present_members(room, after).await,
+        ImportRequest::BroughtIn { room, after } => service.present_brought_in(room, after).await,
         ImportRequest::Leave { room, user, successor } => {
             Ok(ImportAnswer::Done(service.import_leaving(room, user, successor).await?))
         }

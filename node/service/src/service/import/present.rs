@@ -1,6 +1,7 @@
 //! What a room has before an import adds to it. The command line compares it with the export.
 
 use madang_cluster::LogPage;
+use madang_model::Since;
 use madang_model::id::{RoomId, UserId};
 use madang_model::row::{EventBody, MemberState};
 
@@ -30,7 +31,10 @@ impl Service {
         let page = reader.events(&room, LogPage::After(after.max(expired)), PAGE, PAGE_BYTES).await?;
         let head = PresentHead { title: row.title, kind: row.kind, life: row.life, has_expired: expired > 0 };
         let next = page.events.last().filter(|_| page.more).map(|event| event.seq);
-        let mut log = PresentLog { head, messages: Vec::new(), came_or_went: Vec::new(), next };
+        let has_brought_in = self.0.cluster.supports(Since::QuietEntries)
+            && !reader.brought_in(&room, None, 1).await?.is_empty();
+        let mut log =
+            PresentLog { head, messages: Vec::new(), came_or_went: Vec::new(), next, has_brought_in };
         for event in &page.events {
             let (user, at_ms) = (event.row.user.clone(), event.row.at_ms);
             match &event.row.body {
@@ -51,6 +55,18 @@ impl Service {
             }
         }
         Ok(ImportAnswer::Log(Some(log)))
+    }
+
+    /// A page of those who were brought into a default room, and behind whom the next page begins.
+    pub(super) async fn present_brought_in(
+        &self,
+        room: RoomId,
+        after: Option<UserId>,
+    ) -> Result<ImportAnswer, ServiceError> {
+        self.check_format(Since::QuietEntries)?;
+        let users = self.readers().of_room(&room).await?.brought_in(&room, after.as_ref(), PAGE).await?;
+        let next = users.last().cloned();
+        Ok(ImportAnswer::Members(users, next))
     }
 
     /// A page of those who have joined a room, and behind whom the next page begins.

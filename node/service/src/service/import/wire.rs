@@ -59,6 +59,14 @@ pub enum ImportRequest {
         /// Who gets the room, if that is its owner.
         successor: Option<UserId>,
     },
+    /// A page of those who were brought into a default room. Only if [`PresentLog::has_brought_in`].
+    #[serde(rename = "7")]
+    BroughtIn {
+        /// The room.
+        room: RoomId,
+        /// The user behind whom the page begins.
+        after: Option<UserId>,
+    },
 }
 
 /// What an import does with people whose name is that of an account which no import has given them.
@@ -134,6 +142,9 @@ pub struct PresentLog {
     pub came_or_went: Vec<UserId>,
     /// The seq behind which the next page begins, if there is one.
     pub next: Option<u64>,
+    /// Whether people were brought in, who may have no event. From format 12 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_brought_in: bool,
 }
 
 /// A message that a room has.
@@ -213,6 +224,7 @@ mod tests {
         let (room, id, user) = (RoomId([1; 16]), "01".repeat(16), UserId::parse("jun").unwrap());
         check(&ImportRequest::Log { room, after: 3 }, &format!("81a13492c410{id}03"));
         check(&ImportRequest::Members { room, after: None }, &format!("81a13592c410{id}c0"));
+        check(&ImportRequest::BroughtIn { room, after: None }, &format!("81a13792c410{id}c0"));
         let leave = ImportRequest::Leave { room, user: user.clone(), successor: None };
         check(&leave, &format!("81a13693c410{id}a36a756ec0"));
         let none = AccountForecast::None { same_name: None, free: Vec::new() };
@@ -223,7 +235,13 @@ mod tests {
             PresentHead { title: "t".into(), kind: RoomKind::Open, life: RoomLife::Live, has_expired: false };
         let message =
             PresentMessage { user: user.clone(), cid: Cid::parse("c").unwrap(), at_ms: 7, first_words: None };
-        let log = PresentLog { head, messages: vec![message], came_or_went: Vec::new(), next: None };
+        let log = PresentLog {
+            head,
+            messages: vec![message],
+            came_or_went: Vec::new(),
+            next: None,
+            has_brought_in: false,
+        };
         check(&ImportAnswer::Log(Some(log)), "81a1379494a174a133a131c29194a36a756ea16307c090c0");
         check(&ImportAnswer::Members(vec![user], None), "81a1389291a36a756ec0");
     }
