@@ -210,6 +210,7 @@ mod tests {
 
     fn login() -> Request {
         Request::Login(Login { user: "minji".parse_user(), password: Secret::new("password"), device: None })
+ code: None,
     }
 
     fn sign_up() -> Request {
