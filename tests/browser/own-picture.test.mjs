@@ -17,6 +17,7 @@ before(async () => {
   const { host, rooms, minji, haru } = people;
   await host.post(`rooms/${rooms[0]}/messages`, { cid: 'hi', text: 'hello from Minji' });
   await openForBoth([minji, haru], ROOM);
+  await haru.openMembers();
   // A list of members that is read later would bring the picture.
   await ofMember(haru.page, 'minji').waitFor();
 });
@@ -33,7 +34,6 @@ const ofMember = (page, name) => page.locator(`.members li[data-user="${id(name)
 
 test('a picture is shown to its owner at once, and to others once they read the profile', async () => {
   const { minji, haru, url, rooms } = people;
-  await haru.openMembers();
   const otherTab = await minji.context.newPage();
   await otherTab.goto(`${url}/#${rooms[0]}`);
   await openMembers(otherTab);

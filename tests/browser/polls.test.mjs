@@ -37,12 +37,13 @@ test('a poll is asked and answered by keyboard, lists its voters, and ends', asy
   await until('the question has the focus', () => focused(minji, '[name=question]'));
   await page.keyboard.type('What for lunch?\nNoodles');
   await page.keyboard.press('Tab');
-  await page.keyboard.type('Noodles\n');
+  // Enter leads to the empty third answer, then to the button, and presses it.
+  await page.keyboard.type('Noodles\n\n\n');
   await page.getByText('The poll has this answer already.').waitFor();
   await page.keyboard.press('Control+a');
-  await page.keyboard.type('The casino\n');
+  await page.keyboard.type('The casino\n\n\n');
   await page.locator('dialog .problem').filter({ hasText: 'Not allowed here' }).waitFor();
-  await page.keyboard.press('Control+a');
+  await page.locator('dialog [name=answer]').nth(1).press('Control+a');
   await page.keyboard.type('<b>Rice</b>');
   // Past the empty third answer.
   for (const key of ['Tab', 'Tab', 'Space']) await page.keyboard.press(key);
