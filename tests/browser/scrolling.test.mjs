@@ -51,7 +51,7 @@ const counted = (person, count) =>
       .locator('.room-item')
       .filter({ hasText: ROOM })
       .locator('.badge')
-      .allTextContents();
+      .evaluateAll((all) => all.map((el) => el.ariaLabel));
     return Number(badge?.match(/\d+/)?.[0]) >= Math.min(count, 99);
   });
 
