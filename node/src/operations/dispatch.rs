@@ -201,7 +201,8 @@ impl Operations {
             return Ok(());
         }
         // Boxed, so that this rare path does not enlarge the future of every request.
-        let checked = Box::pin(self.service.check_demand(caller)).await;
+        let service = &self.service;
+        let checked = Box::pin(service.read_across_splits(|| service.check_demand(caller))).await;
         checked.map_err(|error| errors::api_error(Operation::Connect, &error))
     }
 

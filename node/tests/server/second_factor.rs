@@ -282,10 +282,21 @@ async fn only_admins_and_operators_remove_a_factor_and_that_is_audited() {
     }
     assert_eq!(root.ask("account", of("minji")).await["second_factor"], false);
     Authenticator::set_up(&node, &minji.token).await;
+    assert!(shown(&node, "minji").contains("with a second factor"));
     operate(&node, &["user", "remove-second-factor", "minji"]);
+    assert!(!shown(&node, "minji").contains("second factor"));
     assert_eq!(log_in(&node, PASSWORD, None).await, "in");
     let audit = root.ask("audit", json!({})).await;
     let removals =
         audit["entries"].as_array().unwrap().iter().filter(|it| it["act"] == "second_factor_removed");
     assert_eq!(removals.map(|it| it["by"].as_str().unwrap()).collect::<Vec<_>>(), ["operator", "root"]);
+}
+
+/// What `madang user show` prints.
+fn shown(node: &TestNode, user: &str) -> String {
+    let mut program = Command::new(env!("CARGO_BIN_EXE_madang"));
+    program.args(["user", "show", user, "--node", &node.peer()]);
+    let ended = tokio::task::block_in_place(|| program.output().unwrap());
+    assert!(ended.status.success(), "{ended:?}");
+    String::from_utf8(ended.stdout).unwrap()
 }

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use crate::client::Client;
 use crate::files::{json_of, send, upload};
 use crate::http::metric;
+use crate::mail::with_mail;
 use crate::node::{LIMIT, TestNode};
 use crate::own_webhooks::new_bot;
 
@@ -283,4 +284,17 @@ async fn so_do_the_tasks_that_only_some_settings_start() {
     let port = "port for the certificate authority";
     both.fail(port, async {}).await;
     assert_eq!(with_authority.supervisor().failed().await.0, port);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reset_link_that_is_asked_for_while_the_mail_task_is_down_comes_afterwards() {
+    let (node, mut mailbox) = with_mail(|_| {}).await;
+    let (mut minji, mut anybody) = (node.newcomer("minji").await, Client::open(&node).await);
+    mailbox.confirm(&node, &mut minji, "minji@example.org").await;
+    let ask = async {
+        anybody.ask("request_reset", json!({ "address": "minji@example.org" })).await;
+    };
+    Supervisors::of([&node]).restart("mail", ask).await;
+    let link = mailbox.next().await;
+    assert_eq!(anybody.ask("check_reset_link", json!({ "link": link })).await["user"], "minji");
 }

@@ -82,7 +82,9 @@ impl Service {
             seen_ms: session.seen_ms,
             online: session.online,
         });
-        Ok(AccountDetails { summary, rooms, devices: devices.collect() })
+        let devices: Vec<AccountDevice> = devices.collect();
+        let has_second_factor = self.has_second_factor(user).await?;
+        Ok(AccountDetails { summary, rooms, devices, has_second_factor })
     }
 
     /// An account, the number of rooms that it is in, and its sessions, of which `current` is marked.

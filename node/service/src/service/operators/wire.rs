@@ -190,6 +190,9 @@ pub struct AccountDetails {
     pub rooms: u32,
     /// The devices that are logged in, oldest first.
     pub devices: Vec<AccountDevice>,
+    /// Whether its logins need a code. From format 12 on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_second_factor: bool,
 }
 
 /// A device that is logged in.
@@ -253,7 +256,9 @@ mod tests {
         let page = AccountPage { accounts: vec![summary.clone()], next: None };
         check(&AccountAnswer::List(page), &format!("81a1319291{golden}c0"));
         let device = AccountDevice { device: "d".into(), created_ms: 3, seen_ms: 4, online: true };
-        let details = AccountDetails { summary, rooms: 5, devices: vec![device] };
+        let details = AccountDetails { summary, rooms: 5, devices: vec![device], has_second_factor: false };
+        let with_factor = AccountDetails { has_second_factor: true, ..details.clone() };
+        check(&with_factor, &format!("94{golden}059194a1640304c3c3"));
         check(&AccountAnswer::Show(details), &format!("81a13293{golden}059194a1640304c3"));
         check(&AccountAnswer::Password("p".into()), "81a133a170");
         check(&AccountAnswer::Done, "a134");

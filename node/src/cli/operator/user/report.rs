@@ -42,6 +42,7 @@ pub(super) struct SuspensionReport {
 pub(super) struct DetailsReport {
     #[serde(flatten)]
     pub(super) account: AccountReport,
+    pub(super) second_factor: bool,
     pub(super) rooms: u32,
     pub(super) sessions: Vec<DeviceReport>,
 }
@@ -92,7 +93,7 @@ impl DetailsReport {
             online: device.online,
         });
         let (account, rooms) = (AccountReport::new(details.summary), details.rooms);
-        Self { account, rooms, sessions: sessions.collect() }
+        Self { account, second_factor: details.has_second_factor, rooms, sessions: sessions.collect() }
     }
 }
 

@@ -45,7 +45,7 @@ pub(super) fn accounts(report: &AccountsReport, search: &str) -> String {
 
 /// One account.
 pub(super) fn details(report: &DetailsReport) -> String {
-    let DetailsReport { account, rooms, sessions } = report;
+    let DetailsReport { account, second_factor, rooms, sessions } = report;
     let suspended = account.suspended.as_ref().map_or_else(
         || "no".to_owned(),
         |row| {
@@ -59,7 +59,10 @@ pub(super) fn details(report: &DetailsReport) -> String {
         ("user", account.user.to_string()),
         ("name", printable(&account.display_name)),
         ("created", date(account.created_ms)),
-        ("login", login(account).to_owned()),
+        (
+            "login",
+            format!("{}{}", login(account), if *second_factor { ", with a second factor" } else { "" }),
+        ),
         ("role", account.role.unwrap_or("none").to_owned()),
         ("suspended", suspended),
         ("rooms", rooms.to_string()),
