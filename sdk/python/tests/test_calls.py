@@ -87,3 +87,28 @@ def test_a_changed_old_or_unsigned_request_of_a_webhook_is_refused() -> None:
     for content, headers in [(body + b" ", signed(0)), (body, signed(10)), (body, {})]:
         with pytest.raises(MadangError, match="bad_signature"):
             verify_webhook(secret, content, headers)
+
+
+async def test_a_user_sets_up_a_demanded_factor_and_then_logs_in_with_a_code() -> None:
+    seen: list[Any] = []
+
+    async def node(request: web.Request) -> web.Response:
+        fields, has_factor = await request.json(), len(seen) > 2
+        seen.append((request.path, request.headers.get("authorization"), fields))
+        return problem("code_required") if has_factor and "code" not in fields else web.json_response({"token": "t"})
+
+    async with serving(node) as url:
+        async with Madang(url, token=(await Madang.log_in(url, user="u", password="p"))["token"]) as chat:
+            await chat.begin_second_factor(password="p")
+            await chat.confirm_second_factor(code="1")
+        with pytest.raises(MadangError, match="code_required"):
+            await Madang.log_in(url, user="u", password="p")
+        await Madang.log_in(url, user="u", password="p", code="2")
+    account = {"user": "u", "password": "p"}
+    assert seen == [
+        ("/v1/login", None, account),
+        ("/v1/me/second-factor", "Bearer t", {"password": "p"}),
+        ("/v1/me/second-factor/confirm", "Bearer t", {"code": "1"}),
+        ("/v1/login", None, account),
+        ("/v1/login", None, account | {"code": "2"}),
+    ]

@@ -12,6 +12,7 @@ import { reconnectDelayMs } from './connection/reconnect.js';
 import { repeat } from './connection/repeat.js';
 import { Deferred, firstOf, unlessAborted } from './deferred.js';
 import { Emitter, oncePerTurn } from './emitter.js';
+import { type Enrolment, enrol } from './enrolment.js';
 import { asMadangError, closed, MadangError } from './errors.js';
 import { newId } from './new-id.js';
 import { type ClientOptions, type Settings, settings } from './options.js';
@@ -100,17 +101,17 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
   }
 
   /** Creates a user and connects. */
-  signUp(fields: Operations['sign_up']['request']): Promise<Session> {
+  signUp(fields: Operations['sign_up']['request'], enrolment?: Enrolment): Promise<Session> {
     // An answer may have got lost: to repeat it would find the name taken.
-    return this.#enterAs('users', fields, () => false);
+    return this.#enterAs('users', fields, () => false, enrolment);
   }
 
   /**
    * Logs in and connects. Tries all addresses for as long as a call may take. If it rejects with `code_required`, call it
-   * again with `code`.
+   * again with `code`. If the server demands a second factor that the account lacks, `enrolment` sets one up.
    */
-  logIn(fields: Operations['login']['request']): Promise<Session> {
-    return this.#enterAs('login', fields, ({ temporary }) => temporary);
+  logIn(fields: Operations['login']['request'], enrolment?: Enrolment): Promise<Session> {
+    return this.#enterAs('login', fields, ({ temporary }) => temporary, enrolment);
   }
 
   /**
@@ -260,7 +261,12 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
     this.emit(name as keyof Events, body as Events[keyof Events]);
   }
 
-  async #enterAs(path: string, fields: object, mayRepeat: (error: MadangError) => boolean): Promise<Session> {
+  async #enterAs(
+    path: string,
+    fields: { password: string },
+    mayRepeat: (error: MadangError) => boolean,
+    enrolment?: Enrolment,
+  ): Promise<Session> {
     const { addresses } = this.connection;
     const attempt = (leftMs: number) =>
       post<Session>(`${addresses.current}/v1/${path}`, fields, leftMs).catch((error: unknown) => {
@@ -271,7 +277,19 @@ export class BaseClient<Events extends BaseClientEvents = BaseClientEvents> exte
       const isNoRoute = [404, 405].includes(asMadangError(error).status);
       throw (isNoRoute && (await wrongAddresses(addresses.all))) || error;
     });
-    await this.connect({ user, token });
+    await this.connect({ user, token }).catch(async (error: unknown) => {
+      if (asMadangError(error).name !== 'second_factor_required') throw error;
+      const { url, settings } = this;
+      try {
+        if (enrolment === undefined) throw error;
+        await enrol({ url, token, timeoutMs: settings.timeoutMs }, fields.password, enrolment);
+      } catch (failure) {
+        // Nobody gets this token, and its session would count towards the user's limit.
+        await endSession(url, token, settings.timeoutMs).catch(() => {});
+        throw failure;
+      }
+      await this.connect({ user, token });
+    });
     return { user, token };
   }
 

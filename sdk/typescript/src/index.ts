@@ -8,6 +8,7 @@ export { Client, type ClientEvents } from './client.js';
 export type { CallOptions } from './connection/calls.js';
 export type { ConnectionState, RenewToken } from './connection/connection.js';
 export type { WebSocketClass, WebSocketLike } from './connection/socket.js';
+export type { Enrolment } from './enrolment.js';
 export { MadangError } from './errors.js';
 export { LiveTexts, type LiveTextsOptions, withPart } from './live-text.js';
 export type { ClientOptions } from './options.js';

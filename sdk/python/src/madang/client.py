@@ -11,7 +11,7 @@ from contextlib import aclosing
 from typing import Any, ParamSpec, Self, TypeVar, Unpack
 from urllib.parse import quote, urlencode
 
-from .api import Calls, Event, EventMessage, EventPressed, UploadedFile
+from .api import Calls, Event, EventMessage, EventPressed, LoggedIn, UploadedFile
 from .errors import MadangError
 from .events import Listener, Position, frames
 from .stream import Streamed, StreamOptions, Writer
@@ -32,6 +32,7 @@ REPEATABLE = frozenset({
 """Changes that do the same when they are repeated, besides those with a `cid` or a `key`."""
 # fmt: on
 DEFAULT_TEXT_BYTES_MAX = 16_384
+PATIENCE_S = 30
 
 
 class Madang(Calls):
@@ -47,7 +48,7 @@ class Madang(Calls):
         *,
         key: str | None = None,
         token: str | None = None,
-        patience_s: float = 30,
+        patience_s: float = PATIENCE_S,
         text_bytes_max: int | None = None,
     ) -> None:
         if bool(key) == bool(token):
@@ -58,6 +59,21 @@ class Madang(Calls):
         self._headers: dict[str, str] = {}
         self.online = asyncio.Event()
         """Set while `events` or `answer` is connected."""
+
+    @staticmethod
+    async def log_in(
+        urls: str | Sequence[str], *, user: str, password: str, code: str | None = None, device: str | None = None
+    ) -> LoggedIn:
+        """Logs a user in, and returns the `token` for a client. After `code_required`, call it again with `code`."""
+        given = {"user": user, "password": password, "code": code, "device": device}
+        body = _json({name: value for name, value in given.items() if value is not None}).encode(errors="replace")
+        headers = {"content-type": "application/json"}
+        transport = Transport([urls] if isinstance(urls, str) else urls, "", PATIENCE_S)
+        try:
+            login: LoggedIn = parse(await transport.request("POST", "/v1/login", headers, body, repeatable=False))
+        finally:
+            await transport.close()
+        return login
 
     async def __aenter__(self) -> Self:
         return self

@@ -82,7 +82,8 @@ class Transport:
         self, method: str, target: str, headers: Mapping[str, str], body: bytes | None, *, repeatable: bool
     ) -> bytes:
         """`target` is a path with its query, already encoded."""
-        headers = {"authorization": f"Bearer {self.credential}", **headers}
+        if self.credential:
+            headers = {"authorization": f"Bearer {self.credential}", **headers}
 
         async def attempt(url: str) -> bytes:
             address = URL(url + target, encoded=True)

@@ -49,10 +49,17 @@ export async function request(asked: HttpRequest): Promise<Response> {
   throw refusal(response.status, (await response.json().catch(() => null)) as Problem | null);
 }
 
-/** Posts JSON without a session, to sign up or log in. */
-export async function post<Answer>(url: string, fields: unknown, timeoutMs: number): Promise<Answer> {
+/** Posts JSON before there is a connection: to sign up, log in, or set up a second factor. */
+export async function post<Answer>(url: string, fields: unknown, timeoutMs: number, token?: string): Promise<Answer> {
   const headers = { 'content-type': 'application/json' };
-  const response = await request({ method: 'POST', url, headers, body: JSON.stringify(fields), timeoutMs });
+  const response = await request({
+    method: 'POST',
+    url,
+    headers,
+    body: JSON.stringify(fields),
+    timeoutMs,
+    ...(token && { token }),
+  });
   return (await response.json()) as Answer;
 }
 
