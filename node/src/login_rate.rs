@@ -209,8 +209,12 @@ mod tests {
     }
 
     fn login() -> Request {
-        Request::Login(Login { user: "minji".parse_user(), password: Secret::new("password"), device: None })
- code: None,
+        Request::Login(Login {
+            user: "minji".parse_user(),
+            password: Secret::new("password"),
+            code: None,
+            device: None,
+        })
     }
 
     fn sign_up() -> Request {
