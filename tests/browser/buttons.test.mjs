@@ -37,7 +37,7 @@ test('a press by keyboard or finger reaches the bot once, and is no line in the 
   await phone.page.getByRole('button', { name: buttons[1].label }).waitFor();
   await checkView(phone, 'buttons-phone-ko', PHONE);
   await minji.hears('Order 7 is packed.');
-  const lines = () => minji.page.locator('.messages > [data-seq]').count();
+  const lines = () => minji.page.locator('.rows > [data-seq]').count();
   const known = await lines();
 
   await minji.page.getByRole('button', { name: 'Ship it' }).press('Enter');

@@ -96,9 +96,11 @@ test('a desktop that nobody attends reads nothing, and the closed phone is told 
   await until('they are received', async () => (await receipt(direct)).received_seq === last);
   assert.equal((await receipt(direct)).read_seq, before.read_seq);
 
-  // The next input reads what is on the screen, and no more.
-  await desktop.page.locator('.divider').waitFor();
-  await desktop.page.mouse.move(700, 300);
+  // The view has followed the end. The marker waits until the first new message was shown.
+  const { page } = desktop;
+  assert.ok(await page.locator('.scroll').evaluate((el) => el.scrollHeight - el.scrollTop - el.clientHeight <= 1));
+  await page.mouse.move(700, 300);
+  await page.getByRole('button', { name: '30 new, go to the first' }).click();
   const read = await until('the first ones are read', async () => {
     const { read_seq } = await receipt(direct);
     return read_seq > last - 30 && read_seq;

@@ -108,9 +108,12 @@ test('a long thread loads page by page', async () => {
   await thread(minji).waitFor({ state: 'detached' });
   await minji.page.locator('[data-do=open-thread]').last().click();
   await replies(minji).getByText('plank 60', { exact: true }).waitFor();
-  assert.equal(await replies(minji).getByText('plank 1', { exact: true }).count(), 0);
-  await thread(minji).locator('[data-do=older-replies]').click();
-  await replies(minji).getByText('Under the plum tree').waitFor();
+  await until('the first reply is loaded', async () => {
+    await thread(minji)
+      .locator('.scroll')
+      .evaluate((el) => el.scrollTo(0, 0));
+    return replies(minji).getByText('Under the plum tree').isVisible();
+  });
   assert.equal(await replies(minji).count(), 64);
 });
 

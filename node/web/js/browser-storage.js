@@ -15,6 +15,7 @@ const FOLDED_NOTICES = 'madang.foldedNotices';
 const TEAM = 'madang.team';
 const ROOM_LIST = 'madang.roomList';
 const PEOPLE = 'madang.people';
+const UNREAD_MARKS = 'madang.unreadMarks';
 const WEB_PREVIEWS = 'madang.webPreviews';
 /** Without the prefix: it must outlast what is forgotten without a session. */
 const LOGIN_RETRY = 'madang-login-retry';
@@ -128,25 +129,30 @@ export const emojiMemory = {
   forget: () => browser.forget(EMOJI),
 };
 
-/** This browser remembers so many folded notices. */
-const FOLDED_NOTICES_MAX = 100;
-const foldedList = () => (browser.read(FOLDED_NOTICES) ?? '').split(' ').filter(Boolean);
+/** This browser remembers so many seqs under one key. Beyond that it forgets the oldest. */
+const SEQS_MAX = 100;
 
-/** The seq of the notice that the user has folded in a room, or null. */
-export const foldedNotices = {
-  read: (room) =>
-    Number(
-      foldedList()
-        .find((each) => each.startsWith(`${room}/`))
-        ?.split('/')[1],
-    ) || null,
-  write(room, seq) {
-    const others = foldedList().filter((each) => !each.startsWith(`${room}/`));
-    const all = seq === null ? others : [...others, `${room}/${seq}`];
-    browser.write(FOLDED_NOTICES, all.slice(-FOLDED_NOTICES_MAX).join(' '));
-  },
-  forget: () => browser.forget(FOLDED_NOTICES),
-};
+/** A seq for each room or thread, or null. */
+function seqsOf(key) {
+  const list = () => (browser.read(key) ?? '').split(' ').filter(Boolean);
+  const nameOf = (entry) => entry.slice(0, entry.lastIndexOf('/'));
+  return {
+    read(name) {
+      const entry = list().find((each) => nameOf(each) === name);
+      return entry === undefined ? null : Number(entry.slice(name.length + 1));
+    },
+    write(name, seq) {
+      const others = list().filter((each) => nameOf(each) !== name);
+      browser.write(key, (seq === null ? others : [...others, `${name}/${seq}`]).slice(-SEQS_MAX).join(' '));
+    },
+    forget: () => browser.forget(key),
+  };
+}
+
+/** The notice that the user has folded in a room. */
+export const foldedNotices = seqsOf(FOLDED_NOTICES);
+/** The marker of a room or a thread that the user has marked as unread. */
+export const unreadMarks = seqsOf(UNREAD_MARKS);
 
 /** Whether the members stand beside a room on a wide screen. At first they do not. */
 export const peopleShown = {

@@ -14,6 +14,8 @@ import { place } from './state/place.js';
 import { polls } from './state/polls.js';
 import { presence } from './state/presence.js';
 import { withProfiles } from './state/profiles.js';
+import { quotes } from './state/quotes.js';
+import { reading } from './state/reading.js';
 import { removed } from './state/removed.js';
 import { restored } from './state/restored.js';
 import { rooms } from './state/rooms.js';
@@ -68,6 +70,8 @@ export const EMPTY = Object.freeze({
   notices: new Map(),
   /** The open thread, or null (state/thread.js). */
   thread: null,
+  /** Quoted messages outside the windows (state/quotes.js). */
+  quoted: [],
   /** The user's own presence, or null before the server reports it (state/presence.js). */
   ownPresence: null,
   /** Key → draft (state/drafts.js). */
@@ -110,6 +114,8 @@ const PARTS = [
   restored,
   timelines,
   thread,
+  reading,
+  quotes,
   polls,
   live,
   notices,

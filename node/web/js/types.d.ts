@@ -57,32 +57,69 @@ export type Props = {
     | false;
 } & { data?: Record<string, string | number>; [attribute: string]: unknown };
 
+/** A room, or with the seq of its root one of its threads. */
+export interface Place {
+  room: string;
+  thread?: number;
+}
+
+/** A row, and the distance of its text from the upper edge of the view. */
+export interface Position {
+  seq: number;
+  top: number;
+}
+
+/** Where the user is in a room or a thread (state/reading.js). */
+export interface Reading {
+  /** The view stays at the end. */
+  following: boolean;
+  /** The line "New messages" follows this seq. */
+  divider: number | null;
+  /** The new messages wait for the user, so the view does not pass their line. */
+  unseen: boolean;
+  /** The page has moved the view past unread messages, so reaching the end does not read them. */
+  skipped: boolean;
+  /** Where the user has left it. */
+  position: Position | null;
+}
+
+/** A message on its way to the server (state/outbox.js). */
+export interface OutboxEntry {
+  cid: string;
+  text: string;
+  at_ms: number;
+  status: 'waiting' | 'sending' | 'sent' | 'failed';
+  error: string | null;
+  detail?: string;
+  extra?: Pick<RequestOf<'send'>, 'thread' | 'reply' | 'mentions'>;
+  file?: { mime: string; duration_ms: number | undefined; upload?: string; slow?: boolean; stored?: unknown };
+}
+
 /** A window over the log of a room (state/timeline.js). */
-export interface Timeline {
+export interface Timeline extends Reading {
   events: Event[];
   from: number;
   through: number;
   applied: number;
   older: boolean;
   newest: boolean;
-  following: boolean;
   loading: 'first' | 'older' | 'newer' | null;
-  divider: number | null;
-  unseen: boolean;
   opensAt: 'unread' | 'end';
   restored: boolean;
 }
 
 /** The open thread (state/thread.js). */
-export interface Thread {
+export interface Thread extends Reading {
   room: string;
   seq: number;
   root: Event | null;
   events: Event[];
+  from: number;
+  through: number;
   sought: { seq: number } | null;
   older: boolean;
   newest: boolean;
-  loading: 'newest' | 'older' | 'sought' | null;
+  loading: 'first' | 'newest' | 'missed' | 'older' | 'newer' | 'sought' | null;
   error: MadangError | null;
   behind: boolean;
 }
@@ -104,7 +141,7 @@ export interface State {
   sections: OwnSections | null;
   hidden: ReadonlyMap<string, number>;
   timelines: ReadonlyMap<string, Timeline>;
-  outbox: ReadonlyMap<string, readonly unknown[]>;
+  outbox: ReadonlyMap<string, readonly OutboxEntry[]>;
   uploads: ReadonlyMap<string, number>;
   keepsFiles: boolean;
   saved: ReadonlySet<string> | null;
@@ -112,6 +149,7 @@ export interface State {
   removals: readonly unknown[];
   notices: ReadonlyMap<string, unknown>;
   thread: Thread | null;
+  quoted: readonly Event[];
   ownPresence: MyPresence | null;
   drafts: ReadonlyMap<string, { room: string; text: string }>;
   names: ReadonlyMap<string, string>;

@@ -93,7 +93,7 @@ test('the window is bounded at both ends', () => {
   const down = reduce(up, page('newer', messages(801, 900), false));
   assert.deepEqual([seqs(down).length, seqs(down)[0], seqs(down).at(-1)], [WINDOW, 501, 900]);
   assert.equal(down.timelines.get('R').newest, true);
-  const followed = play([{ type: 'scrolled', room: 'R', atEnd: true }, heard(message(901))], down);
+  const followed = play([{ type: 'scrolled', place: { room: 'R' }, atEnd: true }, heard(message(901))], down);
   assert.deepEqual([seqs(followed)[0], seqs(followed).at(-1)], [502, 901]);
 });
 
@@ -101,7 +101,7 @@ test('a full window is cut at the end that the user does not look at', () => {
   const state = play([
     ...START,
     page('newest', messages(1, WINDOW)),
-    { type: 'scrolled', room: 'R', atEnd: false },
+    { type: 'scrolled', place: { room: 'R' }, atEnd: false },
     heard(message(WINDOW + 1)),
   ]);
   assert.equal(seqs(state)[0], 1);
@@ -114,7 +114,9 @@ test('missed events are added for a user at the end, and postponed for others', 
   const missed = page('missed', messages(WINDOW - 9, WINDOW + 20), true);
   const following = play([...before, missed]).timelines.get('R');
   assert.deepEqual([following.events[0].seq, following.events.at(-1).seq, following.newest], [21, WINDOW + 20, true]);
-  const reading = play([...before, { type: 'scrolled', room: 'R', atEnd: false }, missed]).timelines.get('R');
+  const reading = play([...before, { type: 'scrolled', place: { room: 'R' }, atEnd: false }, missed]).timelines.get(
+    'R',
+  );
   assert.deepEqual([reading.events[0].seq, reading.events.at(-1).seq, reading.newest], [1, WINDOW, false]);
 });
 

@@ -134,7 +134,7 @@ test('an unlisted room with new messages is loaded after a resume', async () => 
 
 test('a gap larger than the window restarts at the newest page', async () => {
   await open();
-  store.dispatch({ type: 'end_seen', room: 'R' });
+  store.dispatch({ type: 'end_seen', place: { room: 'R' } });
   grow(2_000);
   await sync.connected();
   await until('it is read', whole);
@@ -143,7 +143,7 @@ test('a gap larger than the window restarts at the newest page', async () => {
 
 test('after a long absence the room opens at the read mark', async () => {
   await open();
-  store.dispatch({ type: 'end_seen', room: 'R' });
+  store.dispatch({ type: 'end_seen', place: { room: 'R' } });
   store.dispatch({ type: 'connection_lost' });
   grow(2_000);
   await sync.connected();

@@ -127,7 +127,7 @@ test('a thread is loaded again after a reconnect and a missing reply, but not af
   assert.equal(asked, 1);
   refuse = false;
   log = replies(1, 10);
-  await threads.newest();
+  await threads.refresh();
   assert.deepEqual([numbers(store.state).length, store.state.thread.error], [10, null]);
 });
 

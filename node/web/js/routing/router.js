@@ -18,7 +18,7 @@ import { createSteps } from './steps.js';
  * @param {Store} store
  * @param {object} page
  * @param {(room: string) => Promise<void>} page.loadRoom Loads what the open room lacks.
- * @param {{ open(room: string, seq: number, reply: number | null): unknown, close(): void }} page.threads
+ * @param {{ open(room: string, seq: number, reply: number | null, how?: object): unknown, close(): void }} page.threads
  * @param {(room: string, seq: number) => unknown} page.showMessage
  * @param {(address: Address) => void} page.onAddress Hears of each address that comes from outside.
  */
@@ -69,7 +69,7 @@ export function createRouter(store, { loadRoom, threads, showMessage, onAddress 
     const { state } = store;
     if (room === null || state.rooms.get(room)?.my?.state !== 'joined') return;
     if (thread !== null && state.thread === null && state.connection.state !== 'connecting')
-      threads.open(room, thread, null);
+      threads.open(room, thread, null, { unasked: true });
     if (sought === null || !hasFirstPage(state, room)) return;
     const seq = sought;
     sought = null;

@@ -12,7 +12,11 @@ export const CHARS_MAX = 200_000;
 
 const EMPTY_DRAFT = { text: '', files: [], reply: null, edit: null, chosen: {} };
 
-/** The key of a draft: the room id, with the seq of the thread's root if the draft is in a thread. */
+/**
+ * The key of a draft: the room id, with the seq of the thread's root if the draft is in a thread.
+ * @param {string} room
+ * @param {number | null} thread
+ */
 export const draftKey = (room, thread = null) => (thread === null ? room : `${room}/${thread}`);
 
 /** The message that a draft replies to or edits: `{ mode: 'reply' | 'edit', seq }`, or null. */

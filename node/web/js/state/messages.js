@@ -27,7 +27,10 @@ export function withNotes(page, me) {
   return page.map((event) => (event.kind === 'message' ? about.reduce(note, event) : event));
 }
 
-/** The marker must reach this for a row to be read. A message that was written live is news at its end. */
+/**
+ * The marker must reach this for a row to be read. A message that was written live is news at its end.
+ * @param {{ seq: number, live_end_seq?: number }} event
+ */
 export const newsAt = ({ seq, live_end_seq }) => live_end_seq ?? seq;
 
 /** How far the marker may move when the rows up to `seq` were seen: to their ends, but not past the next row. */

@@ -16,7 +16,11 @@ const nameOf = ({ display_name, deleted }) => (deleted ? t('delete.user') : disp
 /** A user where the page shows ids, as on the staff page. */
 export const handleOf = (user) => (user === SYSTEM ? t('server.name') : `@${user}`);
 
-/** Who wrote a message, as readers know them. Each webhook shows a name of its own. */
+/**
+ * Who wrote a message, as readers know them. Each webhook shows a name of its own.
+ * @param {import('../types.js').State} state
+ * @param {{ user: string, webhook?: { name: string } }} message
+ */
 export const authorName = (state, { user, webhook }) =>
   user === SYSTEM ? systemName(state) : (webhook?.name ?? state.names.get(user) ?? user);
 

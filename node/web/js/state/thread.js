@@ -1,12 +1,25 @@
 // The open thread: its root message and a window over its replies.
 
-import { applyToEvents } from './messages.js';
+import { applyToEvents, newsAt } from './messages.js';
 import { messageRights } from './permissions.js';
+import { AT_END, atFirstUnread } from './reading.js';
 
 /** The window holds this many replies. What grows at one end is cut at the other. */
-export const THREAD_WINDOW = 200;
+export const THREAD_WINDOW = 400;
 
-const START = { events: [], sought: null, older: false, newest: true, loading: null, error: null, behind: false };
+/** As in a room's timeline, the window has all replies from `from` through `through`. Both are 0 before the first page. */
+const START = {
+  events: [],
+  from: 0,
+  through: 0,
+  sought: null,
+  older: false,
+  newest: true,
+  loading: null,
+  error: null,
+  behind: false,
+  ...AT_END,
+};
 
 const isOf = (thread, room, seq) => thread !== null && thread.room === room && thread.seq === seq;
 const closed = (state) => (state.thread === null ? state : { ...state, thread: null });
@@ -16,6 +29,7 @@ const changed = (state, { room, seq }, fields) =>
 /**
  * Whether a message stands only in its thread. One that also answers the root message stands in the room too. The server
  * counts unread messages by the same rule.
+ * @param {{ seq?: number, thread?: number, reply?: number }} event
  */
 export const isOnlyInThread = ({ thread, reply }) => thread !== undefined && reply !== thread;
 
@@ -49,14 +63,20 @@ export const thread = {
   room_removed: (state, { room }) => (state.thread?.room === room ? closed(state) : state),
 
   thread_root_loaded: (state, { root }) => changed(state, { room: root.room, seq: root.seq }, { root }),
-  thread_page_requested: (state, input) => changed(state, input, { loading: input.where, error: null }),
+  /** The `first` and the `newest` page replace the window. */
+  thread_page_requested(state, input) {
+    const { skipped } = state.thread ?? START;
+    const emptied = { first: { ...START, sought: state.thread?.sought }, newest: { ...START, skipped } }[input.where];
+    return changed(state, input, { ...emptied, loading: input.where, error: null });
+  },
   thread_page_failed: (state, input) => changed(state, input, { loading: null, error: input.error }),
 
   thread_page_loaded(state, input) {
     const { thread } = state;
     if (!isOf(thread, input.room, input.seq)) return state;
-    const next = PAGES[input.where](thread, input);
-    return { ...state, thread: { ...thread, loading: null, error: null, ...next } };
+    const reading = input.where === 'first' && atFirstUnread(state, { room: thread.room, thread: thread.seq });
+    const next = { ...thread, loading: null, error: null, ...reading, ...PAGES[input.where](thread, input) };
+    return { ...state, thread: withBounds(next, thread, input.after) };
   },
 
   /** No page arrives after a lost connection. */
@@ -79,7 +99,10 @@ export const thread = {
     };
     return Object.keys(next).every((name) => next[name] === thread[name])
       ? state
-      : { ...state, thread: { ...thread, ...next } };
+      : {
+          ...state,
+          thread: thread.through === 0 ? { ...thread, ...next } : withBounds({ ...thread, ...next }, thread),
+        };
   },
 };
 
@@ -89,10 +112,25 @@ function withReply(thread, events, event) {
   if (event.kind !== 'message' || event.thread !== thread.seq || !thread.newest || event.seq <= (last?.seq ?? 0))
     return { events };
   const expected = (last?.thread_number ?? 0) + 1;
-  const hole = event.thread_number > expected && thread.loading !== 'newest';
+  const hole = event.thread_number > expected && thread.through > 0 && thread.loading !== 'missed';
   if (hole) return { events, behind: true };
-  const all = [...events, event];
-  return all.length <= THREAD_WINDOW ? { events: all } : { events: all.slice(-THREAD_WINDOW), older: true };
+  return withNext(thread, [...events, event]);
+}
+
+/** A window that is full stays at the end, unless that would cut what the user is looking at or has yet to look at. */
+function withNext({ following, unseen }, all) {
+  if (all.length <= THREAD_WINDOW) return { events: all };
+  if (following && !unseen) return { events: all.slice(-THREAD_WINDOW), older: true };
+  return { events: all.slice(0, THREAD_WINDOW), newest: false };
+}
+
+/** Adds `from` and `through` to a window that was `before`, or was loaded `after` a seq. */
+function withBounds(thread, before, after) {
+  const { events, seq, newest } = thread;
+  const first = events[0]?.seq ?? seq + 1;
+  const from =
+    after !== undefined ? after + 1 : before.through > 0 && first === before.events[0]?.seq ? before.from : first;
+  return { ...thread, from, through: Math.max(seq, ...(newest ? events.map(newsAt) : [events.at(-1)?.seq ?? 0])) };
 }
 
 /** Keeps the replies that were pushed while the page was loading. */
@@ -102,15 +140,51 @@ function withNewest(thread, { events, more }) {
   return { events: [...events, ...later].slice(-THREAD_WINDOW), older: more, newest: true, behind: false };
 }
 
+/** The newest page, or the one `after` the marker. */
+const withFirst = (thread, page) =>
+  page.after === undefined
+    ? withNewest(thread, page)
+    : {
+        ...(page.more ? { events: page.events, newest: false, following: false } : withNewest(thread, page)),
+        older: page.events[0]?.thread_number > 1,
+      };
+
+/** The newest page again. The replies before it stay. If some are missing between them, newer pages bring those. */
+function withMissed(thread, page) {
+  const [first] = page.events;
+  const earlier = thread.events.filter((event) => event.seq < first?.seq);
+  if (!page.more) return withNewest(thread, page);
+  if (first.thread_number > (earlier.at(-1)?.thread_number ?? Infinity) + 1 || thread.events.length === 0)
+    return { newest: false, following: false, behind: false };
+  const all = [...earlier, ...withNewest(thread, page).events];
+  return {
+    older: all[0].thread_number > 1 && (thread.older || earlier.length === 0),
+    behind: false,
+    ...withNext(thread, all),
+  };
+}
+
 /** The page that ends with the reply that the user looks for. */
-const withSought = (_, { events, more }) => ({ events, older: more, newest: false });
+const withSought = (_, { events, more }) => ({ events, older: more, newest: false, following: false, unseen: false });
+
+function withNewer(thread, { events, more }) {
+  const all = [...thread.events, ...events.filter((event) => event.seq > thread.through)];
+  return { ...withNext(AT_END, all), newest: !more, behind: false };
+}
 
 function withOlder(thread, { events, more }) {
   const first = thread.events[0]?.seq ?? Infinity;
   const all = [...events.filter((event) => event.seq < first), ...thread.events];
   return all.length <= THREAD_WINDOW
     ? { events: all, older: more }
-    : { events: all.slice(0, THREAD_WINDOW), older: more, newest: false };
+    : { events: all.slice(0, THREAD_WINDOW), older: more, newest: false, following: false };
 }
 
-const PAGES = { newest: withNewest, older: withOlder, sought: withSought };
+const PAGES = {
+  first: withFirst,
+  newest: withNewest,
+  missed: withMissed,
+  older: withOlder,
+  newer: withNewer,
+  sought: withSought,
+};

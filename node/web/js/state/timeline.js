@@ -4,6 +4,7 @@
 
 import { roomReadSeq } from '../sdk.js';
 import { applyToEvents, newsAt, withNotes } from './messages.js';
+import { AT_END } from './reading.js';
 import { unreadInRoom } from './rooms.js';
 import { isOnlyInThread } from './thread.js';
 
@@ -50,8 +51,6 @@ const standsHere = (event) => makesRow(event) && !isOnlyInThread(event);
  * A timeline before its first page.
  * - `events` are the rows of the log from `from` through `through`. Both are 0 before the first page.
  * - `applied` is the seq of the last event whose effects the messages show. A page of history includes all effects.
- * - `divider` is the read mark when the room opened. The line "New messages" follows it.
- * - `held`: nobody has looked at the new messages yet, so the view stays at the line.
  * - `opensAt`: the first page is the one around the read mark (`unread`), or the newest (`end`).
  * - `restored`: the browser kept the window from earlier (state/restored.js). The first page replaces it.
  */
@@ -62,10 +61,8 @@ export const START = {
   applied: 0,
   older: true,
   newest: true,
-  following: true,
   loading: null,
-  divider: null,
-  unseen: false,
+  ...AT_END,
   opensAt: 'unread',
   restored: false,
 };
@@ -80,7 +77,7 @@ export const dividerAt = (my) =>
   unreadInRoom(my) > 0 ? { divider: roomReadSeq(my), unseen: true } : { divider: null, unseen: false };
 
 export const timelines = {
-  /** Opening a room stores the read mark. A window that begins after it is loaded again. */
+  /** A room opens where the user left it, or else at the read mark. A window that begins after that is loaded again. */
   room_opened(state, { room }) {
     if (room === null || state.open === room) return state;
     const my = state.rooms.get(room)?.my;
@@ -89,7 +86,9 @@ export const timelines = {
     const holds = known?.newest && (state.connection.state !== 'online' || reachesUnread(known, my));
     const timelines = new Map(state.timelines);
     timelines.delete(room);
-    timelines.set(room, { ...(holds ? known : START), ...dividerAt(my), following: true });
+    const isAway = known?.position && !known.following && !known.restored;
+    const opened = isAway ? { ...known, unseen: false } : { ...(holds ? known : START), ...AT_END, ...dividerAt(my) };
+    timelines.set(room, opened);
     // The map is in the order of opening, so its first entry is the oldest.
     if (timelines.size > ROOMS_KEPT) timelines.delete(timelines.keys().next().value);
     return { ...state, timelines };
@@ -98,21 +97,13 @@ export const timelines = {
   page_requested: (state, { room, where }) => change(state, room, { loading: where }),
   page_failed: (state, { room }) => change(state, room, { loading: null }),
 
-  /** No page arrives after a lost connection, and nobody sees what comes meanwhile. */
+  /** No page arrives after a lost connection. Nothing tells a window amid the log what it misses, so it is not shown again. */
   connection_lost(state) {
     const timelines = new Map();
-    for (const [room, timeline] of state.timelines) timelines.set(room, { ...timeline, loading: null });
-    return withReadLine({ ...state, timelines });
+    for (const [room, timeline] of state.timelines)
+      timelines.set(room, { ...timeline, loading: null, position: timeline.newest ? timeline.position : null });
+    return { ...state, timelines };
   },
-
-  /** The browser hid the page, or nobody looks at it. */
-  page_hidden: (state) => withReadLine(state),
-
-  /** The user marked what follows `read_seq` as unread. */
-  unread_marked: (state, { room, read_seq }) => change(state, room, { divider: read_seq }),
-
-  /** The user looks at the end of the room, and so at all new messages. */
-  end_seen: (state, { room }) => change(state, room, { unseen: false }),
 
   /**
    * Adds a page of history. `where` says how it relates to the window:
@@ -141,6 +132,8 @@ export const timelines = {
   /** Takes only the next event of the log. `isBehind` notices a gap, and the missing part is loaded. */
   event_heard(state, { event }) {
     const timeline = get(state, event.room);
+    if (timeline?.newest === false && ['edited', 'deleted', 'expired'].includes(event.kind))
+      return change(state, event.room, { events: applyToEvents(timeline.events, event, state.me?.user) });
     if (!timeline?.newest || timeline.through === 0 || event.seq !== timeline.through + 1) return state;
     const changed = applyToEvents(timeline.events, event, state.me?.user);
     const next = withNext(
@@ -150,13 +143,6 @@ export const timelines = {
     return put(state, event.room, { ...timeline, events: changed, applied: event.seq, ...next });
   },
 
-  /** The user scrolled to the end of the window, or away from it. */
-  scrolled(state, { room, atEnd }) {
-    const timeline = get(state, room);
-    if (timeline === undefined || timeline.following === atEnd) return state;
-    return put(state, room, { ...timeline, following: atEnd, unseen: false });
-  },
-
   /** The user wants to see the newest message. */
   newest_requested(state, { room }) {
     const timeline = get(state, room);
@@ -164,17 +150,15 @@ export const timelines = {
     return put(
       state,
       room,
-      timeline.newest ? { ...timeline, following: true, unseen: false } : { ...START, opensAt: 'end' },
+      timeline.newest
+        ? { ...timeline, following: true, unseen: false }
+        : { ...START, opensAt: 'end', skipped: timeline.skipped },
     );
   },
-};
 
-/** Sets the line "New messages" to the end, if the user was looking at it. */
-function withReadLine(state) {
-  const timeline = get(state, state.open);
-  if (!timeline?.newest || !timeline.following || timeline.unseen || timeline.through === 0) return state;
-  return put(state, state.open, { ...timeline, divider: timeline.through, unseen: true });
-}
+  /** The user wants to see the first unread message, which the window lacks. */
+  first_unread_requested: (state, { room }) => change(state, room, START),
+};
 
 /** How a page changes the window, by `where`. */
 const PAGES = {

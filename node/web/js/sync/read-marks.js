@@ -1,204 +1,358 @@
-// Reports what the user has read, so that all devices know and the room opens there. Read is what was on a screen that
-// somebody attended. Also keeps the unread counts of the state current.
+// @ts-check
+// Reports what the user has read, so that all devices know and the room opens there. Also keeps the unread counts of the
+// state current.
+//
+// One rule holds for rooms and threads: read is what was on a screen that somebody attended, without a gap from the
+// marker on. Who goes to the end reads all, unless the page has taken them there (`skipped`).
 
-import { roomReadSeq, UnreadCounter } from '../sdk.js';
-import { followedThread, unreadInRoom } from '../state/rooms.js';
+import { unreadMarks } from '../browser-storage.js';
+import { UnreadCounter } from '../sdk.js';
+import { markerOf, openPlaces, placeKey, unreadAt, windowOf } from '../state/reading.js';
 import { isOnlyInThread } from '../state/thread.js';
-import { isBehind, lacksFirstPage, PAGE } from '../state/timeline.js';
+import { isBehind, PAGE } from '../state/timeline.js';
 
-/** While the user scrolls through older messages, the mark moves this often. The server writes each move to disk. */
-const REPORT_EVERY_MS = 1_500;
-
-/** A place is the room itself, `null`, or the root of one of its threads. */
-const markerOf = (my, place) => (place === null ? roomReadSeq(my) : followedThread(my, place)?.read_seq);
+/** @import { Call, Input, Place, State, Store } from '../types.js' */
+/** @import { Event, EventMessage, MadangError, ReadMark, Room } from '../sdk.js' */
 
 /**
- * `isOutdated()` is true while the state is older than the connection, after a reconnect. `sees(part)` tells whether
- * somebody sees the open 'room' or 'thread' now. `onStale()` reports that counts may be outdated.
+ * What a view shows: the messages up to `through`. `above` is the last message of others that has passed its upper edge.
+ * @typedef {{ above: number, through: number, isEnd: boolean }} Sight
+ */
+/**
+ * `seen` is how far the user has read, and `sent` how far the server was told. `waits` while a timer holds that back.
+ * @typedef {{ place: Place, seen: number, sent: number, sight: Sight | null, waits: boolean }} Progress
+ */
+
+/** While the user scrolls through older messages, the marker moves this often. The server writes each move to disk. */
+const REPORT_EVERY_MS = 1_500;
+
+/**
+ * @param {Store} store
+ * @param {Call} call Its changes of markers wait for the connection, and keep their order (sync/waiting.js).
+ * @param {object} options
+ * @param {() => boolean} options.isOutdated Whether the state is older than the connection, after a reconnect.
+ * @param {(part: 'room' | 'thread') => boolean} options.sees Whether somebody sees that part now.
+ * @param {() => void} options.onStale Counts may be outdated.
  */
 export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
-  /** Room id → the last message that was seen, until it is reported. */
-  const pending = new Map();
-  /** Of the open room: place → the last message in view, and the last that was reported. */
-  let inView = new Map();
-  let reported = new Map();
-  /** Places of the open room that were marked as unread. They stay so until the user comes back to them, or writes. */
-  let held = new Set();
-  let reporting = Promise.resolve();
-  /** Room id → its counts, as the counter told them last. */
+  /** @type {Map<string, Progress>} Of the open places, and of those that are yet to be reported. */
+  const progress = new Map();
+  /** @type {Set<string>} Places that are being marked as unread. */
+  const marking = new Set();
+  /** @type {Map<string, ReadMark>} Room id → its counts, as the counter told them last. */
   const known = new Map();
-  let { open, blocks } = store.state;
+  let before = store.state;
 
   const counter = new UnreadCounter({
-    call,
-    me: () => store.state.me?.user,
+    call: /** @type {ConstructorParameters<typeof UnreadCounter>[0]['call']} */ (call),
+    me: () => store.state.me?.user ?? '',
     isBlocked: (user) => store.state.blocks.has(user),
     onStale,
     onCounts(room, counts) {
-      if (room === open && known.has(room)) holdWhatWentBack(known.get(room), counts);
+      // On any device.
+      for (const place of openPlaces(store.state))
+        if (place.room === room && markerOf(counts, place) < markerOf(known.get(room), place))
+          hold(place, markerOf(counts, place));
       known.set(room, counts);
       store.dispatch({ type: 'read_moved', ...counts, room });
     },
   });
 
   const unsubscribe = store.subscribe((state, input) => {
-    if (state.open !== open) [open, inView, reported, held] = [state.open, new Map(), new Map(), new Set()];
-    if (input.type === 'thread_opened' || input.type === 'thread_closed') forgetThreads();
-    if (input.type === 'room_loaded') loaded(input.room);
-    if (input.type === 'rooms_loaded') input.rooms.forEach(loaded);
-    if (input.type === 'room_removed') counter.forget(input.room);
+    const old = before;
+    before = state;
+    if (input.type === 'room_loaded') loaded(/** @type {Room} */ (input.room));
+    if (input.type === 'rooms_loaded') /** @type {Room[]} */ (input.rooms).forEach(loaded);
+    if (input.type === 'room_removed') counter.forget(String(input.room));
     if (input.type === 'connection_lost') counter.pause();
-    if (state.blocks !== blocks) blocksChanged(state.blocks);
+    if (input.type === 'room_chosen') release({ room: String(input.room) });
+    if (input.type === 'session_ended') unreadMarks.forget();
+    if (state.blocks !== old.blocks && !isSame(state.blocks, old.blocks)) counter.recountAll('always').catch(() => {});
+    for (const place of openPlaces(state)) follow(place, old, input);
   });
 
-  /** The state may have kept a newer room than a stale one. */
+  /** @type {(place: Place) => boolean} */
+  const isSeen = (place) => sees(place.thread === undefined ? 'room' : 'thread');
+  /** @type {(place: Place) => number} */
+  const marker = (place) => markerOf(store.state.rooms.get(place.room)?.my, place);
+  /** @type {(place: Place) => number} The marker, as it will be when the server has heard all. */
+  const readSeq = (place) => Math.max(marker(place), progress.get(placeKey(place))?.seen ?? 0);
+
+  /** @param {Place} place */
+  function progressOf(place) {
+    const own = progress.get(placeKey(place)) ?? { place, seen: 0, sent: 0, sight: null, waits: false };
+    progress.set(placeKey(place), own);
+    return own;
+  }
+
+  /**
+   * The state may have kept a newer room than a stale one.
+   * @param {Room} room
+   */
   function loaded(room) {
     const kept = store.state.rooms.get(room.room);
     if (kept !== undefined) counter.loaded(room.stale ? kept : room);
   }
 
-  /** Each session has its own read marks. */
-  function stop() {
-    counter.forget();
-    unsubscribe();
+  /**
+   * Notices that the user has chosen an open place, and messages that arrive there while nobody looks.
+   * @param {Place} place
+   * @param {State} old
+   * @param {Input} input
+   */
+  function follow(place, old, input) {
+    if (!openPlaces(old).some((each) => placeKey(each) === placeKey(place))) {
+      cancel(place);
+      // Before the user is known, the page opens what its address names.
+      if (!input.unasked && old.me !== null) release(place);
+      return;
+    }
+    const [known, log] = [windowOf(old, place), windowOf(store.state, place)];
+    if (!known?.through || !log?.following || log.through <= known.through || input.where === 'first') return;
+    const isNews = (/** @type {Event} */ event) => event.seq > known.through && isOfOthers(event);
+    if (!log.events.some(isNews) || isSeen(place)) return;
+    // A page in sight follows the end, as on a second screen. A hidden one waits at the first new message.
+    const divider = log.unseen ? log.divider : readSeq(place);
+    store.dispatch({ type: 'unread_skipped', place, divider, unseen: document.hidden });
   }
 
-  function blocksChanged(now) {
-    const isSame = now.size === blocks.size && [...now].every((user) => blocks.has(user));
-    blocks = now;
-    if (!isSame) counter.recountAll('always').catch(() => {});
+  /** @type {(event: Event) => boolean} */
+  const isOfOthers = (event) => event.kind === 'message' && event.user !== store.state.me?.user;
+
+  /**
+   * What was marked as unread stays so until the user chooses its place, writes there, or reads it on another device.
+   * @param {Place} place
+   */
+  const isHeld = (place) => marking.has(placeKey(place)) || unreadMarks.read(placeKey(place)) === marker(place);
+
+  /** @param {Place} place */
+  function release(place) {
+    if (unreadMarks.read(placeKey(place)) !== null) unreadMarks.write(placeKey(place), null);
   }
 
-  function forgetThreads() {
-    for (const places of [inView, reported, held])
-      for (const place of places.keys()) if (place !== null) places.delete(place);
+  /**
+   * @param {Place} place
+   * @param {number} divider
+   */
+  function hold(place, divider) {
+    unreadMarks.write(placeKey(place), divider);
+    Object.assign(progressOf(place), { seen: 0, sent: 0 });
+    store.dispatch({ type: 'unread_marked', place, divider });
   }
 
-  /** On any device. A thread that was not followed had the room's marker. */
-  function holdWhatWentBack(before, now) {
-    for (const place of [null, store.state.thread?.seq ?? null]) {
-      const [from, to] = [markerOf(before, place) ?? roomReadSeq(before), markerOf(now, place)];
-      if (to < from) hold(place, to);
-      else if (to > from && place === null && to >= (store.state.rooms.get(open)?.last?.seq ?? 0)) held.delete(null);
+  /** Reads what is in view of the open room and thread, and tells the server all that it has yet to hear. */
+  function markRead() {
+    const open = openPlaces(store.state);
+    for (const place of open) look(place);
+    if (isOutdated() && store.state.connection.state === 'online') return;
+    for (const [key, own] of progress) {
+      if (own.seen > own.sent && !own.waits) report(own);
+      else if (!own.waits && !open.some((place) => placeKey(place) === key)) progress.delete(key);
     }
   }
 
-  function hold(place, read_seq) {
-    held.add(place);
-    reported.delete(place);
-    if (place !== null) return;
-    pending.delete(open);
-    store.dispatch({ type: 'unread_marked', room: open, read_seq });
+  /** @param {Place} place */
+  function look(place) {
+    const { state } = store;
+    const log = windowOf(state, place);
+    // What the browser has kept is read only if nothing newer can come.
+    if (!log?.through || ('restored' in log && log.restored && state.connection.state !== 'waiting')) return;
+    const own = progressOf(place);
+    const { sight } = own;
+    const readsAll = log.newest && log.following && !log.skipped && !log.unseen;
+    if (!readsAll && (sight === null || sight.above > readSeq(place))) return;
+    const isEnd = readsAll || sight?.isEnd === true;
+    const through = readsAll ? log.through : (sight?.through ?? 0);
+    const hasNews = through > own.seen || (isEnd && (own.waits || !readsAll));
+    if (!hasNews || isHeld(place) || !isSeen(place)) return;
+    own.seen = Math.max(own.seen, through);
+    if (isEnd) own.waits = false;
+    else wait(own);
+    const isCurrent = state.connection.state === 'online' && !isOutdated() && !isBehind(state, place.room);
+    if (isEnd && isCurrent && through >= log.through) store.dispatch({ type: 'end_seen', place });
   }
 
-  /** Reports what is in view of the open room and thread, if somebody sees it. */
-  function markRead() {
-    const { connection, timelines, thread } = store.state;
-    if (open === null || isOutdated() || connection.state !== 'online') return;
-    if (thread !== null && inView.has(thread.seq) && !held.has(thread.seq) && sees('thread'))
-      report(open, thread.seq, inView.get(thread.seq));
-    const timeline = timelines.get(open);
-    if (timeline === undefined || lacksFirstPage(timeline) || held.has(null) || !sees('room')) return;
-    if (!timeline.newest || !timeline.following) return reportSoon(open);
-    if (timeline.unseen && !isBehind(store.state, open)) store.dispatch({ type: 'end_seen', room: open });
-    report(open, null, timeline.through);
-  }
-
-  /** The open room, or with `root` its thread, shows the messages up to `seq`. */
-  function shown(seq, root = null) {
-    inView.set(root, seq);
-    markRead();
-  }
-
-  function reportSoon(room) {
-    if (!inView.has(null)) return;
-    const scheduled = pending.has(room);
-    pending.set(room, Math.max(inView.get(null), pending.get(room) ?? 0));
-    inView.delete(null);
-    if (scheduled) return;
+  /** @param {Progress} own */
+  function wait(own) {
+    if (own.waits) return;
+    own.waits = true;
     setTimeout(() => {
-      if (pending.has(room) && store.state.connection.state === 'online') report(room, null, pending.get(room));
-      pending.delete(room);
+      own.waits = false;
+      markRead();
     }, REPORT_EVERY_MS);
   }
 
-  /** The user jumped past these messages and did not read them. */
-  function cancelReadMark(room) {
-    pending.delete(room);
-    inView.delete(null);
+  /**
+   * @param {Place} place
+   * @param {Sight | null} sight
+   */
+  function shown(place, sight) {
+    progressOf(place).sight = sight;
+    markRead();
   }
 
-  function report(room, place, seq) {
+  /**
+   * The view has only passed through what it showed last.
+   * @param {Place} place
+   */
+  function cancel(place) {
+    const own = progressOf(place);
+    own.sight = null;
+    if (own.waits && store.state.connection.state === 'online') own.seen = own.sent;
+  }
+
+  /**
+   * The page is about to move the view, past whatever is unread. Returns whether there is any that was not shown.
+   * @param {Place} place
+   */
+  function skip(place) {
+    const log = windowOf(store.state, place);
+    const divider = readSeq(place);
+    const isAtEnd = log?.newest && log.following && !log.skipped;
+    const isAllSeen = log?.newest && log.through > 0 && log.through <= divider;
+    if (unreadAt(store.state, place) === 0 || isAtEnd || isAllSeen) return false;
+    progressOf(place).sight = null;
+    store.dispatch({ type: 'unread_skipped', place, divider });
+    return true;
+  }
+
+  /**
+   * The user writes. Returns the fields of `send` that keep unread what was not shown, or may come before it is sent.
+   * @param {string} room
+   * @param {{ thread?: number, reply?: number }} fields
+   */
+  function sending(room, { thread, reply }) {
+    const place = thread === undefined ? { room } : { room, thread };
+    release(place);
+    const passesRoom = thread !== undefined && reply === thread && unreadAt(store.state, { room }) > 0;
+    return skip(place) || passesRoom || store.state.connection.state !== 'online' ? { keep_unread: true } : {};
+  }
+
+  /**
+   * The user does without the unread messages of a place.
+   * @param {Place} place
+   */
+  function readAll(place) {
+    release(place);
+    const own = progressOf(place);
+    own.seen = Math.max(own.seen, store.state.rooms.get(place.room)?.last_seq ?? 0);
+    own.waits = false;
+    store.dispatch({ type: 'end_seen', place });
+    markRead();
+  }
+
+  /** @param {Progress} own */
+  function report(own) {
+    const { place, seen: seq, sent } = own;
+    const { room, thread } = place;
     const { my, last } = store.state.rooms.get(room) ?? {};
-    const sent = room === open ? reported : new Map();
-    if (my?.state !== 'joined' || sent.get(place) >= seq) return;
     // Before the upgrade is finished no marker has a version, and threads are read with their room.
-    if (place !== null && !known.get(room)?.read_version) return;
-    const marker = markerOf(my, place) ?? roomReadSeq(my);
+    const canMark = my?.state === 'joined' && (thread === undefined || known.get(room)?.read_version);
+    const from = marker(place);
     // Messages that count for nothing are passed too, so that the server need not look at them again and again.
-    if (seq <= marker || (my.unread === 0 && !(last?.seq > marker) && !hasEndAfter(room, place, marker))) return;
-    sent.set(place, seq);
-    const answer = place === null ? readRoom(room, seq) : call('mark_read', { room, seq, thread: place });
-    const done = answer.then(
+    const isNeeded = seq > from && (my?.unread !== 0 || (last?.seq ?? 0) > from || hasEndAfter(place, from));
+    if (!canMark || !isNeeded) {
+      if (windowOf(store.state, place) === undefined || room !== store.state.open) own.sent = seq;
+      return;
+    }
+    own.sent = seq;
+    const response = thread === undefined ? readRoom(room, seq) : call('mark_read', { room, seq, thread });
+    response.then(
       (mark) => counter.marked(room, mark),
-      ({ temporary }) => temporary && sent.delete(place),
+      (/** @type {MadangError} */ { temporary }) => {
+        if (!temporary || own.seen < seq) return;
+        own.sent = sent;
+        if (!progress.has(placeKey(place))) progress.set(placeKey(place), own);
+      },
     );
-    reporting = Promise.all([reporting, done]).then(() => {});
   }
 
-  /** Whether a live message has ended since the marker was set, which may have passed its opening. */
-  function hasEndAfter(room, place, marker) {
-    const { events = [] } = (place === null ? store.state.timelines.get(room) : store.state.thread) ?? {};
-    return events.some(({ live_end_seq }) => live_end_seq > marker);
-  }
+  /** @type {(place: Place, seq: number) => boolean} Whether a live message has ended since the marker passed its opening. */
+  const hasEndAfter = (place, seq) =>
+    windowOf(store.state, place)?.events.some((event) => event.kind === 'message' && (event.live_end_seq ?? 0) > seq) ??
+    false;
 
-  /** A node of an older release knows no `scope`, and no threads to leave unread. */
+  /** @type {(room: string, seq: number) => Promise<ReadMark>} A node of an older release knows no `scope`. */
   const readRoom = (room, seq) =>
     call('mark_read', { room, seq, scope: 'room' }).catch((error) => {
       if (error.name !== 'bad_request') throw error;
       return call('mark_read', { room, seq });
     });
 
-  /** Makes a message unread again, with what follows it. */
+  /**
+   * Makes a message unread again, with what follows it.
+   * @param {EventMessage} message
+   */
   async function markUnread(message) {
-    const { room, seq } = message;
-    const place = isOnlyInThread(message) ? message.thread : null;
-    const places = room === open ? held : new Set();
-    places.add(place);
-    pending.delete(room);
+    const { room, seq, thread } = message;
+    const place = thread !== undefined && isOnlyInThread(message) ? { room, thread } : { room };
+    marking.add(placeKey(place));
+    Object.assign(progressOf(place), { seen: 0, sent: 0 });
     try {
-      await reporting;
       counter.marked(room, await call('mark_unread', { room, seq }));
-    } catch (error) {
-      places.delete(place);
-      throw error;
+      hold(place, marker(place));
+    } finally {
+      marking.delete(placeKey(place));
     }
   }
 
-  /** The same with the newest message of others in a room. Resolves with whether there is one. */
+  /**
+   * The same with the newest message of others in a room. Resolves with whether there is one.
+   * @param {string} room
+   */
   async function markRoomUnread(room) {
-    const { me, blocks: blocked, rooms } = store.state;
-    if (unreadInRoom(rooms.get(room)?.my) > 0) return true;
-    const counts = (event) =>
-      event.kind === 'message' &&
-      !(event.deleted || event.imported || isOnlyInThread(event) || event.user === me.user || blocked.has(event.user));
-    const message = (await call('history', { room, limit: PAGE })).events.findLast(counts);
+    if (unreadAt(store.state, { room }) > 0) return true;
+    const message = (await call('history', { room, limit: PAGE })).events
+      .filter((event) => event.kind === 'message')
+      .filter((event) => !(event.deleted || event.imported || store.state.blocks.has(event.user)))
+      .findLast((event) => isOfOthers(event) && !isOnlyInThread(event));
     if (message !== undefined) await markUnread(message);
     return message !== undefined;
   }
 
-  /** Reads a room and its threads without looking. */
+  /**
+   * Reads a room and its threads without looking.
+   * @param {Room} room
+   */
   async function markAllRead({ room, last_seq }) {
     counter.marked(room, await call('mark_read', { room, seq: last_seq }));
   }
 
-  /** The next connection has begun. What it says of markers is no news unless it has `resumed`. */
+  /**
+   * The next connection has begun. What it says of markers is no news unless it has `resumed`.
+   * @param {boolean} resumed
+   */
   function connected(resumed) {
-    reported.clear();
     if (resumed) return void counter.recountAll('if totals differ').catch(() => {});
     counter.forget();
     known.clear();
   }
 
-  return { counter, markRead, shown, cancelReadMark, markUnread, markRoomUnread, markAllRead, connected, stop };
+  /** Each session has its own read marks. */
+  function stop() {
+    progress.clear();
+    counter.forget();
+    unsubscribe();
+  }
+
+  return {
+    counter,
+    markRead,
+    shown,
+    readSeq,
+    skip,
+    sending,
+    readAll,
+    isHeld,
+    release,
+    cancelReadMark: (/** @type {string} */ room) => cancel({ room }),
+    markUnread,
+    markRoomUnread,
+    markAllRead,
+    connected,
+    stop,
+  };
 }
+
+/** @type {(a: ReadonlySet<string>, b: ReadonlySet<string>) => boolean} */
+const isSame = (a, b) => a.size === b.size && [...a].every((each) => b.has(each));

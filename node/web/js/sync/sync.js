@@ -158,7 +158,10 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     const answer = await (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next });
     store.dispatch({ type: 'rooms_loaded', first, before, ...answer });
     if (first || answer.stale) rereads.rooms.after(answer);
-    if (first) loadUnreadPages(store, call, () => loadRooms(false)).catch((error) => error.temporary && error.name !== 'offline' && onStale());
+    if (first)
+      loadUnreadPages(store, call, () => loadRooms(false)).catch(
+        (error) => error.temporary && error.name !== 'offline' && onStale(),
+      );
   }
 
   async function loadRoom(room) {
@@ -333,8 +336,6 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   /** Handlers of pushes, by name. Names that are missing here belong to a later version of the protocol. */
   const PUSHES = {
     event(event) {
-      // What comes while nobody looks waits behind the line "New messages".
-      if (isNewsInOpenRoom(event) && !sees('room')) store.dispatch({ type: 'page_hidden' });
       store.dispatch({ type: 'event_heard', event });
       readMarks.counter.heard(event);
       if (!store.state.rooms.has(event.room)) loadMissedRoom(event.room);
@@ -391,12 +392,6 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   function leavesGap({ room, kind, title }) {
     return kind === 'changed' ? title === '' : kind === 'deleted' && lastInRoom(store.state.rooms.get(room)) === null;
   }
-
-  const isNewsInOpenRoom = (event) =>
-    event.room === store.state.open &&
-    event.kind === 'message' &&
-    event.user !== store.state.me?.user &&
-    !isOnlyInThread(event);
 
   /** In a large room only the user's own changes matter. The server pushes the number of members. */
   function concernsUser(event) {

@@ -47,5 +47,6 @@ export function drawnUpload(app, room, { status, event: { cid, content } }) {
 
 /** Moves the progress bars below `el`. Their messages are not drawn again. */
 export function drawProgress(el, { uploads }) {
+  if (uploads.size === 0) return;
   for (const bar of el.querySelectorAll('progress[data-upload]')) bar.value = uploads.get(bar.dataset.upload) ?? 0;
 }

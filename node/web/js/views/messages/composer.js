@@ -34,6 +34,9 @@ const IS_TOUCH = matchMedia('(hover: none) and (pointer: coarse)');
 /**
  * `thread` is the seq of the thread's root message, or null in the room itself. `placeOf()` gives the fields that say where
  * the next message stands.
+ * @param {import('../../types.js').App} app
+ * @param {string} id
+ * @param {number | null} thread
  */
 export function composerView(app, id, thread = null, placeOf = () => (thread === null ? {} : { thread })) {
   const key = draftKey(id, thread);
@@ -184,8 +187,10 @@ export function composerView(app, id, thread = null, placeOf = () => (thread ===
 
   /** Each file is a message of its own. The text, the reply and the mentions go with the first. */
   function queue(text, [first, ...others], mentioned) {
+    const where = placeOf();
+    const place = { ...where, ...app.sync.readMarks.sending(id, where) };
     if (thread === null) app.showNewest(id);
-    const place = placeOf();
+    else el.dispatchEvent(new Event('sent'));
     // Every message of a thread answers its root.
     const answers = target && target.seq !== thread;
     const extra = { ...place, ...(answers && { reply: target.seq }), ...(mentioned && { mentions: mentioned }) };

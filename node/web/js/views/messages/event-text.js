@@ -17,6 +17,19 @@ export function eventText(event, state) {
   return t(`event.${event.kind}`, values);
 }
 
+/** So many of those who joined one after the other are named. */
+const JOINS_NAMED = 3;
+
+export function joinsText(events, state) {
+  const users = [...new Set(events.map(({ user }) => user))];
+  const names = users
+    .slice(0, JOINS_NAMED)
+    .map((user) => authorName(state, { user }))
+    .join(', ');
+  const n = users.length - JOINS_NAMED;
+  return n > 0 ? t('event.joinedMore', { names, n }) : t('event.joined', { user: names });
+}
+
 function changedKey(event) {
   if (event.title !== undefined) return 'event.title';
   return event.topic !== undefined ? 'event.topic' : 'event.settings';

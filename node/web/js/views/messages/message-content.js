@@ -7,9 +7,9 @@ import { isStoredHere, isVideo } from '../../state/files.js';
 import { withNames } from '../../state/mentions.js';
 import { isWriting } from '../../state/messages.js';
 import { authorName } from '../../state/profiles.js';
+import { quotedAt } from '../../state/quotes.js';
 import { unreadInThread } from '../../state/rooms.js';
 import { isSaved } from '../../state/saved.js';
-import { messageAt } from '../../state/thread.js';
 import { previewOf } from '../../state/web-previews.js';
 import { plainText } from '../../text/plain-text.js';
 import { shownText } from '../../text/unfinished.js';
@@ -112,7 +112,7 @@ export function pictureLink(picture) {
 
 /** The quoted message above a reply. A click shows it. */
 export function quote(app, room, seq, state) {
-  const target = messageAt(state, room, seq);
+  const target = quotedAt(state, room, seq);
   const text = target ? `${authorName(state, target)}: ${previewText(target, state)}` : t('message.earlier');
   return h(
     'button',
@@ -201,7 +201,7 @@ export function marks(message, state) {
 /** Equal for two messages that look the same. */
 export function contentSignature(message, room, state) {
   const { content, edited, deleted, reactions: reacted, replies, pinned_ms, forward, reply } = message;
-  const target = reply && messageAt(state, room, reply);
+  const target = reply && quotedAt(state, room, reply);
   const quoted = target && [authorName(state, target), previewText(target, state)];
   return JSON.stringify([
     // A text that grows is changed in place (live.js).

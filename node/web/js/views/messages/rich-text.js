@@ -31,8 +31,7 @@ export function richText(app, message, state, unfolded = new Set()) {
   );
   function unfold() {
     unfolded.add(key);
-    // A view that follows the end would scroll past the rest.
-    app.store.dispatch({ type: 'scrolled', room: message.room, atEnd: false });
+    text.dispatchEvent(new Event('unfolded', { bubbles: true }));
     const row = text.closest('.message');
     text.replaceChildren(...draw.blocks(blocks));
     more.remove();

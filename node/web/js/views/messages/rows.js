@@ -1,3 +1,4 @@
+// @ts-check
 // The rows of a timeline as plain values: days, messages grouped by author, and room events. Needs no browser.
 
 import { dayOf, t } from '../../i18n/index.js';
@@ -10,59 +11,123 @@ import { authorName, SYSTEM } from '../../state/profiles.js';
 import { isOnlyInThread, messageAt } from '../../state/thread.js';
 import { makesRow } from '../../state/timeline.js';
 
+/** @import { OutboxEntry, State } from '../../types.js' */
+/** @import { Event, EventMessage } from '../../sdk.js' */
+
+/**
+ * What a timeline shows. In a thread, `root` is the seq of its root message.
+ * @typedef {{ room: string, events: Event[], waiting: readonly OutboxEntry[], divider: number | null,
+ *   root?: number | null }} Content
+ */
+/**
+ * @typedef {object} Look
+ * @property {string} key
+ * @property {string} user
+ * @property {number} at_ms
+ * @property {boolean} own
+ * @property {OutboxEntry['status'] | 'logged'} status
+ * @property {string | null} [error]
+ * @property {string | undefined} [detail]
+ * @property {boolean} [first] Of its group.
+ * @property {boolean} [last]
+ * @property {string} [name]
+ * @property {boolean} [named]
+ * @property {boolean} [namesake]
+ * @property {boolean} [folded]
+ * @property {boolean} [program]
+ * @property {string | false | undefined} [picture]
+ * @property {boolean} [mayPress]
+ * @property {boolean} [mayStop]
+ * @property {number | undefined} [notRead]
+ * @property {string | undefined} [reached]
+ */
+/**
+ * @typedef {Look & { type: 'message' | 'tile', event: EventMessage }} MessageRow
+ * @typedef {Look & { type: 'album', parts: MessageRow[] }} AlbumRow
+ * @typedef {{ key: string, type: 'event', events: [Event, ...Event[]] }} EventRow Several are joins.
+ * @typedef {MessageRow | AlbumRow | EventRow | { key: string, type: 'day', at_ms: number, today: number }
+ *   | { key: string, type: 'divider' } | { key: string, type: 'replies', n: number }} Row
+ */
+
 /** Messages of one author within this time form a group. */
 const GROUP_MS = 5 * 60_000;
 
+/** @type {(a: Event | undefined, b: Event) => boolean} Joins become one line, and pictures an album. */
+export const mayShareRow = (a, b) =>
+  a !== undefined && (b.kind === 'joined' ? a.kind === 'joined' : isPicture(a) && isPicture(b) && a.user === b.user);
+
 /**
- * Turns events and the outbox into rows: plain values that `row-cache.js` draws. In a thread, `root` is the seq of its root
- * message, and `earlier` is true if replies before the first one are not loaded.
+ * The rows of the events from index `from` up to `to`, and behind the last event those of the outbox. `withCounts` adds to
+ * each message how many have not read it.
+ * @param {State} state
+ * @param {Content & { from?: number, to?: number, withCounts?: boolean }} content
+ * @returns {Row[]}
  */
-export function rowsOf(state, { room, events, waiting, divider, root = null, earlier = false }) {
-  const me = state.me?.user;
+export function rowsOf(state, content) {
+  const { room, events, waiting, divider, root = null, from = 0, to = events.length, withCounts = true } = content;
+  const me = state.me?.user ?? '';
+  const isNew = (/** @type {Event} */ event) =>
+    divider !== null && event.kind === 'message' && event.user !== me && event.seq !== root && newsAt(event) > divider;
+  const firstNew = divider === null ? undefined : events.find(isNew);
+  /** @type {Row[]} */
   const rows = [];
+  /** The neighbours decide on days and groups, but their own rows are left out. */
+  let [start, end] = [0, Infinity];
+  /** @type {number | null} */
   let day = null;
-  let marked = divider === null;
-  for (const event of events) {
+  for (const event of events.slice(Math.max(0, from - 1), to + 1)) {
+    if (event === events[from]) start = rows.length;
+    if (event === events[to]) end = rows.length;
     if (!makesRow(event) || (root === null && isOnlyInThread(event))) continue;
     if (dayOf(event.at_ms) !== day) {
       day = dayOf(event.at_ms);
       rows.push({ key: `day-${day}`, type: 'day', at_ms: event.at_ms, today: dayOf(Date.now()) });
     }
-    if (!marked && newsAt(event) > divider && event.kind === 'message' && event.user !== me) {
-      marked = true;
-      rows.push({ key: 'divider', type: 'divider' });
-    }
-    const type = event.kind === 'message' ? 'message' : 'event';
-    const key = wasSentBy(event, me) ? event.cid : String(event.seq);
-    rows.push({ key, type, event, user: event.user, at_ms: event.at_ms, own: event.user === me, status: 'logged' });
-    if (event.seq === root) rows.push({ key: 'replies', type: 'replies', n: event.replies?.count ?? 0, earlier });
+    if (event === firstNew) rows.push({ key: 'divider', type: 'divider' });
+    addEvent(rows, event, me);
+    if (event.seq === root && event.kind === 'message')
+      rows.push({ key: 'replies', type: 'replies', n: event.replies?.count ?? 0 });
   }
-  for (const entry of waiting)
-    if (root !== null || !isOnlyInThread(entry.extra ?? {})) rows.push(outgoing(entry, room, me));
-  addRights(rows, state, room);
-  if (root === null) addReceipts(rows, state, room, events);
-  return withAlbums(grouped(rows, state));
+  for (const entry of to === events.length ? waiting : [])
+    if (root === null ? !isOnlyInThread(entry.extra ?? {}) : entry.extra?.thread === root)
+      rows.push(outgoing(entry, room, me));
+  addLooks(rows, state, room);
+  const own = rows.slice(start, end);
+  if (root === null) addReceipts(own, state, room, events.slice(from), withCounts);
+  return withAlbums(own);
 }
 
-/** Adds to the messages of programs whether the user may stop them and press their buttons. */
-function addRights(rows, state, id) {
-  const room = state.rooms.get(id);
-  for (const row of rows) {
-    const { event } = row;
-    if (event?.buttons) row.mayPress = !isMuted(room);
-    if (isWriting(event))
-      row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
+/** @type {(rows: Row[], event: Event, me: string) => void} */
+function addEvent(rows, event, me) {
+  const before = rows.at(-1);
+  const { seq, user, at_ms } = event;
+  if (event.kind === 'message') {
+    const key = wasSentBy(event, me) ? event.cid : String(seq);
+    rows.push({ key, type: 'message', event, user, at_ms, own: user === me, status: 'logged' });
+  } else if (before?.type === 'event' && mayShareRow(before.events[0], event)) before.events.push(event);
+  else rows.push({ key: String(seq), type: 'event', events: [event] });
+}
+
+/**
+ * @param {Row | undefined} row
+ * @returns {row is MessageRow}
+ */
+const isMessage = (row) => row?.type === 'message';
+
+/**
+ * Adds to each message how many have not read it, and to the newest one of the user who has.
+ * @type {(rows: Row[], state: State, room: string, later: Event[], withCounts: boolean) => void}
+ */
+function addReceipts(rows, state, room, later, withCounts) {
+  const counts = withCounts ? notReadIn(state, room, later) : new Map();
+  const lastOwn = later.findLast((event) => event.kind === 'message' && event.user === state.me?.user);
+  for (const row of rows.filter(isMessage)) {
+    row.notRead = counts.get(row.event.seq);
+    if (row.event === lastOwn && !isWriting(lastOwn)) row.reached = receiptText(state, room, newsAt(lastOwn));
   }
 }
 
-/** Adds to each message how many have not read it, and to the newest one of the user who has. */
-function addReceipts(rows, state, room, events) {
-  const counts = notReadIn(state, room, events);
-  for (const row of rows) row.notRead = counts.get(row.event?.seq);
-  const last = rows.findLast((row) => row.type === 'message' && row.own && row.status === 'logged');
-  if (last && !isWriting(last.event)) last.reached = receiptText(state, room, newsAt(last.event));
-}
-
+/** @type {(state: State, room: string, seq: number) => string} */
 function receiptText(state, room, seq) {
   const { read, received } = receiptsAt(state, room, seq);
   if (read.length === 0) return received.length > 0 ? t('receipt.received', { n: received.length }) : '';
@@ -74,67 +139,69 @@ function receiptText(state, room, seq) {
   return read.length > 3 ? t('receipt.readByMore', { names, n: read.length - 3 }) : t('receipt.readBy', { names });
 }
 
-/** A message of the outbox. */
+/** @type {(entry: OutboxEntry, room: string, me: string) => MessageRow} A message of the outbox. It has no seq yet. */
 function outgoing({ cid, text, at_ms, status, error, detail, extra, file }, room, me) {
-  const event = { room, user: me, at_ms, text, cid, ...extra, ...(file && { content: localContent(cid, file) }) };
+  const content = file && localContent(cid, file);
+  const fields = { room, user: me, at_ms, text, cid, ...extra, ...(content && { content }) };
+  const event = /** @type {EventMessage} */ ({ kind: 'message', ...fields });
   return { key: cid, type: 'message', event, user: me, at_ms, own: true, status, error, detail };
 }
 
-/** The content of a message whose file is still here, without what changes during the upload. */
+/** @type {(cid: string, file: NonNullable<OutboxEntry['file']>) => object} Without what changes during the upload. */
 function localContent(cid, { upload: _, slow: __, stored, ...file }) {
   return { type: typeOf(file), ...file, local: cid, uploading: stored === undefined };
 }
 
-/** Webhooks are one user, and each shows its own name. */
-const isOneAuthor = (a, b) => a.user === b.user && a.event.webhook?.name === b.event.webhook?.name;
+/** @type {(a: Row | undefined, b: Row | undefined) => boolean} Webhooks are one user, and each shows its own name. */
+const isOneGroup = (a, b) =>
+  isMessage(a) &&
+  isMessage(b) &&
+  a.user === b.user &&
+  a.event.webhook?.name === b.event.webhook?.name &&
+  Math.abs(b.at_ms - a.at_ms) < GROUP_MS;
 
-function grouped(rows, state) {
-  const together = (a, b) =>
-    a?.type === 'message' && b?.type === 'message' && isOneAuthor(a, b) && Math.abs(b.at_ms - a.at_ms) < GROUP_MS;
-  const direct = state.rooms.get(state.open)?.kind === 'direct';
-  const names = direct ? new Map() : countOfNames(state, state.members.get(state.open)?.list);
+/** @type {(rows: Row[], state: State, id: string) => void} Adds groups, names, and what the user may do with programs. */
+function addLooks(rows, state, id) {
+  const room = state.rooms.get(id);
+  const direct = room?.kind === 'direct';
+  const members = direct ? [] : (state.members.get(id)?.list ?? []);
   rows.forEach((row, index) => {
-    if (row.type !== 'message') return;
-    row.first = !together(rows[index - 1], row);
-    row.last = !together(row, rows[index + 1]);
-    row.name = authorName(state, row.event);
-    row.folded = isFolded(state, row.event);
-    row.program = Boolean(row.event.bot || row.event.webhook) && row.user !== SYSTEM;
+    if (!isMessage(row)) return;
+    const { event } = row;
+    row.first = !isOneGroup(rows[index - 1], row);
+    row.last = !isOneGroup(row, rows[index + 1]);
+    row.name = authorName(state, event);
+    row.folded = isFolded(state, event);
+    row.program = Boolean(event.bot || event.webhook) && row.user !== SYSTEM;
     row.picture = row.first && !row.own && state.pictures.get(row.user);
     row.named = row.first && !row.own && (!direct || row.user === SYSTEM);
-    row.namesake = row.named && names.get(row.name) > 1;
+    row.namesake = row.named && members.filter(({ user }) => state.names.get(user) === row.name).length > 1;
+    if (event.buttons) row.mayPress = !isMuted(room);
+    if (isWriting(event))
+      row.mayStop = mayStop(room, event, state.me?.user, messageAt(state, id, event.reply ?? event.thread));
   });
-  return rows;
 }
 
-/** Name → how many members have it. */
-function countOfNames({ names }, members = []) {
-  const count = new Map();
-  for (const { user } of members) {
-    const name = names.get(user);
-    count.set(name, (count.get(name) ?? 0) + 1);
-  }
-  return count;
-}
-
-/** Pictures of one user right after each other become one row of type `album`, with the pictures as `parts`. */
+/** @type {(rows: Row[]) => Row[]} Pictures of one user right after each other become one row of type `album`. */
 function withAlbums(rows) {
+  /** @type {Row[]} */
   const out = [];
   for (const row of rows) {
     const before = out.at(-1);
-    const parts = before?.parts ?? [before];
-    if (isTile(row) && !row.first && row.event.text === '' && !row.event.reply && before && parts.every(isTile))
-      out[out.length - 1] = albumOf([...parts, row]);
-    else out.push(row);
+    const parts = before?.type === 'album' ? before.parts : isTile(before) ? [before] : [];
+    if (parts[0] && isTile(row) && !row.first && row.event.text === '' && !row.event.reply) {
+      const { key, event: _, ...first } = parts[0];
+      const { last = false, at_ms, status, reached, notRead } = row;
+      const end = { last, at_ms, status, reached, notRead };
+      out[out.length - 1] = { ...first, key: `album ${key}`, type: 'album', parts: [...parts, row], ...end };
+    } else out.push(row);
   }
   return out;
 }
 
-const isTile = ({ type, event, status, folded }) =>
-  type === 'message' && !folded && isPicture(event) && !event.forward && status !== 'failed';
-
-function albumOf(parts) {
-  const [{ key, type: _, event: __, ...first }] = parts;
-  const { last, at_ms, status, reached, notRead } = parts.at(-1);
-  return { ...first, key: `album ${key}`, type: 'album', parts, last, at_ms, status, reached, notRead };
-}
+/**
+ * @param {Row | undefined} row
+ * @returns {row is MessageRow & { status: Exclude<Look['status'], 'failed'> }}
+ */
+const isTile = (row) =>
+  isMessage(row) && !row.folded && isPicture(row.event) && !row.event.forward && row.status !== 'failed';

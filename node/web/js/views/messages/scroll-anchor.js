@@ -1,10 +1,17 @@
+// @ts-check
 // Keeps the place in a list of messages whose rows change: what is in view stays where it is.
+
+/** @import { Position } from '../../types.js' */
 
 /** A distance to the end below this counts as the end. */
 const END_PX = 48;
 
-/** `numbered()` returns the elements that have a seq. */
-export function createScrollAnchor(scroll, numbered) {
+/**
+ * @param {HTMLElement} scroll
+ * @param {(upper: number, lower: number) => HTMLElement[]} rowsBetween The rows with a seq between two heights.
+ * @param {(seq: number) => HTMLElement | null} rowAt
+ */
+export function createScrollAnchor(scroll, rowsBetween, rowAt) {
   /** Where the end was when the page last scrolled there. It moves with the rows when something above them changes. */
   let endTop = 0;
 
@@ -13,42 +20,44 @@ export function createScrollAnchor(scroll, numbered) {
     endTop = scroll.scrollTop;
   }
 
+  const below = () => scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
+
   /** While a message grows, the smallest step up leaves the end. Otherwise each new word would undo the step. */
   function isAtEnd() {
-    const below = scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
-    const hasLeft = below > 1 && scroll.scrollTop < endTop - 1 && scroll.querySelector('.writing') !== null;
-    return below < END_PX && !hasLeft;
-  }
-
-  /** The visible rows: their seq and the position of their text. */
-  function visibleRows() {
-    const { top: upper, bottom: lower } = scroll.getBoundingClientRect();
-    const isInSight = (el) => {
-      const { top, bottom } = el.getBoundingClientRect();
-      return bottom > upper && top < lower;
-    };
-    return numbered()
-      .filter(isInSight)
-      .map((el) => ({ seq: el.dataset.seq, top: textTop(el) }));
+    const hasLeft = below() > 1 && scroll.scrollTop < endTop - 1 && scroll.querySelector('.writing') !== null;
+    return below() < END_PX && !hasLeft;
   }
 
   /**
-   * Scrolls so that the first of these rows whose text begins in view is where it was before. Its element may be a new
-   * one. The position is that of the text, because the author's name above it may appear or vanish with the row before.
+   * The rows in view, first those whose text begins there. The position is that of the text, because the author's name
+   * above it may appear or vanish with the row before.
+   * @returns {Position[]}
    */
-  function restorePosition(before) {
-    const rows = new Map(numbered().map((el) => [el.dataset.seq, el]));
-    const known = before.filter(({ seq }) => rows.has(seq));
-    if (known.length === 0) return;
-    const { top: upper } = scroll.getBoundingClientRect();
-    const fixed = known.find(({ top }) => top >= upper) ?? known[0];
-    const moved = textTop(rows.get(fixed.seq)) - fixed.top;
-    // Any assignment ends a swipe that is still rolling.
-    if (moved !== 0) scroll.scrollTop += moved;
-    endTop += moved;
+  function positions() {
+    const { top, bottom } = scroll.getBoundingClientRect();
+    const all = rowsBetween(top, bottom).map((row) => ({ seq: Number(row.dataset.seq), top: textTop(row) - top }));
+    return [...all.filter((row) => row.top >= 0), ...all.filter((row) => row.top < 0)];
   }
 
-  return { toEnd, isAtEnd, visibleRows, restorePosition };
+  /**
+   * Scrolls so that the first of these rows that is still there is where it was. Its element may be a new one.
+   * @param {Position[]} before
+   */
+  function restore(before) {
+    for (const { seq, top } of before) {
+      const row = rowAt(seq);
+      if (row === null) continue;
+      const moved = textTop(row) - scroll.getBoundingClientRect().top - top;
+      // Any assignment ends a swipe that is still rolling.
+      if (moved !== 0) scroll.scrollTop += moved;
+      endTop += moved;
+      return true;
+    }
+    return false;
+  }
+
+  return { toEnd, below, isAtEnd, positions, restore };
 }
 
+/** @param {HTMLElement} row */
 const textTop = (row) => (row.querySelector('.line') ?? row).getBoundingClientRect().top;

@@ -1,18 +1,21 @@
-// The scrolling timeline of a room. The end stays in view for users who are there. Others keep their place.
+// @ts-check
+// The scrolling timeline of a room or a thread. It opens at the first unread message. The end stays in view for users who
+// are there, and others keep their place. It tells sync/read-marks.js what it shows.
 
-import { h, icon, reconcile } from '../../dom.js';
-import { t } from '../../i18n/index.js';
-import { roomReadSeq } from '../../sdk.js';
+import { h, icon, iconButton } from '../../dom.js';
+import { errorText, t } from '../../i18n/index.js';
 import { newsAt, readThrough } from '../../state/messages.js';
 import { isMuted } from '../../state/permissions.js';
-import { unreadInRoom } from '../../state/rooms.js';
-import { isOnlyInThread } from '../../state/thread.js';
+import { unreadAt, windowOf } from '../../state/reading.js';
+import { PAGE, WINDOW } from '../../state/timeline.js';
+import { createQuoteLoader } from '../../sync/quotes.js';
 import { createAnnouncer } from './announcer.js';
 import { messageKeyHandler } from './keyboard.js';
 import { quickActions } from './quick-actions.js';
-import { createRowCache } from './row-cache.js';
-import { rowsOf } from './rows.js';
+import { createRowBlocks, isSameList } from './row-blocks.js';
 import { createScrollAnchor } from './scroll-anchor.js';
+
+/** @import { App, Place, State, Thread, Timeline } from '../../types.js' */
 
 /** The next page is loaded at this distance to an end of the window. Two screens are enough for a fast mouse wheel. */
 const NEAR_PX = 1_600;
@@ -20,231 +23,328 @@ const NEAR_PX = 1_600;
 const DIVIDER_PX = 64;
 /** A message that the user jumped to stands out for this long. */
 const MARKED_MS = 2_500;
+/** @type {never[]} */
+const NONE = [];
 
-export function timelineView(app, id) {
-  const list = h('ol', { class: 'messages' });
-  quickActions(app, { room: id }, list);
-  const note = h('div', { class: 'history-note' });
-  const scroll = h(
-    'div',
-    {
-      class: 'scroll',
-      tabindex: 0,
-      role: 'log',
-      'aria-live': 'off',
-      'aria-label': t('room.messages'),
-      onscroll: onScroll,
-      onkeydown: messageKeyHandler(
-        app,
-        { room: id },
-        () => scroll,
-        () => el.dispatchEvent(new CustomEvent('leave-messages', { bubbles: true })),
-      ),
-    },
-    note,
-    list,
+/**
+ * Loads a page for a place: at one end, the newest, or the `first` with an unread message.
+ * @param {App} app
+ * @param {Place} place
+ * @param {'older' | 'newer' | 'newest' | 'first'} where
+ */
+function load(app, { room, thread }, where) {
+  if (thread !== undefined) return void app.threads.read(where);
+  if (where === 'newest') return app.showNewest(room);
+  if (where !== 'first') return void app.sync.loadPage(room, where);
+  app.store.dispatch({ type: 'first_unread_requested', room });
+  void app.sync.openRoom(room);
+}
+
+/**
+ * Why there are no rows, or none before the first.
+ * @param {State} state
+ * @param {Timeline | Thread} log
+ */
+function noteOf({ connection }, log) {
+  const isWhole = log.through > 0 && !log.older;
+  if (!isWhole && (connection.state === 'waiting' || connection.state === 'stopped')) return t('room.offline');
+  if ('error' in log && log.error !== null && connection.state === 'online') return errorText(log.error);
+  if (log.through === 0 || log.loading === 'older') return t('room.loading');
+  return isWhole && !('root' in log) ? t('room.start') : '';
+}
+
+/**
+ * @param {App} app
+ * @param {string} room
+ * @param {number} [thread] The seq of a thread's root.
+ */
+export function timelineView(app, room, thread) {
+  /** @type {Place} */
+  const place = thread === undefined ? { room } : { room, thread };
+  const { store } = app;
+  const { readMarks } = app.sync;
+  /** @type {(name: string, onclick: () => unknown, label?: string) => HTMLButtonElement} */
+  const button = (name, onclick, label = '') => h('button', { type: 'button', data: { do: name }, onclick }, label);
+  const noteText = h('span', { role: 'status' });
+  const earlier = button('earlier', () => load(app, place, 'older'), t('room.earlier'));
+  const again = button('again', () => app.threads.refresh(), t('thread.again'));
+  const leave = () => el.dispatchEvent(new CustomEvent('leave-messages', { bubbles: true }));
+  const scroll = h('div', {
+    class: 'scroll',
+    tabindex: 0,
+    role: 'log',
+    'aria-live': 'off',
+    'aria-label': t(thread === undefined ? 'room.messages' : 'thread.replies'),
+    onscroll: onScroll,
+  });
+  scroll.addEventListener(
+    'keydown',
+    messageKeyHandler(app, place, () => scroll, leave),
   );
+  // A view that follows the end would scroll past the rest of the message.
+  scroll.addEventListener('unfolded', () => store.dispatch({ type: 'scrolled', place, atEnd: false }));
+  const rows = createRowBlocks(app, place, scroll, () => draw(store.state));
+  scroll.append(h('div', { class: 'history-note' }, noteText, earlier, again), rows.el);
+  quickActions(app, place, rows.el);
   const unreadCount = h('span', { class: 'jump-count' });
   const jump = h(
     'button',
-    {
-      type: 'button',
-      class: 'jump',
-      hidden: true,
-      data: { do: 'jump' },
-      title: t('room.jump'),
-      onclick: () => app.showNewest(id),
-    },
+    { type: 'button', class: 'jump', hidden: true, data: { do: 'jump' }, title: t('room.jump'), onclick: readAll },
     icon('down'),
     h('span', { class: 'sr-only' }, t('room.jump')),
     unreadCount,
   );
+  const toFirst = button('first-unread', showFirstUnread);
+  const markRead = iconButton('check', t('room.markRead'), readAll, { data: { do: 'read-all' } });
+  const skippedBar = h('div', { class: 'skipped', hidden: true }, toFirst, markRead);
   const announcer = createAnnouncer();
-  const el = h('div', { class: 'timeline' }, scroll, jump, announcer.el);
-  const elements = createRowCache(app, { room: id });
-  let drawn = {};
-  let announcedSeq = null;
+  const el = h('div', { class: 'timeline' }, skippedBar, scroll, jump, announcer.el);
+  const anchor = createScrollAnchor(scroll, rows.rowsBetween, rows.rowAt);
+  const requestQuote = createQuoteLoader(store, app.call, room);
+  /** @type {unknown[]} */
+  let drawnFrom = [];
+  /** @type {Timeline | Thread | undefined} */
+  let drawn;
   let positioned = false;
-  /** Whether the messages are those of an earlier visit. */
-  let restored = false;
-  /** The seq of the last message that was in view. */
-  let seenSeq = 0;
-  let readSeq = 0;
-  /** The seq of the message that stands out, or null. */
+  /** The last message of others that has passed the upper edge. */
+  let above = 0;
+  /** @type {number | null} */
+  let announcedSeq = null;
+  /** @type {number | null} The message that stands out. */
   let markedSeq = null;
   let marking = 0;
 
-  const timeline = () => app.store.state.timelines.get(id);
-  const resized = new ResizeObserver(() => timeline()?.following && timeline().newest && positioned && scrollToEnd());
+  const resized = new ResizeObserver(() => {
+    if (positioned && drawn?.newest && windowOf(store.state, place)?.following) scrollToEnd();
+    noteSight();
+  });
   resized.observe(scroll);
-  resized.observe(list);
+  resized.observe(rows.el);
 
-  /** Messages and room events. The pictures of an album are messages within one row. */
-  const numbered = () => [...list.querySelectorAll('[data-seq]')];
-  const anchor = createScrollAnchor(scroll, numbered);
+  /** @type {(state: State) => unknown[]} What rows show beside their messages. A mute ends without an event. */
+  function sharedOf(state) {
+    const { rooms, receipts, webPreviews, saved, quoted, pictures } = state;
+    return [rooms.get(room), isMuted(rooms.get(room)), receipts.get(room), webPreviews, saved, quoted, pictures];
+  }
 
+  /** @param {State} state */
   function update(state) {
-    const { names, outbox, rooms, me, receipts, webPreviews } = state;
-    const log = state.timelines.get(id);
-    if (log === undefined || me === null) return;
-    const room = { waiting: outbox.get(id), room: rooms.get(id), receipts: receipts.get(id) };
-    const parts = { log, names, webPreviews, saved: state.saved, ...room };
-    // A mute ends without an event.
-    parts.isMuted = isMuted(parts.room);
-    if (Object.keys(parts).every((part) => parts[part] === drawn[part])) return;
+    const from = [windowOf(state, place), state.names, state.outbox.get(room), state.connection, ...sharedOf(state)];
+    if (state.me === null || isSameList(from, drawnFrom)) return;
+    drawnFrom = from;
+    draw(state);
+  }
+
+  /** @param {State} state */
+  function draw(state) {
+    const log = windowOf(state, place);
+    if (log === undefined) return;
+    const followsEnd = log.following && log.newest;
+    const before = followsEnd || !positioned ? [] : anchor.positions();
     // The server's first page replaces what the browser had kept. The room opens only then, unless the user has scrolled.
-    if (drawn.log?.restored && !log.restored && drawn.log.following) positioned = false;
-    drawn = parts;
-    draw(state, log);
+    if (isRestored(drawn) && !isRestored(log) && (drawn?.following || log.divider !== null)) positioned = false;
+    drawn = log;
+    const events = 'root' in log && log.root !== null && !log.older ? [log.root, ...log.events] : log.events;
+    const waiting = log.newest ? (state.outbox.get(room) ?? NONE) : NONE;
+    rows.draw(state, { room, root: thread ?? null, events, waiting, divider: log.divider }, sharedOf(state));
+    el.classList.toggle('open-room', state.rooms.get(room)?.kind === 'open');
+    drawNote(state, log);
+    if (log.through === 0) positioned = false;
+    else if (!positioned) scrollToStart(log);
+    else if (followsEnd) scrollToEnd();
+    else anchor.restore(before);
+    if (markedSeq !== null) rows.rowAt(markedSeq)?.classList.add('marked');
+    requestMissing();
     announce(state, log);
+    noteSight();
+    loadMore();
   }
 
-  function draw(state, log) {
-    const before = log.following && log.newest ? [] : anchor.visibleRows();
-    for (const event of log.events)
-      for (const user of [event.user, event.target, event.forward?.user, ...(event.mentions?.users ?? [])])
-        if (typeof user === 'string') app.sync.requestName(user);
-    reconcile(
-      list,
-      elements(
-        state,
-        rowsOf(state, {
-          room: id,
-          events: log.events,
-          divider: log.divider,
-          waiting: log.newest ? (state.outbox.get(id) ?? []) : [],
-        }),
-      ),
-    );
-    note.textContent =
-      log.loading === 'older' || log.loading === 'first'
-        ? t('room.loading')
-        : log.older || log.through === 0
-          ? ''
-          : t('room.start');
-    position(log, before);
-    drawMark();
-    drawJump(state, log);
-    if (log.through > 0) readMore();
+  /** @type {(state: State, log: Timeline | Thread) => void} */
+  function drawNote(state, log) {
+    const note = noteOf(state, log);
+    setText(noteText, note);
+    setHidden(earlier, note !== '' || !log.older);
+    setHidden(again, !('error' in log) || log.error === null || state.connection.state !== 'online');
   }
 
-  function position(log, before) {
-    // The first page replaces the messages of an earlier visit. With new ones it begins at their line.
-    if (restored && !log.restored && log.divider !== null) positioned = false;
-    restored = log.restored;
-    if (log.events.length === 0) positioned = false;
-    else if (!positioned) scrollToStart();
-    else if (log.following && log.newest) scrollToEnd();
-    else anchor.restorePosition(before);
+  /** Asks for the names and the quoted messages of the rows near the view. */
+  function requestMissing() {
+    for (const event of rows.nearEvents()) {
+      const users = [event.user, 'target' in event && event.target];
+      if (event.kind === 'message') users.push(event.forward?.user ?? false, ...(event.mentions?.users ?? []));
+      for (const user of users) if (typeof user === 'string') app.sync.requestName(user);
+      if (event.kind === 'message' && event.reply !== undefined && !event.deleted) requestQuote(event.reply);
+    }
   }
 
-  /** A room opens at the line "New messages", or at its end. */
-  function scrollToStart() {
+  /**
+   * A place opens where the user left it, at the line "New messages", or at its end.
+   * @param {Timeline | Thread} log
+   */
+  function scrollToStart({ position, following }) {
     positioned = true;
-    anchor.toEnd();
-    scrollToUnreadLine();
+    if (following || position === null || !anchor.restore([position])) {
+      anchor.toEnd();
+      scrollToDivider();
+    }
     onScroll();
   }
 
-  /** Follows the end, but not past new messages that nobody has looked at. */
+  /** Follows the end, but not past new messages that wait for the user. */
   function scrollToEnd() {
     anchor.toEnd();
-    if (timeline().unseen && scrollToUnreadLine()) onScroll();
+    if (windowOf(store.state, place)?.unseen && scrollToDivider()) onScroll();
   }
 
   /** Scrolls up to the line "New messages" if it is above the view. Returns whether it did. */
-  function scrollToUnreadLine() {
-    const line = list.querySelector('.divider');
-    const above =
-      line === null ? 0 : scroll.getBoundingClientRect().top + DIVIDER_PX - line.getBoundingClientRect().top;
-    if (above <= 0) return false;
-    scroll.scrollTop -= above;
-    return true;
+  function scrollToDivider() {
+    const line = rows.el.querySelector('.divider');
+    const up = line === null ? 0 : scroll.getBoundingClientRect().top + DIVIDER_PX - line.getBoundingClientRect().top;
+    if (up > 0) scroll.scrollTop -= up;
+    return up > 0;
   }
 
-  function drawJump(state, log) {
-    const unread = unreadInRoom(state.rooms.get(id)?.my);
-    jump.hidden = log.following && log.newest;
-    unreadCount.textContent = unread > 0 ? String(Math.min(unread, 999)) : '';
+  function showFirstUnread() {
+    const divider = readMarks.readSeq(place);
+    readMarks.release(place);
+    scroll.focus({ preventScroll: true });
+    if (drawn?.older && drawn.from > divider + 1) return load(app, place, 'first');
+    store.dispatch({ type: 'unread_marked', place, divider });
+    draw(store.state);
+    scrollToDivider();
+    onScroll();
+  }
+
+  function readAll() {
+    readMarks.readAll(place);
+    showNewest();
+    if (skippedBar.contains(document.activeElement)) scroll.focus({ preventScroll: true });
+  }
+
+  function showNewest() {
+    if (windowOf(store.state, place)?.newest) store.dispatch({ type: 'scrolled', place, atEnd: true });
+    else load(app, place, 'newest');
   }
 
   function onScroll() {
-    const log = timeline();
-    if (!log || !positioned) return;
-    app.store.dispatch({ type: 'scrolled', room: id, atEnd: log.newest && anchor.isAtEnd() });
-    markSeenRows();
-    readMore();
+    // What the state says of the end is newer than these rows.
+    if (!positioned || drawn === undefined || windowOf(store.state, place)?.through === 0) return;
+    store.dispatch({ type: 'scrolled', place, atEnd: drawn.newest && anchor.isAtEnd() });
+    noteSight();
+    loadMore();
   }
 
-  /** A message counts as read when it is in view, or when the user scrolls past it by less than a screen. */
-  function markSeenRows() {
-    const log = timeline();
-    const my = app.store.state.rooms.get(id)?.my;
-    if (!(unreadInRoom(my) > 0)) return;
-    // After "Mark as unread" nothing was seen yet.
-    if (roomReadSeq(my) < readSeq) seenSeq = 0;
-    readSeq = roomReadSeq(my);
-    const known = Math.max(seenSeq, readSeq);
-    if (log.from > known + 1) return;
-    const { top: upper, bottom: lower } = scroll.getBoundingClientRect();
-    const { events } = drawn.log;
-    const news = new Set(events.filter((event) => newsAt(event) > known).map(({ seq }) => seq));
-    const rows = numbered().filter((row) => news.has(Number(row.dataset.seq)));
-    const last = rows.findLast((row) => row.getBoundingClientRect().bottom <= lower);
-    if (last === undefined || upper - rows[0].getBoundingClientRect().top > scroll.clientHeight) return;
-    seenSeq = Math.max(known, readThrough(events, Number(last.dataset.seq)));
-    app.sync.readMarks.shown(seenSeq);
+  /** Tells what is in view, and offers the ways to what is unread above and below it. */
+  function noteSight() {
+    const log = windowOf(store.state, place);
+    if (log === undefined || drawn === undefined) return;
+    const followsEnd = log.following && log.newest;
+    const unread = unreadAt(store.state, place);
+    // At the end all is read, and nothing needs to be measured.
+    const needsSight = positioned && (!followsEnd || log.skipped || log.unseen);
+    const sight = needsSight ? sightOf(drawn, log.skipped) : null;
+    above = sight?.above ?? 0;
+    readMarks.shown(place, sight);
+    setHidden(jump, followsEnd);
+    setText(unreadCount, unread > 0 && !followsEnd ? String(Math.min(unread, 999)) : '');
+    const isPassed = (log.skipped && above > readMarks.readSeq(place)) || readMarks.isHeld(place);
+    setHidden(skippedBar, unread === 0 || !isPassed);
+    if (!skippedBar.hidden) setText(toFirst, t('room.toFirstNew', { n: unread }));
   }
 
-  function readMore() {
-    const log = timeline();
-    if (!log || log.through === 0 || log.loading !== null || app.store.state.connection.state !== 'online') return;
-    const below = scroll.scrollHeight - scroll.scrollTop - scroll.clientHeight;
-    if (log.older && scroll.scrollTop < NEAR_PX) app.sync.loadPage(id, 'older');
-    else if (!log.newest && below < NEAR_PX) app.sync.loadPage(id, 'newer');
+  /**
+   * A row is shown when its end is in view. One who scrolls may pass rows by up to a screen, but the page may not.
+   * @type {(log: Timeline | Thread, isSkipped: boolean) => import('../../sync/read-marks.js').Sight | null}
+   */
+  function sightOf({ events, older, from, newest, through }, isSkipped) {
+    const { top, bottom, height } = scroll.getBoundingClientRect();
+    const inView = rows.rowsBetween(isSkipped ? top : top - height, bottom);
+    const last = Number(inView.findLast((row) => row.getBoundingClientRect().bottom <= bottom + 1)?.dataset.seq);
+    if (height === 0 || Number.isNaN(last)) return null;
+    const first = Number(inView[0]?.dataset.seq);
+    const me = store.state.me?.user;
+    const passed = events.findLast((event) => event.seq < first && event.kind === 'message' && event.user !== me);
+    const isEnd = newest && last >= (events.at(-1)?.seq ?? 0);
+    return {
+      above: passed ? Math.min(newsAt(passed), first - 1) : older ? from - 1 : 0,
+      through: isEnd ? through : readThrough(events, last),
+      isEnd,
+    };
   }
 
-  /** Scrolls to a message and focuses it. Returns false if it is not in the window. */
+  function loadMore() {
+    const log = windowOf(store.state, place);
+    if (!log?.through || log !== drawn || log.loading !== null || store.state.connection.state !== 'online') return;
+    if (('error' in log && log.error !== null) || scroll.clientHeight === 0) return;
+    const [nearStart, nearEnd] = [scroll.scrollTop < NEAR_PX, anchor.below() < NEAR_PX];
+    // Folded joins can fill the window and not the screen. A page at one end would then drop what the other needs.
+    if (nearStart && nearEnd && log.events.length + PAGE > WINDOW) return;
+    if (log.older && nearStart) load(app, place, 'older');
+    else if (!log.newest && nearEnd) load(app, place, 'newer');
+  }
+
+  /**
+   * Scrolls to a message and focuses it. Returns false if it is not in the window.
+   * @param {number | undefined} seq
+   */
   function reveal(seq) {
-    const row = list.querySelector(`.message[data-seq="${Number(seq)}"]`);
-    row?.scrollIntoView({ block: 'center' });
-    row?.focus({ preventScroll: true });
+    const row = seq === undefined ? null : rows.rowAt(seq);
+    if (row === null) return false;
+    const { scrollTop } = scroll;
+    row.scrollIntoView({ block: 'center' });
+    row.focus({ preventScroll: true });
+    if (scroll.scrollTop !== scrollTop) readMarks.skip(place);
     // This must come at once: a resize would scroll a window that still follows the end back to it.
-    if (row !== null) onScroll();
-    return row !== null;
-  }
-
-  /** Scrolls to a message that the user looked for, and lets it stand out for a moment. */
-  function show(seq) {
-    if (!reveal(seq)) return false;
-    markedSeq = seq;
-    clearTimeout(marking);
-    marking = setTimeout(() => {
-      markedSeq = null;
-      drawMark();
-    }, MARKED_MS);
-    drawMark();
+    onScroll();
     return true;
   }
 
-  function drawMark() {
-    list.querySelector('.marked')?.classList.remove('marked');
-    if (markedSeq !== null) list.querySelector(`.message[data-seq="${Number(markedSeq)}"]`)?.classList.add('marked');
+  /**
+   * Scrolls to a message that the user looked for, and lets it stand out for a moment.
+   * @param {number} seq
+   */
+  function show(seq) {
+    if (!reveal(seq)) return false;
+    const unmark = () => {
+      clearTimeout(marking);
+      rows.el.querySelector('.marked')?.classList.remove('marked');
+      markedSeq = null;
+    };
+    unmark();
+    markedSeq = seq;
+    rows.rowAt(seq)?.classList.add('marked');
+    marking = setTimeout(unmark, MARKED_MS);
+    return true;
   }
 
-  /** Announces new messages of others to screen readers, but not pages of history. */
-  function announce(state, log) {
-    const last = log.newest ? log.events.at(-1) : undefined;
-    announcer.update(state, log.events, announcedSeq !== null && last?.seq > announcedSeq && last);
-    announcedSeq = last?.seq ?? announcedSeq;
+  /** @type {(state: State, log: Timeline | Thread) => void} Reads out new messages of others, but not pages of history. */
+  function announce(state, { events, newest, through }) {
+    const last = newest ? events.at(-1) : undefined;
+    announcer.update(state, events, announcedSeq !== null && last !== undefined && last.seq > announcedSeq && last);
+    if (newest && through > 0) announcedSeq = last?.seq ?? 0;
   }
 
-  return {
-    el,
-    update,
-    reveal,
-    show,
-    last: () => reveal(timeline()?.events.findLast((event) => event.kind === 'message' && !isOnlyInThread(event))?.seq),
-    destroy: () => resized.disconnect(),
-  };
+  function destroy() {
+    const isAway = positioned && windowOf(store.state, place)?.following === false;
+    store.dispatch({ type: 'place_left', place, position: (isAway && anchor.positions()[0]) || null });
+    resized.disconnect();
+    rows.destroy();
+  }
+
+  const last = () => reveal(drawn?.events.findLast(({ kind }) => kind === 'message')?.seq);
+  return { el, update, reveal, show, last, showNewest, destroy };
+}
+
+/** @type {(log: Timeline | Thread | undefined) => boolean} */
+const isRestored = (log) => log !== undefined && 'restored' in log && log.restored;
+
+/** @type {(el: HTMLElement, text: string) => void} A write costs a layout even if it changes nothing. */
+function setText(el, text) {
+  if (el.textContent !== text) el.textContent = text;
+}
+
+/** @type {(el: HTMLElement, hidden: boolean) => void} */
+function setHidden(el, hidden) {
+  if (el.hidden !== hidden) el.hidden = hidden;
 }

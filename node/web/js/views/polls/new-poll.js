@@ -3,6 +3,7 @@
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { newId } from '../../sdk.js';
+import { sendToAnyNode } from '../../sync/sender.js';
 import { openDialog } from '../shared/dialog.js';
 import { field, form, refuse, selectField, switchRow } from '../shared/form.js';
 
@@ -46,7 +47,8 @@ export function newPollDialog(app, room, place) {
     const key = JSON.stringify([text, content]);
     if (!cids.has(key)) cids.set(key, newId());
     try {
-      await app.call('send', { room, cid: cids.get(key), text, content, ...place });
+      const poll = { room, cid: cids.get(key), text, content, ...place, ...app.sync.readMarks.sending(room, place) };
+      await sendToAnyNode((fields) => app.call('send', fields), poll);
     } catch (error) {
       throw /upgrade|unknown variant/.test(error.message) ? new Error(t('poll.afterUpgrade')) : error;
     }
