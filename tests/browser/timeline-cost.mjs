@@ -3,6 +3,7 @@
 // The time is that of the page's main thread, as Chromium reports it. The rooms take turns, and the median counts.
 
 import { cpus, release } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
 import { fill, signedUp } from './api.mjs';
 import { launch } from './chromium.mjs';
 import { startNode } from './node.mjs';
@@ -13,7 +14,7 @@ const ROUNDS = 7;
 const KEYS = 30;
 const ARRIVALS = 8;
 /** Leaves time for all that a key or a message causes: the frame, the read marker and its response. */
-const PAUSE_MS = { key: 40, message: 150 };
+const PAUSE_MS = { key: 40, message: 150, open: 500 };
 const RATIO_MAX = 1.3;
 
 const node = await startNode();
@@ -49,7 +50,7 @@ async function open(room, messages) {
     return page.locator('[data-do=jump]').isHidden();
   });
   await page.locator('.composer-input').focus();
-  await page.waitForTimeout(500);
+  await pause(PAUSE_MS.open);
 }
 
 async function cpuMs() {
@@ -61,7 +62,7 @@ async function costOf(times, pause_ms, action) {
   const before = await cpuMs();
   for (let n = 0; n < times; n++) {
     await action();
-    await new Promise((done) => setTimeout(done, pause_ms));
+    await pause(pause_ms);
   }
   return ((await cpuMs()) - before) / times;
 }

@@ -158,3 +158,17 @@ test('do not disturb and a status end at their time', () => {
   });
   assert.deepEqual([ownStatus(state, 8)?.text, ownStatus(state, 9)], ['lunch', null]);
 });
+
+test('a thread that is not at its end grows by pages, and knows from where it has all replies', () => {
+  const first = play({ ...page('first', replies(3, 4), true), after: 102 });
+  const bounds = ({ thread }) => [thread.from, thread.through, thread.older, thread.newest];
+  assert.deepEqual(bounds(reduce(first, heard(reply(9)))), [103, 104, true, false]);
+  assert.deepEqual(bounds(reduce(first, page('newer', replies(5, 6)))), [103, 106, true, true]);
+});
+
+test('what a thread has missed is added to its window, unless replies lie between them', () => {
+  const known = play(page('newest', replies(1, 3)));
+  assert.deepEqual(numbers(reduce(known, page('missed', replies(3, 5), true))), [1, 2, 3, 4, 5]);
+  const apart = reduce(known, page('missed', replies(8, 9), true));
+  assert.deepEqual([numbers(apart), apart.thread.newest], [[1, 2, 3], false]);
+});
