@@ -19,8 +19,13 @@ before(async () => {
   ({ haru, host, guest } = scene);
   ({ page } = haru);
   await scene.minji.context.close();
+  await showLastMessages(haru);
 });
 after(() => scene?.end());
+
+/** Compact rows, which a list of many rooms has, do not show them. */
+const showLastMessages = ({ page }) =>
+  page.evaluate(() => localStorage.setItem('madang.roomList', 'roomy')).then(() => page.reload());
 
 const MENTION = { mentions: { users: ['haru'] } };
 const say = async (room, text, more) =>
@@ -228,6 +233,7 @@ test('without a connection a room says why it is empty, and what is read there s
   await page.goto('about:blank');
   const person = await personAt(scene.browser, scene.url, { token: guest.token });
   t.after(() => person.context.close());
+  await showLastMessages(person);
   const enter = (room) => person.page.locator(`.room-item[data-room="${room}"]`).click();
   await enter(known);
   await isRead(known);
