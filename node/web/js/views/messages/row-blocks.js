@@ -1,6 +1,6 @@
 // @ts-check
 // The rows of a timeline in blocks. A block far from the view keeps its elements, for screen readers and the browser's
-// search, but the browser skips its layout, and it is drawn again only when its own messages or the names change.
+// search, but the browser skips its layout, and it is drawn again only when its own messages, the names or a setting change.
 
 import { h, reconcile } from '../../dom.js';
 import { createRowCache } from './row-cache.js';
@@ -116,6 +116,7 @@ export function createRowBlocks(app, place, scroll, onNear) {
       const { el: list, isNear } = block;
       const own = [
         state.names,
+        state.webPreviews === null,
         divider,
         to === events.length && waiting,
         ...events.slice(Math.max(0, from - 1), to + 1),
