@@ -225,7 +225,9 @@ export function createReadMarks(store, call, { isOutdated, sees, onStale }) {
     const place = thread === undefined ? { room } : { room, thread };
     release(place);
     const passesRoom = thread !== undefined && reply === thread && unreadAt(store.state, { room }) > 0;
-    return skip(place) || passesRoom || store.state.connection.state !== 'online' ? { keep_unread: true } : {};
+    const keeps = skip(place) || passesRoom || store.state.connection.state !== 'online';
+    // Nodes from before sections refuse the field, and a refusal would disturb the order of the messages.
+    return keeps && store.state.sections !== null ? { keep_unread: true } : {};
   }
 
   /**
