@@ -4,12 +4,16 @@
 export interface About {
   /** When it happened. */
   at_ms: number;
+  /** For a login: the device's name; empty if none was given. */
+  device?: string;
   /** Why it concerns the user. */
   reason: NotificationReason;
-  /** The room; absent for contact requests and reports. */
+  /** The room; absent for contact requests, reports and logins. */
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
+  /** For a login: its session, which `revoke` ends. */
+  session?: string;
   /** Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the older one. */
   tag: string;
   /** The seq of the thread's root, or of the message that received a reaction. */
@@ -47,6 +51,8 @@ export interface AccountWithSessions {
   role?: StaffRole;
   /** The number of rooms that the user is in. */
   rooms: number;
+  /** Whether the account has a second factor. */
+  second_factor: boolean;
   /** The sessions, oldest first. */
   sessions: Array<SessionInfo>;
   suspended?: Suspension;
@@ -102,7 +108,7 @@ export interface Audit {
 export type AuditActor = 'staff' | 'keys';
 
 /** An action of a moderator or a member of the staff. */
-export type AuditEntry = (AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer);
+export type AuditEntry = (AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySecondFactorRemoved | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryResetLinkMade | AuditEntryCommunitySet | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer);
 
 /** Deleted the account of a user. */
 export interface AuditEntryAccountDeleted {
@@ -111,6 +117,8 @@ export interface AuditEntryAccountDeleted {
   at_ms: number;
   /** The user who took it. */
   by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The user. */
   user: string;
 }
@@ -124,8 +132,25 @@ export interface AuditEntryAppointed {
   by: string;
   /** The new role. */
   role: StaffRole;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The user. */
   user: string;
+}
+
+/** Changed a setting of the community. */
+export interface AuditEntryCommunitySet {
+  act: 'community_set';
+  /** When it was taken. */
+  at_ms: number;
+  /** The user who took it. */
+  by: string;
+  /** A field of `set_community`, or `team_logo`. */
+  field: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
+  /** The new value as text. Empty if the name, the contact or the logo was removed. */
+  value: string;
 }
 
 /** Revoked an invitation to sign up. */
@@ -137,6 +162,8 @@ export interface AuditEntryInvitationRevoked {
   by: string;
   /** The invitation. */
   link: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
 }
 
 /** Created a sign-up invitation. */
@@ -148,6 +175,8 @@ export interface AuditEntryInvited {
   by: string;
   /** The invitation. */
   link: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
 }
 
 /** Created a server key. */
@@ -159,6 +188,8 @@ export interface AuditEntryKeyMade {
   by: string;
   /** The key's name. */
   name: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
 }
 
 /** Revoked a server key. */
@@ -170,6 +201,8 @@ export interface AuditEntryKeyRevoked {
   by: string;
   /** The key's name. */
   name: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
 }
 
 /** Gave a user a new password. */
@@ -179,6 +212,8 @@ export interface AuditEntryPasswordRenewed {
   at_ms: number;
   /** The user who took it. */
   by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The user. */
   user: string;
 }
@@ -190,6 +225,8 @@ export interface AuditEntryReadmitted {
   at_ms: number;
   /** The user who took it. */
   by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The deleted account. */
   user: string;
 }
@@ -205,8 +242,23 @@ export interface AuditEntryReport {
   note: string;
   /** The report. */
   report: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The new state. */
   state: ReportState;
+}
+
+/** Created a reset link for a user. */
+export interface AuditEntryResetLinkMade {
+  act: 'reset_link_made';
+  /** When it was taken. */
+  at_ms: number;
+  /** The user who took it. */
+  by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
+  /** The user. */
+  user: string;
 }
 
 /** Ended a suspension. */
@@ -216,6 +268,8 @@ export interface AuditEntryRestored {
   at_ms: number;
   /** The user who took it. */
   by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The user. */
   user: string;
 }
@@ -234,10 +288,25 @@ export interface AuditEntryRoom {
   role?: Role;
   /** The room. */
   room: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The seq of the deleted message, or of the event with the new settings. */
   seq?: number;
   /** The user affected, if there is one. */
   user?: string;
+}
+
+/** Removed the second factor of a user. */
+export interface AuditEntrySecondFactorRemoved {
+  act: 'second_factor_removed';
+  /** When it was taken. */
+  at_ms: number;
+  /** The user who took it. */
+  by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
+  /** The user. */
+  user: string;
 }
 
 /** A product's server changed something. */
@@ -253,6 +322,8 @@ export interface AuditEntryServer {
   name: string;
   /** The room, if it was about one. */
   room?: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The seq of the message. */
   seq?: number;
   /** The user affected, or as whom it sent. */
@@ -266,6 +337,8 @@ export interface AuditEntrySessionEnded {
   at_ms: number;
   /** The user who took it. */
   by: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** The user. */
   user: string;
 }
@@ -279,10 +352,22 @@ export interface AuditEntrySuspended {
   by: string;
   /** The reason; may be empty. */
   reason: string;
+  /** The title that the entry's room has now. Absent for rooms that are direct or deleted, or have no title. */
+  room_title?: string;
   /** When the suspension ends. */
   until_ms: number;
   /** The user. */
   user: string;
+}
+
+/** What an authenticator app needs, in three forms. All are secret, and are shown only in this response. */
+export interface AuthenticatorSetup {
+  /** The URI as a QR code: one text for each row, with `1` for a dark module and `0` for a light one. Draw it with a light border of four modules. */
+  qr: Array<string>;
+  /** The key in Base32, for typing. */
+  secret: string;
+  /** The `otpauth://` URI. */
+  uri: string;
 }
 
 /** A banned user. */
@@ -391,6 +476,14 @@ export interface Changed {
   topic?: string;
 }
 
+/** A reset link that is valid. */
+export interface CheckedResetLink {
+  /** Whether `reset_password` needs a `code`. */
+  second_factor: boolean;
+  /** The user whose password it sets. */
+  user: string;
+}
+
 /** Limits that clients have to know. */
 export interface ClientLimits {
   /** Commands that may wait for a reply at the same time. */
@@ -426,23 +519,35 @@ export interface CommandError {
   message: string;
   /** Its name there. */
   name: string;
+  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the session. */
+  reason?: string;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
   /** Whether the same command may succeed later. */
   temporary: boolean;
 }
 
-/** Settings from the configuration of the responding node. Changing them takes a restart. */
+/** The settings of the community that are in force on the responding node. */
 export interface ConfiguredSettings {
   /** `files.file_bytes_max`: the largest file; 0: no uploads. */
   file_bytes_max: number;
+  /** The fields that the node's own settings decide, whatever `set_community` has stored. */
+  fixed?: Array<string>;
+  /** `push.contact`: whom the browsers' push services can contact; empty: no Web Push. */
+  push_contact?: string;
+  /** `auth.second_factor`: who must use a second factor. */
+  second_factor?: SecondFactorPolicy;
   /** `auth.sign_up`: who may create an account. */
   sign_up: SignUpBy;
+  /** The path of the team's logo. Absent if there is none. */
+  team_logo?: string;
+  /** The team's name; empty: none. */
+  team_name?: string;
   /** `files.user_bytes_max`: the total size of one user's files; 0: no limit. */
   user_bytes_max: number;
   /** `safety.web_previews`: whether links get previews. */
   web_previews: boolean;
-  /** Whether `push.contact` is set, so that notifications reach closed browsers. */
+  /** Whether there is a `push_contact`, so that notifications reach closed browsers. */
   web_push: boolean;
 }
 
@@ -676,13 +781,17 @@ export type Empty = Record<string, never>;
 export interface Entry {
   /** When it happened. */
   at_ms: number;
+  /** For a login: the device's name; empty if none was given. */
+  device?: string;
   message?: Event;
   /** Why it concerns the user. */
   reason: NotificationReason;
-  /** The room; absent for contact requests and reports. */
+  /** The room; absent for contact requests, reports and logins. */
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
+  /** For a login: its session, which `revoke` ends. */
+  session?: string;
   /** Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the older one. */
   tag: string;
   /** The seq of the thread's root, or of the message that received a reaction. */
@@ -944,6 +1053,8 @@ export interface EventMessage {
   forward?: Forwarded;
   /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
   imported?: boolean;
+  /** Present and true if it was sent with `keep_unread`: it has marked nothing as read for its sender. */
+  keep_unread?: boolean;
   kind: 'message';
   live?: LiveState;
   /** The seq of the event that has ended a live message. A read marker or a receipt covers the message from there on. */
@@ -1294,6 +1405,8 @@ export interface FoundMessages {
   next?: string;
   /** Present and true if some rooms could not be searched, or not all of their messages are indexed yet. */
   partial?: boolean;
+  /** Present if `text` found nothing, and `other_forms` had the search repeated: the words that were searched. */
+  searched_for?: string;
 }
 
 /** What a message carries besides its words. */
@@ -1536,6 +1649,8 @@ export interface Message {
   forward?: Forwarded;
   /** Present and true if it was imported from another program. It sends no notification and never counts as unread. */
   imported?: boolean;
+  /** Present and true if it was sent with `keep_unread`: it has marked nothing as read for its sender. */
+  keep_unread?: boolean;
   live?: LiveState;
   /** The seq of the event that has ended a live message. A read marker or a receipt covers the message from there on. */
   live_end_seq?: number;
@@ -1598,6 +1713,14 @@ export interface My {
   unread_in_threads?: number;
 }
 
+/** The caller's mail address. */
+export interface MyMail {
+  /** The address; absent if there is none. */
+  address?: string;
+  /** Whether it is confirmed. Only then does it get reset links. */
+  confirmed: boolean;
+}
+
 /** The caller's own presence settings. */
 export interface MyPresence {
   /** Whether others see the caller as offline. */
@@ -1630,6 +1753,14 @@ export interface NewBotToken {
   token: string;
 }
 
+/** A new reset link. */
+export interface NewResetLink {
+  /** When it expires. */
+  expires_ms: number;
+  /** The secret code, which only this response shows. The chat page opens it at `/#reset/` followed by the code. */
+  link: string;
+}
+
 /** A new webhook. Its secrets are shown only now. */
 export interface NewWebhook {
   /** The secret with which requests to `address` are signed, as in Standard Webhooks. */
@@ -1656,14 +1787,18 @@ export interface Notification {
   badge: number;
   /** Only in `notification_changed`: the notification has ended, and has no text. */
   closed?: boolean;
+  /** For a login: the device's name; empty if none was given. */
+  device?: string;
   /** The same for each repeat. */
   id: string;
   /** Why it concerns the user. */
   reason: NotificationReason;
-  /** The room; absent for contact requests and reports. */
+  /** The room; absent for contact requests, reports and logins. */
   room?: string;
   /** Seq of the event in the room. */
   seq?: number;
+  /** For a login: its session, which `revoke` ends. */
+  session?: string;
   /** Identifies the room, thread, message or person that it is about. A newer one with the same tag replaces the older one. */
   tag: string;
   /** The rest, as the user's settings allow. */
@@ -1717,7 +1852,7 @@ export interface NotificationPostData {
 }
 
 /** Why something concerns the user. */
-export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody' | 'reply' | 'mention' | 'direct' | 'invitation' | 'contact_request' | 'report';
+export type NotificationReason = 'message' | 'reaction' | 'thread' | 'everybody' | 'reply' | 'mention' | 'direct' | 'invitation' | 'contact_request' | 'report' | 'login';
 
 /** The caller's settings for notifications. */
 export interface NotificationSettings {
@@ -1928,6 +2063,8 @@ export interface Problem {
   detail: string;
   /** With `wrong_offset`: the bytes that the live message has. Send again from there. */
   length?: number;
+  /** With `unauthenticated`: `too_many_sessions` if a newer login has ended the token's session. */
+  reason?: string;
   /** How long to wait before trying again, if waiting helps. */
   retry_after_ms?: number;
   /** The HTTP status. */
@@ -1966,7 +2103,7 @@ export interface Profile {
 }
 
 /** A push. As JSON it is an object without `id` whose only key is the name of the push. */
-export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
+export type Push = (PushEvent | PushRoomAdded | PushRoomRemoved | PushRead | PushMyRoom | PushSections | PushInbox | PushNotification | PushNotificationChanged | PushReceipt | PushContact | PushBlock | PushSaved | PushPresence | PushMyPresence | PushTyping | PushPart | PushShed | PushHead | PushSize | PushCursor | PushDrain);
 
 /** The user blocked or unblocked somebody on another device. */
 export interface PushBlock {
@@ -2181,6 +2318,12 @@ export interface PushSavedData {
   seq: number;
 }
 
+/** The user's sections changed, on any device. Of two values the one with the greater version is newer. */
+export interface PushSections {
+  /** The user's sections changed, on any device. Of two values the one with the greater version is newer. */
+  sections: Sections;
+}
+
 /** Load shedding in a room changed: the room is so expensive for the node that listeners get fewer pushes for a while, or they get all of them again. */
 export interface PushShed {
   shed: PushShedData;
@@ -2315,6 +2458,8 @@ export interface Receipt {
   read_seq: number;
   /** Everything up to this seq has reached a device. */
   received_seq: number;
+  /** The room's newest seq when the member had joined. For messages up to it, the member is neither a reader nor missing. Absent while the member's shard is unavailable. */
+  since?: number;
   /** The member. */
   user: string;
 }
@@ -2329,6 +2474,12 @@ export interface Receipts {
 export interface ReceivedMark {
   /** Everything up to this seq has reached a device. */
   received_seq: number;
+}
+
+/** New recovery codes. */
+export interface RecoveryCodes {
+  /** Each works once in place of a code of the app. They are shown only in this response. */
+  recovery_codes: Array<string>;
 }
 
 /** Replaces the token of a connection. Only tokens that expire need it: those of another issuer. */
@@ -2561,6 +2712,18 @@ export interface RoomReport {
   shed?: string;
 }
 
+/** A named group of rooms in a user's list. */
+export interface RoomSection {
+  /** Whether it is shown closed. */
+  folded: boolean;
+  /** Chosen by the client: 1 to 64 ASCII letters, digits, `-` and `_`. */
+  id: string;
+  /** Its name, 1 to 64 characters. */
+  name: string;
+  /** Its rooms. Those that the user has left stay here until a client removes them. */
+  rooms: Array<string>;
+}
+
 /** A page of rooms. */
 export interface Rooms {
   /** Where the next page starts, if there is one. */
@@ -2610,6 +2773,29 @@ export interface SavedMessages {
 /** A scope of a bot token. `read` reads rooms, messages, files and profiles. `send` sends messages and files. `rooms` creates, joins, leaves and moderates rooms. */
 export type Scope = 'read' | 'send' | 'rooms';
 
+/** The caller's second factor. */
+export interface SecondFactor {
+  /** Whether the account can have one. False if it has no password, and until an upgrade of the cluster is finished. */
+  available: boolean;
+  /** Whether a login needs a code. */
+  enabled: boolean;
+  /** How many recovery codes are unused. */
+  recovery_codes_left: number;
+  /** Whether the server demands a second factor of this account. */
+  required: boolean;
+}
+
+/** Who must use a second factor with their password: nobody (`optional`), the `staff`, or `everybody`. */
+export type SecondFactorPolicy = 'optional' | 'staff' | 'everybody';
+
+/** A user's sections. */
+export interface Sections {
+  /** The sections, in the user's order. */
+  sections: Array<RoomSection>;
+  /** Grows with each change; 0 before the first. */
+  version: number;
+}
+
 /** The event that the request has logged. It is on stable storage. */
 export interface Sent {
   /** When it was logged. */
@@ -2657,6 +2843,8 @@ export interface SessionInfo {
   seen_ms: number;
   /** The id of the session. */
   session: string;
+  /** When it was last used: now if it is connected, otherwise `seen_ms`. If the user has too many sessions, the one with the earliest time ends. */
+  used_ms: number;
 }
 
 /** A user's sessions. */
@@ -2745,9 +2933,15 @@ export interface SignUpInvitations {
 
 /** Who may sign up here. */
 export interface SignUpPolicyInfo {
+  /** Present and true if this server sends mail, so that `set_mail` and `request_reset` work. */
+  mail?: boolean;
   provider?: LoginProvider;
   /** Who may sign up. */
   sign_up: SignUpBy;
+  /** The path of the team's logo, which changes with the picture. Absent if there is none. */
+  team_logo?: string;
+  /** The team's name. Absent if it has none. */
+  team_name?: string;
 }
 
 /** All members of the staff. */
@@ -2900,7 +3094,7 @@ export interface TunablesReport {
 export interface TunedSettings {
   /** The newest 100 changes, newest first. */
   changes: Array<SettingChange>;
-  /** Settings from the configuration of the responding node, which `tune` cannot change. Nodes of older releases leave it out. */
+  /** The settings that `set_community` changes. Nodes of older releases leave out some of them, or all. */
   configured?: ConfiguredSettings;
   /** The settings. */
   tunables: Array<Tunable>;
@@ -3151,6 +3345,14 @@ export interface Operations {
     };
     answer: Bans;
   };
+  /** Creates a key for an authenticator app (RFC 6238: SHA-1, six digits, 30 s). */
+  begin_second_factor: {
+    request: {
+      /** The caller's password. */
+      password: string;
+    };
+    answer: AuthenticatorSetup;
+  };
   /** Blocks a user. */
   block: {
     request: {
@@ -3192,6 +3394,14 @@ export interface Operations {
     };
     answer: Empty;
   };
+  /** Checks a reset link without using it. */
+  check_reset_link: {
+    request: {
+      /** The secret code. */
+      link: string;
+    };
+    answer: CheckedResetLink;
+  };
   /** Lists the commands of the bots in a room. */
   commands: {
     request: {
@@ -3199,6 +3409,22 @@ export interface Operations {
       room: string;
     };
     answer: RoomCommands;
+  };
+  /** Confirms a mail address with the link that was sent to it. */
+  confirm_mail: {
+    request: {
+      /** The secret code. */
+      link: string;
+    };
+    answer: Empty;
+  };
+  /** Turns the second factor on, ends all other sessions, and returns ten recovery codes. */
+  confirm_second_factor: {
+    request: {
+      /** The code that the app shows now. */
+      code: string;
+    };
+    answer: RecoveryCodes;
   };
   /** Lists the caller's contacts and pending contact requests, ordered by user id. */
   contacts: {
@@ -3245,6 +3471,14 @@ export interface Operations {
       uses_max?: number;
     };
     answer: LinkInfo;
+  };
+  /** Creates a link with which a user chooses a new password, without the old one. */
+  create_reset_link: {
+    request: {
+      /** The user who chooses a password with it; the caller if absent. */
+      user?: string;
+    };
+    answer: NewResetLink;
   };
   /** Creates a room, or returns the existing direct room of two users. */
   create_room: {
@@ -3336,7 +3570,7 @@ export interface Operations {
     request: Record<string, never>;
     answer: Empty;
   };
-  /** Deletes the message that a report is about. */
+  /** Deletes the message that a report is about, and resolves the reports about it. */
   delete_reported: {
     request: {
       /** The report. */
@@ -3401,6 +3635,16 @@ export interface Operations {
       seq: number;
     };
     answer: Sent;
+  };
+  /** Turns the caller's second factor off. */
+  end_second_factor: {
+    request: {
+      /** A code of the app, or a recovery code. */
+      code: string;
+      /** The caller's password. */
+      password: string;
+    };
+    answer: Empty;
   };
   /** Ends one session of another user, which logs that device out. */
   end_session: {
@@ -3503,6 +3747,8 @@ export interface Operations {
     request: {
       /** Entries on the page, 1 to 100; 50 if absent. */
       limit?: number;
+      /** Whether to list the last five logins too, except that of the caller's own session. They never count in `unread`. */
+      logins?: boolean;
       /** `next` of the previous page. */
       next?: string;
     };
@@ -3616,6 +3862,8 @@ export interface Operations {
   /** Logs in, which creates a session with its own token. */
   login: {
     request: {
+      /** If the account has a second factor: a code of the app, or a recovery code. */
+      code?: string;
       /** A name for this device. */
       device?: string;
       /** The password. */
@@ -3629,6 +3877,11 @@ export interface Operations {
   logout: {
     request: Record<string, never>;
     answer: Empty;
+  };
+  /** Returns the caller's mail address. Nobody else can see it. */
+  mail: {
+    request: Record<string, never>;
+    answer: MyMail;
   };
   /** Marks a room or a thread as read up to a message. The read marker only moves forwards. */
   mark_read: {
@@ -3904,10 +4157,28 @@ export interface Operations {
     };
     answer: Contact;
   };
+  /** Removes the team's logo. `PUT` on the same path uploads one. */
+  remove_logo: {
+    request: Record<string, never>;
+    answer: ConfiguredSettings;
+  };
+  /** Removes the caller's mail address. Links that were sent to it stop working. */
+  remove_mail: {
+    request: Record<string, never>;
+    answer: Empty;
+  };
   /** Removes the caller's profile picture. `PUT` on the same path uploads one. */
   remove_picture: {
     request: Record<string, never>;
     answer: Profile;
+  };
+  /** Removes the second factor of a user who has lost the app and the recovery codes. */
+  remove_second_factor: {
+    request: {
+      /** The user. */
+      user: string;
+    };
+    answer: Empty;
   };
   /** Gives another user a generated password, and logs all of that user's devices out. */
   renew_password: {
@@ -3916,6 +4187,16 @@ export interface Operations {
       user: string;
     };
     answer: RenewedPassword;
+  };
+  /** Replaces all recovery codes of the caller with ten new ones. */
+  renew_recovery_codes: {
+    request: {
+      /** A code of the app, or a recovery code. */
+      code: string;
+      /** The caller's password. */
+      password: string;
+    };
+    answer: RecoveryCodes;
   };
   /** Reports a message or a user to the staff. */
   report: {
@@ -3951,6 +4232,29 @@ export interface Operations {
       user: string;
     };
     answer: Contact;
+  };
+  /** Sends a reset link to a mail address, if an account has confirmed it. */
+  request_reset: {
+    request: {
+      /** The confirmed address of the account, in upper or lower case. */
+      address: string;
+      language?: Language;
+    };
+    answer: Empty;
+  };
+  /** Sets a new password with a reset link, ends all sessions, and logs in. */
+  reset_password: {
+    request: {
+      /** A code of the authenticator app, or a recovery code, if the account has a second factor. */
+      code?: string;
+      /** A name for this device. */
+      device?: string;
+      /** The secret code of the link. */
+      link: string;
+      /** The new password, 8 to 256 bytes. */
+      password: string;
+    };
+    answer: LoggedIn;
   };
   /** Lifts a user's suspension; a server key only one by a key. The request is safe to retry. */
   restore: {
@@ -4022,7 +4326,7 @@ export interface Operations {
     };
     answer: Room;
   };
-  /** Lists the caller's rooms: pinned rooms first, then the others by their latest activity. */
+  /** Lists the caller's rooms: pinned rooms first, then the others by their newest message. */
   rooms: {
     request: {
       /** Rooms on the page, 1 to 100; 50 if absent. */
@@ -4067,12 +4371,24 @@ export interface Operations {
       limit?: number;
       /** `next` of the previous page. */
       next?: string;
+      /** Whether to repeat a search that finds nothing in other forms, at last without one of its words. The response then has `searched_for`. */
+      other_forms?: boolean;
       /** Only this room. */
       room?: string;
       /** Words in any order, or their beginnings; in scripts without spaces, any part of a word. `"Quoted words"` are a phrase. */
       text?: string;
     };
     answer: FoundMessages;
+  };
+  /** Returns whether the caller has a second factor, and whether the server demands one. */
+  second_factor: {
+    request: Record<string, never>;
+    answer: SecondFactor;
+  };
+  /** Returns the sections into which the caller has sorted the list of rooms. */
+  sections: {
+    request: Record<string, never>;
+    answer: Sections;
   };
   /** Sends a message. */
   send: {
@@ -4087,6 +4403,8 @@ export interface Operations {
       cid: string;
       content?: Content;
       custom?: Custom;
+      /** Whether what is unread for the sender stays unread. Without it, a message marks its room or thread as read. */
+      keep_unread?: boolean;
       /** Whether it is a live message, whose text continues with `append` and ends with `finish`. */
       live?: boolean;
       mentions?: Mentions;
@@ -4239,6 +4557,24 @@ export interface Operations {
     };
     answer: OwnCommands;
   };
+  /** Changes the team's name and the settings of the community, on all nodes and without a restart. */
+  set_community: {
+    request: {
+      /** The largest file, up to 1 TiB; 0: no uploads. */
+      file_bytes_max?: number;
+      /** A mail address or https URL at which the browsers' push services can contact you. Empty: no Web Push. */
+      push_contact?: string;
+      second_factor?: SecondFactorPolicy;
+      sign_up?: SignUpBy;
+      /** The team's name, up to 64 characters. Everybody who can reach the server sees it. Empty: none. */
+      team_name?: string;
+      /** The total size of one user's files, up to 1 PiB; 0: no limit. */
+      user_bytes_max?: number;
+      /** Whether links get previews. */
+      web_previews?: boolean;
+    };
+    answer: TunedSettings;
+  };
   /** Makes a room a default room, or an ordinary room again. */
   set_default_room: {
     request: {
@@ -4248,6 +4584,17 @@ export interface Operations {
       on: boolean;
     };
     answer: Empty;
+  };
+  /** Replaces the caller's mail address, and sends a link to it that confirms it. */
+  set_mail: {
+    request: {
+      /** The address, in ASCII. */
+      address: string;
+      language?: Language;
+      /** The caller's password, as confirmation. */
+      password: string;
+    };
+    answer: MyMail;
   };
   /** Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list. */
   set_my_room: {
@@ -4340,6 +4687,16 @@ export interface Operations {
       topic?: string;
     };
     answer: Room;
+  };
+  /** Replaces the caller's sections. All devices of the caller receive the push `sections`. */
+  set_sections: {
+    request: {
+      /** Up to 50 sections, with up to 1,000 rooms together. A room is in one section at most. */
+      sections: Array<RoomSection>;
+      /** The version on which the change is based. */
+      version: number;
+    };
+    answer: Sections;
   };
   /** Creates an account and logs in. */
   sign_up: {
@@ -4586,6 +4943,8 @@ export interface Pushes {
   read: PushReadData;
   /** The user changed their own settings for a room on another device. */
   my_room: PushMyRoomData;
+  /** The user's sections changed, on any device. Of two values the one with the greater version is newer. */
+  sections: Sections;
   /** The user's inbox changed. */
   inbox: PushInboxData;
   /** A notification for the user. A client that shows it calls `notification_shown`. */
@@ -4644,6 +5003,7 @@ export const READS: readonly OperationName[] = [
   'links',
   'listeners',
   'live_text',
+  'mail',
   'me',
   'members',
   'mentions',
@@ -4664,6 +5024,8 @@ export const READS: readonly OperationName[] = [
   'rooms',
   'saved_messages',
   'search',
+  'second_factor',
+  'sections',
   'server_keys',
   'server_rooms',
   'sessions',

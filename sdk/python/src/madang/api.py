@@ -6,25 +6,29 @@ from abc import ABC, abstractmethod
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
 
 Account = TypedDict("Account", {"created_ms": int, "devices": int, "display_name": str, "logs_in_elsewhere": NotRequired[bool], "role": NotRequired["StaffRole"], "suspended": NotRequired["Suspension"], "user": str})
-AccountWithSessions = TypedDict("AccountWithSessions", {"created_ms": int, "devices": int, "display_name": str, "logs_in_elsewhere": NotRequired[bool], "role": NotRequired["StaffRole"], "rooms": int, "sessions": "list[SessionInfo]", "suspended": NotRequired["Suspension"], "user": str})
+AccountWithSessions = TypedDict("AccountWithSessions", {"created_ms": int, "devices": int, "display_name": str, "logs_in_elsewhere": NotRequired[bool], "role": NotRequired["StaffRole"], "rooms": int, "second_factor": bool, "sessions": "list[SessionInfo]", "suspended": NotRequired["Suspension"], "user": str})
 Accounts = TypedDict("Accounts", {"accounts": "list[Account]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
 AllRooms = TypedDict("AllRooms", {"next": NotRequired[str], "partial": NotRequired[bool], "rooms": "list[SharedRoom]", "stale": NotRequired[bool]})
 Appended = TypedDict("Appended", {"length": int, "stop_asked": NotRequired[bool]})
 Audit = TypedDict("Audit", {"entries": "list[AuditEntry]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
-AuditEntryAccountDeleted = TypedDict("AuditEntryAccountDeleted", {"act": Literal['account_deleted'], "at_ms": int, "by": str, "user": str})
-AuditEntryAppointed = TypedDict("AuditEntryAppointed", {"act": Literal['appointed'], "at_ms": int, "by": str, "role": "StaffRole", "user": str})
-AuditEntryInvitationRevoked = TypedDict("AuditEntryInvitationRevoked", {"act": Literal['invitation_revoked'], "at_ms": int, "by": str, "link": str})
-AuditEntryInvited = TypedDict("AuditEntryInvited", {"act": Literal['invited'], "at_ms": int, "by": str, "link": str})
-AuditEntryKeyMade = TypedDict("AuditEntryKeyMade", {"act": Literal['key_made'], "at_ms": int, "by": str, "name": str})
-AuditEntryKeyRevoked = TypedDict("AuditEntryKeyRevoked", {"act": Literal['key_revoked'], "at_ms": int, "by": str, "name": str})
-AuditEntryPasswordRenewed = TypedDict("AuditEntryPasswordRenewed", {"act": Literal['password_renewed'], "at_ms": int, "by": str, "user": str})
-AuditEntryReadmitted = TypedDict("AuditEntryReadmitted", {"act": Literal['readmitted'], "at_ms": int, "by": str, "user": str})
-AuditEntryReport = TypedDict("AuditEntryReport", {"act": Literal['report'], "at_ms": int, "by": str, "note": str, "report": str, "state": "ReportState"})
-AuditEntryRestored = TypedDict("AuditEntryRestored", {"act": Literal['restored'], "at_ms": int, "by": str, "user": str})
-AuditEntryRoom = TypedDict("AuditEntryRoom", {"act": Literal['room'], "at_ms": int, "by": str, "deed": "RoomDeed", "reason": NotRequired[str], "role": NotRequired["Role"], "room": str, "seq": NotRequired[int], "user": NotRequired[str]})
-AuditEntryServer = TypedDict("AuditEntryServer", {"act": Literal['server'], "at_ms": int, "by": str, "deed": "KeyDeed", "name": str, "room": NotRequired[str], "seq": NotRequired[int], "user": NotRequired[str]})
-AuditEntrySessionEnded = TypedDict("AuditEntrySessionEnded", {"act": Literal['session_ended'], "at_ms": int, "by": str, "user": str})
-AuditEntrySuspended = TypedDict("AuditEntrySuspended", {"act": Literal['suspended'], "at_ms": int, "by": str, "reason": str, "until_ms": int, "user": str})
+AuditEntryAccountDeleted = TypedDict("AuditEntryAccountDeleted", {"act": Literal['account_deleted'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntryAppointed = TypedDict("AuditEntryAppointed", {"act": Literal['appointed'], "at_ms": int, "by": str, "role": "StaffRole", "room_title": NotRequired[str], "user": str})
+AuditEntryCommunitySet = TypedDict("AuditEntryCommunitySet", {"act": Literal['community_set'], "at_ms": int, "by": str, "field": str, "room_title": NotRequired[str], "value": str})
+AuditEntryInvitationRevoked = TypedDict("AuditEntryInvitationRevoked", {"act": Literal['invitation_revoked'], "at_ms": int, "by": str, "link": str, "room_title": NotRequired[str]})
+AuditEntryInvited = TypedDict("AuditEntryInvited", {"act": Literal['invited'], "at_ms": int, "by": str, "link": str, "room_title": NotRequired[str]})
+AuditEntryKeyMade = TypedDict("AuditEntryKeyMade", {"act": Literal['key_made'], "at_ms": int, "by": str, "name": str, "room_title": NotRequired[str]})
+AuditEntryKeyRevoked = TypedDict("AuditEntryKeyRevoked", {"act": Literal['key_revoked'], "at_ms": int, "by": str, "name": str, "room_title": NotRequired[str]})
+AuditEntryPasswordRenewed = TypedDict("AuditEntryPasswordRenewed", {"act": Literal['password_renewed'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntryReadmitted = TypedDict("AuditEntryReadmitted", {"act": Literal['readmitted'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntryReport = TypedDict("AuditEntryReport", {"act": Literal['report'], "at_ms": int, "by": str, "note": str, "report": str, "room_title": NotRequired[str], "state": "ReportState"})
+AuditEntryResetLinkMade = TypedDict("AuditEntryResetLinkMade", {"act": Literal['reset_link_made'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntryRestored = TypedDict("AuditEntryRestored", {"act": Literal['restored'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntryRoom = TypedDict("AuditEntryRoom", {"act": Literal['room'], "at_ms": int, "by": str, "deed": "RoomDeed", "reason": NotRequired[str], "role": NotRequired["Role"], "room": str, "room_title": NotRequired[str], "seq": NotRequired[int], "user": NotRequired[str]})
+AuditEntrySecondFactorRemoved = TypedDict("AuditEntrySecondFactorRemoved", {"act": Literal['second_factor_removed'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntryServer = TypedDict("AuditEntryServer", {"act": Literal['server'], "at_ms": int, "by": str, "deed": "KeyDeed", "name": str, "room": NotRequired[str], "room_title": NotRequired[str], "seq": NotRequired[int], "user": NotRequired[str]})
+AuditEntrySessionEnded = TypedDict("AuditEntrySessionEnded", {"act": Literal['session_ended'], "at_ms": int, "by": str, "room_title": NotRequired[str], "user": str})
+AuditEntrySuspended = TypedDict("AuditEntrySuspended", {"act": Literal['suspended'], "at_ms": int, "by": str, "reason": str, "room_title": NotRequired[str], "until_ms": int, "user": str})
+AuthenticatorSetup = TypedDict("AuthenticatorSetup", {"qr": list[str], "secret": str, "uri": str})
 BanInfo = TypedDict("BanInfo", {"at_ms": int, "by": str, "display_name": str, "reason": str, "until_ms": int, "user": str})
 Bans = TypedDict("Bans", {"bans": "list[BanInfo]", "next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool]})
 BlockInfo = TypedDict("BlockInfo", {"at_ms": int, "user": str})
@@ -33,8 +37,9 @@ BotToken = TypedDict("BotToken", {"created_ms": int, "name": str, "online": bool
 BotTokens = TypedDict("BotTokens", {"tokens": "list[BotToken]"})
 Bots = TypedDict("Bots", {"bots": "list[Profile]"})
 Button = TypedDict("Button", {"id": str, "label": str, "once": NotRequired[bool], "style": NotRequired["ButtonStyle"]})
+CheckedResetLink = TypedDict("CheckedResetLink", {"second_factor": bool, "user": str})
 ClientLimits = TypedDict("ClientLimits", {"commands_in_flight_max": int, "file_bytes_max": int, "focus_ms": int, "frame_bytes_max": int, "history_page_max": int, "room_sends_per_second": int, "sends_burst": int, "sends_per_second": int, "text_bytes_max": int})
-ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "sign_up": "SignUpBy", "user_bytes_max": int, "web_previews": bool, "web_push": bool})
+ConfiguredSettings = TypedDict("ConfiguredSettings", {"file_bytes_max": int, "fixed": NotRequired[list[str]], "push_contact": NotRequired[str], "second_factor": NotRequired["SecondFactorPolicy"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str], "user_bytes_max": int, "web_previews": bool, "web_push": bool})
 Connected = TypedDict("Connected", {"cursor": str, "limits": "ClientLimits", "node": str, "nodes": list[str], "ping_ms": int, "resume": NotRequired["Resume"], "session": str, "token_ms": NotRequired[int], "user": str, "web_previews": NotRequired[bool]})
 Contact = TypedDict("Contact", {"at_ms": int, "display_name": str, "picture": NotRequired[str], "state": "ContactState", "user": str})
 Contacts = TypedDict("Contacts", {"contacts": "list[Contact]", "next": NotRequired[str], "partial": NotRequired[bool], "stale": NotRequired[bool]})
@@ -50,7 +55,7 @@ DeleteMark = TypedDict("DeleteMark", {"at_ms": int, "user": str})
 DroppedReply = TypedDict("DroppedReply", {"at_ms": int, "room": str, "why": str})
 EditMark = TypedDict("EditMark", {"at_ms": int, "count": int})
 Edits = TypedDict("Edits", {"versions": "list[Version]"})
-Entry = TypedDict("Entry", {"at_ms": int, "message": NotRequired["Event"], "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
+Entry = TypedDict("Entry", {"at_ms": int, "device": NotRequired[str], "message": NotRequired["Event"], "reason": "NotificationReason", "room": NotRequired[str], "seq": NotRequired[int], "session": NotRequired[str], "tag": str, "thread": NotRequired[int], "unread": bool, "user": str})
 EventArchived = TypedDict("EventArchived", {"at_ms": int, "kind": Literal['archived'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventBanned = TypedDict("EventBanned", {"at_ms": int, "kind": Literal['banned'], "reason": str, "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
 EventChanged = TypedDict("EventChanged", {"at_ms": int, "custom": NotRequired["Custom"], "features": NotRequired["FeaturesChange"], "kind": Literal['changed'], "picture": NotRequired[str], "picture_path": NotRequired[str], "places_max": NotRequired[int], "retention": NotRequired["KeptMessages"], "rights": NotRequired["RightsChange"], "room": str, "seq": int, "slow_mode_s": NotRequired[int], "subject": NotRequired[str], "title": NotRequired[str], "topic": NotRequired[str], "user": str})
@@ -63,7 +68,7 @@ EventJoined = TypedDict("EventJoined", {"at_ms": int, "kind": Literal['joined'],
 EventKicked = TypedDict("EventKicked", {"at_ms": int, "kind": Literal['kicked'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "user": str})
 EventLeft = TypedDict("EventLeft", {"at_ms": int, "kind": Literal['left'], "room": str, "seq": int, "subject": NotRequired[str], "user": str})
 EventListening = TypedDict("EventListening", {"at_ms": int, "kind": Literal['listening'], "name": str, "room": str, "seq": int, "subject": NotRequired[str], "user": str})
-EventMessage = TypedDict("EventMessage", {"at_ms": int, "bot": NotRequired[bool], "buttons": NotRequired["list[Button]"], "cid": str, "content": NotRequired["Content"], "custom": NotRequired["Custom"], "deleted": NotRequired["DeleteMark"], "edited": NotRequired["EditMark"], "forward": NotRequired["Forwarded"], "imported": NotRequired[bool], "kind": Literal['message'], "live": NotRequired["LiveState"], "live_end_seq": NotRequired[int], "mentions": NotRequired["Mentions"], "pinned_ms": NotRequired[int], "poll": NotRequired["PollResult"], "reactions": NotRequired["list[ReactionCount]"], "replies": NotRequired["ThreadMark"], "reply": NotRequired[int], "room": str, "seq": int, "server": NotRequired[bool], "stop_by": NotRequired[list[str]], "stopped_by": NotRequired[str], "subject": NotRequired[str], "text": str, "thread": NotRequired[int], "thread_number": NotRequired[int], "user": str, "webhook": NotRequired["WebhookAuthor"]})
+EventMessage = TypedDict("EventMessage", {"at_ms": int, "bot": NotRequired[bool], "buttons": NotRequired["list[Button]"], "cid": str, "content": NotRequired["Content"], "custom": NotRequired["Custom"], "deleted": NotRequired["DeleteMark"], "edited": NotRequired["EditMark"], "forward": NotRequired["Forwarded"], "imported": NotRequired[bool], "keep_unread": NotRequired[bool], "kind": Literal['message'], "live": NotRequired["LiveState"], "live_end_seq": NotRequired[int], "mentions": NotRequired["Mentions"], "pinned_ms": NotRequired[int], "poll": NotRequired["PollResult"], "reactions": NotRequired["list[ReactionCount]"], "replies": NotRequired["ThreadMark"], "reply": NotRequired[int], "room": str, "seq": int, "server": NotRequired[bool], "stop_by": NotRequired[list[str]], "stopped_by": NotRequired[str], "subject": NotRequired[str], "text": str, "thread": NotRequired[int], "thread_number": NotRequired[int], "user": str, "webhook": NotRequired["WebhookAuthor"]})
 EventMuted = TypedDict("EventMuted", {"at_ms": int, "kind": Literal['muted'], "room": str, "seq": int, "subject": NotRequired[str], "target": str, "until_ms": int, "user": str})
 EventPinned = TypedDict("EventPinned", {"at_ms": int, "kind": Literal['pinned'], "on": bool, "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
 EventPollEnded = TypedDict("EventPollEnded", {"at_ms": int, "kind": Literal['poll_ended'], "room": str, "seq": int, "subject": NotRequired[str], "target": int, "user": str})
@@ -83,7 +88,7 @@ FollowedThread = TypedDict("FollowedThread", {"last": "Event", "mentions": int, 
 FollowedThreads = TypedDict("FollowedThreads", {"next": str | None, "partial": NotRequired[bool], "stale": NotRequired[bool], "threads": "list[FollowedThread]"})
 Forwarded = TypedDict("Forwarded", {"at_ms": int, "room": str, "seq": int, "user": str})
 FoundEvent = TypedDict("FoundEvent", {"event": "Event", "marks": list[list[int]]})
-FoundMessages = TypedDict("FoundMessages", {"found": "list[FoundEvent]", "next": NotRequired[str], "partial": NotRequired[bool]})
+FoundMessages = TypedDict("FoundMessages", {"found": "list[FoundEvent]", "next": NotRequired[str], "partial": NotRequired[bool], "searched_for": NotRequired[str]})
 Inbox = TypedDict("Inbox", {"entries": "list[Entry]", "next": NotRequired[str], "stale": NotRequired[bool], "unread": int})
 InboxUnread = TypedDict("InboxUnread", {"unread": int})
 InspectedRoom = TypedDict("InspectedRoom", {"members": "list[SharedRoomMember]", "next": NotRequired[str], "room": "SharedRoom"})
@@ -102,9 +107,11 @@ MentionList = TypedDict("MentionList", {"mentions": "list[Event]", "next": str |
 Mentions = TypedDict("Mentions", {"room": NotRequired[bool], "users": NotRequired[list[str]]})
 MessageSaved = TypedDict("MessageSaved", {"dropped": NotRequired["SavedMessage"]})
 My = TypedDict("My", {"mentions": int, "muted_until_ms": NotRequired[int], "notify": NotRequired["RoomNotify"], "pinned": bool, "quiet_until_ms": int, "read_seq": int, "read_version": NotRequired[int], "role": "Role", "room_read_seq": NotRequired[int], "state": "MemberState", "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
+MyMail = TypedDict("MyMail", {"address": NotRequired[str], "confirmed": bool})
 MyPresence = TypedDict("MyPresence", {"invisible": bool, "status": NotRequired["Status"]})
 MyWebhook = TypedDict("MyWebhook", {"created_ms": int, "refused_reply": NotRequired["DroppedReply"], "secret": NotRequired[str], "since_ms": NotRequired[int], "state": "WebhookState", "url": str, "why": NotRequired[str]})
 NewBotToken = TypedDict("NewBotToken", {"session": str, "token": str})
+NewResetLink = TypedDict("NewResetLink", {"expires_ms": int, "link": str})
 NewWebhook = TypedDict("NewWebhook", {"secret": NotRequired[str], "url": str, "webhook": str})
 Nodes = TypedDict("Nodes", {"limits": "ClientLimits", "nodes": list[str]})
 NotificationSettings = TypedDict("NotificationSettings", {"device": NotRequired["DeviceType"], "paused_until_ms": NotRequired[int], "quiet_hours": NotRequired["QuietTimes"], "show": "Shows", "web_push_key": NotRequired[str]})
@@ -131,9 +138,10 @@ Reaction = TypedDict("Reaction", {"at_ms": int, "emoji": str, "user": str})
 ReactionCount = TypedDict("ReactionCount", {"count": int, "emoji": str, "mine": NotRequired[bool]})
 Reactions = TypedDict("Reactions", {"next": str | None, "reactions": "list[Reaction]"})
 ReadMark = TypedDict("ReadMark", {"last_seq": NotRequired[int], "mentions": int, "read_seq": int, "read_version": NotRequired[int], "room_read_seq": NotRequired[int], "threads": NotRequired["list[ThreadReadMark]"], "unread": int, "unread_in_threads": NotRequired[int]})
-Receipt = TypedDict("Receipt", {"read_seq": int, "received_seq": int, "user": str})
+Receipt = TypedDict("Receipt", {"read_seq": int, "received_seq": int, "since": NotRequired[int], "user": str})
 Receipts = TypedDict("Receipts", {"receipts": "list[Receipt]"})
 ReceivedMark = TypedDict("ReceivedMark", {"received_seq": int})
+RecoveryCodes = TypedDict("RecoveryCodes", {"recovery_codes": list[str]})
 RenewedPassword = TypedDict("RenewedPassword", {"password": str})
 Report = TypedDict("Report", {"at_ms": int, "by": str, "context": "list[QuotedMessage]", "note": str, "reason": "ReportReason", "report": str, "room": NotRequired[str], "seq": NotRequired[int], "state": "ReportState", "steps": "list[ReportStep]", "user": str})
 ReportStep = TypedDict("ReportStep", {"at_ms": int, "by": str, "note": str, "state": "ReportState"})
@@ -148,20 +156,23 @@ RoomEventsPost = TypedDict("RoomEventsPost", {"data": "RoomEventsPostData", "typ
 RoomEventsPostData = TypedDict("RoomEventsPostData", {"events": "list[Event]", "room": str, "room_custom": NotRequired["Custom"], "room_key": NotRequired[str], "webhook": str})
 RoomListener = TypedDict("RoomListener", {"by": str, "name": str})
 RoomListeners = TypedDict("RoomListeners", {"listeners": "list[RoomListener]"})
+RoomSection = TypedDict("RoomSection", {"folded": bool, "id": str, "name": str, "rooms": list[str]})
 Rooms = TypedDict("Rooms", {"next": str | None, "partial": NotRequired[bool], "rooms": "list[Room]", "stale": NotRequired[bool]})
 SavedMessage = TypedDict("SavedMessage", {"at_ms": int, "message": NotRequired["Event"], "room": str, "seq": int})
 SavedMessages = TypedDict("SavedMessages", {"next": str | None, "partial": NotRequired[bool], "saved": "list[SavedMessage]", "stale": NotRequired[bool]})
+SecondFactor = TypedDict("SecondFactor", {"available": bool, "enabled": bool, "recovery_codes_left": int, "required": bool})
+Sections = TypedDict("Sections", {"sections": "list[RoomSection]", "version": int})
 Sent = TypedDict("Sent", {"at_ms": int, "dup": bool, "seq": int})
 ServerKeyInfo = TypedDict("ServerKeyInfo", {"created_ms": int, "id": str, "name": str, "scopes": "list[KeyScope]", "seen_ms": int})
 ServerKeys = TypedDict("ServerKeys", {"keys": "list[ServerKeyInfo]"})
-SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "online": bool, "seen_ms": int, "session": str})
+SessionInfo = TypedDict("SessionInfo", {"created_ms": int, "current": bool, "device": str, "online": bool, "seen_ms": int, "session": str, "used_ms": int})
 Sessions = TypedDict("Sessions", {"sessions": "list[SessionInfo]"})
 SettingChange = TypedDict("SettingChange", {"at_ms": int, "by": str, "from": int, "name": str, "to": int})
 SharedRoom = TypedDict("SharedRoom", {"archived": NotRequired[bool], "created_ms": int, "invited": int, "kind": "RoomKind", "last_event_ms": int, "members": int, "owner": NotRequired[str], "room": str, "seq": int, "title": str})
 SharedRoomMember = TypedDict("SharedRoomMember", {"role": "Role", "state": "MemberState", "user": str})
 SignUpInvitation = TypedDict("SignUpInvitation", {"by": str, "code": str, "created_ms": int, "link": str, "until_ms": int, "uses": int, "uses_max": int | None})
 SignUpInvitations = TypedDict("SignUpInvitations", {"invitations": "list[SignUpInvitation]"})
-SignUpPolicyInfo = TypedDict("SignUpPolicyInfo", {"provider": NotRequired["LoginProvider"], "sign_up": "SignUpBy"})
+SignUpPolicyInfo = TypedDict("SignUpPolicyInfo", {"mail": NotRequired[bool], "provider": NotRequired["LoginProvider"], "sign_up": "SignUpBy", "team_logo": NotRequired[str], "team_name": NotRequired[str]})
 Staff = TypedDict("Staff", {"staff": "list[StaffMember]"})
 StaffMember = TypedDict("StaffMember", {"by": NotRequired[str], "role": "StaffRole", "user": str})
 Status = TypedDict("Status", {"emoji": NotRequired[str], "expires_ms": NotRequired[int], "text": NotRequired[str]})
@@ -199,22 +210,23 @@ AuditActor: TypeAlias = Literal['staff', 'keys']
 ReportState: TypeAlias = Literal['open', 'taken', 'resolved', 'dismissed']
 RoomDeed: TypeAlias = Literal['kicked', 'role', 'banned', 'unbanned', 'muted', 'unmuted', 'archived', 'unarchived', 'deleted', 'message_deleted', 'configured', 'link_revoked', 'webhook_added', 'webhook_removed', 'default_set', 'default_unset', 'sign_up_link_made']
 KeyDeed: TypeAlias = Literal['user_set', 'room_made', 'room_set', 'member_added', 'role_set', 'member_removed', 'sent', 'finished', 'webhook_set', 'webhook_deleted', 'message_changed', 'message_deleted', 'room_deleted', 'member_banned', 'member_unbanned', 'member_muted', 'member_unmuted', 'room_archived', 'room_unarchived', 'token_made', 'token_revoked', 'user_suspended', 'user_restored', 'user_deleted']
-AuditEntry: TypeAlias = AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer
+AuditEntry: TypeAlias = AuditEntryAppointed | AuditEntryReport | AuditEntryRoom | AuditEntryInvited | AuditEntryAccountDeleted | AuditEntryInvitationRevoked | AuditEntrySuspended | AuditEntryRestored | AuditEntrySecondFactorRemoved | AuditEntrySessionEnded | AuditEntryReadmitted | AuditEntryPasswordRenewed | AuditEntryResetLinkMade | AuditEntryCommunitySet | AuditEntryKeyMade | AuditEntryKeyRevoked | AuditEntryServer
 Scope: TypeAlias = Literal['read', 'send', 'rooms']
 DefaultRoomPause: TypeAlias = Literal['full', 'archived', 'lapsed']
-NotificationReason: TypeAlias = Literal['message', 'reaction', 'thread', 'everybody', 'reply', 'mention', 'direct', 'invitation', 'contact_request', 'report']
+NotificationReason: TypeAlias = Literal['message', 'reaction', 'thread', 'everybody', 'reply', 'mention', 'direct', 'invitation', 'contact_request', 'report', 'login']
 ReadScope: TypeAlias = Literal['all', 'room']
 State: TypeAlias = Literal['online', 'idle', 'offline']
 ReportReason: TypeAlias = Literal['spam', 'harassment', 'hate', 'violence', 'sexual', 'other']
 WebhookState: TypeAlias = Literal['working', 'failing', 'off']
 DeviceType: TypeAlias = Literal['page', 'web', 'fcm', 'apns', 'webhook']
 Shows: TypeAlias = Literal['all', 'sender', 'nothing']
+SecondFactorPolicy: TypeAlias = Literal['optional', 'staff', 'everybody']
+SignUpBy: TypeAlias = Literal['open', 'invited', 'closed']
+Language: TypeAlias = Literal['en', 'ko']
 SavedContent: TypeAlias = Literal['messages', 'references']
 HasContent: TypeAlias = Literal['image', 'file', 'link']
 KeyScope: TypeAlias = Literal['users', 'rooms', 'send', 'webhook', 'read', 'write', 'moderate', 'accounts', 'bots']
 StateAsked: TypeAlias = Literal['online', 'idle', 'invisible']
-SignUpBy: TypeAlias = Literal['open', 'invited', 'closed']
-Language: TypeAlias = Literal['en', 'ko']
 Resume: TypeAlias = Literal['ok', 'limited', 'reset']
 SentAs: TypeAlias = Literal['image', 'voice', 'file']
 
@@ -273,6 +285,10 @@ class Calls(ABC):
         """Lists the users who are banned from a room."""
         return await self._call("bans", "GET", "/v1/rooms/{room}/bans", locals())
 
+    async def begin_second_factor(self, *, password: str) -> AuthenticatorSetup:
+        """Creates a key for an authenticator app (RFC 6238: SHA-1, six digits, 30 s)."""
+        return await self._call("begin_second_factor", "POST", "/v1/me/second-factor", locals())
+
     async def block(self, user: str) -> Empty:
         """Blocks a user."""
         return await self._call("block", "POST", "/v1/me/blocks/{user}", locals())
@@ -293,9 +309,21 @@ class Calls(ABC):
         """Changes the caller's password and ends all other sessions."""
         return await self._call("change_password", "POST", "/v1/me/password", locals())
 
+    async def check_reset_link(self, *, link: str) -> CheckedResetLink:
+        """Checks a reset link without using it."""
+        return await self._call("check_reset_link", "POST", "/v1/reset-links/check", locals())
+
     async def commands(self, room: str) -> RoomCommands:
         """Lists the commands of the bots in a room."""
         return await self._call("commands", "GET", "/v1/rooms/{room}/commands", locals())
+
+    async def confirm_mail(self, *, link: str) -> Empty:
+        """Confirms a mail address with the link that was sent to it."""
+        return await self._call("confirm_mail", "POST", "/v1/mail/confirm", locals())
+
+    async def confirm_second_factor(self, *, code: str) -> RecoveryCodes:
+        """Turns the second factor on, ends all other sessions, and returns ten recovery codes."""
+        return await self._call("confirm_second_factor", "POST", "/v1/me/second-factor/confirm", locals())
 
     async def contacts(self, *, limit: int | None = None, next: str | None = None) -> Contacts:
         """Lists the caller's contacts and pending contact requests, ordered by user id."""
@@ -312,6 +340,10 @@ class Calls(ABC):
     async def create_link(self, room: str, *, for_ms: int | None = None, sign_up: bool | None = None, uses_max: int | None = None) -> LinkInfo:
         """Creates an invitation link to a room."""
         return await self._call("create_link", "POST", "/v1/rooms/{room}/links", locals())
+
+    async def create_reset_link(self, *, user: str | None = None) -> NewResetLink:
+        """Creates a link with which a user chooses a new password, without the old one."""
+        return await self._call("create_reset_link", "POST", "/v1/reset-links", locals())
 
     async def create_room(self, *, kind: RoomKind, members: list[str] | None = None, title: str | None = None, topic: str | None = None, with_: str | None = None) -> Room:
         """Creates a room, or returns the existing direct room of two users."""
@@ -354,7 +386,7 @@ class Calls(ABC):
         return await self._call("delete_my_webhook", "DELETE", "/v1/me/webhook", locals())
 
     async def delete_reported(self, report: str) -> Empty:
-        """Deletes the message that a report is about."""
+        """Deletes the message that a report is about, and resolves the reports about it."""
         return await self._call("delete_reported", "DELETE", "/v1/reports/{report}/message", locals())
 
     async def delete_room(self, room: str) -> Empty:
@@ -376,6 +408,10 @@ class Calls(ABC):
     async def end_poll(self, room: str, seq: int) -> Sent:
         """Ends a poll."""
         return await self._call("end_poll", "POST", "/v1/rooms/{room}/messages/{seq}/end-poll", locals())
+
+    async def end_second_factor(self, *, code: str, password: str) -> Empty:
+        """Turns the caller's second factor off."""
+        return await self._call("end_second_factor", "POST", "/v1/me/second-factor/end", locals())
 
     async def end_session(self, user: str, session: str) -> Empty:
         """Ends one session of another user, which logs that device out."""
@@ -409,7 +445,7 @@ class Calls(ABC):
         """Returns a page of a room's events, oldest first."""
         return await self._call("history", "GET", "/v1/rooms/{room}/messages", locals())
 
-    async def inbox(self, *, limit: int | None = None, next: str | None = None) -> Inbox:
+    async def inbox(self, *, limit: int | None = None, logins: bool | None = None, next: str | None = None) -> Inbox:
         """Lists the entries of the caller's inbox, newest first."""
         return await self._call("inbox", "GET", "/v1/me/inbox", locals())
 
@@ -461,13 +497,17 @@ class Calls(ABC):
         """Returns the text that a live message has so far."""
         return await self._call("live_text", "GET", "/v1/rooms/{room}/messages/{seq}/live", locals())
 
-    async def login(self, *, password: str, user: str, device: str | None = None) -> LoggedIn:
+    async def login(self, *, password: str, user: str, code: str | None = None, device: str | None = None) -> LoggedIn:
         """Logs in, which creates a session with its own token."""
         return await self._call("login", "POST", "/v1/login", locals())
 
     async def logout(self) -> Empty:
         """Ends the caller's session."""
         return await self._call("logout", "POST", "/v1/logout", locals())
+
+    async def mail(self) -> MyMail:
+        """Returns the caller's mail address. Nobody else can see it."""
+        return await self._call("mail", "GET", "/v1/me/mail", locals())
 
     async def mark_read(self, room: str, *, seq: int, scope: ReadScope | None = None, thread: int | None = None) -> ReadMark:
         """Marks a room or a thread as read up to a message. The read marker only moves forwards."""
@@ -581,13 +621,29 @@ class Calls(ABC):
         """Removes a contact, or ends a contact request in either direction."""
         return await self._call("remove_contact", "DELETE", "/v1/me/contacts/{user}", locals())
 
+    async def remove_logo(self) -> ConfiguredSettings:
+        """Removes the team's logo. `PUT` on the same path uploads one."""
+        return await self._call("remove_logo", "DELETE", "/v1/community/logo", locals())
+
+    async def remove_mail(self) -> Empty:
+        """Removes the caller's mail address. Links that were sent to it stop working."""
+        return await self._call("remove_mail", "DELETE", "/v1/me/mail", locals())
+
     async def remove_picture(self) -> Profile:
         """Removes the caller's profile picture. `PUT` on the same path uploads one."""
         return await self._call("remove_picture", "DELETE", "/v1/me/picture", locals())
 
+    async def remove_second_factor(self, user: str) -> Empty:
+        """Removes the second factor of a user who has lost the app and the recovery codes."""
+        return await self._call("remove_second_factor", "DELETE", "/v1/accounts/{user}/second-factor", locals())
+
     async def renew_password(self, user: str) -> RenewedPassword:
         """Gives another user a generated password, and logs all of that user's devices out."""
         return await self._call("renew_password", "POST", "/v1/accounts/{user}/password", locals())
+
+    async def renew_recovery_codes(self, *, code: str, password: str) -> RecoveryCodes:
+        """Replaces all recovery codes of the caller with ten new ones."""
+        return await self._call("renew_recovery_codes", "POST", "/v1/me/second-factor/recovery-codes", locals())
 
     async def report(self, *, reason: ReportReason, note: str | None = None, room: str | None = None, seq: int | None = None, user: str | None = None) -> Reported:
         """Reports a message or a user to the staff."""
@@ -600,6 +656,14 @@ class Calls(ABC):
     async def request_contact(self, user: str) -> Contact:
         """Sends a contact request to a user."""
         return await self._call("request_contact", "POST", "/v1/me/contacts/{user}", locals())
+
+    async def request_reset(self, *, address: str, language: Language | None = None) -> Empty:
+        """Sends a reset link to a mail address, if an account has confirmed it."""
+        return await self._call("request_reset", "POST", "/v1/reset-links/request", locals())
+
+    async def reset_password(self, *, link: str, password: str, code: str | None = None, device: str | None = None) -> LoggedIn:
+        """Sets a new password with a reset link, ends all sessions, and logs in."""
+        return await self._call("reset_password", "POST", "/v1/reset-links/use", locals())
 
     async def restore(self, user: str) -> Empty:
         """Lifts a user's suspension; a server key only one by a key. The request is safe to retry."""
@@ -634,7 +698,7 @@ class Calls(ABC):
         return await self._call("room", "GET", "/v1/rooms/{room}", locals())
 
     async def rooms(self, *, limit: int | None = None, next: str | None = None) -> Rooms:
-        """Lists the caller's rooms: pinned rooms first, then the others by their latest activity."""
+        """Lists the caller's rooms: pinned rooms first, then the others by their newest message."""
         return await self._call("rooms", "GET", "/v1/rooms", locals())
 
     async def save_message(self, room: str, seq: int) -> MessageSaved:
@@ -645,11 +709,19 @@ class Calls(ABC):
         """Lists the caller's saved messages, most recently saved first."""
         return await self._call("saved_messages", "GET", "/v1/me/saved", locals())
 
-    async def search(self, *, after_ms: int | None = None, before_ms: int | None = None, from_: str | None = None, has: HasContent | None = None, limit: int | None = None, next: str | None = None, room: str | None = None, text: str | None = None) -> FoundMessages:
+    async def search(self, *, after_ms: int | None = None, before_ms: int | None = None, from_: str | None = None, has: HasContent | None = None, limit: int | None = None, next: str | None = None, other_forms: bool | None = None, room: str | None = None, text: str | None = None) -> FoundMessages:
         """Searches the messages of the rooms that the caller has joined, newest first."""
         return await self._call("search", "GET", "/v1/search", locals())
 
-    async def send(self, room: str, *, text: str, after: str | None = None, buttons: list[Button] | None = None, cid: str | None = None, content: Content | None = None, custom: Custom | None = None, live: bool | None = None, mentions: Mentions | None = None, reply: int | None = None, stop_by: list[str] | None = None, thread: int | None = None) -> Sent:
+    async def second_factor(self) -> SecondFactor:
+        """Returns whether the caller has a second factor, and whether the server demands one."""
+        return await self._call("second_factor", "GET", "/v1/me/second-factor", locals())
+
+    async def sections(self) -> Sections:
+        """Returns the sections into which the caller has sorted the list of rooms."""
+        return await self._call("sections", "GET", "/v1/me/sections", locals())
+
+    async def send(self, room: str, *, text: str, after: str | None = None, buttons: list[Button] | None = None, cid: str | None = None, content: Content | None = None, custom: Custom | None = None, keep_unread: bool | None = None, live: bool | None = None, mentions: Mentions | None = None, reply: int | None = None, stop_by: list[str] | None = None, thread: int | None = None) -> Sent:
         """Sends a message."""
         return await self._call("send", "POST", "/v1/rooms/{room}/messages", locals())
 
@@ -697,9 +769,17 @@ class Calls(ABC):
         """Sets the commands of the calling bot, replacing its earlier ones."""
         return await self._call("set_commands", "POST", "/v1/me/commands", locals())
 
+    async def set_community(self, *, file_bytes_max: int | None = None, push_contact: str | None = None, second_factor: SecondFactorPolicy | None = None, sign_up: SignUpBy | None = None, team_name: str | None = None, user_bytes_max: int | None = None, web_previews: bool | None = None) -> TunedSettings:
+        """Changes the team's name and the settings of the community, on all nodes and without a restart."""
+        return await self._call("set_community", "PATCH", "/v1/community", locals())
+
     async def set_default_room(self, room: str, *, on: bool) -> Empty:
         """Makes a room a default room, or an ordinary room again."""
         return await self._call("set_default_room", "POST", "/v1/default-rooms/{room}", locals())
+
+    async def set_mail(self, *, address: str, password: str, language: Language | None = None) -> MyMail:
+        """Replaces the caller's mail address, and sends a link to it that confirms it."""
+        return await self._call("set_mail", "PUT", "/v1/me/mail", locals())
 
     async def set_my_room(self, room: str, *, notify: RoomNotify | None = None, pinned: bool | None = None, quiet_for_ms: int | None = None, quiet_until_ms: int | None = None) -> Room:
         """Changes the caller's own settings for a room: its notifications, and whether it is pinned in the room list."""
@@ -732,6 +812,10 @@ class Calls(ABC):
     async def set_room(self, room: str, *, features: FeaturesChange | None = None, picture: str | None = None, places_max: int | None = None, retention: RetentionChange | None = None, rights: RightsChange | None = None, slow_mode_s: int | None = None, title: str | None = None, topic: str | None = None) -> Room:
         """Changes a room's title, topic, picture or settings."""
         return await self._call("set_room", "PATCH", "/v1/rooms/{room}", locals())
+
+    async def set_sections(self, *, sections: list[RoomSection], version: int) -> Sections:
+        """Replaces the caller's sections. All devices of the caller receive the push `sections`."""
+        return await self._call("set_sections", "PUT", "/v1/me/sections", locals())
 
     async def sign_up(self, *, password: str, user: str, device: str | None = None, display_name: str | None = None, invitation: str | None = None) -> LoggedIn:
         """Creates an account and logs in."""
