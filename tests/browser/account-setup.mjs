@@ -10,11 +10,13 @@ import { personAt } from './person.mjs';
 import { needs } from './skip.mjs';
 
 export const PHONE = { phone: true, locale: 'ko-KR' };
+/** A fast machine would reach them. */
+const NO_RATES = ['logins', 'sign_ups', 'password_changes'].map((what) => `limits.${what}_per_minute=0`);
 
 /** `open(path, who, look)` opens a page in a new browser profile, logged in if `who` has a token. */
 export async function startWithAdmin(settings = []) {
   needs(!process.env.MADANG_URL, OWN_NODE);
-  const node = await startNode({ settings: ['safety.admins=minji', ...settings] });
+  const node = await startNode({ settings: ['safety.admins=minji', ...NO_RATES, ...settings] });
   const browser = await launch().catch(async (error) => {
     await node.stop();
     throw error;
@@ -42,6 +44,12 @@ export async function startWithAdmin(settings = []) {
           for (const [name, value] of Object.entries(fields))
             await (await top()).locator(`input[name=${name}]`).fill(value);
           await page.keyboard.press('Enter');
+        },
+        /** Waits for the parts that move the buttons below them when they have loaded. */
+        async openSecurity() {
+          await person.openAccount('security');
+          await page.locator('.sessions [data-session]').first().waitFor();
+          await page.locator('[data-do=second-factor]').waitFor();
         },
         sees: (text) => page.getByText(text).last().waitFor(),
         isInChat: () => page.locator('.shell').waitFor(),

@@ -24,8 +24,7 @@ test('an admin changes the community, and the audit log says so in words', async
   ]) {
     const input = rowOf(admin, name).locator('input, select');
     await (['sign_up', 'web_previews'].includes(name) ? input.selectOption(typed) : input.fill(typed));
-    await rowOf(admin, name).locator('button').click();
-    await admin.sees(`Saved: ${label}`);
+    await Promise.all([admin.sees(`Saved: ${label}`), rowOf(admin, name).locator('button').press('Enter')]);
   }
   const { configured } = await site.admin.get('tunables');
   const { team_name, sign_up, web_previews, web_push, file_bytes_max } = configured;
@@ -33,6 +32,8 @@ test('an admin changes the community, and the audit log says so in words', async
     [team_name, sign_up, web_previews, web_push, file_bytes_max],
     [TEAM, 'closed', true, true, 1_572_864],
   );
+  await admin.page.reload();
+  assert.equal(await rowOf(admin, 'file_bytes_max').locator('input').inputValue(), '1.5');
   await rowOf(admin, 'file_bytes_max').locator('input').fill('-1');
   await admin.page.keyboard.press('Enter');
   await admin.sees('0 or more');
@@ -65,7 +66,7 @@ test('an admin sets and removes the logo, and learns what is no picture', async 
   const choose = (buffer) => row.locator('input').setInputFiles({ name: 'logo.png', mimeType: 'image/png', buffer });
   await choose(Buffer.from('no picture'));
   await admin.sees('Choose a PNG');
-  await choose(await row.locator('.logo').screenshot());
+  await choose(await admin.page.screenshot({ clip: { x: 0, y: 0, width: 64, height: 64 } }));
   await admin.page.waitForFunction(() => document.querySelector('.logo-row img')?.naturalWidth > 0);
   await admin.press('remove-logo');
   await row.locator('svg').waitFor();

@@ -72,14 +72,14 @@ describe('without mail', () => {
 
   test('a device that is still logged in chooses a new password without the old one', async () => {
     const haru = await site.open('/', await site.signUp('haru'));
-    await haru.openAccount('security');
+    await haru.openSecurity();
     await haru.press('reset-link');
     await haru.dialog().locator('[type=submit]').click();
     await haru.press('use-link');
     await haru.sees('Save and log in');
     await haru.enter({ password: NEW });
     await haru.isInChat();
-    await haru.openAccount('security');
+    await haru.openSecurity();
     await haru.sees('This device');
     assert.equal(await haru.page.locator('.sessions li').count(), 1);
     assert.equal(await haru.page.locator('[data-do=set-mail]').count(), 0);
@@ -116,7 +116,7 @@ describe('with mail', () => {
     const address = 'haru@example.org';
     const linkInMail = async () => /\/#\S+/.exec(await mailbox.next(address))[0];
     const haru = await site.open('/', await site.signUp('haru'));
-    await haru.openAccount('security');
+    await haru.openSecurity();
     await haru.press('set-mail');
     await haru.enter({ address: 'haru', password: 'not my password' });
     await haru.sees('Enter an address such as');
@@ -142,7 +142,7 @@ describe('with mail', () => {
     await phone.page.goto(site.node.url + (await linkInMail()));
     await phone.sees('저장하고 로그인');
     await phone.enter({ password: NEW });
-    await phone.openAccount('security');
+    await phone.openSecurity();
     await phone.sees(`${address} 주소가 확인됐어요`);
     await phone.check('security');
     await phone.press('remove-mail');

@@ -27,7 +27,7 @@ const drawnQr = ({ page }, size) =>
 test('a user sets it up, saves the recovery codes, renews them and turns it off', async () => {
   const password = 'password-haru';
   const haru = await site.open('/', await site.signUp('haru'));
-  await haru.openAccount('security');
+  await haru.openSecurity();
   await haru.press('second-factor');
   await haru.enter({ password: 'not my password' });
   await haru.sees('Wrong password.');
@@ -45,11 +45,13 @@ test('a user sets it up, saves the recovery codes, renews them and turns it off'
   await haru.sees('You have 10 recovery codes left');
   await assert.rejects(site.logIn('haru'), /code_required/);
 
+  const button = await haru.page.locator('[data-do=end-factor]').elementHandle();
   await haru.press('second-factor');
   await haru.check('factor-renew');
   await haru.enter({ password, code: codes[0] });
   const renewed = await shownCodes(haru);
   await haru.press('codes-kept');
+  await haru.page.waitForFunction((old) => !old.isConnected, button);
   await haru.press('end-factor');
   await haru.enter({ password, code: codes[1] });
   await haru.sees('This code is wrong');
@@ -91,9 +93,10 @@ test('the chat page, the staff page and a reset link ask for a code', async () =
 test('who has tried too many codes learns how long to wait, and an admin removes the factor', async () => {
   const { secret } = await withFactor(await site.signUp('yuna'), 'yuna');
   const code = appCode(secret, 20);
-  for (let n = 0; n < 5; n++) await assert.rejects(site.logIn('yuna', { code }), /wrong_code/);
   const yuna = await site.open('/');
   await yuna.logIn('yuna');
+  await yuna.page.locator('input[name=code]:focus').waitFor();
+  for (let n = 0; n < 5; n++) await assert.rejects(site.logIn('yuna', { code }), /wrong_code/);
   await yuna.enter({ code });
   await yuna.sees('Too many attempts. Try again in');
   await yuna.leave();
@@ -141,7 +144,7 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   await shownCodes(sora);
   await sora.check('factor-demanded-codes');
   await sora.press('codes-kept');
-  await sora.openAccount('security');
+  await sora.openSecurity();
   await sora.sees('이 서버에서는 필수라서');
   await sora.leave();
 });

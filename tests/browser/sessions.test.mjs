@@ -69,15 +69,14 @@ test('a new login is in the inbox and in a notification, which lead to the devic
     const minji = await roomy.open('/#inbox', roomy.admin);
     await minji.sees('You’re all caught up.');
     await until('the page gets notifications', async () => (await roomy.admin.get('me/notifications')).device);
-    const tablet = await roomy.logIn('minji', { device });
-    await minji.press('notification');
+    const [, tablet] = await Promise.all([minji.press('notification'), roomy.logIn('minji', { device })]);
     await minji.dialog().locator('.sessions').getByText(device).waitFor();
     await minji.closeDialogs();
 
     await minji.sees(`New login on “${device}”`);
     await minji.check('inbox-login');
     await minji.press('inbox-entry');
-    await minji.press('revoke');
+    await minji.page.locator('[data-do=revoke]').press('Enter');
     await minji.dialog().getByText(device).waitFor({ state: 'detached' });
     await assert.rejects(tablet.get('me'), /unauthenticated/);
 
