@@ -60,6 +60,16 @@ test('a value that the node’s settings decide is shown as such', async () => {
   await admin.leave();
 });
 
+test('the staff page has the team’s name in a browser that has never seen it, however long it is', async () => {
+  const team_name = '마당'.repeat(32);
+  await site.admin.patch('community', { team_name });
+  const admin = await site.open('/staff#settings', site.admin, PHONE);
+  await admin.page.locator('.staff-head').getByText(team_name).waitFor();
+  await rowOf(admin, 'team_name').waitFor();
+  await admin.check('staff-long-name');
+  await admin.leave();
+});
+
 test('an admin sets and removes the logo, and learns what is no picture', async () => {
   const admin = await site.open('/staff#settings', site.admin);
   const row = rowOf(admin, 'team_logo');

@@ -3,6 +3,7 @@
 import { displacedUser, language, token } from '../browser-storage.js';
 import { applyLanguage, chooseLanguage, errorText, t } from '../i18n/index.js';
 import { createClient, createUserCall } from '../sync/client.js';
+import { loadTeam } from '../team.js';
 import { createGate } from '../views/accounts/gate.js';
 import { authView } from '../views/accounts/login.js';
 import { closeDialogs } from '../views/shared/dialog.js';
@@ -118,6 +119,7 @@ function mount() {
 const follow = () => dispatch({ type: 'address_changed', fragment: location.hash });
 
 chooseLanguage();
+void loadTeam();
 follow();
 addEventListener('hashchange', follow);
 const storedToken = token.read();

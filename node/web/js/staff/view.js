@@ -1,7 +1,8 @@
 // The frame of the staff page: the way back to the chat, the parts, and the one that is open.
 
-import { h, logo } from '../dom.js';
+import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
+import { teamLogo, teamName } from '../team.js';
 import { connectionStatusView } from '../views/shared/connection-status.js';
 import { actionButton } from '../views/shared/form.js';
 import { languageSwitch } from '../views/shared/language-switch.js';
@@ -40,7 +41,7 @@ export function staffPageView(app) {
     h(
       'header',
       { class: 'staff-head' },
-      h('a', { class: 'brand', href: './', title: t('cluster.toChat') }, logo(), h('span', {}, t('app.name'))),
+      h('a', { class: 'brand', href: './', title: t('cluster.toChat') }, teamLogo(), teamName('span')),
       h('div', { class: 'head-switches' }, themeSwitch(), languageSwitch(app)),
     ),
     status.el,
