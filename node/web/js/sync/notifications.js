@@ -186,9 +186,11 @@ async function claim(id) {
   if (document.hidden) await wait(VISIBLE_FIRST_MS);
   if (navigator.locks === undefined) return true;
   return new Promise((decide) => {
-    void navigator.locks.request(`madang.notification.${id}`, { ifAvailable: true }, (lock) => {
+    const held = navigator.locks.request(`madang.notification.${id}`, { ifAvailable: true }, (lock) => {
       decide(lock !== null);
       return lock && wait(CLAIMED_MS);
     });
+    // Where the browser blocks storage, it denies locks too. Then each tab has a session of its own.
+    held.catch(() => decide(true));
   });
 }

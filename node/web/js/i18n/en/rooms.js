@@ -59,7 +59,6 @@ export default {
   'room.inviteMany': 'Invite',
   'room.invitedText': 'You are invited to this room.',
   'room.refused': 'You are not in this room, or it no longer exists. Ask a member to invite you.',
-  'room.notLoaded': 'The messages of this room appear once there is a connection.',
   'room.outsideText': 'You’re not a member of this room.',
   'room.accept': 'Accept',
   'room.decline': 'Decline',

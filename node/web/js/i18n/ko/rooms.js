@@ -59,7 +59,6 @@ export default {
   'room.inviteMany': '초대할 사람',
   'room.invitedText': '이 대화방에 초대받았어요.',
   'room.refused': '참여하고 있지 않거나 없어진 대화방이에요. 멤버에게 초대를 부탁해 보세요.',
-  'room.notLoaded': '서버에 연결되면 이 대화방의 메시지가 보여요.',
   'room.outsideText': '이 대화방에 들어와 있지 않아요.',
   'room.accept': '수락',
   'room.decline': '거절',

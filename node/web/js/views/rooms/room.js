@@ -212,7 +212,7 @@ export function roomView(app, id) {
   function show(next) {
     mode = next;
     searchButton.hidden = pinsButton.hidden = peopleButton.hidden = people.el.hidden = mode !== 'joined';
-    if (mode === 'joined') body.replaceChildren(notice.el, alone.el, whyEmpty.el, timeline.el, typing.el, composer.el);
+    if (mode === 'joined') body.replaceChildren(notice.el, alone.el, timeline.el, typing.el, composer.el);
     else if (mode === 'loading') body.replaceChildren(whyEmpty.el);
     else body.replaceChildren(joinView(app, app.store.state.rooms.get(id), mode));
     if (mode === 'joined' && matchMedia('(hover: hover)').matches) composer.focus();

@@ -1,5 +1,5 @@
 // @ts-check
-// Says why a room shows no messages: it is loading, there is no connection, or the user is not in it.
+// Stands in for a room that the page does not know: it is loading, there is no connection, or the user is not in it.
 
 import { h } from '../../dom.js';
 import { t } from '../../i18n/index.js';
@@ -11,11 +11,10 @@ import { t } from '../../i18n/index.js';
  * @param {string} id
  * @returns {TextKey | null}
  */
-function reasonOf({ connection, refused, rooms, timelines }, id) {
-  const isAway = connection.state === 'waiting' || connection.state === 'stopped';
-  if (rooms.has(id)) return connection.state !== 'online' && timelines.get(id)?.through === 0 ? 'room.notLoaded' : null;
+function reasonOf({ connection, refused, rooms }, id) {
+  if (rooms.has(id)) return null;
   if (refused === id) return 'room.refused';
-  return isAway ? 'room.notLoaded' : 'room.loading';
+  return connection.state === 'waiting' || connection.state === 'stopped' ? 'room.offline' : 'room.loading';
 }
 
 /** @param {string} id */
