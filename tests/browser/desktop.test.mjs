@@ -28,6 +28,9 @@ const names = (within = page) => within.locator('.room-item-name > :first-child'
 const shows = (within, wanted) => until(`the list is ${wanted}`, async () => String(await names(within)) === wanted);
 const isIn = (title) => page.locator('.room-head h1').getByText(title, { exact: true }).waitFor();
 const choose = (name) => page.getByRole('menuitem', { name, exact: true }).click();
+const stored = (what, check) => until(what, async () => check((await me.get('me/sections')).sections));
+/** The list is drawn anew before the next drag takes its measures. */
+const drag = (from, to, options) => from.dragTo(to, options).then(minji.painted);
 const closed = () => until('no dialog is open', async () => (await page.locator('dialog').count()) === 0);
 
 before(async () => {
@@ -73,9 +76,10 @@ test('18 rooms are in sight, bold means unread, "@" counts mentions, and no mess
   assert.equal((await names()).length, 40);
   assert.ok((await inSight(page)) >= 18);
   const weight = (title) =>
-    item(title)
-      .getByText(title)
-      .evaluate((el) => getComputedStyle(el).fontWeight);
+    page.evaluate(
+      (room) => getComputedStyle(document.querySelector(`[data-room="${room}"] .room-item-name > *`)).fontWeight,
+      rooms[title],
+    );
   assert.deepEqual([await weight('bugs'), await weight('docs')], ['700', '400']);
   assert.equal(await item('incidents').locator('.badge').textContent(), '@1');
   const order = await names();
@@ -156,6 +160,7 @@ test('typing goes to the composer, also with a Korean input method', async () =>
 
 test('Enter in a poll leads to the next answer', async () => {
   await page.locator('[data-do=new-poll]').click();
+  await page.locator('dialog :is(input, textarea):focus').waitFor();
   await page.keyboard.type('Lunch?\nSoup\nRice\nNoodles');
   const answers = await page.locator('dialog [name=answer]').evaluateAll((all) => all.map(({ value }) => value));
   assert.deepEqual(answers, ['Soup', 'Rice', 'Noodles', '']);
@@ -188,11 +193,11 @@ test('sections are made, filled by menu and by drag, renamed, reordered, folded 
   await minji.roomAction('move-room');
   await choose('우리 팀');
   await closed();
-  await item('announcements').dragTo(item('general'), { targetPosition: { x: 40, y: 3 } });
+  await drag(item('announcements'), item('general'), { targetPosition: { x: 40, y: 3 } });
   await shows(group('우리 팀'), 'announcements,general');
-  for (const title of ['backend', 'billing', 'deploys']) await item(title).dragTo(group('Engineering').locator('h2'));
-  await item('billing').dragTo(group('Rooms').locator('h2'));
-  await item('data').dragTo(group('Old'));
+  for (const title of ['backend', 'billing', 'deploys']) await drag(item(title), group('Engineering').locator('h2'));
+  await drag(item('billing'), group('Rooms').locator('h2'));
+  await drag(item('data'), group('Old'));
   await shows(group('Engineering'), 'bugs,backend,deploys');
 
   await onSection('Old', 'Move up');
@@ -206,8 +211,10 @@ test('sections are made, filled by menu and by drag, renamed, reordered, folded 
 
   await group('Engineering').locator('.group-toggle').click();
   await shows(group('Engineering'), 'bugs');
+  await stored('it is folded', (sections) => sections[1]?.folded);
   await group('Engineering').locator('.group-toggle').click();
   await shows(group('Engineering'), 'bugs,backend,deploys');
+  await stored('it is unfolded', (sections) => !sections[1].folded);
   assert.ok((await inSight(page)) >= 18);
 });
 
@@ -219,11 +226,11 @@ test('another device has the same sections, and what it changes offline is added
   const other = await personAt(browser, node.url, { token });
   await shows(group('Engineering', other.page), 'bugs,backend,deploys');
   await other.context.setOffline(true);
-  await other.page.locator('.connection-status:not([data-state=online])').waitFor();
+  await other.page.locator('.connection-status[data-state=waiting]').waitFor();
   await item('api-design', other.page).dragTo(group('Engineering', other.page).locator('h2'));
   await shows(group('Engineering', other.page), 'bugs,backend,deploys,api-design');
   await item('design').dragTo(group('우리 팀').locator('h2'));
-  await until('it is stored', async () => (await me.get('me/sections')).sections[0].rooms.includes(rooms.design));
+  await stored('it is moved', ([first]) => first.rooms.includes(rooms.design));
   await other.context.setOffline(false);
   for (const on of [page, other.page])
     await shows(on.locator('[data-section]'), 'announcements,general,design,bugs,backend,deploys,api-design');

@@ -80,7 +80,9 @@ test('on a phone the arrow leads to the list past the rooms before, and a linked
   await phone.page.locator('[data-do=close-thread]').click();
   await addressIs(phone, `#${garden}`);
   await phone.page.locator('.back').click();
+  await addressIs(phone, '');
   await phone.openRoom('Garden');
+  await addressIs(phone, `#${garden}`);
   await phone.page.goto(`${people.url}/#${kitchen}`);
   await isIn(phone, 'Kitchen');
   await phone.page.locator('.back').click();
@@ -122,6 +124,7 @@ test('a new name and new words of a saved message reach an open page', async (t)
   await person.page.locator('.panel').getByText('Soup at noon').waitFor();
   await people.host.patch(`rooms/${kitchen}/messages/${seq}`, { text: 'Soup at one' });
   await person.page.locator('.panel').getByText('Soup at one').waitFor();
+  await person.page.locator('.room-column').getByText('민지').first().waitFor();
   await people.host.patch('me', { display_name: 'Minji Kim' });
   await say(people.host, kitchen, 'That is me');
   await person.page.locator('.room-column').getByText('Minji Kim').first().waitFor();

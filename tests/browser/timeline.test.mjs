@@ -36,9 +36,24 @@ const isRead = (room) => until('all is read', async () => (await my(room)).unrea
 const inSight = (locator) =>
   until('it is in sight', () =>
     locator.evaluate((el) => {
+      // The page may have replaced the row since it was found.
+      if (!el.isConnected) return false;
       const [view, own] = [el.closest('.scroll'), el].map((each) => each.getBoundingClientRect());
       return own.top >= view.top && own.bottom <= view.bottom + 1;
     }),
+  );
+
+/** Waits until the browser has stored the open room, which it does only every few seconds. */
+const isRemembered = (room) =>
+  until('the room is remembered', () =>
+    page.evaluate(async (room) => {
+      const done = (request) =>
+        new Promise((resolve) => request.addEventListener('success', () => resolve(request.result)));
+      const database = await done(indexedDB.open('madang'));
+      const state = await done(database.transaction('values').objectStore('values').get('state'));
+      database.close();
+      return state?.open === room;
+    }, room),
   );
 
 /** A new room whose last message the list shows. `prepare(room)` writes what comes before. */
@@ -106,8 +121,10 @@ test('what is marked as unread stays so after a reload, until the user chooses t
   const room = await roomWith();
   await open(room);
   await isRead(room);
+  await item(room).locator('.badge').waitFor({ state: 'detached' });
   await haru.act('the last word', 'markUnread');
   await item(room).locator('.badge').waitFor();
+  await isRemembered(room);
   for (const [n, load] of [() => page.reload(), () => page.goto(scene.url)].entries()) {
     await load();
     await say(room, `connected ${n}`);
@@ -165,8 +182,12 @@ test('a room opens where the user left it', async () => {
   await readOnServer(room);
   await open(room);
   await haru.hears('the last word');
+  // With all of the history loaded, nothing moves afterwards.
+  await haru.scrollTo(0);
+  await page.getByText('This is the start of the conversation.').waitFor();
   await haru.scrollTo(1_000);
   await page.locator('[data-do=jump]').waitFor();
+  await haru.painted();
   const firstInView = () =>
     page.locator('.scroll').evaluate((el) => {
       const { top } = el.getBoundingClientRect();
@@ -188,8 +209,10 @@ test('joins in a row are one line', async () => {
   assert.equal(await page.locator('.room-event').filter({ hasText: 'joined' }).count(), 1);
   // The number of those who have not read a message is as quiet as its time.
   await page.locator('.not-read').waitFor();
-  const colour = (selector) => page.locator(selector).evaluate((el) => getComputedStyle(el).color);
-  assert.equal(await colour('.not-read'), await colour('.stamp time'));
+  const [number, time] = await page.evaluate(() =>
+    ['.not-read', '.stamp time'].map((selector) => getComputedStyle(document.querySelector(selector)).color),
+  );
+  assert.equal(number, time);
   await haru.shot('joins');
 });
 
@@ -234,13 +257,14 @@ test('without a connection a room says why it is empty, and what is read there s
   const person = await personAt(scene.browser, scene.url, { token: guest.token });
   t.after(() => person.context.close());
   await showLastMessages(person);
-  const enter = (room) => person.page.locator(`.room-item[data-room="${room}"]`).click();
+  const enter = (room) => person.page.locator(`.room-item[data-room="${room}"]`).click().then(person.painted);
   await enter(known);
   await isRead(known);
   await enter(scene.rooms[0]);
   await say(known, 'before the tunnel');
   await person.page.locator('.room-item').getByText('before the tunnel').waitFor();
   await person.context.setOffline(true);
+  await person.page.locator('.connection-status[data-state=waiting]').waitFor();
   await enter(unknown);
   await person.page.locator('.history-note').getByText('No connection').waitFor();
   await enter(known);
