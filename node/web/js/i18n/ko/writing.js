@@ -41,7 +41,7 @@ export default {
   'message.copied': '복사했어요.',
   'message.notCopied': '브라우저가 복사를 막았어요.',
 
-  'rooms.filter': '내 대화방에서 찾기',
+  'rooms.filter': '내 대화방 찾기',
   'rooms.noMatch': '이런 이름의 대화방이 없어요.',
   'switcher.title': '바로 가기',
   'switcher.hint': '대화방이나 사람 이름',
