@@ -214,6 +214,7 @@ mod tests {
             password: Secret::new("password"),
             code: None,
             device: None,
+            is_transient: false,
         })
     }
 

@@ -158,8 +158,10 @@ impl Mailer {
             return Ok(());
         }
         for user in users {
-            let link = service.reset_link_by_mail(user).await?;
-            self.send(MailKind::Reset, &link, language).await;
+            match service.reset_link_by_mail(user).await? {
+                Some(link) => self.send(MailKind::Reset, &link, language).await,
+                None => self.count("limited"),
+            }
         }
         Ok(())
     }

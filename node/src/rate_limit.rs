@@ -89,6 +89,8 @@ impl UserRateLimits {
             Pace::WebPreviews => &self.web_previews,
             Pace::Requests => &self.requests,
             Pace::Reports => &self.reports,
+            // An admin's link for somebody else is a command like the staff's others.
+            Pace::Passwords if is_link_for_another(caller, request) => &self.commands,
             Pace::Passwords => &self.passwords,
         };
         own.check(&caller.user, operation, weight(request))
@@ -98,6 +100,11 @@ impl UserRateLimits {
     pub fn check_picture(&self, user: &UserId) -> Result<(), ApiError> {
         self.requests.check(user, Operation::SetProfile, NonZeroU32::MIN)
     }
+}
+
+fn is_link_for_another(caller: &Caller, request: &Request) -> bool {
+    let Request::CreateResetLink(ask) = request else { return false };
+    ask.user.as_ref().is_some_and(|user| *user != caller.user)
 }
 
 /// How much a request counts. Users invited together with a new room count as invitations.

@@ -116,15 +116,24 @@ test('where it is demanded, both pages lead through the set-up and then go on', 
   const row = admin.page.locator('[data-configured=second_factor]');
   await row.locator('select').selectOption('everybody');
   await row.locator('button').click();
+  await admin.sees('Set it up for your own account first');
+  await withFactor(site.admin, 'minji');
+  const moderator = await site.signUp('dain');
+  await site.admin.post('staff/dain', { role: 'moderator' });
+  await row.locator('button').click();
   await admin.dialog().locator('.danger').click();
   await admin.page.locator('dialog').waitFor({ state: 'detached' });
   await admin.page.reload();
-  await admin.sees('This server requires two-factor');
-  await admin.enter({ password: 'password-minji' });
-  await admin.enter({ code: appCode(await shownSecret(admin)) });
-  await admin.press('codes-kept');
   assert.equal(await row.locator('select').inputValue(), 'everybody');
   await admin.leave();
+
+  const dain = await site.open('/staff#users/sora', moderator);
+  await dain.sees('This server requires two-factor');
+  await dain.enter({ password: 'password-dain' });
+  await dain.enter({ code: appCode(await shownSecret(dain)) });
+  await dain.press('codes-kept');
+  await dain.page.locator('.facts').waitFor();
+  await dain.leave();
 
   const sora = await site.open('/', null, PHONE);
   await sora.logIn('sora');

@@ -74,7 +74,7 @@ const counted = (node, outcome, count) =>
 
 const linkIn = ({ text }, route) => text.match(new RegExp(`^${PAGE}/#${route}/([\\w-]+)\\r?$`, 'm'))[1];
 
-test('a reset link comes by STARTTLS, and names in its mail stay text', async (t) => {
+test('a reset link comes by STARTTLS, with no words of the user before it', async (t) => {
   const { node, minji, next } = await start(t);
   const anybody = createClient(node.url);
   const confirmation = await next();
@@ -95,7 +95,8 @@ test('a reset link comes by STARTTLS, and names in its mail stay text', async (t
   assert.deepEqual(mail.headers.map(([name]) => name).sort(), HEADERS.split(' '));
   assert.deepEqual([headers.Subject, headers.To], ['새 비밀번호를 정해 주세요', ADDRESS]);
   assert.match(headers['Content-Type'], /^text\/plain/);
-  assert.ok(mail.text.startsWith(`${NAME}님`), mail.text);
+  assert.ok(!mail.text.includes(NAME), mail.text);
+  assert.ok(mail.text.indexOf('minji') > mail.text.indexOf('/#reset/'), mail.text);
 
   const link = linkIn(mail, 'reset');
   assert.equal((await anybody.post('reset-links/use', { link, password: 'battery staple' })).user, 'minji');

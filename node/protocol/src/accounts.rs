@@ -170,6 +170,9 @@ pub struct Login {
     /// A name for this device.
     #[schema(value_type = Option<String>, max_length = 64)]
     pub device: Option<DeviceName>,
+    /// Whether the session lasts only for one STOMP connection. The node sets it, never a client.
+    #[serde(skip)]
+    pub is_transient: bool,
 }
 
 /// The new session.

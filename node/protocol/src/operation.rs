@@ -102,7 +102,7 @@ macro_rules! for_each_operation {
                 ///
                 /// Who: People who have a password, for themselves. Staff admins, for those to whom `renew_password` applies.
                 /// Errors: `forbidden`; `not_found`; `conflict` if the user is another admin; `bad_request` if the user logs in
-                /// by single sign-on and has no password.
+                /// by single sign-on or is a user of the product, and has no password.
                 CreateResetLink "create_reset_link" [POST "/v1/reset-links" 201] (CreateResetLink => NewResetLink)
                     (Session, Never, Passwords, Small, Hidden, Service::create_reset_link);
                 /// Checks a reset link without using it.
@@ -122,7 +122,8 @@ macro_rules! for_each_operation {
                 /// Sends a reset link to a mail address, if an account has confirmed it.
                 ///
                 /// The address is looked up after the response, so neither the response nor its time tells whether it is
-                /// known. The link is valid for an hour.
+                /// known. The link is valid for an hour. No mail is sent while the user has a valid link from a device, an admin
+                /// or the operator, or one that was mailed in the last 15 minutes.
                 ///
                 /// Errors: `switched_off` if this server sends no mail.
                 RequestReset "request_reset" [POST "/v1/reset-links/request" 200] (RequestReset => Empty)
@@ -132,7 +133,8 @@ macro_rules! for_each_operation {
                     (Session, Never, Commands, Small, Hidden, Service::mail);
                 /// Replaces the caller's mail address, and sends a link to it that confirms it.
                 ///
-                /// The link is valid for a day. The chat page opens it at `/#confirm-mail/` followed by its code.
+                /// The link is valid for a day. The chat page opens it at `/#confirm-mail/` followed by its code. The mail is
+                /// sent after the response, which does not tell whether that succeeds.
                 ///
                 /// Errors: `unauthenticated` if the password is wrong; `conflict` if the password was changed at the same
                 /// time; `bad_request` if the account has no password; `switched_off` if this server sends no mail.
@@ -982,7 +984,7 @@ macro_rules! for_each_operation {
                 /// log gets an entry for each field of the request.
                 ///
                 /// Who: Staff admins.
-                /// Errors: `forbidden`.
+                /// Errors: `forbidden`, also if an admin who has a password and no second factor demands one.
                 SetCommunity "set_community" [PATCH "/v1/community" 200] (SetCommunity => TunedSettings)
                     (Session, Never, Commands, Large, Hidden, tunables::set_community);
                 /// Removes the team's logo. `PUT` on the same path uploads one.

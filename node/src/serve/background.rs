@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use madang_cluster::Cluster;
+use madang_service::service::Service;
 use madang_supervision::{TaskGuard, TaskSupervisor};
 use tokio_util::sync::CancellationToken;
 
@@ -38,12 +39,18 @@ impl BackgroundTasks {
         self.tasks.push(self.supervisor.start(name, move || run(parts.clone(), stop.clone())));
     }
 
-    /// Starts the tasks that post to account-wide webhooks and, if the settings name an SMTP server, send mail.
-    pub(super) fn start_senders(
+    /// Starts the tasks that warn of overridden choices of admins, post to account-wide webhooks and,
+    /// if the settings name an SMTP server, send mail.
+    pub(super) fn start_services(
         &mut self,
         config: &Config,
+        cluster: &Cluster,
         operations: &Operations,
     ) -> Result<(), NodeError> {
+        let watched = (cluster.clone(), operations.service().clone());
+        self.start("community", watched, |(cluster, service), stop| {
+            warn_of_overrides(cluster, service, stop)
+        });
         self.start("own webhooks", OwnWebhookSender::new(config, operations.clone())?, OwnWebhookSender::run);
         if operations.mailer().is_on() {
             let parts = (operations.mailer().clone(), operations.service().clone());
@@ -83,6 +90,24 @@ impl BackgroundTasks {
         self.stop.cancel();
         for task in self.tasks {
             task.ended().await;
+        }
+    }
+}
+
+/// Logs each setting of this node that begins to override what admins have chosen.
+async fn warn_of_overrides(cluster: Cluster, service: Service, stop: CancellationToken) {
+    let (mut meta, mut told) = (cluster.meta(), Vec::new());
+    loop {
+        let settings = service.overriding_settings();
+        for setting in settings.iter().filter(|setting| !told.contains(*setting)) {
+            tracing::warn!(
+                "`{setting}` overrides on this node what admins have chosen: remove the setting to follow them"
+            );
+        }
+        told = settings;
+        tokio::select! {
+            Ok(()) = meta.changed() => {}
+            () = stop.cancelled() => return,
         }
     }
 }

@@ -143,7 +143,7 @@ impl RunningNode {
             tls: tls.clone(),
             service: service.clone(),
         };
-        beside.start_senders(&config, &operations)?;
+        beside.start_services(&config, &cluster, &operations)?;
         let metrics = metrics(&push, &operations, measured);
         let served = Served { operations, metrics: metrics.clone(), secret: spellings.plain };
         let edge = Arc::new(start_edge(&live, &cluster, &actors, &hubs, served, (edge, readiness.clone()))?);

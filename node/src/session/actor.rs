@@ -17,7 +17,7 @@ use madang_actors::presence::PresenceHandle;
 use madang_protocol::accounts::ClientLimits;
 use madang_protocol::operation::AnswerSize;
 use madang_protocol::response::WebSocketReply;
-use madang_protocol::{ApiError, Response};
+use madang_protocol::{ApiError, Request, Response};
 use madang_service::service::caller::Caller;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
@@ -79,12 +79,19 @@ pub struct SessionOptions {
 pub struct WebSocketSession {
     parts: Arc<SessionParts>,
     live: Option<Rc<SessionShared>>,
+    /// Whether a login is for this connection only.
+    is_transient: bool,
 }
 
 impl WebSocketSession {
     /// Creates the handler for a new connection.
     pub fn new(parts: Arc<SessionParts>) -> Self {
-        Self { parts, live: None }
+        Self { parts, live: None, is_transient: false }
+    }
+
+    /// The same for a connection that keeps the token of a login from its client, and logs out when it closes.
+    pub(crate) fn with_transient_login(parts: Arc<SessionParts>) -> Self {
+        Self { parts, live: None, is_transient: true }
     }
 }
 
@@ -106,7 +113,10 @@ impl SessionHandler for WebSocketSession {
     fn on_text(&mut self, text: &str) {
         if let Some(live) = &self.live {
             let object = expected_bytes::read(text, live.parts.options.limits.text_bytes_max);
-            let effect = live.machine.borrow_mut().on_object(object, live.room());
+            let mut effect = live.machine.borrow_mut().on_object(object, live.room());
+            if let Some(SessionEffect::RunPublic { request: Request::Login(login), .. }) = &mut effect {
+                login.is_transient = self.is_transient;
+            }
             live.update_expected_bytes();
             if let Some(effect) = effect {
                 live.carry_out(effect);

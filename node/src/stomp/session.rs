@@ -52,7 +52,7 @@ impl SessionHandler for StompSession {
         let live = Rc::new(StompShared {
             said: link.translated(),
             client: link,
-            session: RefCell::new(WebSocketSession::new(Arc::clone(&self.parts))),
+            session: RefCell::new(WebSocketSession::with_transient_login(Arc::clone(&self.parts))),
             parser: RefCell::new(Parser::new(self.parts.options.limits.frame_bytes_max)),
             machine: RefCell::new(StompMachine::new(self.subprotocol, connection, Instant::now())),
             parts: Arc::clone(&self.parts),

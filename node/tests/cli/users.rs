@@ -3,9 +3,10 @@
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
+use madang_test_support::block_for;
 use serde_json::{Value, json};
 
-use crate::program::{LIMIT, Said, Serving, run};
+use crate::program::{LIMIT, Said, Serving, madang, run};
 
 const PASSWORD: &str = "correct horse";
 
@@ -36,12 +37,17 @@ impl Accounts {
 
     /// Sends a request over HTTP. Answers the status and the body.
     fn post(&self, path: &str, body: &Value) -> (u16, Value) {
+        self.send(&format!("POST {path} HTTP/1.1"), body)
+    }
+
+    /// `first` is the request line, and any more headers.
+    fn send(&self, first: &str, body: &Value) -> (u16, Value) {
         let address = self.0.about["http"].as_str().unwrap().strip_prefix("http://").unwrap();
         let mut stream = TcpStream::connect(address).unwrap();
         stream.set_read_timeout(Some(LIMIT)).unwrap();
         let body = body.to_string();
         let head = format!(
-            "POST {path} HTTP/1.1\r\nhost: {address}\r\ncontent-type: application/json\r\nconnection: close\r\n\
+            "{first}\r\nhost: {address}\r\ncontent-type: application/json\r\nconnection: close\r\n\
              content-length: {}\r\n\r\n",
             body.len()
         );
@@ -128,6 +134,7 @@ fn who_is_suspended_reads_why_and_an_admin_loses_the_role_first() {
     assert!(problem["detail"].as_str().unwrap().contains("spam in three rooms"), "{problem}");
     assert!(node.done(&["show", "jun"]).contains("by operator on"));
     assert!(node.done(&["list"]).contains("until 20"));
+    assert!(node.user(&["reset-link", "jun"]).err.contains("jun is suspended"));
     node.done(&["restore", "jun"]);
     assert_eq!(node.login("jun", PASSWORD).0, 200);
 
@@ -176,4 +183,21 @@ fn operators_invite_people_and_create_accounts_where_sign_up_is_not_open() {
     let again = node.user(&["add", "jun"]);
     assert!(again.code == Some(1) && again.err.contains("taken"), "{}", again.err);
     assert_eq!(node.user(&["add", "everyone"]).code, Some(2));
+}
+
+#[test]
+fn a_node_warns_if_its_setting_overrides_the_choice_of_an_admin() {
+    let log = tempfile::NamedTempFile::new().unwrap();
+    let settings = ["--set", "auth.argon2_memory_kib=64", "--set", "auth.sign_up=open"];
+    let node = Accounts(Serving::start_with(madang, &settings, log.reopen().unwrap().into()));
+    node.sign_up("minji", "Minji");
+    node.done(&["admin", "minji"]);
+    let login = node.login("minji", PASSWORD).1;
+    let first =
+        format!("PATCH /v1/community HTTP/1.1\r\nauthorization: Bearer {}", login["token"].as_str().unwrap());
+    assert_eq!(node.send(&first, &json!({ "sign_up": "closed" })).0, 200);
+    block_for("the warning", LIMIT, || {
+        let logged = std::fs::read_to_string(log.path()).ok()?;
+        logged.contains("`auth.sign_up` overrides on this node").then_some(())
+    });
 }

@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 use crate::checked_http::{self, Http};
 use crate::client::Client;
 use crate::node::{LIMIT, PASSWORD, TestNode};
-use crate::reset_links::reset;
+use crate::reset_links::{link_of, reset};
 
 const ADDRESS: &str = "Minji@example.org";
 
@@ -130,4 +130,27 @@ async fn a_server_without_mail_says_so() {
     assert_eq!(anybody.refused("request_reset", json!({ "address": ADDRESS })).await, "switched_off");
     let set = json!({ "address": ADDRESS, "password": PASSWORD });
     assert_eq!(minji.refused("set_mail", set).await, "switched_off");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_request_by_mail_ends_no_link_of_an_admin_or_a_device_and_no_fresh_one_of_a_mail() {
+    let (node, mut mailbox) = with_mail(crate::server_keys::with_root).await;
+    let (mut root, mut minji) = (node.newcomer("root").await, node.newcomer("minji").await);
+    let mut anybody = Client::open(&node).await;
+    mailbox.confirm(&node, &mut minji, ADDRESS).await;
+    request(&node, ADDRESS).await;
+    for dropped in 1..=3 {
+        let link = match dropped {
+            1 => mailbox.next().await,
+            2 => link_of(&mut minji, json!({})).await,
+            _ => link_of(&mut root, json!({ "user": "minji" })).await,
+        };
+        request(&node, ADDRESS).await;
+        let counted = format!("madang_mails_total{{outcome=\"limited\"}} {dropped}");
+        ask_until("the request to be dropped", LIMIT, async || {
+            checked_http::get(node.url("/metrics")).await.unwrap().text().await.unwrap().contains(&counted)
+        })
+        .await;
+        anybody.ask("check_reset_link", json!({ "link": link })).await;
+    }
 }

@@ -1,10 +1,13 @@
 //! Links with which a user chooses a new password.
 
 use futures_util::future::join_all;
+use madang_model::id::UserId;
+use madang_service::service::operators::client;
 use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::node::{PASSWORD, TestNode};
+use crate::server_keys::{node_with_issuer, operator, product, refuses};
 
 const NEW_PASSWORD: &str = "battery staple";
 
@@ -111,4 +114,28 @@ async fn no_link_is_for_a_bot_or_by_one_and_a_reset_ends_its_tokens() {
     }
     assert_eq!(reset(&node, &link_of(&mut minji, json!({})).await).await, "done");
     assert_eq!(bot.closed().await, 3502);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_user_of_the_product_gets_no_link_even_before_the_first_login() {
+    let node = node_with_issuer().await;
+    let (mut root, mut shop) = (node.newcomer("root").await, product(&node).await);
+    shop.ask("server_user", json!({ "subject": "3", "user": "seri" })).await;
+    refuses(&mut root, ("create_reset_link", json!({ "user": "seri" })), "bad_request", "product").await;
+    let seri = UserId::parse("seri").unwrap();
+    assert!(client::reset_link(&operator(&node), seri).await.unwrap().is_err());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_admin_makes_many_links_in_a_row_and_refusals_say_who_may() {
+    let node = TestNode::start_with(crate::server_keys::with_root).await;
+    let (mut root, mut minji) = (node.newcomer("root").await, node.newcomer("minji").await);
+    let of_minji = json!({ "user": "minji" });
+    for _ in 0..10 {
+        link_of(&mut root, of_minji.clone()).await;
+    }
+    root.ask("appoint", json!({ "user": "minji", "role": "moderator" })).await;
+    refuses(&mut minji, ("create_reset_link", json!({ "user": "root" })), "forbidden", "admins").await;
+    root.ask("appoint", json!({ "user": "minji", "role": "admin" })).await;
+    refuses(&mut root, ("create_reset_link", of_minji), "conflict", "operator").await;
 }

@@ -22,7 +22,7 @@ use crate::node::{PASSWORD, TestNode};
 
 const SCOPES: [BotScope; 3] = [BotScope::Users, BotScope::Rooms, BotScope::Send];
 
-fn operator(node: &TestNode) -> Operator {
+pub(crate) fn operator(node: &TestNode) -> Operator {
     Operator::new(node.peer(), LinkClientOptions::default())
 }
 

@@ -118,6 +118,7 @@ async fn a_device_that_logs_in_by_password_is_gone_with_its_connection() {
     client.say(&format!("CONNECT\nlogin:Minji\npasscode:{PASSWORD}\n\n\0")).await;
     client.frame("CONNECTED").await;
     assert_eq!(devices(&mut minji).await, 2);
+    assert_eq!(minji.ask("inbox", json!({ "logins": true })).await["entries"], json!([]));
     // Like a phone that loses its network.
     drop(client);
     ask_until("the device is gone", LIMIT, async || devices(&mut minji).await == 1).await;

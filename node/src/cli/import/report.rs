@@ -55,7 +55,7 @@ pub(super) fn summary(plan: &ImportPlan) -> String {
     let added: u64 = imported().map(|room| room.new.messages).sum();
     format!(
         "{} rooms with {messages} messages, of which {added} are new, and {} people\n\
-         `madang user password NAME` gives a password to somebody who has none yet\n",
+         `madang user reset-link NAME` lets somebody who has no password yet choose one\n",
         imported().count(),
         plan.needed().len()
     )

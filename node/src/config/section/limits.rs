@@ -60,7 +60,7 @@ section! {
         /// How many abuse reports one user may file on one node per minute. 0: no limit.
         reports_per_minute: u32 = 20, number("reports per minute", 0, 1_000_000), Restart;
         /// How often one user may try to change their password on one node per minute. Each attempt costs as much CPU
-        /// time as a login. 0: no limit.
+        /// time as a login. Reset links for oneself, and other requests that check the password, count too. 0: no limit.
         password_changes_per_minute: u32 = 5, number("changes per minute", 0, 1_000_000), Restart;
         /// How many accounts may be created from one IP address per minute. For IPv6, a /64 counts as one address. The
         /// same limit applies to requests that send a mail. 0: no limit.

@@ -54,9 +54,8 @@ async fn a_demand_reaches_open_connections_and_new_staff_but_no_bots() {
     let bot =
         ara.ask("create_bot_token", json!({ "bot": "helper", "scopes": ["read"] })).await["token"].take();
 
-    root.ask("set_community", json!({ "second_factor": "staff" })).await;
-    assert_eq!(root.refused("accounts", json!({})).await, HELD);
     Authenticator::set_up(&node, &root.token).await;
+    root.ask("set_community", json!({ "second_factor": "staff" })).await;
     assert_eq!(jun.ask("second_factor", json!({})).await["required"], false);
     jun.ask("rooms", json!({})).await;
     root.ask("appoint", json!({ "user": "jun", "role": "moderator" })).await;

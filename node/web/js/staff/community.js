@@ -131,6 +131,8 @@ function editForm(app, name, value) {
       setTimeout(() => toast(t('tunables.saved', { name: labelOf(name) })));
     };
     if (name !== 'second_factor' || wanted === 'optional') return save();
+    const own = await app.call('second_factor');
+    if (own.available && !own.enabled) return void toast(t('configured.ownFactorFirst'));
     confirmDialog(labelOf(name), t('configured.demandText'), t('action.save'), save);
   };
   return form({ fields: [el], submit: t('action.save'), action });

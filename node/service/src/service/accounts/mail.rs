@@ -23,8 +23,6 @@ pub struct MailedLink {
     pub address: String,
     /// The account.
     pub user: UserId,
-    /// The user's display name.
-    pub display_name: String,
     /// The secret code.
     pub code: String,
 }
@@ -55,12 +53,11 @@ impl Service {
         }
         admit()?;
         let (user, address) = (caller.user.clone(), request.address.as_str().to_owned());
-        let display_name = self.account_row(&user).await?.display_name;
         let code = AccountLinkCode::new(user.clone());
         let (hash, for_ms) = (code.hash(), CONFIRMATION_MS);
         let op = AccountLinkOp::SetMail { address: address.clone(), hash, for_ms, checked };
         self.change_user(&user, AccountOp::Link(op)).await?;
-        Ok(MailedLink { address, user, display_name, code: code.reveal() })
+        Ok(MailedLink { address, user, code: code.reveal() })
     }
 
     /// Confirms the address to which this link was sent.
@@ -106,12 +103,16 @@ impl Service {
         Ok(users)
     }
 
-    /// Makes a reset link that is to be sent to a user's confirmed address.
-    pub async fn reset_link_by_mail(&self, user: UserId) -> Result<MailedLink, ServiceError> {
+    /// Makes a reset link that is to be sent to a user's confirmed address. `None`: the user's present link stays.
+    ///
+    /// A link that is made between the read and the command is replaced. That gives nobody access, and it can be made again.
+    pub async fn reset_link_by_mail(&self, user: UserId) -> Result<Option<MailedLink>, ServiceError> {
+        if self.keeps_reset_link(&user).await? {
+            return Ok(None);
+        }
         let mail = self.readers().of_user(&user).await?.mail(&user).await?;
         let MailRow { address, .. } = mail.ok_or(Refusal::LinkExpired)?;
-        let display_name = self.account_row(&user).await?.display_name;
         let code = self.make_reset_link(&user, ResetLinkMaker::Mail(address.clone())).await?.link;
-        Ok(MailedLink { address, user, display_name, code })
+        Ok(Some(MailedLink { address, user, code }))
     }
 }

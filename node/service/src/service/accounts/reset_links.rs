@@ -3,13 +3,13 @@
 
 use madang_model::Since;
 use madang_model::id::{SessionId, UserId};
-use madang_model::row::{ResetLinkMaker, StaffRole, UserRow};
+use madang_model::row::{ResetLinkMaker, ResetLinkRow, StaffRole, UserRow};
 use madang_protocol::accounts::LoggedIn;
 use madang_protocol::accounts::reset_links::{
     ByAccountLink, CheckedResetLink, CreateResetLink, NewResetLink, ResetPassword,
 };
 use madang_protocol::fields::{DeviceName, Secret};
-use madang_rules::account::links;
+use madang_rules::account::{NO_PASSWORD, links};
 use madang_rules::command::{AccountLinkOp, AccountOp, Refusal};
 use sha2::{Digest, Sha256};
 
@@ -22,6 +22,8 @@ use crate::validity::current;
 const OWN_LINK_MS: u64 = 3_600_000;
 /// The same for one of an admin or an operator, who has to get it to the user first.
 const STAFF_LINK_MS: u64 = 24 * 3_600_000;
+/// For how long a mailed link is not replaced by another. Less than it is valid, because the mail may be lost.
+const MAILED_KEPT_MS: u64 = 15 * 60_000;
 
 impl Service {
     /// Creates a reset link for the caller, or as an admin for somebody else.
@@ -37,9 +39,30 @@ impl Service {
         };
         self.check_admin(caller).await?;
         self.check_ranks_below(&user, StaffRole::Admin).await?;
-        self.check_gets_password(&user).await?;
+        self.check_gets_reset_link(&user).await?;
         let password_mark = password_mark(&self.account_row(&caller.user).await?);
         self.make_reset_link(&user, ResetLinkMaker::Admin { user: caller.user.clone(), password_mark }).await
+    }
+
+    /// Refuses those who get no password, and a product's user who has none, even before the first login. An imported
+    /// account has no subject.
+    pub(in crate::service) async fn check_gets_reset_link(&self, user: &UserId) -> Result<(), ServiceError> {
+        self.check_gets_password(user).await?;
+        if self.account_row(user).await?.password_hash == NO_PASSWORD
+            && self.subject_of(user).await?.is_some()
+        {
+            let what =
+                format!("{user} is a user of the product and gets no password here: reset it in the product");
+            return Err(ServiceError::BadRequest { what });
+        }
+        Ok(())
+    }
+
+    /// Whether the user has a valid link that a request by mail must not replace, since anybody can send one.
+    pub(super) async fn keeps_reset_link(&self, user: &UserId) -> Result<bool, ServiceError> {
+        let Some(reset) = self.usable_reset_link(user, None).await? else { return Ok(false) };
+        let is_mailed = matches!(reset.maker, ResetLinkMaker::Mail(_));
+        Ok(!is_mailed || self.now_ms().abs_diff(reset.link.made_ms) < MAILED_KEPT_MS)
     }
 
     /// Replaces a user's reset link. The caller has checked the maker's right.
@@ -91,17 +114,32 @@ impl Service {
     }
 
     async fn valid_reset_link(&self, text: &Secret) -> Result<AccountLinkCode, ServiceError> {
-        let (code, cluster) = (self.link_code(text)?, &self.0.cluster);
-        let reader = current(cluster, cluster.slots().of_user(&code.user)).await?;
-        let found = reader.reset_link(&code.user).await?.zip(reader.user(&code.user).await?);
-        let found =
-            found.filter(|(reset, account)| links::opens(reset, account, &code.hash(), self.now_ms()));
-        let (reset, _) = found.ok_or(Refusal::LinkExpired)?;
-        match self.check_reset_link_maker(&code.user, &reset.maker).await {
-            Ok(()) => Ok(code),
-            Err(ServiceError::Refused(_) | ServiceError::NoUser(_) | ServiceError::BadRequest { .. }) => {
-                Err(Refusal::LinkExpired.into())
-            }
+        let code = self.link_code(text)?;
+        self.usable_reset_link(&code.user, Some(code.hash())).await?.ok_or(Refusal::LinkExpired)?;
+        Ok(code)
+    }
+
+    /// The user's link, if it is valid and has the hash that is given.
+    async fn usable_reset_link(
+        &self,
+        user: &UserId,
+        hash: Option<[u8; 32]>,
+    ) -> Result<Option<ResetLinkRow>, ServiceError> {
+        let cluster = &self.0.cluster;
+        let reader = current(cluster, cluster.slots().of_user(user)).await?;
+        let found = reader.reset_link(user).await?.zip(reader.user(user).await?);
+        let found = found.filter(|(reset, account)| {
+            links::opens(reset, account, &hash.unwrap_or(reset.link.hash), self.now_ms())
+        });
+        let Some((reset, _)) = found else { return Ok(None) };
+        match self.check_reset_link_maker(user, &reset.maker).await {
+            Ok(()) => Ok(Some(reset)),
+            Err(
+                ServiceError::Refused(_)
+                | ServiceError::RefusedBecause { .. }
+                | ServiceError::NoUser(_)
+                | ServiceError::BadRequest { .. },
+            ) => Ok(None),
             Err(error) => Err(error),
         }
     }
@@ -112,7 +150,7 @@ impl Service {
         user: &UserId,
         maker: &ResetLinkMaker,
     ) -> Result<(), ServiceError> {
-        self.check_gets_password(user).await?;
+        self.check_gets_reset_link(user).await?;
         let ResetLinkMaker::Admin { user: admin, password_mark: mark } = maker else { return Ok(()) };
         let cluster = &self.0.cluster;
         let account = current(cluster, cluster.slots().of_user(admin)).await?.user(admin).await?;

@@ -96,7 +96,7 @@ impl Service {
     /// Logs a device in. Here as in `sign_up`, the node fills in `nodes`.
     pub async fn login(
         &self,
-        Login { user, password, code, device }: Login,
+        Login { user, password, code, device, is_transient }: Login,
     ) -> Result<LoggedIn, ServiceError> {
         let (password, device) =
             (password.expose(), device.map_or_else(String::new, DeviceName::into_string));
@@ -117,7 +117,9 @@ impl Service {
                 // renewed the hash.
                 Err(ServiceError::Refused(Refusal::PasswordChanged)) => {}
                 Ok(login) => {
-                    self.announce_login(&login, device).await;
+                    if !is_transient {
+                        self.announce_login(&login, device).await;
+                    }
                     return Ok(login);
                 }
                 Err(error) => return Err(error),
@@ -203,7 +205,7 @@ impl Service {
         Ok(Profile { without_password, subject, may: self.permissions(&caller.user).await?, ..profile })
     }
 
-    pub(super) async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
+    pub(in crate::service) async fn has_password(&self, caller: &Caller) -> Result<bool, ServiceError> {
         let row = self.readers().of_user(&caller.user).await?.user(&caller.user).await?;
         Ok(row.and_then(password_of).is_some())
     }

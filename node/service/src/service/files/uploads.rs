@@ -130,7 +130,10 @@ impl Service {
     async fn check_file_limits(&self, caller: &Caller, bytes: u64) -> Result<u64, ServiceError> {
         let file_bytes_max = self.file_bytes_max();
         if bytes > file_bytes_max {
-            return Err(ServiceError::TooLarge { what: "the file", limit: file_bytes_max });
+            return Err(ServiceError::TooLarge {
+                what: "the size of the file in bytes",
+                limit: file_bytes_max,
+            });
         }
         self.check_file_sums(caller, bytes).await
     }

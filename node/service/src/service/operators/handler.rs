@@ -45,7 +45,7 @@ async fn answer(service: &Service, request: AccountRequest) -> Result<AccountAns
             Ok(AccountAnswer::Password(service.renew_password_as(&user, operator()?.0).await?))
         }
         AccountRequest::ResetLink(user) => {
-            service.check_gets_password(&user).await?;
+            service.check_gets_reset_link(&user).await?;
             let made = service.make_reset_link(&user, ResetLinkMaker::Operator(operator()?.0)).await?;
             Ok(AccountAnswer::ResetLink(made.link, made.expires_ms))
         }

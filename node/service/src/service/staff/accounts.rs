@@ -93,7 +93,15 @@ impl Service {
         user: &UserId,
         role: StaffRole,
     ) -> Result<(), ServiceError> {
-        if self.current_staff_role(user).await? < Some(role) { Ok(()) } else { Err(Refusal::OfStaff.into()) }
+        match self.current_staff_role(user).await? {
+            theirs if theirs < Some(role) => Ok(()),
+            Some(StaffRole::Admin) => {
+                let why =
+                    "that user is an admin of the staff: ask the operator, who can do it with `madang user`";
+                Err(ServiceError::RefusedBecause { refusal: Refusal::OfStaff, why })
+            }
+            _ => Err(Refusal::OfStaff.into()),
+        }
     }
 
     /// A user's role in the staff. Errors: also if the staff's rows may be outdated.

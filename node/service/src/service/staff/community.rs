@@ -12,7 +12,7 @@ use madang_protocol::accounts::Empty;
 use madang_protocol::accounts::invitations::SignUpBy;
 use madang_protocol::rows::logo_path;
 use madang_protocol::staff::community::{ConfiguredSettings, SecondFactorPolicy, SetCommunity};
-use madang_rules::command::StaffOp;
+use madang_rules::command::{Refusal, StaffOp};
 
 use crate::service::caller::Caller;
 use crate::service::{Service, ServiceError, fresh_id};
@@ -51,6 +51,12 @@ pub struct CommunityOptions {
     pub second_factor: NodeSetting<SecondFactorPolicy>,
 }
 
+impl<T: PartialEq> NodeSetting<T> {
+    fn overrides(&self, stored: Option<T>) -> bool {
+        self.is_fixed && stored.is_some_and(|stored| stored != self.value)
+    }
+}
+
 impl CommunityOptions {
     fn fixed(&self) -> Vec<String> {
         let fields = [
@@ -84,6 +90,20 @@ impl Service {
         }
     }
 
+    /// The settings of this node that win over another value which admins have chosen.
+    pub fn overriding_settings(&self) -> Vec<&'static str> {
+        let (own, stored) = (&self.0.options.community, self.stored(CommunityValues::clone));
+        let settings = [
+            ("auth.sign_up", own.sign_up.overrides(stored.sign_up.map(Into::into))),
+            ("auth.second_factor", own.second_factor.overrides(stored.second_factor.map(Into::into))),
+            ("safety.web_previews", own.web_previews.overrides(stored.web_previews)),
+            ("push.contact", own.push_contact.overrides(stored.push_contact)),
+            ("files.file_bytes_max", own.file_bytes_max.overrides(stored.file_bytes_max)),
+            ("files.user_bytes_max", own.user_bytes_max.overrides(stored.user_bytes_max)),
+        ];
+        settings.into_iter().filter(|(_, overrides)| *overrides).map(|(setting, _)| setting).collect()
+    }
+
     /// Who may sign up now.
     pub fn sign_up_by(&self) -> SignUpBy {
         self.0.options.community.sign_up.in_force(self.stored(|values| values.sign_up).map(Into::into))
@@ -113,6 +133,14 @@ impl Service {
     /// Changes values on all nodes, also those that this node's settings fix: other nodes may have other settings. Only
     /// for admins.
     pub async fn set_community(&self, caller: &Caller, request: SetCommunity) -> Result<(), ServiceError> {
+        if request.second_factor.is_some_and(|policy| policy != SecondFactorPolicy::Optional) {
+            self.check_admin(caller).await?;
+            self.check_format(Since::CommunitySettings)?;
+            if self.has_password(caller).await? && !self.has_second_factor(&caller.user).await? {
+                let why = "you have no second factor, and the demand would hold you back: set one up first";
+                return Err(ServiceError::RefusedBecause { refusal: Refusal::Forbidden, why });
+            }
+        }
         self.change_community(caller, request.into(), None).await
     }
 
@@ -121,7 +149,10 @@ impl Service {
         self.check_admin(caller).await?;
         self.check_format(Since::CommunitySettings)?;
         if bytes > LOGO_UPLOAD_BYTES_MAX {
-            return Err(ServiceError::TooLarge { what: "the logo", limit: LOGO_UPLOAD_BYTES_MAX });
+            return Err(ServiceError::TooLarge {
+                what: "the size of the logo in bytes",
+                limit: LOGO_UPLOAD_BYTES_MAX,
+            });
         }
         Ok(())
     }

@@ -262,7 +262,10 @@ impl Service {
     pub(crate) async fn check_admin(&self, caller: &Caller) -> Result<(), ServiceError> {
         match self.staff_role(caller).await? {
             StaffRole::Admin => Ok(()),
-            StaffRole::Moderator => Err(Refusal::NotStaff.into()),
+            StaffRole::Moderator => {
+                let why = "that is for the admins of the staff, not for moderators";
+                Err(ServiceError::RefusedBecause { refusal: Refusal::NotStaff, why })
+            }
         }
     }
 

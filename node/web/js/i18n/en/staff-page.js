@@ -87,8 +87,9 @@ export default {
   'configured.sign_up.how': 'Existing accounts stay.',
   'configured.second_factor': 'Two-factor authentication',
   'configured.second_factor.how': 'For accounts that have a password.',
+  'configured.ownFactorFirst': 'Set it up for your own account first, under Security on the chat page.',
   'configured.demandText':
-    'Those who have not set it up can do nothing else until they have. That includes you. Programs that log in with their passwords stop working.',
+    'Those who have not set it up can do nothing else until they have. Programs that log in with their passwords stop working.',
   'configured.web_previews': 'Link previews',
   'configured.web_previews.how': 'The server fetches the pages that people link to.',
   'configured.push_contact': 'Notifications while the page is closed',

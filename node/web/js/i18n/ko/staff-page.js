@@ -87,8 +87,9 @@ export default {
   'configured.sign_up.how': '이미 있는 계정은 그대로예요.',
   'configured.second_factor': '2단계 인증',
   'configured.second_factor.how': '비밀번호가 있는 계정에 적용돼요.',
+  'configured.ownFactorFirst': '먼저 채팅 화면의 보안 설정에서 본인 계정에 설정해 주세요.',
   'configured.demandText':
-    '아직 설정하지 않은 사람은 설정할 때까지 다른 일을 할 수 없어요. 본인도 마찬가지예요. 그 사람의 비밀번호로 로그인하는 프로그램도 멈춰요.',
+    '아직 설정하지 않은 사람은 설정할 때까지 다른 일을 할 수 없어요. 그 사람의 비밀번호로 로그인하는 프로그램도 멈춰요.',
   'configured.web_previews': '링크 미리보기',
   'configured.web_previews.how': '켜면 서버가 링크의 페이지를 가져와요.',
   'configured.push_contact': '페이지를 닫았을 때의 알림',
