@@ -36,7 +36,10 @@ pub(super) fn read(name: &str, value: &str) -> Variable {
     if rest.contains("__") {
         return Variable::Unknown;
     }
-    if let Some(section) = Config::SECTIONS.iter().find(begins).filter(|_| !is_service_link(name, value)) {
+    if is_service_link(name, value) {
+        return Variable::Foreign;
+    }
+    if let Some(section) = Config::SECTIONS.iter().find(begins) {
         return if FIRST_SECTIONS.contains(&section.name) { Variable::Unknown } else { Variable::Doubtful };
     }
     match Config::settings().find(|setting| setting.name().eq_ignore_ascii_case(rest)) {
