@@ -208,7 +208,7 @@ async fn a_send_with_keep_unread_reads_nothing_and_is_not_unread_itself() {
     assert_eq!(counted(&mut jun, &room).await, [3, 2, 1]);
     assert_eq!(in_room(&mut jun, &room, "room", json!({})).await["last"]["keep_unread"], true);
     assert_eq!(say(&mut jun, &room, "kept", json!({})).await, kept, "a retry is the same message");
-    say(&mut jun, &room, "kept too", json!({ "keep_unread": true, "thread": root })).await;
+    say(&mut jun, &room, "kept-too", json!({ "keep_unread": true, "thread": root })).await;
     assert_eq!(counted(&mut jun, &room).await, [3, 2, 1]);
     say(&mut jun, &room, "plain", json!({ "keep_unread": false })).await;
     assert_eq!(counted(&mut jun, &room).await, [1, 1, 1]);
