@@ -90,7 +90,7 @@ async function messages(story) {
   const { seq } = await show(minji, 'send', { room, cid: 'm1', text: '@jun Noodles at noon?', mentions });
   story.seq = seq;
   await show(jun, 'history', { room, limit: 2 });
-  await show(jun, 'mentions');
+  await show(jun, 'mentions', {}, (list) => list.mentions.length > 0);
   await show(jun, 'search', { text: 'noodles' }, ({ found, partial }) => found.length > 0 && !partial);
   story.inbox = await show(jun, 'inbox', {}, ({ unread, entries }) => unread === 1 && entries[0].reason === 'mention');
   await show(minji, 'forward', { room: hiking, cid: 'm2', from_room: room, from_seq: seq });
