@@ -8,7 +8,7 @@ import { messageAt } from './thread.js';
 /** @import { Event } from '../sdk.js' */
 
 /** Beyond this many the oldest is dropped. It is loaded again when its quote is drawn. */
-export const QUOTED_MAX = 200;
+const QUOTED_MAX = 200;
 
 /**
  * @param {State} state
