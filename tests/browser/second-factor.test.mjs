@@ -11,7 +11,7 @@ before(async () => {
 });
 after(() => site?.stop());
 
-const shownSecret = (person) => person.page.locator('.step input[readonly]').inputValue();
+const shownSecret = (person) => person.page.locator('.wrapped-secret').inputValue();
 async function shownCodes({ page }) {
   await page.locator('.recovery-codes').waitFor();
   return page.locator('.recovery-codes li').allTextContents();
@@ -34,6 +34,11 @@ test('a user sets it up, saves the recovery codes, renews them and turns it off'
   await haru.enter({ password });
   const secret = await shownSecret(haru);
   await haru.check('factor-app');
+  const size = haru.page.viewportSize();
+  await haru.page.setViewportSize({ width: 360, height: 740 });
+  const fits = (el) => el.scrollWidth <= el.clientWidth && el.scrollHeight <= el.clientHeight;
+  assert.ok(await haru.page.locator('.wrapped-secret').evaluate(fits), 'the whole key is in view');
+  await haru.page.setViewportSize(size);
   await haru.enter({ code: appCode(secret, 20) });
   await haru.sees('This code is wrong');
   await haru.enter({ code: appCode(secret).replace(/^.../, '$& ') });

@@ -54,7 +54,7 @@ function appStep(call, { secret, uri, qr }, confirmed) {
     h('p', {}, t('factor.scan')),
     qrCode(qr),
     h('a', { class: 'button on-touch', href: uri }, t('factor.openApp')),
-    secretField(t('factor.secret'), secret),
+    secretField(t('factor.secret'), secret, { wraps: true }),
     form({ fields: [code.el], submit: t('factor.turnOn'), action }),
   );
 }

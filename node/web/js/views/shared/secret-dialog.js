@@ -18,8 +18,12 @@ export const secretContent = (secrets, note, close) => [
   h('div', { class: 'actions' }, h('button', { type: 'button', class: 'primary', onclick: close }, t('secret.done'))),
 ];
 
-export function secretField(label, text) {
-  const input = h('input', { readonly: true, value: text, 'aria-label': label, onfocus: () => input.select() });
+/** A secret that people type elsewhere `wraps`, so that all of it is in view. */
+export function secretField(label, text, { wraps = false } = {}) {
+  const fields = { readonly: true, 'aria-label': label, onfocus: () => input.select() };
+  const input = wraps
+    ? h('textarea', { ...fields, class: 'wrapped-secret' }, text)
+    : h('input', { ...fields, value: text });
   const copy = async () => {
     const copied = await copyText(text);
     if (!copied) input.select();
