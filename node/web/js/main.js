@@ -42,6 +42,7 @@ import { createVoicePlayer } from './views/files/voice-player.js';
 import { createNotes } from './views/notifications/note.js';
 import { enterByLink, joinLinkDialog } from './views/rooms/join-link.js';
 import { closeDialogs } from './views/shared/dialog.js';
+import { isPageCovered } from './views/shared/panel.js';
 import { keepPressedButtons } from './views/shared/pressed-buttons.js';
 import { PHONE, THREE_COLUMNS } from './views/shared/screen.js';
 import { clearToasts, toast } from './views/shared/toast.js';
@@ -128,8 +129,7 @@ const focus = createFocus(store, call, { isInSight: () => sees('thread') });
 
 /** Whether somebody sees the open 'room' or 'thread' now. On narrow screens a thread or the members cover the room. */
 function sees(part) {
-  if (gate.isShown() || !attention.isAttended() || document.querySelector('dialog[open], [aria-modal]') !== null)
-    return false;
+  if (gate.isShown() || !attention.isAttended() || isPageCovered()) return false;
   return part === 'thread' || THREE_COLUMNS.matches || (store.state.thread === null && !store.state.peopleShown);
 }
 

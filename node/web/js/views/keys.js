@@ -4,6 +4,7 @@
 import { h } from '../dom.js';
 import { t } from '../i18n/index.js';
 import { openDialog } from './shared/dialog.js';
+import { isPageCovered } from './shared/panel.js';
 
 /** @import { TextKey } from '../types.js' */
 
@@ -83,12 +84,11 @@ const writes = (key) =>
  */
 export function listenForKeys(step) {
   const until = new AbortController();
-  const isCalm = () => document.querySelector('dialog[open], [aria-modal]') === null;
 
   /** @param {KeyboardEvent} key */
   function pressed(key) {
     const { target } = key;
-    if (!(target instanceof Element) || !isCalm()) return;
+    if (!(target instanceof Element) || isPageCovered()) return;
     const isCommand = IS_APPLE ? key.metaKey : key.ctrlKey;
     const isStep = key.altKey && !key.shiftKey && !key.ctrlKey && !key.metaKey && /^Arrow(?:Up|Down)$/.test(key.key);
     // On Apple's keyboards these keys move the cursor in a text.
@@ -113,7 +113,7 @@ export function listenForKeys(step) {
     const { target } = click;
     if (!(click instanceof PointerEvent) || click.pointerType !== 'mouse' || !(target instanceof Element)) return;
     const isIdle = target.closest('.room-column, .thread') && !target.closest(CONTROLS) && getSelection()?.isCollapsed;
-    if (isCalm() && (isIdle || target.closest('.room-item[aria-current]')))
+    if (!isPageCovered() && (isIdle || target.closest('.room-item[aria-current]')))
       composerFor(target)?.focus({ preventScroll: true });
   }
 

@@ -12,6 +12,7 @@ import { unreadKeyPressed } from './rooms/unread-rooms.js';
 import { searchPanel } from './search/search.js';
 import { switcherDialog } from './search/switcher.js';
 import { connectionStatusView } from './shared/connection-status.js';
+import { hasOpenDialog } from './shared/dialog.js';
 import { hostPanels, panelTitle } from './shared/panel.js';
 import { FOUR_COLUMNS, PHONE, THREE_COLUMNS } from './shared/screen.js';
 
@@ -61,7 +62,7 @@ export function shellView(app) {
    * search.
    */
   function pressed(key) {
-    if (document.querySelector('dialog[open]')) return;
+    if (hasOpenDialog()) return;
     if (isShortcut(key, 'k')) switcherDialog(app);
     else if (isShortcut(key, 'f') && shown !== null && !key.target.closest('.search-panel')) searchPanel(app, shown);
     else return;

@@ -4,7 +4,7 @@ import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
 import { unreadTotal } from '../../state/rooms.js';
 import { IS_APPLE } from '../keys.js';
-import { confirmDialog } from '../shared/dialog.js';
+import { confirmDialog, hasOpenDialog } from '../shared/dialog.js';
 import { toast } from '../shared/toast.js';
 import { loadAllRooms } from './find-rooms.js';
 import { roomGroups } from './room-groups.js';
@@ -51,7 +51,7 @@ async function readAll(app) {
 
 /** Handles the keys that `unreadActions` names, and those for the room before. */
 export function unreadKeyPressed(app, key) {
-  if (!key.shiftKey || key.ctrlKey || key.metaKey || key.isComposing || document.querySelector('dialog[open]')) return;
+  if (!key.shiftKey || key.ctrlKey || key.metaKey || key.isComposing || hasOpenDialog()) return;
   const by = key.altKey && { ArrowDown: 1, ArrowUp: -1 }[key.key];
   // On Apple's keyboards these keys select text.
   if (by && !(IS_APPLE && key.target.value)) void goToUnread(app, by);

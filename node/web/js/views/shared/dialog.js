@@ -35,6 +35,9 @@ export function openModal(el) {
   el.showModal();
 }
 
+/** Each key asks this, and a query of the document would visit every row of the timeline. */
+export const hasOpenDialog = () => [...document.body.children].some((el) => el.matches('dialog[open]'));
+
 /** Removes all dialogs at the end of a session. */
 export function closeDialogs() {
   for (const el of document.querySelectorAll('dialog')) el.remove();

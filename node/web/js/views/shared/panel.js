@@ -3,7 +3,7 @@
 
 import { h, iconButton } from '../../dom.js';
 import { t } from '../../i18n/index.js';
-import { returnFocus } from './dialog.js';
+import { hasOpenDialog, returnFocus } from './dialog.js';
 import { PHONE } from './screen.js';
 
 /** `{ el, changed, router }` of the view that shows panels, or null without a session. */
@@ -42,6 +42,9 @@ export function openRoomPanel(room, name, title, build, kind = null) {
 
 /** The title of the panel in sight, or null. */
 export const panelTitle = () => (open === null || open.el.hidden ? null : open.title);
+
+/** Whether a dialog, or a panel on a phone, covers the page. */
+export const isPageCovered = () => hasOpenDialog() || open?.el.hasAttribute('aria-modal') === true;
 
 export function closePanel() {
   if (panelTitle() === null) return;
