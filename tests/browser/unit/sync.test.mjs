@@ -269,3 +269,17 @@ test('scrolling in the messages of an earlier visit does not keep the room from 
   assert.equal(store.state.timelines.get('R').restored, false);
   assert.deepEqual(askedHistory, { room: 'R', limit: 100 });
 });
+
+for (const [what, read] of [
+  ['the list', () => sync.loadRooms(true)],
+  ['a room', () => sync.loadRoom('R')],
+])
+  test(`a message that overtakes the read of ${what} stays the room's last, and counts once`, async () => {
+    await sync.connected();
+    const reading = read();
+    grow(11);
+    push(11);
+    await reading;
+    const { last, last_seq, my } = store.state.rooms.get('R');
+    assert.deepEqual([last.seq, last_seq, my.unread], [11, 11, 11]);
+  });

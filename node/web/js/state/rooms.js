@@ -46,6 +46,15 @@ export const rooms = {
     return room.peer ? withPeers(next, [room]) : next;
   },
 
+  /** These events came before a response that may lack them. The counts include them already (sync/read-marks.js). */
+  rooms_overtaken: (state, { events }) =>
+    events.reduce((all, event) => {
+      const room = all.rooms.get(event.room);
+      if (room === undefined || event.seq <= room.last_seq) return all;
+      const next = applyToRoom(room, event, all.me?.user);
+      return changed(all, event.room, room.my ? { ...next, my: withCounts(next.my, room.my) } : next);
+    }, state),
+
   /** Its history was stale, or could not be read. */
   room_found_stale(state, { room: id }) {
     const room = state.rooms.get(id);

@@ -5,6 +5,7 @@ import { isOnlyInThread } from '../state/thread.js';
 import { isBehind, lacksFirstPage, PAGE, WINDOW } from '../state/timeline.js';
 import { firstPage } from './first-page.js';
 import { createNameLoader } from './name-loader.js';
+import { createOvertaking } from './overtaking.js';
 import { historyPastVotes } from './polls.js';
 import { createReadMarks } from './read-marks.js';
 import { createReceipts, RECEIPTS_MEMBERS_MAX } from './receipts.js';
@@ -47,6 +48,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   const markCall = (operation, fields) => (waitsForConnection(operation) ? userCall : call)(operation, fields);
   const readMarks = createReadMarks(store, markCall, { isOutdated: () => outdated, sees, onStale });
   const requestName = createNameLoader(store, call);
+  const overtaking = createOvertaking();
   const savedMarks = createSavedMarks(store, call);
   const receipts = createReceipts(store, call, requestName);
 
@@ -155,8 +157,11 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   async function loadRooms(first, before) {
     const next = first ? {} : { next: store.state.nextRooms };
-    const answer = await (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next });
+    const [answer, events] = await overtaking.during(
+      (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next }),
+    );
     store.dispatch({ type: 'rooms_loaded', first, before, ...answer });
+    if (events.length > 0) store.dispatch({ type: 'rooms_overtaken', events });
     if (first || answer.stale) rereads.rooms.after(answer);
     if (first)
       loadUnreadPages(store, call, () => loadRooms(false)).catch(
@@ -165,8 +170,9 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   }
 
   async function loadRoom(room) {
-    const answer = await call('room', { room });
+    const [answer, events] = await overtaking.during(call('room', { room }));
     store.dispatch({ type: 'room_loaded', room: answer });
+    if (events.length > 0) store.dispatch({ type: 'rooms_overtaken', events });
     if (answer.stale) foundStale(room);
   }
 
@@ -338,6 +344,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
     event(event) {
       store.dispatch({ type: 'event_heard', event });
       readMarks.counter.heard(event);
+      overtaking.heard(event);
       if (!store.state.rooms.has(event.room)) loadMissedRoom(event.room);
       else if ((MEMBERSHIP.has(event.kind) && concernsUser(event)) || leavesGap(event)) refreshSoon(event.room);
       // Its shard takes writes again.
@@ -346,6 +353,7 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
       activity.acknowledge(event);
     },
     room_added(room) {
+      if (store.state.rooms.get(room.room)?.last_seq > room.last_seq) refreshSoon(room.room);
       store.dispatch({ type: 'room_loaded', room });
       if (room.stale) foundStale(room.room);
       if (store.state.open === room.room) void openRoom(room.room);
