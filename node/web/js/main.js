@@ -252,7 +252,7 @@ function connectionChanged(link) {
   void app.activity.connected();
   app.sync.connected(link.resume).catch((error) => toast(errorText(error)));
   void app.notifications.connected();
-  void loadTeam();
+  void loadTeam(call('sign_up_policy', {}));
   openJoinLink();
 }
 
@@ -367,9 +367,9 @@ if (storedToken === null) {
   unsent.clear();
   void files.open(displacedUser.read());
   void lastState.forget();
+  void loadTeam();
   mount();
 } else startSession(storedToken);
 router.start();
 void target.followStored();
 void worker.start();
-void loadTeam();

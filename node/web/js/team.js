@@ -40,10 +40,13 @@ export function showTitle(count) {
   if (document.title !== title) document.title = title;
 }
 
-/** Reads both from the server. If that fails, the page shows what it knows. */
-export async function loadTeam() {
-  /** @type {{ team_name?: string, team_logo?: string } | null} */
-  const policy = await signUpPolicy(null).catch(() => null);
+/**
+ * Reads both from the server, by HTTP unless the page has asked over its connection. If that fails, the page shows what
+ * it knows.
+ * @param {Promise<{ team_name?: string, team_logo?: string }>} response
+ */
+export async function loadTeam(response = signUpPolicy(null)) {
+  const policy = await response.catch(() => null);
   if (policy === null) return;
   const now = { name: policy.team_name ?? '', path: policy.team_logo ?? '' };
   if (now.name === team.name && now.path === team.path) return;
