@@ -78,10 +78,10 @@ test('an admin sees a key and what it did, and revokes it', async (t) => {
   await page.locator('[data-part=audit]').click();
   for (const line of [
     'The operator made the server key “shop”',
-    `The key “shop” created ${room}`,
-    `The key “shop” sent a message as System in ${room}`,
-    `The key “shop” sent a message as @${id('minji')} in ${room}`,
-    `The key “shop” removed @${id('haru')} from ${room}`,
+    `The key “shop” created ${TITLE}`,
+    `The key “shop” sent a message as System in ${TITLE}`,
+    `The key “shop” sent a message as @${id('minji')} in ${TITLE}`,
+    `The key “shop” removed @${id('haru')} from ${TITLE}`,
     `@${id('minji')} revoked the server key “shop”`,
   ])
     await page.getByText(line).waitFor();
