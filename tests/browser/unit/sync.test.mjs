@@ -283,3 +283,17 @@ for (const [what, read] of [
     const { last, last_seq, my } = store.state.rooms.get('R');
     assert.deepEqual([last.seq, last_seq, my.unread], [11, 11, 11]);
   });
+
+test('a room that is added during the first read of the list stays', async () => {
+  const reading = sync.connected();
+  sync.receivePush('room_added', { ...answers.room(), room: 'N' });
+  await reading;
+  assert.deepEqual([...store.state.rooms.keys()], ['R', 'N']);
+});
+
+test('a room that is removed during the first read of the list does not come back', async () => {
+  const reading = sync.connected();
+  sync.receivePush('room_removed', { room: 'R' });
+  await reading;
+  assert.equal(store.state.rooms.size, 0);
+});

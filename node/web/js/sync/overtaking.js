@@ -1,35 +1,34 @@
 // @ts-check
-// Events that are pushed while a room is being read may be newer than the response.
+// What is pushed while rooms are being read may be newer than the response.
 
-/** @import { Event } from '../sdk.js' */
+/** A read remembers this many of the newest pushes. What an older one changed shows at the next read. */
+const PUSHES_MAX = 1_000;
 
-/** A read remembers this many of the newest events. A setting that an older one changed shows at the next read. */
-const EVENTS_MAX = 1_000;
-
+/** @template Push */
 export function createOvertaking() {
-  /** @type {Set<Event[]>} */
+  /** @type {Set<Push[]>} */
   const reads = new Set();
 
   return {
-    /** @param {Event} event */
-    heard(event) {
-      for (const events of reads) if (events.push(event) > EVENTS_MAX) events.shift();
+    /** @param {Push} push */
+    heard(push) {
+      for (const pushes of reads) if (pushes.push(push) > PUSHES_MAX) pushes.shift();
     },
 
     /**
-     * Resolves with the response, and with the events that were pushed until it came.
+     * Resolves with the response, and with what was pushed until it came.
      * @template Response
      * @param {Promise<Response>} response
-     * @returns {Promise<[Response, Event[]]>}
+     * @returns {Promise<[Response, Push[]]>}
      */
     async during(response) {
-      /** @type {Event[]} */
-      const events = [];
-      reads.add(events);
+      /** @type {Push[]} */
+      const pushes = [];
+      reads.add(pushes);
       try {
-        return [await response, events];
+        return [await response, pushes];
       } finally {
-        reads.delete(events);
+        reads.delete(pushes);
       }
     },
   };

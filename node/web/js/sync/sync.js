@@ -49,6 +49,8 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
   const readMarks = createReadMarks(store, markCall, { isOutdated: () => outdated, sees, onStale });
   const requestName = createNameLoader(store, call);
   const overtaking = createOvertaking();
+  /** Of `[room, isAdded]`. */
+  const listChanges = createOvertaking();
   const savedMarks = createSavedMarks(store, call);
   const receipts = createReceipts(store, call, requestName);
 
@@ -157,10 +159,12 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
 
   async function loadRooms(first, before) {
     const next = first ? {} : { next: store.state.nextRooms };
-    const [answer, events] = await overtaking.during(
-      (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next }),
-    );
-    store.dispatch({ type: 'rooms_loaded', first, before, ...answer });
+    const read = (first ? call : userCall)('rooms', { limit: ROOMS_PAGE, ...next });
+    const [[answer, events], changes] = await listChanges.during(overtaking.during(read));
+    const isAdded = new Map(changes);
+    const rooms = answer.rooms.filter(({ room }) => isAdded.get(room) !== false);
+    if (changes.length > 0) before ??= new Map([...store.state.rooms].filter(([room]) => !isAdded.get(room)));
+    store.dispatch({ type: 'rooms_loaded', first, before, ...answer, rooms });
     if (events.length > 0) store.dispatch({ type: 'rooms_overtaken', events });
     if (first || answer.stale) rereads.rooms.after(answer);
     if (first)
@@ -353,13 +357,17 @@ export function createSync(store, call, activity = NO_ACTIVITY, sees = () => fal
       activity.acknowledge(event);
     },
     room_added(room) {
+      listChanges.heard([room.room, true]);
       if (store.state.rooms.get(room.room)?.last_seq > room.last_seq) refreshSoon(room.room);
       store.dispatch({ type: 'room_loaded', room });
       if (room.stale) foundStale(room.room);
       if (store.state.open === room.room) void openRoom(room.room);
       if (room.my?.state === 'invited' && store.state.connection.state === 'online') loadRelations().catch(ignore);
     },
-    room_removed: ({ room }) => store.dispatch({ type: 'room_removed', room }),
+    room_removed({ room }) {
+      listChanges.heard([room, false]);
+      store.dispatch({ type: 'room_removed', room });
+    },
     my_room: (body) => store.dispatch({ type: 'my_room_heard', ...body }),
     read(body) {
       readMarks.counter.marked(body.room, body);
