@@ -41,13 +41,14 @@ export function createRowBlocks(app, place, scroll, onNear) {
   const observer = new IntersectionObserver(
     (entries) => {
       let hasCome = false;
-      for (const { target, isIntersecting, boundingClientRect, rootBounds } of entries) {
+      for (const { target, isIntersecting, rootBounds } of entries) {
         const block = blocks.find((each) => each.el === target);
         if (block === undefined || block.isNear === isIntersecting || !rootBounds?.width) continue;
         block.isNear = isIntersecting;
         hasCome ||= isIntersecting;
         if (isIntersecting) continue;
-        block.el.style.height = `${boundingClientRect.height}px`;
+        // The entry's own height is that of the last frame. The block may have got rows since.
+        block.el.style.height = `${block.el.getBoundingClientRect().height}px`;
         block.el.classList.add('far');
       }
       if (hasCome) onNear();
