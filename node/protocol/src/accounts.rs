@@ -89,6 +89,14 @@ pub struct Connected {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub web_previews: bool,
+    /// Present and true if this node has a cache, which `history` may use with `cached`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub cache: bool,
+    /// Present and true if the nodes are in several regions, so that one of `nodes` may be nearer than this one.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub regions: bool,
 }
 
 /// The nodes to connect to.

@@ -125,6 +125,9 @@ pub struct History {
     /// Events on the page, 1 to 200; 50 if absent.
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 200)]
     pub limit: Option<PageLimit<200>>,
+    /// Permits the newest page as this connection has received it, from a gateway's cache; later events are pushed. Set it
+    /// only if the response to `connect` has `cache`. It has no effect over HTTP.
+    pub cached: Option<bool>,
 }
 
 impl Check for History {
@@ -176,6 +179,10 @@ pub struct Page {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub stale: bool,
+    /// Present and true if the page is from a gateway's cache, as the request has permitted.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub cached: bool,
 }
 
 /// One entry of a room's log.

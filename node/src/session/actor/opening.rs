@@ -251,6 +251,8 @@ impl SessionShared {
             nodes: self.parts.operations.directory().best(&caller.user),
             token_ms: self.token_ms(caller),
             web_previews: self.parts.operations.web_previews().is_some(),
+            cache: service.has_cache(),
+            regions: self.parts.operations.directory().has_regions(),
         })
     }
 }
