@@ -96,8 +96,29 @@ pub trait PeerNodes: Send + Sync + 'static {
     /// A shard's leader, and its changes.
     fn leader(&self, shard: ShardId) -> Result<watch::Receiver<Leader>, ClusterError>;
 
-    /// The other nodes that can be reached, and changes of that.
+    /// The data nodes and gateways that are linked to this node, and changes of that.
     fn linked(&self) -> watch::Receiver<BTreeSet<u64>>;
+
+    /// All other nodes that may have clients: the linked ones, and on a gateway the other gateways.
+    fn client_nodes(&self) -> Vec<u64> {
+        self.linked().borrow().iter().copied().collect()
+    }
+
+    /// Whether this node is a gateway.
+    fn is_gateway(&self) -> bool {
+        madang_cluster::is_gateway(self.node_id())
+    }
+
+    /// Whether this node has a voter of a shard.
+    fn votes(&self, _shard: ShardId) -> bool {
+        !self.is_gateway()
+    }
+
+    /// The nodes that hold a replica of a shard, linked or not. This node may be one of them.
+    fn holders(&self, _shard: ShardId) -> Vec<u64> {
+        let nodes = self.client_nodes().into_iter().chain([self.node_id()]);
+        nodes.filter(|node| !madang_cluster::is_gateway(*node)).collect()
+    }
 
     /// Registers the handler of other nodes' requests to a service. Once for each service.
     fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>);
@@ -196,7 +217,19 @@ impl PeerNodes for Cluster {
     }
 
     fn linked(&self) -> watch::Receiver<BTreeSet<u64>> {
-        self.peers()
+        self.linked_all()
+    }
+
+    fn client_nodes(&self) -> Vec<u64> {
+        Self::client_nodes(self)
+    }
+
+    fn votes(&self, shard: ShardId) -> bool {
+        Self::votes(self, shard)
+    }
+
+    fn holders(&self, shard: ShardId) -> Vec<u64> {
+        Self::holders(self, shard)
     }
 
     fn serve(&self, service: ServiceId, handler: Arc<dyn PeerService>) {

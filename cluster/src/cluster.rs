@@ -4,6 +4,7 @@
 //! Methods that run consensus return boxed futures. The body of an `async fn` would be compiled in each crate
 //! that calls it, and all of consensus with it.
 
+mod gateways;
 mod live_key;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +15,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use madang_link::{Lane, LinkMeters};
+use madang_link::LinkMeters;
 use madang_model::Since;
 use madang_model::disk_space::DiskSpace;
 use madang_model::id::{RoomId, ShardId, UserId};
@@ -239,7 +240,7 @@ impl Cluster {
         self.parts.router.propose_meta(MetaOp::SetCertificate { certificate }).boxed()
     }
 
-    /// The other nodes that can be reached, and changes of that.
+    /// The other data nodes that can be reached, and changes of that.
     pub fn peers(&self) -> watch::Receiver<BTreeSet<u64>> {
         self.parts.router.peers.watch_linked()
     }
@@ -299,6 +300,8 @@ impl Cluster {
     /// Says whether this node needs a shard's feed. Without a voter of the shard on this node, the feed is
     /// silent until it is needed, and then has the [wanted topics](Self::want_topic). With one, this changes nothing.
     pub fn want_feed(&self, shard: ShardId, wanted: bool) {
+        // The first client of a gateway finds a lease.
+        let wanted = wanted || self.is_gateway();
         if let Ok(handle) = self.parts.router.groups.shard(shard) {
             handle.feed_wanted.send_if_modified(|before| std::mem::replace(before, wanted) != wanted);
         }
@@ -382,10 +385,9 @@ impl Cluster {
         service: ServiceId,
         payload: Bytes,
     ) -> BoxFuture<'static, Result<Bytes, ClusterError>> {
-        let timeout = Duration::from_millis(self.parts.router.groups.options().command_timeout_ms);
-        let answer = self.parts.router.peers.links().request(node, Lane::Bulk, service.0, payload, timeout);
+        let answer = self.parts.router.peers.request((self.node_id(), node), service.0, payload);
         let span = tracing::info_span!(target: TRACED, "ask node", node);
-        async move { Ok(answer.await?) }.instrument(span).boxed()
+        answer.instrument(span).boxed()
     }
 
     /// Changes the settings that can be tuned at runtime, for an admin or (`None`) an operator. Values out of

@@ -50,15 +50,19 @@ pub use error::ClusterError;
 #[doc(hidden)]
 pub use integrity::replica_check::name_program;
 pub use leader_tasks::shard_changes::ShardChanges;
+pub use madang_link::is_gateway;
 pub use madang_model::disk_space::{DiskSpace, DiskState};
 pub use operators::client::{OLDER_RELEASE, Operator};
 pub use operators::requests::NOT_A_MEMBER;
-pub use options::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions, SplitOptions};
+pub use options::{
+    ClusterOptions, DiskCheckOptions, ENTRY_BYTES, GatewayOptions, PeerOptions, RaftOptions, SplitOptions,
+};
 pub use peers::backup::{BackupCut, BackupPart};
 pub use peers::clocks::{ClockReport, ClocksBefore, ExpiryCount, RetentionPause};
 pub use peers::feed_request::FeedTopic;
 #[doc(hidden)]
 pub use peers::fuzz::peer_messages;
+pub use peers::gateways::GatewayInfo;
 pub use peers::health::{ClusterHealth, FileCopying, RelayedLink, StorageHealth};
 pub use peers::holdings::{FileCount, FileReporter, NodeFiles, ShardFiles};
 pub use peers::message::{ClientLoad, FormatView};

@@ -107,6 +107,10 @@ pub struct PeerOptions {
     pub http: String,
     /// Failure zone.
     pub zone: String,
+    /// Where this node is, for clients and leaders; empty: not set.
+    pub region: String,
+    /// `None`: this node holds data.
+    pub gateway: Option<GatewayOptions>,
     /// The node's share of the cluster relative to others; 100 is normal.
     pub weight: u16,
     /// How long all nodes must have run this release before the cluster writes a newer format, which the
@@ -118,6 +122,13 @@ pub struct PeerOptions {
     pub waits_for: watch::Sender<String>,
 }
 
+/// The options of a node that holds sessions, and never a replica or a vote.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct GatewayOptions {
+    /// The only cluster that it may join, as hexadecimal text; empty: that of its seeds.
+    pub cluster_id: String,
+}
+
 impl Default for PeerOptions {
     fn default() -> Self {
         Self {
@@ -127,6 +138,8 @@ impl Default for PeerOptions {
             replication: 3,
             http: String::new(),
             zone: String::new(),
+            region: String::new(),
+            gateway: None,
             weight: 100,
             format_switch_after_ms: 259_200_000,
             renewed_at: None,

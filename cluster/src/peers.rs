@@ -7,6 +7,7 @@ pub(crate) mod clocks;
 pub(crate) mod disks;
 pub(crate) mod feed_request;
 pub(crate) mod fuzz;
+pub(crate) mod gateways;
 pub(crate) mod group_statuses;
 pub(crate) mod health;
 pub(crate) mod holdings;
@@ -25,16 +26,22 @@ mod settings_tests;
 pub(crate) mod shard_usage;
 pub(crate) mod wanted_topics;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use madang_link::{Lane, PeerLinks};
+use bytes::Bytes;
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use madang_link::{Lane, PeerLinks, is_gateway};
+use madang_model::Since;
+use parking_lot::RwLock;
 use tokio::sync::watch;
 
 use crate::error::ClusterError;
 use crate::replication::known_shards::KnownShards;
 use disks::NodeDisks;
+use gateways::KnownGateways;
 use holdings::FileReporter;
 use message::{
     OperatorAnswer, OperatorRequest, PeerAnswer, PeerRequest, PeerTold, decode, decode_with_shards, encode,
@@ -48,7 +55,12 @@ const ADDRESS_ANSWERS_WITHIN: Duration = Duration::from_secs(2);
 /// The other nodes.
 pub(crate) struct Peers {
     links: PeerLinks,
+    /// Without gateways.
     linked: watch::Sender<BTreeSet<u64>>,
+    /// With them.
+    linked_all: watch::Sender<BTreeSet<u64>>,
+    pub(crate) gateways: KnownGateways,
+    regions: RwLock<BTreeMap<u64, String>>,
     settings: Arc<PeerLimits>,
     disks: NodeDisks,
     /// What this node reports to the others about its uploaded files.
@@ -68,6 +80,9 @@ impl Peers {
         Self {
             links,
             linked: watch::Sender::default(),
+            linked_all: watch::Sender::default(),
+            gateways: KnownGateways::default(),
+            regions: RwLock::default(),
             settings,
             disks: NodeDisks::default(),
             file_reporter: OnceLock::new(),
@@ -90,12 +105,12 @@ impl Peers {
         &self.disks
     }
 
-    /// The nodes that can be reached, and changes of that.
+    /// The data nodes that can be reached, and changes of that.
     pub(crate) fn watch_linked(&self) -> watch::Receiver<BTreeSet<u64>> {
         self.linked.subscribe()
     }
 
-    /// The nodes that can be reached now.
+    /// The data nodes that can be reached now.
     pub(crate) fn linked(&self) -> BTreeSet<u64> {
         self.linked.borrow().clone()
     }
@@ -104,14 +119,47 @@ impl Peers {
         self.linked.borrow().contains(&node)
     }
 
+    /// The data nodes and gateways that are linked to this node, and changes of that.
+    pub(crate) fn watch_linked_all(&self) -> watch::Receiver<BTreeSet<u64>> {
+        self.linked_all.subscribe()
+    }
+
+    /// The data nodes and gateways that are linked to this node now.
+    pub(crate) fn linked_all(&self) -> BTreeSet<u64> {
+        self.linked_all.borrow().clone()
+    }
+
+    /// The regions of this node and of the data nodes that can be reached. A node without one is missing.
+    pub(crate) fn regions(&self) -> BTreeMap<u64, String> {
+        self.regions.read().clone()
+    }
+
+    /// Records the region of a node.
+    pub(crate) fn set_region(&self, node: u64, region: &str) {
+        if !region.is_empty() {
+            self.regions.write().insert(node, region.to_owned());
+        }
+    }
+
+    /// Sends the region of this node, which is `me`, to these nodes. That of a gateway is in its description.
+    pub(crate) fn tell_region(&self, me: u64, nodes: impl IntoIterator<Item = u64>) {
+        let Some(region) = self.regions.read().get(&me).filter(|_| !is_gateway(me)).cloned() else { return };
+        let knows = |node: &u64| self.links.version_with(*node).is_some_and(|it| Since::Gateways.is_in(it));
+        self.tell(nodes.into_iter().filter(knows), &PeerTold::Region(region));
+    }
+
     /// Records that a node can be reached.
     pub(crate) fn add(&self, node: u64) {
-        self.linked.send_if_modified(|linked| linked.insert(node));
+        self.linked.send_if_modified(|linked| !is_gateway(node) && linked.insert(node));
+        self.linked_all.send_if_modified(|linked| linked.insert(node));
     }
 
     /// Records that a node cannot be reached any more.
     pub(crate) fn remove(&self, node: u64) {
         self.linked.send_if_modified(|linked| linked.remove(&node));
+        self.linked_all.send_if_modified(|linked| linked.remove(&node));
+        self.gateways.remove(node);
+        self.regions.write().remove(&node);
         self.settings.unlinked(node);
         self.disks.remove(node);
     }
@@ -122,8 +170,36 @@ impl Peers {
         self.ask_on(Lane::Bulk, node, request, self.timeout).await
     }
 
-    /// The same on any lane, with its own time limit.
-    async fn ask_on(
+    /// Sends a request to a service of another node, from this one, which is `me`. It is queued during the call.
+    pub(crate) fn request(
+        &self,
+        (me, node): (u64, u64),
+        service: u8,
+        payload: Bytes,
+    ) -> BoxFuture<'static, Result<Bytes, ClusterError>> {
+        if is_gateway(me) && is_gateway(node) {
+            let pass = PeerRequest::Pass { from: me, to: node, service, payload };
+            // Without a node in between, the links say that there is no link.
+            let passed = self.ask_now(self.between(me, node).unwrap_or(node), pass);
+            let unpack = |answer| match answer {
+                PeerAnswer::Passed(response) => Ok(response),
+                other => Err(other.misfit()),
+            };
+            return async move { unpack(passed.await?) }.boxed();
+        }
+        let response = self.links.request(node, Lane::Bulk, service, payload, self.timeout);
+        async move { Ok(response.await?) }.boxed()
+    }
+
+    /// The data node through which the gateway `me` reaches another: a near one, and the same while no link changes.
+    fn between(&self, me: u64, gateway: u64) -> Option<u64> {
+        let (regions, listed) = (self.regions.read(), self.gateways.listed.read());
+        let nodes = listed.iter().filter(|(_, list)| list.contains_key(&gateway)).map(|(node, _)| *node);
+        nodes.min_by_key(|node| (regions.get(node) != regions.get(&me), node ^ me))
+    }
+
+    /// Like [`Self::ask`] on any lane, with its own time limit.
+    pub(crate) async fn ask_on(
         &self,
         lane: Lane,
         node: u64,
@@ -131,11 +207,18 @@ impl Peers {
         within: Duration,
     ) -> Result<PeerAnswer, ClusterError> {
         let request = encode_with_shards(&request, &self.shards)?;
-        let answer = self.links.request(node, lane, number::CLUSTER, request, within).await?;
-        match decode_with_shards(&answer, &self.shards)? {
-            PeerAnswer::Failed(failure) => Err(failure.into()),
-            answer => Ok(answer),
-        }
+        open(&self.links.request(node, lane, number::CLUSTER, request, within).await?, &self.shards)
+    }
+
+    /// Like [`Self::ask`], but the request is queued during the call.
+    pub(crate) fn ask_now(
+        &self,
+        node: u64,
+        request: PeerRequest,
+    ) -> BoxFuture<'static, Result<PeerAnswer, ClusterError>> {
+        let send = |request| self.links.request(node, Lane::Bulk, number::CLUSTER, request, self.timeout);
+        let (sent, shards) = (encode_with_shards(&request, &self.shards).map(send), self.shards.clone());
+        async move { open(&sent?.await?, &shards) }.boxed()
     }
 
     /// Sends a request to the program at an address, a node or not. `None`: there was no valid answer.
@@ -156,5 +239,12 @@ impl Peers {
         for node in nodes {
             let _ = self.links.tell(node, Lane::Bulk, number::TOLD, message.clone());
         }
+    }
+}
+
+fn open(answer: &[u8], shards: &KnownShards) -> Result<PeerAnswer, ClusterError> {
+    match decode_with_shards(answer, shards)? {
+        PeerAnswer::Failed(failure) => Err(failure.into()),
+        answer => Ok(answer),
     }
 }

@@ -33,8 +33,8 @@ pub use load::{Flag, Layers, Loaded};
 pub use print::{defaults_toml, loaded_toml};
 pub use secret::SecretText;
 pub use section::{
-    Auth, Config, Drain, Files, Http, Jwt, Limits, Log, MailSettings, Node, Openid, Peer, ProductSettings,
-    PushSettings, Raft, Rooms, Safety, Session, Storage, Traces, Webhooks,
+    Auth, Config, Drain, Files, GatewaySettings, Http, Jwt, Limits, Log, MailSettings, Node, Openid, Peer,
+    ProductSettings, PushSettings, Raft, Rooms, Safety, Session, Storage, Traces, Webhooks,
 };
 pub use setting::{Applies, Prominence, Section, SettingInfo, ValueShape};
 pub use unknown::{UnknownKey, unknown_flag};

@@ -1,6 +1,16 @@
 //! The lanes of a link, and the identities of its two nodes.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
+
+/// The ids from which a gateway draws one at each start. META counts from 1, and JavaScript's numbers are exact up to the end.
+pub const GATEWAY_IDS: Range<u64> = (1 << 52)..(1 << 53);
+
+/// Whether this id is that of a gateway: a node that holds sessions and no data, and that META does not know.
+pub fn is_gateway(node: u64) -> bool {
+    GATEWAY_IDS.contains(&node)
+}
 
 /// One of the two lanes of a link. Each has its own queues, connections and actors, so that bulk traffic can
 /// never delay raft.

@@ -51,7 +51,7 @@ mod window;
 pub use client::{LinkClientOptions, ask};
 pub use error::LinkError;
 pub use handshake::PROTOCOL_VERSION;
-pub use identity::{Lane, LinkIdentity, PeerAddress};
+pub use identity::{GATEWAY_IDS, Lane, LinkIdentity, PeerAddress, is_gateway};
 pub use links::PeerLinks;
 pub use metrics::{LaneMeters, LinkMeters};
 pub use options::{LinkOptions, LinkTls};

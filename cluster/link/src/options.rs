@@ -32,6 +32,8 @@ pub struct LinkOptions {
     /// The most accepted connections that are not links: in the handshake, or with a client request. As many
     /// more may be relayed.
     pub connections_max: usize,
+    /// The most gateways that may be linked to this node.
+    pub gateways_max: usize,
     /// How many bytes a peer may send on one lane before this node has handled them.
     pub credit_bytes: usize,
     /// How many bytes may wait for a peer's credit on one lane; more is refused as overloaded. The same limit
@@ -71,6 +73,7 @@ impl Default for LinkOptions {
             handshake_timeout_ms: 5_000,
             ask_timeout_ms: 30_000,
             connections_max: 256,
+            gateways_max: 256,
             credit_bytes: 1 << 20,
             queue_bytes_max: 16 << 20,
             request_bytes_max: 4 << 20,

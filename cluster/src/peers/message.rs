@@ -1,6 +1,8 @@
 //! The messages between nodes, and the requests of programs that are not peers. Encoded as MessagePack. A
 //! variant's number (its serde name) never changes; new fields come last, with a default.
 
+mod encoding;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
@@ -9,13 +11,14 @@ use madang_model::folder_stamp::FolderStamp;
 use madang_model::row::DefaultRetention;
 use madang_rules::command::{Command, MetaOp, NewNode, Outcome, serde_id};
 use madang_rules::event::ShardEvent;
+use madang_rules::meta::MetaRow;
 use madang_rules::replica_id::ReplicaId;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::backup::{BackupAnswer, BackupCut, BackupRequest};
 use super::clocks::{ClockReport, ClocksBefore, CountedTime, ExpiryCount};
 use super::feed_request::{FeedWait, TopicChange};
+use super::gateways::{GatewayInfo, GatewayList};
 use super::holdings::NodeHoldings;
 use super::overview::Overview;
 use super::quiet_heartbeats::GroupHeartbeat;
@@ -24,9 +27,10 @@ use super::settings::PeerSettings;
 use super::shard_usage::ShardUsage;
 use crate::error::ClusterError;
 use crate::reads::reader::{Query, QueryResponse};
-use crate::replication::known_shards::KnownShards;
 use crate::replication::raft::MembershipChange;
 use crate::replication::write_sums::SumsByEntries;
+
+pub(crate) use encoding::{decode, decode_with_shards, encode, encode_named, encode_with_shards};
 
 /// The numbers of the cluster layer's own services. Higher numbers belong to the layers above:
 /// [`crate::ServiceId`].
@@ -38,9 +42,6 @@ pub(crate) mod number {
     /// [`super::PeerTold`].
     pub(crate) const TOLD: u8 = 3;
 }
-
-/// No MessagePack begins with this byte. From format 10 on.
-const SHARDS_FOLLOW: u8 = 0xc1;
 
 /// A request to another node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,6 +119,13 @@ pub(crate) enum PeerRequest {
     /// To any node from version 12 of the protocol on: what do you store, and how much more fits?
     #[serde(rename = "220")]
     Holdings,
+    /// From a gateway, which describes itself: respond when META's state is newer than `version` or the gateways have
+    /// another digest, and after two seconds at the latest. From format 12 on.
+    #[serde(rename = "240")]
+    FollowMeta { version: u64, digest: u64, sender: Box<GatewayInfo> },
+    /// From one gateway to a service of another, through a node that is linked to both. From format 12 on.
+    #[serde(rename = "241")]
+    Pass { from: u64, to: u64, service: u8, payload: Bytes },
 }
 
 /// The answer to a [`PeerRequest`]: the variant that belongs to the request, or a failure.
@@ -179,6 +187,11 @@ pub(crate) enum PeerAnswer {
     ShardUsage(BTreeMap<u16, ShardUsage>),
     #[serde(rename = "220")]
     Holdings(Option<NodeHoldings>),
+    /// `row`: only if it is newer.
+    #[serde(rename = "240")]
+    Meta { row: Option<Box<MetaRow>>, gateways: GatewayList },
+    #[serde(rename = "241")]
+    Passed(Bytes),
 }
 
 /// A message to other nodes that has no answer.
@@ -193,6 +206,9 @@ pub(crate) enum PeerTold {
     /// How much space the sender's disk has. To nodes from version 6 of the protocol on.
     #[serde(rename = "14")]
     Disk(DiskSpace),
+    /// The sender's region, if it has one. To nodes from version 12 of the protocol on.
+    #[serde(rename = "241")]
+    Region(String),
 }
 
 /// The status of a group on the node that answers.
@@ -303,6 +319,9 @@ pub(crate) enum OperatorRequest {
     /// Which release does this node run?
     #[serde(rename = "190")]
     Release,
+    /// From a gateway that starts, and reads formats up to `protocol`: what must it know to link?
+    #[serde(rename = "240")]
+    Gateway { protocol: u32 },
 }
 
 /// The answer to an [`OperatorRequest`].
@@ -359,6 +378,12 @@ pub(crate) enum OperatorAnswer {
     /// The release that the node runs.
     #[serde(rename = "190")]
     Release(NodeRelease),
+    /// The gateway may link.
+    #[serde(rename = "240")]
+    Gateway { known: ClusterView, row: Box<MetaRow> },
+    /// It may not, for this reason.
+    #[serde(rename = "241")]
+    GatewayRefused(String),
 }
 
 /// The format that the cluster writes, and what delays the switch to the newest one.
@@ -432,51 +457,6 @@ impl From<PeerFailure> for ClusterError {
             PeerFailure::Unavailable { why } => Self::Unavailable { why },
         }
     }
-}
-
-/// Encodes a message.
-pub(crate) fn encode<T: Serialize>(message: &T) -> Result<Bytes, ClusterError> {
-    let bytes = rmp_serde::to_vec(message).map_err(|error| odd("cannot be written", &error))?;
-    Ok(bytes.into())
-}
-
-/// Encodes a message with the names of its fields. [`decode`] reads that too.
-pub(crate) fn encode_named<T: Serialize>(message: &T) -> Result<Bytes, ClusterError> {
-    let bytes = rmp_serde::to_vec_named(message).map_err(|error| odd("cannot be written", &error))?;
-    Ok(bytes.into())
-}
-
-/// Encodes a [`PeerRequest`] or a [`PeerAnswer`]. After a split it begins with the number of shards that this node knows.
-pub(crate) fn encode_with_shards<T: Serialize>(
-    message: &T,
-    shards: &KnownShards,
-) -> Result<Bytes, ClusterError> {
-    let (slots, mut bytes) = (shards.now(), Vec::with_capacity(128));
-    if slots.has_grown() {
-        bytes.push(SHARDS_FOLLOW);
-        bytes.extend(slots.shards().to_be_bytes());
-    }
-    rmp_serde::encode::write(&mut bytes, message).map_err(|error| odd("cannot be written", &error))?;
-    Ok(bytes.into())
-}
-
-/// Decodes what [`encode_with_shards`] wrote, and learns of the shards.
-pub(crate) fn decode_with_shards<T: DeserializeOwned>(
-    bytes: &[u8],
-    shards: &KnownShards,
-) -> Result<T, ClusterError> {
-    let [SHARDS_FOLLOW, high, low, message @ ..] = bytes else { return decode(bytes) };
-    shards.raise(u16::from_be_bytes([*high, *low]));
-    decode(message)
-}
-
-/// Decodes a message.
-pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClusterError> {
-    rmp_serde::from_slice(bytes).map_err(|error| odd("cannot be read", &error))
-}
-
-fn odd(what: &str, error: &dyn std::fmt::Display) -> ClusterError {
-    ClusterError::Unavailable { why: format!("a message between nodes {what}: {error}") }
 }
 
 /// How many clients are connected to a node.

@@ -45,6 +45,8 @@ impl ServiceId {
     pub const LIVE: Self = Self(41);
     /// The parts of such messages, for listeners.
     pub const LIVE_PARTS: Self = Self(42);
+    /// Clients' operations, from nodes that lack their data.
+    pub const OPERATIONS: Self = Self(43);
     /// How far background work is behind, for operators.
     pub const BACKLOGS: Self = Self(169);
 }

@@ -1,6 +1,7 @@
 //! The sections with all settings. Their descriptions are printed in `docs/madang.toml`.
 
 mod files;
+mod gateway;
 mod identity;
 mod limits;
 mod mail;
@@ -23,6 +24,7 @@ use crate::client::{ProxyNetwork, WebOrigin};
 use notifications::Notifications;
 
 pub use files::Files;
+pub use gateway::GatewaySettings;
 pub use identity::{Jwt, Openid};
 pub use limits::Limits;
 pub use mail::MailSettings;
@@ -50,6 +52,8 @@ pub struct Config {
     pub http: Http,
     /// The other nodes.
     pub peer: Peer,
+    /// Running without data.
+    pub gateway: GatewaySettings,
     /// What a client may do at most.
     pub limits: Limits,
     /// Passwords and logging in.
@@ -99,6 +103,7 @@ impl Config {
         Drain::SECTION,
         Http::SECTION,
         Peer::SECTION,
+        GatewaySettings::SECTION,
         Limits::SECTION,
         Auth::SECTION,
         Jwt::SECTION,
@@ -267,6 +272,14 @@ section! {
         /// The failure zone of this node. The replicas of a shard are placed in different zones, as long as there are
         /// enough zones.
         zone: String = String::new(), ValueShape::Text("name"), Restart, Common;
+        /// Where this node is, such as "seoul". A node recommends those of its own region to clients first, and `madang
+        /// lead-in` names the region in which shards are led. It does not affect where replicas are placed: see `zone`.
+        region: String = String::new(), ValueShape::Text("name"), Restart;
+        /// How many gateways may be linked to this node. Further ones are refused, and keep trying.
+        gateways_max: usize = 256, number("gateways", 0, 4_096), Restart;
+        /// Whether this node sends an operation to a node that has its data, if it has no replica of that shard itself.
+        /// If not, it fetches the rows one by one, which takes several round trips.
+        forward_operations: bool = true, ValueShape::Flag, Restart;
         /// How large a share of the cluster's replicas this node should hold, relative to the other nodes.
         weight: u16 = 100, number("percent", 1, 10_000), Restart;
         /// A node sends a heartbeat to another node when it has sent that node nothing for this long. After three
@@ -400,6 +413,9 @@ section! {
         notice_after_ms: u32 = 1_000, number("milliseconds", 1, 60_000), Restart;
         /// Presence is not pushed in rooms that have more members than this. Clients have to request it there.
         room_members_max: u64 = 200, number("members", 0, 100_000), Restart;
+        /// Whether this node keeps the presence only of users in the shards that it holds, and receives other changes only
+        /// if its clients watch them. This saves memory in a cluster with more nodes than replicas. Gateways always do so.
+        only_watched: bool = false, ValueShape::Flag, Restart;
     }
 }
 

@@ -60,6 +60,13 @@ impl Directory {
         rank(serving, shard.and_then(|shard| self.home(shard)))
     }
 
+    /// Whether the nodes that can be reached are in more than one region.
+    pub fn has_regions(&self) -> bool {
+        let of_gateways = self.cluster.gateways().into_values().map(|gateway| gateway.region);
+        let regions = self.cluster.regions().into_values().chain(of_gateways);
+        regions.filter(|region| !region.is_empty()).collect::<BTreeSet<_>>().len() > 1
+    }
+
     /// The addresses of all nodes that are not removed.
     pub fn all(&self) -> Vec<String> {
         let meta = self.cluster.meta().borrow().clone();

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use madang_actors::hub::HubOptions;
 use madang_actors::options::{ActorOptions, OnOff, PresenceOptions, SendRate, TypingOptions};
-use madang_cluster::{ClusterOptions, DiskCheckOptions, ENTRY_BYTES, PeerOptions, RaftOptions, SplitOptions};
+use madang_cluster::{
+    ClusterOptions, DiskCheckOptions, ENTRY_BYTES, GatewayOptions, PeerOptions, RaftOptions, SplitOptions,
+};
 use madang_link::{ClusterSecret, LinkClientOptions, LinkOptions, LinkTls};
 use madang_model::id::UserId;
 use madang_protocol::accounts::ClientLimits;
@@ -141,6 +143,11 @@ fn peers(config: &Config, secret: Option<&SecretText>) -> Result<PeerOptions, No
         // Set once the node listens.
         http: String::new(),
         zone: peer.zone.clone(),
+        region: peer.region.clone(),
+        gateway: config
+            .gateway
+            .enabled
+            .then(|| GatewayOptions { cluster_id: config.gateway.cluster_id.clone() }),
         weight: peer.weight,
         format_switch_after_ms: peer.format_switch_after_ms,
         ..PeerOptions::default()
@@ -160,6 +167,7 @@ pub(super) fn link(config: &Config, secret: Option<&SecretText>) -> Result<LinkO
         secret: secret.map(|secret| ClusterSecret::new(secret.reveal())),
         tls: tls(config),
         heartbeat_ms: peer.heartbeat_ms,
+        gateways_max: peer.gateways_max,
         request_bytes_max,
         queue_bytes_max: usual.queue_bytes_max.max(2 * request_bytes_max),
         ..usual

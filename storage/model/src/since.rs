@@ -121,7 +121,9 @@ features! {
         /// An account-wide webhook stores the pause that its receiver has asked for, and its last refused reply.
         WebhookPauses,
         /// The audit log keeps the entries of server keys apart, and removes the oldest.
-        BoundedAudit;
+        BoundedAudit,
+        /// Gateways, regions, and operations that are forwarded to their data.
+        Gateways;
 }
 
 impl Since {

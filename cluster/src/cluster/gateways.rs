@@ -1,0 +1,68 @@
+//! Gateways and regions, as the layers above see them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use madang_link::is_gateway;
+use madang_model::id::ShardId;
+use madang_rules::meta::MetaRow;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use super::Cluster;
+use crate::peers::gateways::GatewayInfo;
+
+impl Cluster {
+    /// Whether this node is a gateway: it holds sessions, and never a replica or a vote.
+    pub fn is_gateway(&self) -> bool {
+        is_gateway(self.node_id())
+    }
+
+    /// The data nodes and gateways that are linked to this node, and changes of that. Gateways are not linked to each other.
+    pub fn linked_all(&self) -> watch::Receiver<BTreeSet<u64>> {
+        self.parts.router.peers.watch_linked_all()
+    }
+
+    /// All other nodes that may have clients and that [`Self::request`] reaches.
+    pub fn client_nodes(&self) -> Vec<u64> {
+        let peers = &self.parts.router.peers;
+        let mut nodes = peers.linked_all();
+        nodes.extend(peers.gateways.listed.read().values().flat_map(BTreeMap::keys));
+        nodes.remove(&self.node_id());
+        nodes.into_iter().collect()
+    }
+
+    /// The gateways that can be reached, by id. On a gateway it is among them.
+    pub fn gateways(&self) -> BTreeMap<u64, GatewayInfo> {
+        let known = &self.parts.router.peers.gateways;
+        let mut all = known.all();
+        if self.is_gateway() {
+            all.insert(self.node_id(), known.own.borrow().clone());
+        }
+        all
+    }
+
+    /// Reports that this gateway sends its clients away, so that no node recommends it.
+    pub fn note_draining(&self) {
+        self.parts.router.peers.gateways.describe(|own| own.draining = true);
+    }
+
+    /// The regions of this node and of the data nodes that can be reached. A node without one is missing.
+    pub fn regions(&self) -> BTreeMap<u64, String> {
+        self.parts.router.peers.regions()
+    }
+
+    /// The nodes on which META has placed a replica of a shard, linked or not.
+    pub fn holders(&self, shard: ShardId) -> Vec<u64> {
+        self.parts.router.meta.now().holders(MetaRow::shard_group(shard))
+    }
+
+    /// Records that another node has just run an operation for this one. Its response may show the present state of any
+    /// shard for which this node has no voter.
+    pub fn note_forwarded(&self) {
+        let (groups, now) = (&self.parts.router.groups, Instant::now());
+        for handle in groups.all().filter(|handle| handle.shard().is_some() && handle.voter().is_none()) {
+            handle.note_current(now);
+            handle.note_read_elsewhere();
+        }
+    }
+}
