@@ -16,6 +16,7 @@ use madang_model::id::{RoomId, SessionId, ShardId, UserId};
 use madang_model::row::{Features, PresenceRow, RoomKind, UserRoomRow};
 use madang_rules::command::Op;
 use madang_rules::event::FeedBatch;
+use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::meta::Tunables;
 use madang_rules::slots::SlotMap;
 use madang_supervision::TaskSupervisor;
@@ -168,6 +169,11 @@ pub trait ClusterPort: Proposer + PeerNodes {
     /// See [`Cluster::lacks_majority`].
     fn lacks_majority(&self, _shard: ShardId) -> BoxFuture<'_, bool> {
         Box::pin(std::future::ready(false))
+    }
+
+    /// The guarantee that this node breaks on purpose, for a test.
+    fn fault_switch(&self) -> FaultSwitch {
+        FaultSwitch::None
     }
 
     /// The current values of the settings that can be changed while the cluster runs.
@@ -371,6 +377,10 @@ impl ClusterPort for Cluster {
 
     fn lacks_majority(&self, shard: ShardId) -> BoxFuture<'_, bool> {
         Self::lacks_majority(self, shard)
+    }
+
+    fn fault_switch(&self) -> FaultSwitch {
+        Self::fault_switch(self)
     }
 
     fn tuned(&self) -> Tunables {

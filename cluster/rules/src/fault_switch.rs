@@ -17,4 +17,8 @@ pub enum FaultSwitch {
     BackupWithoutCut,
     /// A node whose rows are damaged does not tell the others.
     DamageUntold,
+    /// A gateway answers from its cache although it has no lease for the shard.
+    CacheIgnoresLease,
+    /// A gateway answers from its cache although an event has outdated the entry.
+    CacheIgnoresStamp,
 }

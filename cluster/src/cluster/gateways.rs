@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use madang_link::is_gateway;
 use madang_model::id::ShardId;
+use madang_rules::fault_switch::FaultSwitch;
 use madang_rules::meta::MetaRow;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -54,6 +55,11 @@ impl Cluster {
     /// The nodes on which META has placed a replica of a shard, linked or not.
     pub fn holders(&self, shard: ShardId) -> Vec<u64> {
         self.parts.router.meta.now().holders(MetaRow::shard_group(shard))
+    }
+
+    /// The guarantee that this node breaks on purpose, for a test.
+    pub fn fault_switch(&self) -> FaultSwitch {
+        self.parts.router.groups.options().fault_switch
     }
 
     /// Records that another node has just run an operation for this one. Its response may show the present state of any

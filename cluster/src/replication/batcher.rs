@@ -60,10 +60,7 @@ impl Batcher {
         let entries_in_flight_max = match options.fault_switch {
             // An early answer is computed from the applied rows, so no other entry may be on its way.
             FaultSwitch::AckBeforeCommit => 1,
-            FaultSwitch::None
-            | FaultSwitch::WithoutDedup
-            | FaultSwitch::BackupWithoutCut
-            | FaultSwitch::DamageUntold => options.entries_in_flight_max,
+            _ => options.entries_in_flight_max,
         };
         let entries = Arc::new(Semaphore::new(entries_in_flight_max));
         let (queue, waiting) = mpsc::channel(limit);

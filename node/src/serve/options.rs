@@ -46,7 +46,7 @@ pub(super) fn memory(config: &Config) -> SharedMemory {
     })
 }
 
-/// If set to 1, the node acknowledges writes that are not synced. This and the next three variables exist only
+/// If set to 1, the node acknowledges writes that are not synced. This and the next five variables exist only
 /// for tests that must detect such faults: they are not settings, and only debug builds read them.
 const WITHOUT_FSYNC: &str = "MADANG_TEST_WITHOUT_FSYNC";
 /// If set to 1, the node acknowledges writes that no other node has.
@@ -56,6 +56,10 @@ const WITHOUT_DEDUP: &str = "MADANG_TEST_WITHOUT_DEDUP";
 
 /// If set to 1, a backup has the rows of different moments.
 const BACKUP_WITHOUT_CUT: &str = "MADANG_TEST_BACKUP_WITHOUT_CUT";
+/// If set to 1, a gateway's cache is used without a lease.
+const CACHE_IGNORES_LEASE: &str = "MADANG_TEST_CACHE_IGNORES_LEASE";
+/// If set to 1, no event outdates an entry of a gateway's cache.
+const CACHE_IGNORES_STAMP: &str = "MADANG_TEST_CACHE_IGNORES_STAMP";
 
 /// The name of the supervised tasks that panic once the node has started. Only debug builds read it.
 pub(super) fn panicking_task() -> Option<String> {
@@ -95,6 +99,12 @@ fn fault_switch() -> FaultSwitch {
     } else if is_set(BACKUP_WITHOUT_CUT) {
         tracing::error!("{BACKUP_WITHOUT_CUT} is set: backups WILL contradict themselves");
         FaultSwitch::BackupWithoutCut
+    } else if is_set(CACHE_IGNORES_LEASE) {
+        tracing::error!("{CACHE_IGNORES_LEASE} is set: a gateway that is cut off WILL serve banned users");
+        FaultSwitch::CacheIgnoresLease
+    } else if is_set(CACHE_IGNORES_STAMP) {
+        tracing::error!("{CACHE_IGNORES_STAMP} is set: a gateway WILL serve what was deleted");
+        FaultSwitch::CacheIgnoresStamp
     } else {
         FaultSwitch::None
     }
