@@ -3,5 +3,6 @@
 pub(crate) mod client;
 mod clocks;
 mod growth;
+mod lead_region;
 pub(crate) mod overview;
 pub(crate) mod requests;

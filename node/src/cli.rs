@@ -69,6 +69,8 @@ enum CliCommand {
     Ring(operator::ring::RingArgs),
     /// Show the shards with their size and load; `madang shards 32` splits them until there are 32.
     Shards(operator::shards::ShardsArgs),
+    /// Have the shards led by the nodes of one region, which is near most clients: `madang lead-in seoul`.
+    LeadIn(operator::lead_in::LeadInArgs),
     /// Show the busiest rooms and their requests per second; `--hot` shows only overloaded ones.
     Rooms(operator::rooms::RoomsArgs),
     /// Move leadership and clients off a node, for example before a restart.
@@ -141,6 +143,7 @@ fn run(arguments: impl IntoIterator<Item = OsString>) -> i32 {
         CliCommand::Status(args) => operator::status::run(args),
         CliCommand::Ring(args) => operator::ring::run(args),
         CliCommand::Shards(args) => operator::shards::run(args),
+        CliCommand::LeadIn(args) => operator::lead_in::run(args),
         CliCommand::Rooms(args) => operator::rooms::run(args),
         CliCommand::Drain(args) => operator::node_steps::run(args, NodeStep::Drain),
         CliCommand::Undrain(args) => operator::node_steps::run(args, NodeStep::Undrain),
@@ -263,6 +266,8 @@ mod tests {
             "madang config",
             "madang completions tsh",
             "madang remove",
+            "madang lead-in",
+            "madang lead-in seoul --anywhere",
         ] {
             assert!(Cli::try_parse_from(line.split(' ')).is_err(), "{line}");
         }

@@ -55,6 +55,8 @@ const FIRST_FORMAT: u32 = 1;
 const SHARDS_MAX: u64 = 1_024;
 /// The most replicas of a shard.
 const REPLICATION_MAX: u64 = 7;
+/// The longest name of the region in which shards are led.
+const REGION_BYTES_MAX: u64 = 255;
 
 /// Applies one command to META.
 pub fn apply(rows: &mut RowSet<'_>, command: &Command) -> Result<Outcome, StorageError> {
@@ -110,6 +112,7 @@ fn decide(known: Option<MetaRow>, op: &MetaOp, at_ms: u64) -> Result<(MetaRow, R
         MetaOp::BeginSplit { child, was } => growth::begin_split(&mut row, *child, was)?,
         MetaOp::EndSplit { child } => growth::end_split(&mut row, *child),
         MetaOp::SetCommunity(change) => row.community = CommunityValues::clone(change).or(row.community),
+        MetaOp::LeadIn { region } => lead_in(&mut row, region)?,
         MetaOp::NoteBackup => row.backed_up_ms = Some(at_ms),
     }
     if row != before {
@@ -150,6 +153,7 @@ fn form(known: Option<&MetaRow>, op: &MetaOp, at_ms: u64) -> Result<MetaRow, Ref
         predecessors: Vec::new(),
         has_automatic_shards: false,
         community: CommunityValues::default(),
+        lead_region: String::new(),
     };
     let first = node::form(&mut row, node, at_ms)?;
     for group in row.groups() {
@@ -182,6 +186,7 @@ pub fn restored(
         predecessors,
         has_automatic_shards: before.has_automatic_shards,
         community: before.community.clone(),
+        lead_region: before.lead_region.clone(),
         ..row
     })
 }
@@ -199,6 +204,13 @@ fn set_certificate(row: &mut MetaRow, certificate: &SharedCertificate) -> Result
     if row.key.is_some() {
         row.certificate = Some(certificate.clone());
     }
+    Ok(())
+}
+
+fn lead_in(row: &mut MetaRow, region: &str) -> Result<(), MetaRefusal> {
+    let bytes = u64::try_from(region.len()).unwrap_or(u64::MAX);
+    check("the length of a region's name", bytes, 0, REGION_BYTES_MAX)?;
+    region.clone_into(&mut row.lead_region);
     Ok(())
 }
 

@@ -83,6 +83,7 @@ mod tests {
             predecessors: Vec::new(),
             has_automatic_shards: false,
             community: Default::default(),
+            lead_region: String::new(),
         }
     }
 

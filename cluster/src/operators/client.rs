@@ -85,6 +85,12 @@ impl Operator {
         self.decide(MetaOp::WantShards { shards }).await
     }
 
+    /// Has shards led in a region, where they have a voter; empty: anywhere. Errors: `Misfit`, with the cause, if no
+    /// reachable node is there.
+    pub async fn lead_in(&self, region: &str) -> Result<(), ClusterError> {
+        self.decide(MetaOp::LeadIn { region: region.to_owned() }).await
+    }
+
     /// How large and how busy each shard is, unless its leader does not answer.
     pub async fn shard_usage(&self) -> Result<BTreeMap<u16, ShardUsage>, ClusterError> {
         match self.ask(&OperatorRequest::ShardUsage).await? {

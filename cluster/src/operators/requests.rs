@@ -8,7 +8,7 @@ use madang_rules::command::{MetaOp, MetaRefusal, NewNode, Outcome, Reply};
 use madang_rules::meta::NodeState;
 
 use super::overview::overview;
-use super::{clocks, growth};
+use super::{clocks, growth, lead_region};
 use crate::backup::begin;
 use crate::error::ClusterError;
 use crate::membership::format_version;
@@ -46,10 +46,10 @@ pub(crate) async fn answer(parts: &NodeParts, request: OperatorRequest) -> Opera
             decided(give_up::propose(&parts.router, &parts.controller, op, REMOVED_WITHIN).await)
         }
         OperatorRequest::Meta(MetaOp::WantShards { shards }) => {
-            match growth::want(&parts.router, shards).await {
-                Err(ClusterError::Misfit(why)) => OperatorAnswer::ShardsRefused(why),
-                other => decided(other),
-            }
+            decided_on_shards(growth::want(&parts.router, shards).await)
+        }
+        OperatorRequest::Meta(MetaOp::LeadIn { region }) => {
+            decided_on_shards(lead_region::set(&parts.router, region).await)
         }
         OperatorRequest::Meta(op) if is_for_operators(&op) => match held_back(&parts.router, &op) {
             Some(refusal) => OperatorAnswer::Decided(Err(refusal.into())),
@@ -124,6 +124,14 @@ fn decided(answer: Result<Outcome, ClusterError>) -> OperatorAnswer {
     match answer {
         Ok(outcome) => OperatorAnswer::Decided(outcome),
         Err(error) => failed(error),
+    }
+}
+
+/// A `Misfit` stays one for the operator's program, which then does not try again.
+fn decided_on_shards(answer: Result<Outcome, ClusterError>) -> OperatorAnswer {
+    match answer {
+        Err(ClusterError::Misfit(why)) => OperatorAnswer::ShardsRefused(why),
+        other => decided(other),
     }
 }
 

@@ -54,11 +54,20 @@ pub(super) async fn hand_over_lead(router: &ClusterRouter, handle: &GroupHandle)
     }
 }
 
-/// The reachable voter that is behind the least; one with a full disk only if there is no other.
+/// The reachable voter that is behind the least. One that has caught up in the region of the leaders comes first, and
+/// one with a full disk last.
 fn heir(router: &ClusterRouter, replica: &Replica) -> Option<ReplicaId> {
     let (linked, behind) = (router.peers.linked(), replica.group.behind());
     let voters = replica.group.members().voters;
     let others = voters.into_iter().filter(|voter| linked.contains(&voter.node()));
     let full = router.peers.disks().full();
-    others.min_by_key(|voter| (full.contains(&voter.node()), behind.get(voter).copied().unwrap_or(u64::MAX)))
+    let meta = router.meta.now();
+    let in_region = meta.in_lead_region(&router.peers.regions());
+    others.min_by_key(|voter| {
+        let (node, lacks) = (voter.node(), behind.get(voter).copied().unwrap_or(u64::MAX));
+        let is_preferred = in_region.contains(&node)
+            && meta.state_of(node) == Some(NodeState::Up)
+            && lacks <= meta.tunables.promote_lag_entries_max;
+        (full.contains(&node), !is_preferred, lacks)
+    })
 }

@@ -238,6 +238,7 @@ fn unheard(identity: &Identity) -> MetaRow {
         predecessors: Vec::new(),
         has_automatic_shards: false,
         community: Default::default(),
+        lead_region: String::new(),
     }
 }
 

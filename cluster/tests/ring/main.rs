@@ -9,6 +9,7 @@ mod commands;
 mod damage;
 mod feed;
 mod grow;
+mod lead_region;
 mod retention;
 mod splits;
 mod support;

@@ -1,7 +1,7 @@
 //! The operators' commands, such as `madang status`. They connect to a running node on its port for other
 //! nodes.
 //!
-//! [`contact`] finds a node that answers. [`status`], [`ring`], [`shards`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
+//! [`contact`] finds a node that answers. [`status`], [`ring`], [`shards`], [`lead_in`], [`rooms`], [`node_steps`], [`remove`], [`tune`],
 //! [`clock`], [`upgrade`], [`certificate`], [`key`] and [`user`] are the commands; [`tables`] and [`status_text`] format their
 //! output.
 
@@ -13,6 +13,7 @@ pub(super) mod contact;
 mod example;
 mod expiry;
 pub(super) mod key;
+pub(super) mod lead_in;
 pub(super) mod node_steps;
 mod releases;
 pub(super) mod remove;

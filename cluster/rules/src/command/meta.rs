@@ -160,6 +160,12 @@ pub enum MetaOp {
     /// format 12 on.
     #[serde(rename = "230")]
     SetCommunity(Box<CommunityValues>),
+    /// Have shards led by their voters in a region, where they have one. From format 12 on.
+    #[serde(rename = "240")]
+    LeadIn {
+        /// As in `peer.region`; empty: anywhere.
+        region: String,
+    },
 }
 
 /// What a node reports about itself.

@@ -1,6 +1,6 @@
 //! The state of META, and the queries that the rest of the node makes on it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use madang_model::Since;
@@ -78,6 +78,9 @@ pub struct MetaRow {
     /// What admins have set for the community. From format 12 on.
     #[serde(default)]
     pub community: CommunityValues,
+    /// The region in which shards are led; empty: anywhere. From format 12 on.
+    #[serde(default)]
+    pub lead_region: String,
 }
 
 serialize_row! { MetaRow {
@@ -94,6 +97,7 @@ serialize_row! { MetaRow {
     predecessors if !predecessors.is_empty(),
     has_automatic_shards if *has_automatic_shards,
     community if *community != CommunityValues::default(),
+    lead_region if !lead_region.is_empty(),
 } }
 
 /// Writes the id of the cluster as one binary value.
@@ -271,6 +275,12 @@ impl MetaRow {
             return self.alive().map(|(id, _)| id).collect();
         }
         self.placed(group.0).iter().copied().filter(|node| self.is_alive(*node)).collect()
+    }
+
+    /// Which of these nodes, each with its region, are in the region in which shards are led.
+    pub fn in_lead_region(&self, regions: &BTreeMap<u64, String>) -> BTreeSet<u64> {
+        let is_named = |region: &String| !region.is_empty() && *region == self.lead_region;
+        regions.iter().filter(|(_, region)| is_named(region)).map(|(node, _)| *node).collect()
     }
 
     /// The id of a node's replica of a group; `None`: it has none.

@@ -163,7 +163,8 @@ mod tests {
             let seen = leading_nothing(&three, &damaged.iter().copied().collect());
             let mut reports = reports(&[1, 2, 3]);
             reports.values_mut().for_each(|report| report.leader = leader);
-            let steps = plan(&seen, &[1, 2, 3].into(), &reports, &BTreeSet::new()).into_iter();
+            let steps =
+                plan(&seen, &[1, 2, 3].into(), &reports, &BTreeSet::new(), &BTreeSet::new()).into_iter();
             let to = steps.filter_map(|step| match step {
                 PlacementStep::TransferLeadership { group, to, .. } => Some((group, to)),
                 _ => None,

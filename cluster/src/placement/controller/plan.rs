@@ -133,6 +133,8 @@ pub(super) struct PlanInput<'p> {
     reachable: &'p BTreeSet<u64>,
     /// Group and node of the replicas that must not be placed yet.
     without_room: &'p BTreeSet<(u16, u64)>,
+    /// The nodes that lead before all others.
+    in_lead_region: &'p BTreeSet<u64>,
 }
 
 impl PlanInput<'_> {
@@ -171,7 +173,8 @@ pub(super) fn wanted_voters(
 ) -> BTreeMap<u16, Vec<u64>> {
     let of_meta = match report {
         Some(report) => {
-            meta_target(meta, &PlanInput { meta, reachable, without_room: &BTreeSet::new() }, report)
+            let (without_room, in_lead_region) = (&BTreeSet::new(), &BTreeSet::new());
+            meta_target(meta, &PlanInput { meta, reachable, without_room, in_lead_region }, report)
         }
         None => meta.alive().map(|(id, _)| id).collect(),
     };
@@ -195,14 +198,15 @@ fn counted(meta: &MetaRow) -> BTreeSet<u64> {
 /// Plans the next steps. `reachable` are the nodes that answer, including this one. `reports` are those of
 /// the known leaders; a group without a report gets no step. A group in joint consensus has to complete that
 /// change first. The order is: META, groups that already move, groups with missing replicas. No replica
-/// is placed whose group and node are in `without_room`.
+/// is placed whose group and node are in `without_room`. Voters in `in_lead_region` lead before all others.
 pub(crate) fn plan(
     meta: &MetaRow,
     reachable: &BTreeSet<u64>,
     reports: &BTreeMap<u16, LeaderReport>,
     without_room: &BTreeSet<(u16, u64)>,
+    in_lead_region: &BTreeSet<u64>,
 ) -> Vec<PlacementStep> {
-    let sight = PlanInput { meta, reachable, without_room };
+    let sight = PlanInput { meta, reachable, without_room, in_lead_region };
     let led = |group: u16| reports.get(&group).filter(|report| reachable.contains(&report.leader));
     let usable = |group: u16| led(group).filter(|report| !report.joint);
     let halfway = reports.keys().filter_map(|group| led(*group)).filter(|report| report.joint);

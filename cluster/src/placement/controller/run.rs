@@ -155,7 +155,14 @@ async fn look(router: &ClusterRouter, state: &ControllerState, memory: &mut Cont
     let ClusterState { meta: row, reachable, damaged, full, reports, .. } = &cluster;
     // A full node leads nothing and gets no replicas. If it stays full, it is replaced like one that stays away.
     let mut steps = memory.absences.on_look(row, &(reachable - full), Instant::now());
-    steps.extend(plan(&leading_nothing(row, &(damaged | full)), reachable, reports, &without_room));
+    let in_region = row.in_lead_region(&router.peers.regions());
+    steps.extend(plan(
+        &leading_nothing(row, &(damaged | full)),
+        reachable,
+        reports,
+        &without_room,
+        &in_region,
+    ));
     steps.extend(renewal(&cluster, &spent_renewals(router, &cluster).await));
     let mut leaving: Vec<u64> = Vec::new();
     for step in &steps {

@@ -195,6 +195,11 @@ impl OperatorContact {
         self.ask(async |node| node.want_shards(shards).await).await
     }
 
+    /// Has shards led in a region; empty: anywhere.
+    pub(in crate::cli) async fn lead_in(&mut self, region: &str) -> Result<(), ContactError> {
+        self.ask(async |node| node.lead_in(region).await).await
+    }
+
     /// How large and how busy the shards are.
     pub(in crate::cli) async fn shard_usage(&mut self) -> Result<BTreeMap<u16, ShardUsage>, ContactError> {
         self.ask(async |node| node.shard_usage().await).await

@@ -80,3 +80,20 @@ fn changes_of_the_community_add_up_and_are_restored() {
     meta.unchanged(MetaOp::SetCommunity(Box::new(limited)));
     assert_eq!(restore(&meta.row(), 20).community, CommunityValues { file_bytes_max: Some(7), ..named });
 }
+
+#[test]
+fn the_region_of_the_leaders_is_the_last_field_and_is_restored() {
+    let lead_in = |region: &str| MetaOp::LeadIn { region: region.to_owned() };
+    let mut meta = Meta::formed();
+    let plain = meta.row();
+    meta.unchanged(lead_in(""));
+    meta.run(lead_in("seoul")).unwrap();
+    meta.unchanged(lead_in("seoul"));
+    let bytes = meta.row().encode().unwrap();
+    assert!(bytes.starts_with(&[0xdc, 0, 22]) && bytes.ends_with(b"\xa5seoul"), "{bytes:x?}");
+    assert_eq!(restore(&meta.row(), 20).lead_region, "seoul");
+    let too_long = meta.refused(lead_in(&"a".repeat(256)));
+    assert!(matches!(too_long, crate::command::MetaRefusal::OutOfBounds { max: 255, .. }));
+    meta.run(lead_in("")).unwrap();
+    assert_eq!(MetaRow { version: plain.version, ..meta.row() }, plain);
+}

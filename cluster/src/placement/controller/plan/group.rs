@@ -176,9 +176,10 @@ impl<'p> GroupPlan<'p> {
         })
     }
 
-    /// The first voter that can lead, in the ring's order.
+    /// The first voter that can lead, in the ring's order. Those that stay in the region of the leaders come first.
     fn best_leader(&self) -> Option<u64> {
-        let in_order = self.target.iter().chain(&self.report.voters).copied();
+        let in_region = self.target.iter().filter(|node| self.sight.in_lead_region.contains(node));
+        let in_order = in_region.chain(&self.target).chain(&self.report.voters).copied();
         in_order.into_iter().find(|node| {
             self.report.voters.contains(node) && self.sight.serves(*node) && self.is_caught_up(*node)
         })

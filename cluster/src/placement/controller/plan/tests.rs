@@ -1,6 +1,7 @@
 //! The planner by script, and against a model of a cluster (`world.rs`) that checks every step.
 
 mod failure_cost;
+mod lead_region;
 mod majority;
 mod world;
 
@@ -19,7 +20,7 @@ fn plan(
     reachable: &BTreeSet<u64>,
     reports: &BTreeMap<u16, LeaderReport>,
 ) -> Vec<PlacementStep> {
-    super::plan(meta, reachable, reports, &BTreeSet::new())
+    super::plan(meta, reachable, reports, &BTreeSet::new(), &BTreeSet::new())
 }
 
 /// A cluster of nodes 1 to `nodes` with nothing left to do.

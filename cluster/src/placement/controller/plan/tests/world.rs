@@ -82,6 +82,7 @@ pub(super) struct World {
     pub(super) groups: BTreeMap<u16, Raft>,
     /// How much replicas may take on the disks of some nodes. The others have no limit.
     pub(super) disk_bytes: BTreeMap<u64, u64>,
+    pub(super) regions: BTreeMap<u64, String>,
 }
 
 impl World {
@@ -105,6 +106,7 @@ impl World {
             reachable,
             groups,
             disk_bytes: BTreeMap::new(),
+            regions: BTreeMap::new(),
         };
         world.run(MetaOp::Form { cluster_id: [1; 16], shards, replication: 3, node: new_node(1, 100) });
         world
@@ -221,7 +223,9 @@ impl World {
     fn plan(&mut self) -> Vec<PlacementStep> {
         let meta = self.meta();
         let mut steps = self.absences.on_look(&meta, &self.reachable, self.now);
-        steps.extend(plan(&meta, &self.reachable, &self.reports(), &self.cluster_state().shortage().waiting));
+        let (waiting, in_region) =
+            (self.cluster_state().shortage().waiting, meta.in_lead_region(&self.regions));
+        steps.extend(plan(&meta, &self.reachable, &self.reports(), &waiting, &in_region));
         steps
     }
 
