@@ -122,6 +122,17 @@ impl Workload {
         name: &str,
         chat: Chat,
     ) -> Self {
+        Self::begin_with_gateways(clock, urls, (spares, 0), name, chat).await
+    }
+
+    /// The same with so many gateways behind the spares in `urls`. Every other writer and reader begins at a gateway.
+    pub async fn begin_with_gateways(
+        clock: RecordClock,
+        urls: &[String],
+        (spares, gateways): (usize, usize),
+        name: &str,
+        chat: Chat,
+    ) -> Self {
         let host = sign_up(&urls[0], &Self::host_of(name)).await;
         let rooms = join_all((0..chat.rooms).map(|number| {
             let (http, title) = (host.http(&urls[0]), format!("{name} {number}"));
@@ -133,7 +144,11 @@ impl Workload {
         let rooms = rooms.await;
         let (stage, watched) = watch::channel(WorkloadStage::Talking);
         let acked = Arc::new(AtomicU64::new(0));
-        let home_of = |number: usize| &urls[number % (urls.len() - spares)];
+        let home_of = |number: usize| &urls[number % (urls.len() - spares - gateways)];
+        let begin_of = |number: usize| match gateways > 0 && number.is_multiple_of(2) {
+            true => urls.len() - gateways + number / 2 % gateways,
+            false => number,
+        };
         let room_of = |number: usize| number % chat.rooms;
         let names = |kind: &str, number: usize| format!("{name}-{kind}{number}");
         let writers = join_all((0..chat.writers).map(|number| {
@@ -157,14 +172,14 @@ impl Workload {
             acked: Arc::clone(&acked),
         };
         for (number, person) in writers.into_iter().enumerate() {
-            let recorder = Recorder::new(urls, number, person, clock);
+            let recorder = Recorder::new(urls, begin_of(number), person, clock);
             let room = room_of(number);
             let room = (RoomIndex(room), workload.rooms[room].clone());
             let writer = Writer::new(recorder, room, chat, watched.clone(), Arc::clone(&acked));
             workload.writers.push(tokio::spawn(writer.run()));
         }
         for (number, person) in readers.into_iter().enumerate() {
-            let recorder = Recorder::new(urls, number, person, clock);
+            let recorder = Recorder::new(urls, begin_of(number), person, clock);
             let reader = WorkloadReader::new(recorder, workload.rooms.clone(), watched.clone());
             workload.readers.push(tokio::spawn(reader.run()));
         }

@@ -1,4 +1,4 @@
-//! What must come true on every node once the faults are over and nobody talks.
+//! What must come true on every node and gateway once the faults are over and nobody talks.
 
 use std::time::Duration;
 
@@ -30,10 +30,10 @@ const EMPTY: [&str; 7] = [
 /// Waits until all is true, or complains of what is not.
 pub(crate) async fn check(world: &'static World, neighbours: &Neighbours, shop: &Shop) {
     sleep(COMPARED_WITHIN).await;
-    join_all(world.in_service().into_iter().map(async |machine| {
+    join_all(world.in_service().into_iter().chain(&world.gateways).map(async |machine| {
         let deadline = Instant::now() + TRUE_WITHIN;
         loop {
-            let found = untruths(machine, neighbours, shop).await;
+            let found = untruths(world, machine, neighbours, shop).await;
             if found.is_empty() {
                 return;
             }
@@ -49,10 +49,21 @@ pub(crate) async fn check(world: &'static World, neighbours: &Neighbours, shop: 
     .await;
 }
 
-async fn untruths(machine: &Machine, neighbours: &Neighbours, shop: &Shop) -> Vec<String> {
+async fn untruths(world: &World, machine: &Machine, neighbours: &Neighbours, shop: &Shop) -> Vec<String> {
     let mut found = neighbours.untruths(&machine.url()).await.unwrap_or_else(|error| vec![error.to_string()]);
     found.extend(shop.untruths(&machine.url()).await.unwrap_or_else(|error| vec![error.to_string()]));
     let metrics = machine.node().map(|node| node.metrics()).unwrap_or_default();
+    if machine.is_gateway() {
+        found.extend(machine.refusal.lock().iter().map(|why| format!("it was refused: {why}")));
+        let waiting = metrics.get("fan_out_waiting_bytes").filter(|bytes| **bytes > 0.0);
+        found.extend(waiting.map(|bytes| format!("madang_fan_out_waiting_bytes is {bytes}")));
+        return found;
+    }
+    // Those that were replaced are forgotten.
+    let gateways = metrics.get("gateways");
+    if gateways != Some(&f64::from(world.plan.gateways)) {
+        found.push(format!("madang_gateways is {gateways:?}"));
+    }
     let filled =
         EMPTY.iter().map(|name| (name, metrics.get(*name))).filter(|(_, value)| *value != Some(&0.0));
     found.extend(filled.map(|(name, value)| format!("madang_{name} is {value:?}")));

@@ -11,7 +11,7 @@ use indicatif::ProgressBar;
 use parking_lot::Mutex;
 
 use crate::outcome::{OUTCOME_FILE, Outcome, TIMELINE_FILE};
-use crate::plan::{MACHINES_MAX, NODES_MAX};
+use crate::plan::{GATEWAYS_MAX, MACHINES_MAX, NODES_MAX};
 use crate::scripts;
 use crate::world::SeedRun;
 
@@ -40,6 +40,9 @@ pub(crate) struct Campaign {
     /// So many nodes, and splits until each can lead a shard [default: the seed decides]
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=i64::from(NODES_MAX)))]
     nodes: Option<u8>,
+    /// So many gateways [default: the seed decides]
+    #[arg(long, value_parser = clap::value_parser!(u8).range(0..=i64::from(GATEWAYS_MAX)), conflicts_with = "script")]
+    gateways: Option<u8>,
     /// Run the script that has this text in its name; seeds then decide only the timing
     #[arg(long, value_parser = scripts::find, conflicts_with = "nodes")]
     script: Option<usize>,
@@ -72,8 +75,8 @@ impl Campaign {
                 && number < count
             {
                 let (seed, seed_began) = (first.wrapping_add(number), Instant::now());
-                let Self { script, nodes, disk_ms, .. } = self;
-                let run = SeedRun { seed, script, nodes, disk_ms, processor, ..SeedRun::default() };
+                let Self { script, nodes, gateways, disk_ms, .. } = self;
+                let run = SeedRun { seed, script, nodes, gateways, disk_ms, processor, ..SeedRun::default() };
                 let (outcome, timeline) = run_seed(run);
                 let mut totals = totals.lock();
                 if !outcome.problems.is_empty() || self.seed.is_some() {
@@ -129,6 +132,8 @@ pub(crate) fn run_seed(run: SeedRun) -> (Outcome, String) {
     command.args(run.ack_before_commit.then_some("--ack-before-commit"));
     command.args(run.without_dedup.then_some("--without-dedup"));
     command.args(run.without_waiting_rows.then_some("--without-waiting-rows"));
+    command.args(run.cache_ignores_lease.then_some("--cache-ignores-lease"));
+    command.args(run.cache_ignores_stamp.then_some("--cache-ignores-stamp"));
     command.args(run.choices());
     command.args(run.processor.map(|processor| format!("--processor={processor}")));
     // Each node would read the certificate authorities of the system several times, and calls nobody.

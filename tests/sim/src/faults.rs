@@ -7,7 +7,7 @@ use std::time::Duration;
 use madang_tests::schedule::Dice;
 use tokio::time::sleep;
 
-use crate::machine::Machine;
+use crate::machine::{Machine, MachineRole};
 use crate::plan::FaultEpisode;
 use crate::timeline::{count_fault, note};
 use crate::world::World;
@@ -57,6 +57,22 @@ impl FaultKind {
         Self::SlowDisk,
         Self::WrongClock,
     ];
+
+    /// What strikes gateways. Each start is that of a new gateway, so a kill or a restart replaces one.
+    pub(crate) const OF_GATEWAYS: [Self; 12] = [
+        Self::Kill,
+        Self::KillAll,
+        Self::PowerCut,
+        Self::Restart,
+        Self::Pause,
+        Self::Suspend,
+        Self::Isolate,
+        Self::Isolate,
+        Self::OneWay,
+        Self::CutLink,
+        Self::Delay,
+        Self::WrongClock,
+    ];
 }
 
 /// What a link does to segments.
@@ -67,6 +83,8 @@ pub(crate) enum LinkFault {
     Drops,
     DropsOneWay,
     DelaysUpTo(Duration),
+    /// Each takes exactly so long. This cannot be mended.
+    Takes(Duration),
 }
 
 type MachineLink = (&'static Machine, &'static Machine);
@@ -74,9 +92,13 @@ type MachineLink = (&'static Machine, &'static Machine);
 /// Waits for the episode's time, strikes, and repairs.
 pub(crate) async fn run(world: &'static World, episode: FaultEpisode) {
     sleep(Duration::from_millis(episode.at_ms)).await;
-    let (dice, machines) = (&mut Dice::new(episode.seed), world.in_service());
+    let machines: Vec<&'static Machine> = match episode.role {
+        MachineRole::Node => world.in_service(),
+        MachineRole::Gateway => world.gateways.iter().collect(),
+    };
+    let dice = &mut Dice::new(episode.seed);
     let (victim, lasts) = (dice.pick(&machines), Duration::from_millis(episode.lasts_ms));
-    let kind = format!("{:?}", episode.kind);
+    let kind = format!("{}{:?}", if victim.is_gateway() { "Gateway" } else { "" }, episode.kind);
     let (links, how) = links(episode.kind, victim, world, dice);
     let names: Vec<String> =
         links.iter().map(|(from, to)| format!("{}-{}", from.number, to.number)).collect();
@@ -127,7 +149,7 @@ pub(crate) async fn run(world: &'static World, episode: FaultEpisode) {
     note(format_args!("== {kind} of {victim} is over"));
 }
 
-/// The links between nodes that a fault breaks, and how. Clients reach every machine.
+/// The links between nodes and gateways that a fault breaks, and how. Clients reach every machine.
 fn links(
     kind: FaultKind,
     victim: &'static Machine,
@@ -135,7 +157,9 @@ fn links(
     dice: &mut Dice,
 ) -> (Vec<MachineLink>, LinkFault) {
     let others = |inside: &[&Machine]| -> Vec<&'static Machine> {
-        world.machines.iter().filter(|other| inside.iter().all(|it| it.number != other.number)).collect()
+        // Gateways have no links to each other.
+        let linked = world.all_machines().filter(|other| !(victim.is_gateway() && other.is_gateway()));
+        linked.filter(|other| inside.iter().all(|it| it.number != other.number)).collect()
     };
     let around = |inside: &[&'static Machine]| -> Vec<MachineLink> {
         inside.iter().flat_map(|from| others(inside).into_iter().map(move |to| (*from, to))).collect()
@@ -166,6 +190,7 @@ pub(crate) fn break_links(world: &World, links: Vec<MachineLink>, how: LinkFault
                 LinkFault::Drops => network.partition(from, to),
                 LinkFault::DropsOneWay => network.partition_oneway(from, to),
                 LinkFault::DelaysUpTo(latency) => network.set_link_max_message_latency(from, to, latency),
+                LinkFault::Takes(latency) => network.set_link_latency(from, to, latency),
             }
         }
     });

@@ -20,9 +20,19 @@ use crate::world::World;
 /// The number of the machine of the clients and the operator.
 pub(crate) const CLIENTS: u8 = 100;
 
+/// What a machine runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MachineRole {
+    Node,
+    Gateway,
+}
+
 pub(crate) struct Machine {
     /// From 1. The record of the clients calls it node 1; the ids that the cluster gives are others.
     pub(crate) number: u8,
+    pub(crate) role: MachineRole,
+    /// Why the cluster has refused its process.
+    pub(crate) refusal: Mutex<Option<String>>,
     pub(crate) kernel: Kernel,
     pub(crate) clock_error_ms: AtomicI64,
     /// For how long all machines were suspended at once. The time of the world leaves that out.
@@ -45,9 +55,22 @@ struct MachineState {
 }
 
 impl Machine {
-    pub(crate) fn new(number: u8, disk_ms_max: u64) -> Self {
-        let (kernel, clock_error_ms, skipped_ms, state) = Default::default();
-        Self { number, kernel, clock_error_ms, skipped_ms, disk_ms_max: disk_ms_max.into(), state }
+    pub(crate) fn new(number: u8, role: MachineRole, disk_ms_max: u64) -> Self {
+        let (refusal, kernel, clock_error_ms, skipped_ms, state) = Default::default();
+        Self {
+            number,
+            role,
+            refusal,
+            kernel,
+            clock_error_ms,
+            skipped_ms,
+            disk_ms_max: disk_ms_max.into(),
+            state,
+        }
+    }
+
+    pub(crate) fn is_gateway(&self) -> bool {
+        self.role == MachineRole::Gateway
     }
 
     /// An address for documentation (RFC 5737).
@@ -150,6 +173,7 @@ impl fmt::Display for Machine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.number {
             CLIENTS => f.pad("outside"),
+            number if self.is_gateway() => f.pad(&format!("gateway {number}")),
             number => f.pad(&format!("node {number}")),
         }
     }

@@ -1,7 +1,8 @@
 //! The whole cluster in simulated time. One seed decides the nodes, their limits, the clients, the operator and the
 //! faults; the same seed gives the same run. The nodes and the clients are those of the real program and its tests.
 //!
-//! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `outage`, `operator`, `neighbours`, `shop` and `calm`.
+//! Reading order: `plan` (what a seed decides), `scenario` (one run), with `faults`, `outage`, `operator`, `neighbours`, `shop`,
+//! `visits` and `calm`.
 //! Instead of a seed, a `script` can name the steps; `scripts` has these tests.
 //! Below them: `world` (the steps), `process`, `libc_hooks`, `network`, `machine`, `node`, `timeline`. Above: `campaign`
 //! (many seeds, each in a process of its own), `tests`.
@@ -25,6 +26,7 @@ mod scripts;
 mod shop;
 mod tests;
 mod timeline;
+mod visits;
 mod world;
 
 use std::process::ExitCode;

@@ -38,6 +38,10 @@ const COUNTED_PATHS: [(&str, &str); 6] = [
     ("file fetched later", "files_copied_total"),
 ];
 
+/// The same for metrics that only some nodes have.
+const GATEWAY_PATHS: [(&str, &str); 2] =
+    [("operation forwarded", "forwarded_operations_total"), ("cache hit", "cache_hits_total")];
+
 /// The code of the last link that a node has mailed.
 pub(crate) static MAILED: Mutex<String> = Mutex::new(String::new());
 
@@ -72,6 +76,10 @@ impl NodeHandle {
         for (path, metric) in COUNTED_PATHS.iter().filter(|_| !metrics.is_empty()) {
             timeline::count_path(path, metrics[*metric] as u64);
         }
+        for (path, metric) in GATEWAY_PATHS {
+            let series = metrics.iter().filter(|(name, _)| name.starts_with(metric));
+            timeline::count_path(path, series.map(|(_, value)| *value as u64).sum());
+        }
     }
 }
 
@@ -91,6 +99,7 @@ pub(crate) async fn run(
     };
     let node = match started {
         Ok(node) => node,
+        Err(error) if machine.is_gateway() => return give_up(world, machine, error.to_string()),
         Err(error) if is_new && !error.to_string().contains("was removed") => {
             return complain(format!("{machine} does not start: {error}"));
         }
@@ -102,14 +111,13 @@ pub(crate) async fn run(
     };
     note(format_args!("serves, with the id {}", node.identity().1));
     handle.started.get_or_init(|| (node.cluster().clone(), node.metrics().clone()));
-    spawn_local(note_leaders(node.cluster().clone()));
+    if !machine.is_gateway() {
+        spawn_local(note_leaders(node.cluster().clone()));
+    }
     let is_removed = tokio::select! {
         () = handle.terminate.notified() => false,
         _ = node.removed() => true,
-        why = node.refused() => {
-            note(format_args!("is refused: {why}"));
-            return machine.retire(world);
-        }
+        why = node.refused() => return give_up(world, machine, why),
         failed = node.supervisor().failed() => return complain(format!("{machine} ends: {failed}")),
         error = disk.failed() => return complain(format!("{machine} ends: {error}")),
     };
@@ -123,6 +131,12 @@ pub(crate) async fn run(
     if is_removed {
         machine.retire(world);
     }
+}
+
+fn give_up(world: &'static World, machine: &'static Machine, why: String) {
+    note(format_args!("is refused: {why}"));
+    *machine.refusal.lock() = Some(why);
+    machine.retire(world);
 }
 
 async fn note_leaders(cluster: Cluster) {
@@ -169,8 +183,14 @@ fn settings(world: &World, machine: &Machine, folder: PathBuf, seeds: &[String])
         ("storage.compare_every_ms", 1_000),
     ];
     let always = always.map(|(key, value)| (key, value.to_string()));
-    let settings: BTreeMap<&str, String> =
-        own.into_iter().chain(always).chain(plan.settings.clone()).chain(machine.settings()).collect();
+    let role = machine.is_gateway().then(|| ("gateway.enabled", "true".to_owned()));
+    let settings: BTreeMap<&str, String> = own
+        .into_iter()
+        .chain(always)
+        .chain(role)
+        .chain(plan.settings.clone())
+        .chain(machine.settings())
+        .collect();
     let variable = |key: &str| format!("MADANG_{}", key.replace('.', "__").to_uppercase());
     let environment = settings.into_iter().map(|(key, value)| (variable(key), value)).collect();
     Layers { environment, ..Layers::default() }

@@ -11,6 +11,7 @@ use madang_tests::schedule::Dice;
 use madang_tests::workload::Chat;
 
 use crate::faults::FaultKind;
+use crate::machine::MachineRole;
 use crate::operator::OperatorStep;
 
 /// The most machines that a seed chooses.
@@ -21,12 +22,20 @@ const SHARDS: &str = "raft.shards";
 const REPLICATION: &str = "raft.replication";
 /// Seeds up to this one always name a number of shards. The kept seeds are among them.
 const NAMED_SHARDS_UNTIL_SEED: u64 = 10_000;
+/// Seeds up to this one have no gateways.
+const NO_GATEWAYS_UNTIL_SEED: u64 = 10_000;
+/// The most gateways that a seed chooses.
+pub(crate) const GATEWAYS_MAX: u8 = 3;
+/// Keeps the dice of the gateways apart from the others that come from the seed.
+const GATEWAY_STREAM: u64 = u64::from_be_bytes(*b"gateways");
 
 pub(crate) struct Plan {
     pub(crate) seed: u64,
     pub(crate) nodes: u8,
     /// Machines that may join.
     pub(crate) spares: u8,
+    /// Machines for gateways.
+    pub(crate) gateways: u8,
     /// The length of a step of the world, and so the shortest way from one machine to another.
     pub(crate) step_ms: u64,
     pub(crate) latency_ms_max: u64,
@@ -67,6 +76,8 @@ pub(crate) struct FaultEpisode {
     pub(crate) at_ms: u64,
     pub(crate) lasts_ms: u64,
     pub(crate) kind: FaultKind,
+    /// Whether it strikes a gateway or a node.
+    pub(crate) role: MachineRole,
     /// Decides whom it strikes, among those who are there then.
     pub(crate) seed: u64,
 }
@@ -84,6 +95,7 @@ impl Plan {
             seed,
             nodes: nodes as u8,
             spares: joins.min(u64::from(MACHINES_MAX) - nodes) as u8,
+            gateways: 0,
             step_ms: dice.pick(&[3, 5, 10, 10]),
             latency_ms_max: dice.pick(&[1, 10, 40]),
             disk_ms_max: dice.pick(&[1, 8, 8, 40]),
@@ -106,7 +118,7 @@ impl Plan {
             },
             has_old_messages: dice.between(0, 3) == 0,
             lasts_ms,
-            episodes: episodes(dice, lasts_ms),
+            episodes: episodes(dice, lasts_ms, MachineRole::Node),
             steps,
             splits: Vec::new(),
             has_outage,
@@ -160,6 +172,20 @@ impl Plan {
         Self { nodes: first, spares: self.spares + later, steps, splits: Vec::new(), ..self }
     }
 
+    /// The same with gateways, and with faults that strike them. `wanted`: so many, whatever the seed says.
+    pub(crate) fn with_gateways(mut self, wanted: Option<u8>) -> Self {
+        let dice = &mut Dice::new(self.seed ^ GATEWAY_STREAM);
+        let drawn = dice.between(0, GATEWAYS_MAX.into()) as u8;
+        self.gateways = wanted.unwrap_or(if self.seed > NO_GATEWAYS_UNTIL_SEED { drawn } else { 0 });
+        if self.gateways > 0 {
+            self.episodes.extend(episodes(dice, self.lasts_ms, MachineRole::Gateway));
+            let cache_bytes: u64 = dice.pick(&[0, 1 << 20, 256 << 20, 256 << 20]);
+            self.settings.push(("gateway.cache_bytes", cache_bytes.to_string()));
+            self.settings.push(("presence.only_watched", dice.pick(&[false, true]).to_string()));
+        }
+        self
+    }
+
     /// Whether no setting names a number of shards.
     pub(crate) fn has_automatic_shards(&self) -> bool {
         self.settings.iter().all(|(key, _)| *key != SHARDS)
@@ -200,14 +226,18 @@ fn settings(dice: &mut Dice) -> Vec<(&'static str, String)> {
     choices.into_iter().map(|(key, values)| (key, dice.pick(values).to_string())).collect()
 }
 
-fn episodes(dice: &mut Dice, within_ms: u64) -> Vec<FaultEpisode> {
-    let kinds: Vec<FaultKind> = (0..dice.between(1, 4)).map(|_| dice.pick(&FaultKind::ALL)).collect();
+fn episodes(dice: &mut Dice, within_ms: u64, role: MachineRole) -> Vec<FaultEpisode> {
+    let possible: &[FaultKind] = match role {
+        MachineRole::Node => &FaultKind::ALL,
+        MachineRole::Gateway => &FaultKind::OF_GATEWAYS,
+    };
+    let kinds: Vec<FaultKind> = (0..dice.between(1, 4)).map(|_| dice.pick(possible)).collect();
     let count = dice.pick(&[0, 1, 2, 3, 4, 6, 9]);
     let mut episodes: Vec<FaultEpisode> = (0..count)
         .map(|_| {
             let (short_ms, long_ms) = dice.pick(&[(10, 300), (300, 1_500), (1_500, 4_000), (3_000, 6_000)]);
             let (at_ms, lasts_ms) = (dice.between(0, within_ms), dice.between(short_ms, long_ms));
-            FaultEpisode { at_ms, lasts_ms, kind: dice.pick(&kinds), seed: dice.throw() }
+            FaultEpisode { at_ms, lasts_ms, kind: dice.pick(&kinds), role, seed: dice.throw() }
         })
         .collect();
     episodes.sort_by_key(|episode| episode.at_ms);
@@ -240,6 +270,14 @@ impl fmt::Display for Plan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { seed, nodes, spares, step_ms, latency_ms_max, disk_ms_max, limits, chat, .. } = self;
         writeln!(f, "seed {seed}: {nodes} nodes and {spares} spare machines")?;
+        if self.gateways > 0 {
+            let first = nodes + spares + 1;
+            writeln!(
+                f,
+                "{} gateways, on the machines from {first} on; clients call them nodes",
+                self.gateways
+            )?;
+        }
         writeln!(
             f,
             "steps of {step_ms} ms, latency up to {latency_ms_max} ms, disks up to {disk_ms_max} ms"

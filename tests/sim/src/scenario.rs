@@ -14,10 +14,11 @@ use tokio::time::sleep;
 use crate::machine::Machine;
 use crate::neighbours::Neighbours;
 use crate::operator::{PATIENCE, SimOperator};
+use crate::script::SimCluster;
 use crate::shop::Shop;
 use crate::timeline::{self, complain, count_path, note};
 use crate::world::World;
-use crate::{calm, faults, outage};
+use crate::{calm, faults, outage, visits};
 
 /// How often to look at what META says of the nodes.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -30,15 +31,24 @@ pub(crate) async fn run(world: &'static World) {
     if !operator.wait_until_whole().await {
         return;
     }
+    for gateway in &world.gateways {
+        SimCluster::new(world).replace_gateway(gateway).await;
+    }
 
-    let (urls, name): (Vec<String>, _) = (world.machines.iter().map(Machine::url).collect(), plan.name());
-    let begun = Workload::begin_by(clock, &urls, plan.spares.into(), &name, plan.chat);
+    let (urls, name): (Vec<String>, _) = (world.all_machines().map(Machine::url).collect(), plan.name());
+    let later = (usize::from(plan.spares), usize::from(plan.gateways));
+    let begun = Workload::begin_with_gateways(clock, &urls, later, &name, plan.chat);
+    let gateways_first: Vec<String> =
+        world.gateways.iter().chain(&world.machines).map(Machine::url).collect();
     let (chat, mut neighbours, mut shop) =
-        tokio::join!(begun, Neighbours::meet(world, &urls), Shop::open(world, &urls));
+        tokio::join!(begun, Neighbours::meet(world, &gateways_first), Shop::open(world, &gateways_first));
     if plan.has_old_messages {
         neighbours.pass_a_night().await;
     }
     note(format_args!("== people chat"));
+    // Tasks of their own: one more branch of a `join!` would change the order of the others, also without gateways.
+    let visit = |gateway: &'static Machine| tokio::task::spawn_local(visits::repeat(world, gateway));
+    let visits: Vec<_> = world.gateways.iter().map(visit).collect();
     let struck = join_all(plan.episodes.iter().map(|episode| faults::run(world, *episode)));
     let (speaker, rooms) = neighbours.speaker_with_rooms();
     let mut outage = Duration::ZERO;
@@ -53,6 +63,9 @@ pub(crate) async fn run(world: &'static World) {
         operator.wait_until_whole().await
     };
     let (is_whole, (), ()) = tokio::join!(mended, neighbours.talk(), shop.trade());
+    for visits in visits {
+        visits.await.expect("the visits end well");
+    }
     note(format_args!("== people stop talking"));
 
     let mut settled = chat.settle(PATIENCE).await;
@@ -62,7 +75,8 @@ pub(crate) async fn run(world: &'static World) {
         return timeline::add_record(&settled.record, 0);
     }
     let place = |machine: &Machine| (NodeIndex(usize::from(machine.number) - 1), machine.url());
-    let nodes: Vec<_> = world.in_service().into_iter().map(place).collect();
+    let gateways = world.gateways.iter().filter(|gateway| gateway.is_in_service());
+    let nodes: Vec<_> = world.in_service().into_iter().chain(gateways).map(place).collect();
     let (logs, ()) = tokio::join!(settled.read_back(&nodes), calm::check(world, &neighbours, &shop));
     settled.record.first_shards = Some(plan.first_shards());
     settled.record.outage = outage;
@@ -77,7 +91,7 @@ pub(crate) async fn run(world: &'static World) {
     if verdict.coverage.answered(ClientResume::Reset) > 0 {
         complain("a resume was answered with `reset`, although the cluster has lost nothing".to_owned());
     }
-    world.machines.iter().filter_map(Machine::node).for_each(|node| node.count_paths());
+    world.all_machines().filter_map(Machine::node).for_each(|node| node.count_paths());
 }
 
 /// Notes each state of a node, and each split that has ended, when the first one knows of it.

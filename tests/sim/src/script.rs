@@ -75,6 +75,11 @@ impl ScriptSetup {
         Self { plan: Plan { spares, ..self.plan }, ..self }
     }
 
+    /// So many gateways. They are ready when the steps begin.
+    pub(crate) fn gateways(self, gateways: u8) -> Self {
+        Self { plan: Plan { gateways, ..self.plan }, ..self }
+    }
+
     /// Steps, latencies and syncs of at most a millisecond, as in a data centre. Waiting then costs more real time.
     pub(crate) fn fast_machines(self) -> Self {
         Self { plan: Plan { step_ms: 1, latency_ms_max: 1, disk_ms_max: 1, ..self.plan }, ..self }
@@ -105,8 +110,11 @@ impl ScriptSteps {
         (self.prepare)(cluster);
         world.install_first_nodes();
         cluster.wait_until_balanced().await;
+        for gateway in &world.gateways {
+            cluster.replace_gateway(gateway).await;
+        }
         (self.steps)(cluster).await;
-        world.machines.iter().filter_map(Machine::node).for_each(|node| node.count_paths());
+        world.all_machines().filter_map(Machine::node).for_each(|node| node.count_paths());
     }
 }
 

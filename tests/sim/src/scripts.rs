@@ -23,6 +23,8 @@ mod cursors;
 mod drain;
 mod ended;
 mod failover;
+mod gateway_cache;
+mod gateways;
 mod leaving_in_resume;
 mod lost_shard;
 mod majority;
@@ -44,6 +46,8 @@ const FILES: &[&[NamedScript]] = &[
     drain::SCRIPTS,
     ended::SCRIPTS,
     failover::SCRIPTS,
+    gateway_cache::SCRIPTS,
+    gateways::SCRIPTS,
     leaving_in_resume::SCRIPTS,
     lost_shard::SCRIPTS,
     majority::SCRIPTS,

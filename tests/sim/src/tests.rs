@@ -8,6 +8,7 @@ use libtest_mimic::{Arguments, Failed, Trial};
 use crate::campaign::{hand_over, run_seed};
 use crate::scripts;
 use crate::timeline::MEASURED;
+use crate::visits::SHOWN_TOO_LATE;
 use crate::world::SeedRun;
 
 const KEPT_SEEDS: &str = include_str!("../seeds.txt");
@@ -51,6 +52,14 @@ fn all(arguments: &Arguments) -> Vec<Trial> {
     trials.push(Trial::test("an_ack_before_the_commit_is_found", finds_early_ack));
     trials.push(Trial::test("the_shop_finds_a_press_that_is_logged_twice", finds_double_press));
     trials.push(Trial::test("a_scan_that_misses_waiting_rows_is_found", finds_missed_rows));
+    trials.push(Trial::test("a_cache_that_ignores_its_lease_is_found", || {
+        let run = SeedRun { cache_ignores_lease: true, ..SeedRun::default() };
+        finds_late_cache("a_gateway_that_is_cut_off_shows_nothing", run)
+    }));
+    trials.push(Trial::test("a_cache_that_ignores_its_stamps_is_found", || {
+        let run = SeedRun { cache_ignores_stamp: true, ..SeedRun::default() };
+        finds_late_cache("a_cache_shows_nothing_after", run)
+    }));
     trials
 }
 
@@ -111,6 +120,16 @@ fn finds_double_press() -> Result<(), Failed> {
         Ok(())
     } else {
         Err("no seed has found a press twice".into())
+    }
+}
+
+/// The script is a test of its own without the fault.
+fn finds_late_cache(script: &str, run: SeedRun) -> Result<(), Failed> {
+    let (outcome, _) = run_seed(SeedRun { seed: SCRIPT_SEED, script: Some(scripts::find(script)?), ..run });
+    if outcome.problems.iter().any(|problem| problem.contains(SHOWN_TOO_LATE)) {
+        Ok(())
+    } else {
+        Err(format!("the script was shown nothing too late: {:?}", outcome.problems).into())
     }
 }
 

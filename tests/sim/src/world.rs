@@ -12,7 +12,7 @@ use madang_tests::schedule::Dice;
 use parking_lot::Mutex;
 use turmoil::Sim;
 
-use crate::machine::{CLIENTS, Machine};
+use crate::machine::{CLIENTS, Machine, MachineRole};
 use crate::plan::Plan;
 use crate::process::Process;
 use crate::{libc_hooks, scenario, scripts, timeline};
@@ -34,6 +34,9 @@ pub(crate) struct SeedRun {
     /// So many nodes, whatever the seed says
     #[arg(long)]
     pub(crate) nodes: Option<u8>,
+    /// So many gateways, whatever the seed says
+    #[arg(long)]
+    pub(crate) gateways: Option<u8>,
     /// Disks take up to so many milliseconds for a job, whatever the seed says
     #[arg(long)]
     pub(crate) disk_ms: Option<u64>,
@@ -46,18 +49,25 @@ pub(crate) struct SeedRun {
     /// Scans miss the rows that wait in memory, to show that this is found
     #[arg(long)]
     pub(crate) without_waiting_rows: bool,
+    /// Gateways use their cache without a lease, to show that this is found
+    #[arg(long)]
+    pub(crate) cache_ignores_lease: bool,
+    /// Gateways keep what an event has outdated, to show that this is found
+    #[arg(long)]
+    pub(crate) cache_ignores_stamp: bool,
     /// Which processor to use
     #[arg(long)]
     pub(crate) processor: Option<usize>,
 }
 
 impl SeedRun {
-    /// The arguments that choose its script, its number of nodes and its disks.
+    /// The arguments that choose its script, its numbers of nodes and gateways, and its disks.
     pub(crate) fn choices(&self) -> Vec<String> {
         let script = self.script.map(|position| format!("--script={}", scripts::at(position).0));
         let nodes = self.nodes.map(|nodes| format!("--nodes={nodes}"));
         let disks = self.disk_ms.map(|disk_ms| format!("--disk-ms={disk_ms}"));
-        [script, nodes, disks].into_iter().flatten().collect()
+        let gateways = self.gateways.map(|gateways| format!("--gateways={gateways}"));
+        [script, nodes, gateways, disks].into_iter().flatten().collect()
     }
 }
 
@@ -65,6 +75,8 @@ pub(crate) struct World {
     pub(crate) plan: Plan,
     /// Those of the nodes; the last ones are spare at first.
     pub(crate) machines: Vec<Machine>,
+    /// Those of the gateways. Their numbers follow those of the nodes.
+    pub(crate) gateways: Vec<Machine>,
     /// What the push service has taken.
     pub(crate) pushes: Mutex<Vec<PushMessage>>,
     /// How long it takes for each.
@@ -96,6 +108,16 @@ impl World {
         first.iter().for_each(|machine| machine.install(self, seeds.clone()));
     }
 
+    /// Starts a gateway with an empty disk. Its seeds are all machines that may ever run a node.
+    pub(crate) fn install_gateway(&'static self, gateway: &'static Machine) {
+        gateway.install(self, self.machines.iter().map(Machine::peer_address).collect());
+    }
+
+    /// The machines of the nodes, then those of the gateways.
+    pub(crate) fn all_machines(&self) -> impl Iterator<Item = &Machine> {
+        self.machines.iter().chain(&self.gateways)
+    }
+
     /// Changes the network before the next step.
     pub(crate) fn change_network(&self, change: impl FnOnce(&mut Sim<'static>) + Send + 'static) {
         self.network_changes.lock().push(Box::new(change));
@@ -103,7 +125,7 @@ impl World {
 
     /// Lets time pass in which no node runs.
     pub(crate) fn suspend_all(&self, time: Duration) {
-        for machine in &self.machines {
+        for machine in self.all_machines() {
             machine.skipped_ms.fetch_add(time.as_millis() as u64, SeqCst);
         }
     }
@@ -122,7 +144,7 @@ impl World {
             .max_message_latency(Duration::from_millis(self.plan.latency_ms_max))
             .tcp_capacity(SEGMENTS_MAX)
             .build();
-        for machine in self.machines.iter().chain([&self.outside]) {
+        for machine in self.all_machines().chain([&self.outside]) {
             network.host(machine.ip(), || machine.kernel.boot());
         }
         network
@@ -158,24 +180,34 @@ pub(crate) fn run(run: SeedRun) -> ! {
     if let Some(nodes) = run.nodes {
         plan = plan.with_nodes(nodes);
     }
-    plan.disk_ms_max = run.disk_ms.unwrap_or(plan.disk_ms_max);
-    if run.ack_before_commit {
-        plan.fault_switch = FaultSwitch::AckBeforeCommit;
+    if steps.is_none() {
+        plan = plan.with_gateways(run.gateways);
     }
-    if run.without_dedup {
-        plan.fault_switch = FaultSwitch::WithoutDedup;
+    plan.disk_ms_max = run.disk_ms.unwrap_or(plan.disk_ms_max);
+    let switches = [
+        (run.ack_before_commit, FaultSwitch::AckBeforeCommit),
+        (run.without_dedup, FaultSwitch::WithoutDedup),
+        (run.cache_ignores_lease, FaultSwitch::CacheIgnoresLease),
+        (run.cache_ignores_stamp, FaultSwitch::CacheIgnoresStamp),
+    ];
+    if let Some((_, switch)) = switches.into_iter().find(|(is_on, _)| *is_on) {
+        plan.fault_switch = switch;
     }
     if run.without_waiting_rows {
         plan.scanned_rows = ScannedRows::WithoutWaiting;
     }
     timeline::begin(&plan);
+    let (last_node, disk_ms_max) = (plan.nodes + plan.spares, plan.disk_ms_max);
     let world: &'static World = Box::leak(Box::new(World {
-        machines: (1..=plan.nodes + plan.spares)
-            .map(|number| Machine::new(number, plan.disk_ms_max))
+        machines: (1..=last_node)
+            .map(|number| Machine::new(number, MachineRole::Node, disk_ms_max))
+            .collect(),
+        gateways: (1..=plan.gateways)
+            .map(|number| Machine::new(last_node + number, MachineRole::Gateway, disk_ms_max))
             .collect(),
         pushes: Mutex::default(),
         push_takes: Mutex::new(Duration::from_millis(20)),
-        outside: Machine::new(CLIENTS, 0),
+        outside: Machine::new(CLIENTS, MachineRole::Node, 0),
         next_ms: AtomicU64::new(0),
         processes: Mutex::default(),
         seeds: Mutex::new(Dice::new(!plan.seed)),

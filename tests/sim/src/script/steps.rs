@@ -35,6 +35,29 @@ impl SimCluster {
         std::array::from_fn(|index| &self.world.machines[index])
     }
 
+    /// The first so many gateways, running or not.
+    pub(crate) fn gateways<const N: usize>(self) -> [&'static Machine; N] {
+        std::array::from_fn(|index| &self.world.gateways[index])
+    }
+
+    /// Kills a gateway if it runs, and starts a new one on its machine. Waits until that one is ready.
+    pub(crate) async fn replace_gateway(self, gateway: &'static Machine) {
+        let refusal = self.try_gateway(gateway).await;
+        assert_eq!(refusal, None, "{gateway} is refused");
+    }
+
+    /// The same for one that may be refused. Returns why it was.
+    pub(crate) async fn try_gateway(self, gateway: &'static Machine) -> Option<String> {
+        count_fault("NewGateway", format_args!("{gateway}"));
+        *gateway.refusal.lock() = None;
+        self.world.install_gateway(gateway);
+        let has_started = async || {
+            !gateway.is_in_service() || (gateway.cluster().is_some() && is_ready(gateway, "/readyz").await)
+        };
+        ask_until("the gateway is ready or refused", PATIENCE, has_started).await;
+        gateway.refusal.lock().clone()
+    }
+
     /// The id that the cluster has given to a running node.
     pub(crate) fn id_of(self, node: &Machine) -> u64 {
         node.cluster().expect("a node that has started").node_id()
@@ -140,8 +163,13 @@ impl SimCluster {
         self.isolate_by(&[node], LinkFault::DelaysUpTo(up_to));
     }
 
+    /// From now on a round trip between this machine and any other takes so long. [`Self::heal`] must not follow.
+    pub(crate) fn move_away(self, node: &'static Machine, round_trip: Duration) {
+        self.isolate_by(&[node], LinkFault::Takes(round_trip / 2));
+    }
+
     fn isolate_by(self, inside: &[&'static Machine], how: LinkFault) {
-        let outside = self.world.machines.iter().filter(|other| !inside.contains(other));
+        let outside = self.world.all_machines().filter(|other| !inside.contains(other));
         let links = outside.flat_map(|to| inside.iter().map(move |from| (*from, to))).collect();
         let numbers: Vec<u8> = inside.iter().map(|node| node.number).collect();
         count_fault("Isolate", format_args!("nodes {numbers:?}: {how:?}"));
@@ -150,8 +178,8 @@ impl SimCluster {
 
     /// Restores all links.
     pub(crate) fn heal(self) {
-        let machines = &self.world.machines;
-        let pairs = machines.iter().flat_map(|from| machines.iter().map(move |to| (from, to)));
+        let world = self.world;
+        let pairs = world.all_machines().flat_map(move |from| world.all_machines().map(move |to| (from, to)));
         count_fault("Heal", format_args!("all links"));
         mend_links(self.world, pairs.filter(|(from, to)| from.number < to.number).collect());
     }

@@ -90,7 +90,7 @@ fn a_rolling_restart_takes_nobody_offline_on_any_node() -> Script {
 }
 
 /// So many people in one room that their homes are on all nodes.
-async fn people_in_a_room(cluster: SimCluster, count: usize) -> Vec<Person> {
+pub(super) async fn people_in_a_room(cluster: SimCluster, count: usize) -> Vec<Person> {
     let people = cluster.crowd(count).await;
     cluster.room_of(&people.iter().collect::<Vec<_>>()).await;
     people
@@ -104,7 +104,7 @@ async fn states(url: &str, people: &[Person]) -> Option<Vec<(String, String)>> {
     Some(response["users"].as_array()?.iter().map(state).collect())
 }
 
-async fn wait_until_all_are(urls: &[String], people: &[Person], state: &str) {
+pub(super) async fn wait_until_all_are(urls: &[String], people: &[Person], state: &str) {
     for url in urls {
         let all_are =
             async || states(url, people).await.is_some_and(|all| all.iter().all(|(_, is)| is == state));
