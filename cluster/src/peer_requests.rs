@@ -135,6 +135,9 @@ impl RequestHandler for PeerRequests {
         parts.router.peers.remove(node);
         leader_news::heard(&parts.router.groups, node, &[]);
         parts.loads.remove(node);
+        if madang_link::is_gateway(node) {
+            parts.feeds.forget(node);
+        }
         parts.router.groups.replicas().for_each(|(_, replica)| replica.group.link_closed(node));
     }
 }

@@ -10,6 +10,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::Cluster;
+use crate::peers::feed_request::FeedTopic;
 use crate::peers::gateways::GatewayInfo;
 
 impl Cluster {
@@ -55,6 +56,11 @@ impl Cluster {
     /// The nodes on which META has placed a replica of a shard, linked or not.
     pub fn holders(&self, shard: ShardId) -> Vec<u64> {
         self.parts.router.meta.now().holders(MetaRow::shard_group(shard))
+    }
+
+    /// The nodes that pull the events of a topic from this one.
+    pub fn watchers_of(&self, topic: &FeedTopic) -> Vec<u64> {
+        self.parts.feeds.watchers_of(topic, self.slots())
     }
 
     /// The guarantee that this node breaks on purpose, for a test.

@@ -4,8 +4,15 @@ use madang_model::id::{RoomId, ShardId, UserId};
 use madang_rules::slots::SlotMap;
 use serde::{Deserialize, Serialize};
 
-/// Above so many topics in one shard a node pulls its whole feed. It bounds a request to about 400 KB.
+/// The most topics in one request, which bounds it to about 400 KB.
 pub(crate) const TOPICS_MAX: usize = 10_000;
+/// The most topics of a gateway in one shard.
+pub(crate) const GATEWAY_TOPICS_MAX: usize = 25 * TOPICS_MAX;
+
+/// Above so many topics in one shard a node pulls its whole feed. Only a gateway sends them in several requests.
+pub(crate) fn topics_max(node: u64) -> usize {
+    if madang_link::is_gateway(node) { GATEWAY_TOPICS_MAX } else { TOPICS_MAX }
+}
 
 /// Whose events a node needs.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -20,7 +27,7 @@ pub enum FeedTopic {
 
 impl FeedTopic {
     /// The shard that has its rows.
-    pub(crate) fn shard(&self, slots: SlotMap) -> ShardId {
+    pub fn shard(&self, slots: SlotMap) -> ShardId {
         match self {
             Self::Room(room) => slots.of_room(room),
             Self::User(user) => slots.of_user(user),
@@ -39,6 +46,9 @@ pub(crate) enum TopicChange {
     /// The difference from the last request.
     #[serde(rename = "3")]
     Changed { added: Vec<FeedTopic>, removed: Vec<FeedTopic> },
+    /// A part of the topics. The answers have the whole feed until the last part. From format 12 on.
+    #[serde(rename = "240")]
+    Part { topics: Vec<FeedTopic>, first: bool, last: bool },
 }
 
 /// What the answer to a request for events waits for.

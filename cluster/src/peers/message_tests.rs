@@ -56,6 +56,7 @@ fn what_is_said_about_feeds_by_topic_never_changes() {
     check(&ask(FeedWait::Current, TopicChange::Only(vec![room])), &only);
     let changed = TopicChange::Changed { added: vec![user], removed: vec![] };
     check(&ask(FeedWait::Again, changed), "81a3313836940102a13381a133929181a132a36a756e90");
+    check(&TopicChange::Part { topics: vec![], first: true, last: false }, "81a33234309390c3c2");
     let events = vec![ShardEvent::LeftOut { pos: 5 }];
     check(&PeerAnswer::FeedByTopic { watch: 2, events, has_all: true }, "81a331383693029181a33137309105c3");
     check(&PeerRequest::EndFeedWait { group: 1 }, "81a33138379101");

@@ -30,8 +30,8 @@ enum SourceTopics {
     Untold,
     /// Everything, because too many topics were wanted.
     TooMany,
-    /// The wanted topics, as they were before these changes.
-    Told { added: BTreeSet<FeedTopic>, removed: BTreeSet<FeedTopic> },
+    /// The wanted topics, as they were before these changes. Everything, while some of them are `unsent`.
+    Told { added: BTreeSet<FeedTopic>, removed: BTreeSet<FeedTopic>, unsent: Vec<FeedTopic> },
 }
 
 impl WantedTopics {
@@ -61,7 +61,7 @@ impl WantedTopics {
         let ShardTopics { wanted, source } = self.by_shard.entry(shard).or_default();
         let count = wanted.entry(topic.clone()).or_default();
         *count += 1;
-        if let (1, SourceTopics::Told { added, removed }) = (*count, source)
+        if let (1, SourceTopics::Told { added, removed, .. }) = (*count, source)
             && !removed.remove(&topic)
         {
             added.insert(topic);
@@ -76,7 +76,7 @@ impl WantedTopics {
         *count.get_mut() -= 1;
         if *count.get() == 0 {
             let (topic, _) = count.remove_entry();
-            if let SourceTopics::Told { added, removed } = source
+            if let SourceTopics::Told { added, removed, .. } = source
                 && !added.remove(&topic)
             {
                 removed.insert(topic);
@@ -87,24 +87,37 @@ impl WantedTopics {
     /// Whether topics are wanted whose events the shard's source leaves out.
     pub(crate) fn has_untold(&self, shard: ShardId) -> bool {
         let source = self.by_shard.get(&shard).map(|topics| &topics.source);
-        matches!(source, Some(SourceTopics::Told { added, .. }) if !added.is_empty())
+        matches!(source, Some(SourceTopics::Told { added, unsent, .. }) if !added.is_empty() && unsent.is_empty())
     }
 
-    /// What the next request tells the shard's source.
-    pub(crate) fn tell(&mut self, shard: ShardId) -> TopicChange {
+    /// What the next request tells the shard's source. With more than `topics_max` topics it asks for the whole feed.
+    pub(crate) fn tell(&mut self, shard: ShardId, topics_max: usize) -> TopicChange {
         let ShardTopics { wanted, source } = self.by_shard.entry(shard).or_default();
         // Lower on the way back, or the whole list would be sent again and again near the limit.
-        let limit = if matches!(source, SourceTopics::TooMany) { TOPICS_MAX / 2 } else { TOPICS_MAX };
+        let limit = if matches!(source, SourceTopics::TooMany) { topics_max / 2 } else { topics_max };
         if wanted.len() > limit {
             *source = SourceTopics::TooMany;
             return TopicChange::All;
         }
-        let told = SourceTopics::Told { added: BTreeSet::new(), removed: BTreeSet::new() };
-        match std::mem::replace(source, told) {
-            SourceTopics::Told { added, removed } if added.len() + removed.len() <= TOPICS_MAX => {
+        match source {
+            SourceTopics::Told { unsent, .. } if !unsent.is_empty() => {
+                let topics = take_part(unsent);
+                TopicChange::Part { topics, first: false, last: unsent.is_empty() }
+            }
+            SourceTopics::Told { added, removed, .. } if added.len() + removed.len() <= TOPICS_MAX => {
+                let (added, removed) = (std::mem::take(added), std::mem::take(removed));
                 TopicChange::Changed { added: Vec::from_iter(added), removed: Vec::from_iter(removed) }
             }
-            _ => TopicChange::Only(wanted.keys().cloned().collect()),
+            _ => {
+                let mut unsent: Vec<FeedTopic> = wanted.keys().cloned().collect();
+                let topics = take_part(&mut unsent);
+                let change = match unsent.is_empty() {
+                    true => TopicChange::Only(topics),
+                    false => TopicChange::Part { topics, first: true, last: false },
+                };
+                *source = SourceTopics::Told { added: BTreeSet::new(), removed: BTreeSet::new(), unsent };
+                change
+            }
         }
     }
 
@@ -114,11 +127,18 @@ impl WantedTopics {
     }
 }
 
+/// Takes as many topics as fit into one request.
+fn take_part(unsent: &mut Vec<FeedTopic>) -> Vec<FeedTopic> {
+    let rest = unsent.split_off(unsent.len().min(TOPICS_MAX));
+    std::mem::replace(unsent, rest)
+}
+
 #[cfg(test)]
 mod tests {
     use madang_model::id::RoomId;
 
     use super::*;
+    use crate::peers::feed_request::GATEWAY_TOPICS_MAX;
 
     const SHARD: ShardId = ShardId(0);
 
@@ -138,7 +158,7 @@ mod tests {
             wanted.add(topic(number));
         }
         assert!(!wanted.has_untold(SHARD), "a new watch leaves nothing out");
-        assert_eq!(wanted.tell(SHARD), TopicChange::Only([1, 2, 3].map(topic).into()));
+        assert_eq!(wanted.tell(SHARD, TOPICS_MAX), TopicChange::Only([1, 2, 3].map(topic).into()));
         for number in [1, 2, 3] {
             wanted.remove(topic(number));
         }
@@ -149,24 +169,50 @@ mod tests {
         }
         wanted.remove(topic(5));
         assert!(wanted.has_untold(SHARD));
-        assert_eq!(wanted.tell(SHARD), changed(&[4], &[1]));
-        assert_eq!(wanted.tell(SHARD), changed(&[], &[]));
+        assert_eq!(wanted.tell(SHARD, TOPICS_MAX), changed(&[4], &[1]));
+        assert_eq!(wanted.tell(SHARD, TOPICS_MAX), changed(&[], &[]));
         wanted.new_watch(SHARD);
-        assert_eq!(wanted.tell(SHARD), TopicChange::Only([2, 3, 4].map(topic).into()));
+        assert_eq!(wanted.tell(SHARD, TOPICS_MAX), TopicChange::Only([2, 3, 4].map(topic).into()));
     }
 
     #[test]
     fn above_the_limit_the_whole_feed_is_pulled_until_half_of_the_topics_are_gone() {
         let mut wanted = WantedTopics::new(SlotMap::new(1));
-        wanted.tell(SHARD);
+        wanted.tell(SHARD, TOPICS_MAX);
         for number in 0..=TOPICS_MAX {
             wanted.add(topic(number));
         }
-        assert_eq!(wanted.tell(SHARD), TopicChange::All);
+        assert_eq!(wanted.tell(SHARD, TOPICS_MAX), TopicChange::All);
         (0..TOPICS_MAX / 2).for_each(|number| wanted.remove(topic(number)));
-        assert_eq!(wanted.tell(SHARD), TopicChange::All);
+        assert_eq!(wanted.tell(SHARD, TOPICS_MAX), TopicChange::All);
         wanted.remove(topic(TOPICS_MAX));
-        assert_eq!(wanted.tell(SHARD), TopicChange::Only((TOPICS_MAX / 2..TOPICS_MAX).map(topic).collect()));
+        assert_eq!(
+            wanted.tell(SHARD, TOPICS_MAX),
+            TopicChange::Only((TOPICS_MAX / 2..TOPICS_MAX).map(topic).collect())
+        );
+    }
+
+    #[test]
+    fn a_gateway_sends_its_topics_in_parts_and_then_what_has_changed_meanwhile() {
+        let (mut wanted, count) = (WantedTopics::new(SlotMap::new(1)), 2 * TOPICS_MAX + 1);
+        for number in 0..count {
+            wanted.add(topic(number));
+        }
+        let part = |numbers: std::ops::Range<usize>, first, last| TopicChange::Part {
+            topics: numbers.map(topic).collect(),
+            first,
+            last,
+        };
+        assert_eq!(wanted.tell(SHARD, GATEWAY_TOPICS_MAX), part(0..TOPICS_MAX, true, false));
+        wanted.add(topic(count));
+        wanted.remove(topic(0));
+        assert_eq!(wanted.tell(SHARD, GATEWAY_TOPICS_MAX), part(TOPICS_MAX..count - 1, false, false));
+        assert!(!wanted.has_untold(SHARD), "nothing is left out before the last part");
+        assert_eq!(wanted.tell(SHARD, GATEWAY_TOPICS_MAX), part(count - 1..count, false, true));
+        assert!(wanted.has_untold(SHARD));
+        assert_eq!(wanted.tell(SHARD, GATEWAY_TOPICS_MAX), changed(&[count], &[0]));
+        wanted.new_watch(SHARD);
+        assert_eq!(wanted.tell(SHARD, GATEWAY_TOPICS_MAX), part(1..TOPICS_MAX + 1, true, false));
     }
 
     #[test]
@@ -176,13 +222,16 @@ mod tests {
         for number in 0..100 {
             wanted.add(topic(number));
         }
-        wanted.tell(SHARD);
-        assert_eq!(wanted.by(after).by(before).tell(SHARD), changed(&[], &[]));
+        wanted.tell(SHARD, TOPICS_MAX);
+        assert_eq!(wanted.by(after).by(before).tell(SHARD, TOPICS_MAX), changed(&[], &[]));
         for shard in after.all().skip(1) {
             let own: Vec<usize> = (0..100).filter(|number| topic(*number).shard(after) == shard).collect();
-            assert_eq!(wanted.tell(shard), TopicChange::Only(own.iter().copied().map(topic).collect()));
+            assert_eq!(
+                wanted.tell(shard, TOPICS_MAX),
+                TopicChange::Only(own.iter().copied().map(topic).collect())
+            );
             wanted.remove(topic(own[0]));
-            assert_eq!(wanted.tell(shard), changed(&[], &own[..1]));
+            assert_eq!(wanted.tell(shard, TOPICS_MAX), changed(&[], &own[..1]));
         }
     }
 }

@@ -3,12 +3,13 @@
 //! The batches of an answer are kept until the next request, which may ask for them again with more topics.
 
 use std::collections::{BTreeSet, VecDeque};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use madang_model::id::{RoomId, UserId};
 use madang_rules::event::ShardEvent;
+use parking_lot::RwLock;
 
-use crate::peers::feed_request::{FeedTopic, FeedWait, TOPICS_MAX, TopicChange};
+use crate::peers::feed_request::{FeedTopic, FeedWait, TopicChange};
 
 /// An answer with this many events takes no more.
 const EVENTS_MAX: usize = 1_000;
@@ -19,11 +20,17 @@ const BATCHES_MAX: usize = 1_024;
 // A whole feed fills an answer by its events first, which is all that older releases can see.
 const _: () = assert!(EVENTS_MAX <= BATCHES_MAX);
 
+/// The topics of one watcher; `None`: the whole feed.
+pub(super) type WatchedTopics = RwLock<Option<BTreeSet<FeedTopic>>>;
+
 /// The topics of one watcher, and the answer that is being made for it.
 #[derive(Debug, Default)]
 pub(super) struct FeedFilter {
-    /// `None`: the whole feed.
-    topics: Option<BTreeSet<FeedTopic>>,
+    topics: Arc<WatchedTopics>,
+    /// The parts so far of topics that come in several requests.
+    parts: Option<BTreeSet<FeedTopic>>,
+    /// The most topics that the watcher wants at once.
+    topics_max: usize,
     /// Those of the answer, then those that did not fit when it was made again.
     batches: VecDeque<Arc<Vec<ShardEvent>>>,
     /// How many of them are in the answer.
@@ -35,6 +42,16 @@ pub(super) struct FeedFilter {
 }
 
 impl FeedFilter {
+    /// Lets the whole feed pass, until the watcher names its topics.
+    pub(super) fn new(topics_max: usize) -> Self {
+        Self { topics_max, ..Self::default() }
+    }
+
+    /// The topics, for as long as the filter exists.
+    pub(super) fn topics(&self) -> Weak<WatchedTopics> {
+        Arc::downgrade(&self.topics)
+    }
+
     /// A request has come. Unless it asks for the last answer again, that has arrived.
     pub(super) fn begin_answer(&mut self, change: TopicChange, wait: FeedWait) {
         self.change_topics(change);
@@ -72,23 +89,36 @@ impl FeedFilter {
     }
 
     fn change_topics(&mut self, change: TopicChange) {
-        match (change, &mut self.topics) {
-            (TopicChange::All, _) | (TopicChange::Changed { .. }, None) => self.topics = None,
-            (TopicChange::Only(topics), _) => self.topics = Some(topics.into_iter().collect()),
-            (TopicChange::Changed { added, removed }, Some(topics)) => {
-                topics.extend(added);
-                for topic in &removed {
-                    topics.remove(topic);
+        // Those that splits have taken are never removed.
+        let limit = 2 * self.topics_max;
+        let (mut watched, parts) = (self.topics.write(), self.parts.take());
+        match change {
+            TopicChange::All => *watched = None,
+            TopicChange::Only(topics) => *watched = Some(topics.into_iter().collect()),
+            TopicChange::Changed { added, removed } => {
+                if let Some(topics) = &mut *watched {
+                    topics.extend(added);
+                    for topic in &removed {
+                        topics.remove(topic);
+                    }
                 }
             }
+            TopicChange::Part { topics, first, last } => {
+                let mut parts = if first { Some(BTreeSet::new()) } else { parts };
+                if let Some(parts) = &mut parts {
+                    parts.extend(topics);
+                }
+                *watched = parts.take_if(|_| last);
+                self.parts = parts.filter(|parts| parts.len() <= limit);
+            }
         }
-        // Those that splits have taken are never removed.
-        self.topics.take_if(|topics| topics.len() > 2 * TOPICS_MAX);
+        watched.take_if(|topics| topics.len() > limit);
     }
 
     fn take_next(&mut self) {
+        let watched = self.topics.read();
         for event in self.batches.get(self.taken).into_iter().flat_map(|batch| batch.iter()) {
-            if self.topics.as_ref().is_none_or(|topics| is_wanted(event, topics)) {
+            if watched.as_ref().is_none_or(|topics| is_wanted(event, topics)) {
                 self.bytes += weight(event);
                 self.events.push(event.clone());
             } else {
@@ -156,6 +186,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+    use crate::peers::feed_request::{GATEWAY_TOPICS_MAX, TOPICS_MAX};
     use crate::peers::wanted_topics::WantedTopics;
 
     fn user(name: &str) -> UserId {
@@ -177,7 +208,7 @@ mod tests {
     }
 
     fn filter_of(topics: Vec<FeedTopic>) -> FeedFilter {
-        let mut filter = FeedFilter::default();
+        let mut filter = FeedFilter::new(TOPICS_MAX);
         filter.begin_answer(TopicChange::Only(topics), FeedWait::News);
         filter
     }
@@ -232,6 +263,26 @@ mod tests {
         assert_eq!(filter.end_answer(), [said(2, 1)]);
     }
 
+    #[test]
+    fn topics_in_parts_are_the_whole_feed_until_the_last_part() {
+        let mut filter = FeedFilter::new(GATEWAY_TOPICS_MAX);
+        let mut answer = |change| {
+            filter.begin_answer(change, FeedWait::News);
+            filter.push(Arc::new(vec![said(1, 1), said(2, 2), said(3, 3)]));
+            filter.end_answer()
+        };
+        let without_third = [said(1, 1), said(2, 2), ShardEvent::LeftOut { pos: 3 }];
+        assert_eq!(answer(TopicChange::Only(vec![topic(3)])), [said(3, 3), ShardEvent::LeftOut { pos: 2 }]);
+        let many = (0..=2 * TOPICS_MAX).map(|number| FeedTopic::Room(RoomId((number as u128).to_be_bytes())));
+        let first = TopicChange::Part { topics: many.chain([topic(1)]).collect(), first: true, last: false };
+        assert_eq!(answer(first), [said(1, 1), said(2, 2), said(3, 3)]);
+        assert_eq!(
+            answer(TopicChange::Part { topics: vec![topic(2)], first: false, last: true }),
+            without_third
+        );
+        assert_eq!(answer(changed(&[4])), without_third);
+    }
+
     /// A node that pulls, its source, and the events that each room's listeners are owed.
     struct TestPull {
         wanted: WantedTopics,
@@ -267,18 +318,18 @@ mod tests {
                 1..12,
             ),
         ) {
-            let (slots, mut filter) = (SlotMap::new(1), FeedFilter::default());
+            let (slots, mut filter) = (SlotMap::new(1), FeedFilter::new(TOPICS_MAX));
             let (shard, wanted) = (topic(0).shard(slots), WantedTopics::new(slots));
             let mut pull = TestPull { wanted, waiting: Vec::new(), owed: Default::default(), pos: 0 };
             let mut fed = Vec::new();
             for [before_answer, before_arrival, before_second_arrival] in rounds {
-                filter.begin_answer(pull.wanted.tell(shard), FeedWait::News);
+                filter.begin_answer(pull.wanted.tell(shard, TOPICS_MAX), FeedWait::News);
                 pull.happen(&before_answer);
                 pull.waiting.drain(..).for_each(|event| filter.push(Arc::new(vec![event])));
                 let (mut events, through) = (filter.end_answer(), pull.pos);
                 pull.happen(&before_arrival);
                 if pull.wanted.has_untold(shard) {
-                    filter.begin_answer(pull.wanted.tell(shard), FeedWait::Again);
+                    filter.begin_answer(pull.wanted.tell(shard, TOPICS_MAX), FeedWait::Again);
                     events = filter.end_answer();
                     pull.happen(&before_second_arrival);
                 }

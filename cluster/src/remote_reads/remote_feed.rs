@@ -13,7 +13,7 @@
 //! A silent feed may be a quiet shard or a broken link. So each feed, pulled or not, is confirmed twice a second by a read
 //! barrier: see [`Cluster::feed_complete_at`](crate::Cluster::feed_complete_at).
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::convert::Infallible;
 use std::future::pending;
 use std::sync::{Arc, Weak};
@@ -22,17 +22,19 @@ use std::time::Duration;
 use madang_model::Since;
 use madang_model::id::ShardId;
 use madang_rules::event::{FeedBatch, ShardEvent};
+use madang_rules::meta::MetaRow;
+use madang_rules::slots::SlotMap;
 use parking_lot::Mutex;
 use tokio::sync::broadcast::error::{RecvError, TryRecvError};
 use tokio::sync::{Notify, broadcast};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-use super::feed_filter::{FeedFilter, has_space};
+use super::feed_filter::{FeedFilter, WatchedTopics, has_space};
 use super::read_barrier::{ELECTED_WITHIN, round};
 use super::remote_read::who_to_ask;
 use crate::error::ClusterError;
-use crate::peers::feed_request::{FeedWait, TopicChange};
+use crate::peers::feed_request::{FeedTopic, FeedWait, TopicChange, topics_max};
 use crate::peers::message::{PeerAnswer, PeerRequest};
 use crate::reads::reader::{Freshness, stale};
 use crate::replication::group_handle::GroupHandle;
@@ -55,8 +57,16 @@ const WATCHER_GONE_AFTER: Duration = Duration::from_secs(10);
 pub(crate) struct RemoteFeeds {
     /// Those whose request is not being answered.
     watchers: Mutex<HashMap<(u64, u16), FeedWatcher>>,
-    /// What ends each watcher's wait for news.
-    wait_ends: Mutex<HashMap<(u64, u16), Weak<Notify>>>,
+    /// All watchers, by group and node.
+    index: Mutex<BTreeMap<(u16, u64), WatcherEntry>>,
+}
+
+/// What others need of a watcher, also while its request is being answered.
+struct WatcherEntry {
+    /// Ends its wait for news.
+    wait_end: Weak<Notify>,
+    topics: Weak<WatchedTopics>,
+    asked: Instant,
 }
 
 struct FeedWatcher {
@@ -185,7 +195,8 @@ impl FeedPull {
     ) -> Result<PulledEvents, ClusterError> {
         let (group, watch, counters) = (handle.id().0, self.watch, &router.groups.resources().counters);
         let request = if watch != 0 && router.meta.supports(Since::FilteredFeeds) {
-            let topics = router.topics.lock().by(router.groups.slots()).tell(shard);
+            let topics =
+                router.topics.lock().by(router.groups.slots()).tell(shard, topics_max(router.identity.node));
             PeerRequest::FeedByTopic { group, watch, wait, topics }
         } else if wait == FeedWait::Current {
             PeerRequest::CurrentFeed { group, watch }
@@ -270,7 +281,7 @@ impl RemoteFeeds {
             if !hears {
                 return Err(unavailable());
             }
-            let watch = self.begin_watch((from, group), handle);
+            let watch = self.begin_watch((from, group), handle.feed());
             return Ok(PeerAnswer::FeedByTopic { watch, events: Vec::new(), has_all: true });
         };
         if hears {
@@ -307,28 +318,58 @@ impl RemoteFeeds {
     }
 
     /// Ends a watcher's wait for news, or else its next one.
-    pub(crate) fn end_wait(&self, watcher: (u64, u16)) -> PeerAnswer {
-        if let Some(wait_end) = self.wait_ends.lock().get(&watcher).and_then(Weak::upgrade) {
+    pub(crate) fn end_wait(&self, (node, group): (u64, u16)) -> PeerAnswer {
+        if let Some(wait_end) =
+            self.index.lock().get(&(group, node)).and_then(|entry| entry.wait_end.upgrade())
+        {
             wait_end.notify_one();
         }
         PeerAnswer::FeedWaitEnded
     }
 
-    fn begin_watch(&self, key: (u64, u16), handle: &GroupHandle) -> u64 {
+    /// The nodes that pull a topic from this one, also as part of a whole feed.
+    pub(crate) fn watchers_of(&self, topic: &FeedTopic, slots: SlotMap) -> Vec<u64> {
+        let group = MetaRow::shard_group(topic.shard(slots)).0;
+        let pulls = |entry: &WatcherEntry| {
+            let Some(topics) = entry.topics.upgrade() else { return false };
+            let is_wanted = topics.read().as_ref().is_none_or(|topics| topics.contains(topic));
+            is_wanted && entry.asked.elapsed() < WATCHER_GONE_AFTER
+        };
+        let index = self.index.lock();
+        let of_group = index.range((group, 0)..=(group, u64::MAX));
+        of_group.filter(|(_, entry)| pulls(entry)).map(|((_, node), _)| *node).collect()
+    }
+
+    /// Ends all watches of a node.
+    pub(crate) fn forget(&self, node: u64) {
+        let mut index = self.index.lock();
+        index.retain(|(_, watcher), _| *watcher != node);
+        self.watchers.lock().retain(|(watcher, _), _| *watcher != node);
+    }
+
+    fn begin_watch(&self, (node, group): (u64, u16), feed: broadcast::Receiver<FeedBatch>) -> u64 {
         let (id, now, wait_end) = (rand::random::<u64>().max(1), Instant::now(), Arc::new(Notify::new()));
-        let mut wait_ends = self.wait_ends.lock();
-        wait_ends.retain(|_, wait_end| wait_end.strong_count() > 0);
-        wait_ends.insert(key, Arc::downgrade(&wait_end));
-        drop(wait_ends);
-        let (feed, filter) = (handle.feed(), FeedFilter::default());
-        self.keep(key, FeedWatcher { id, feed, filter, wait_end, asked: now, sure: now });
+        let filter = FeedFilter::new(topics_max(node));
+        let entry = WatcherEntry { wait_end: Arc::downgrade(&wait_end), topics: filter.topics(), asked: now };
+        let mut index = self.index.lock();
+        index.retain(|_, entry| entry.wait_end.strong_count() > 0);
+        index.insert((group, node), entry);
+        drop(index);
+        self.keep((node, group), FeedWatcher { id, feed, filter, wait_end, asked: now, sure: now });
         id
     }
 
-    fn keep(&self, key: (u64, u16), watcher: FeedWatcher) {
+    /// Keeps a watcher until its next request, unless it was forgotten or replaced meanwhile.
+    fn keep(&self, (node, group): (u64, u16), watcher: FeedWatcher) {
+        let mut index = self.index.lock();
+        let Some(entry) = index.get_mut(&(group, node)) else { return };
+        if !entry.topics.ptr_eq(&watcher.filter.topics()) {
+            return;
+        }
+        entry.asked = watcher.asked;
         let mut watchers = self.watchers.lock();
         watchers.retain(|_, watcher| watcher.asked.elapsed() < WATCHER_GONE_AFTER);
-        watchers.insert(key, watcher);
+        watchers.insert((node, group), watcher);
     }
 }
 
@@ -385,7 +426,25 @@ fn is_with_leader(leader: Leader, voters: &BTreeSet<u64>, reached: &BTreeSet<u64
 
 #[cfg(test)]
 mod tests {
+    use madang_model::id::RoomId;
+
     use super::*;
+
+    #[test]
+    fn a_watcher_is_found_by_its_topics_also_while_it_is_answered_until_it_is_forgotten() {
+        let (feeds, sender) = (RemoteFeeds::default(), broadcast::channel::<FeedBatch>(1).0);
+        let topic = |room| FeedTopic::Room(RoomId([room; 16]));
+        let watchers_of = |room| feeds.watchers_of(&topic(room), SlotMap::new(1));
+        for key in [(7, 1), (8, 1), (9, 2)] {
+            feeds.begin_watch(key, sender.subscribe());
+        }
+        let mut answered = feeds.watchers.lock().remove(&(7, 1)).unwrap();
+        answered.filter.begin_answer(TopicChange::Only(vec![topic(1)]), FeedWait::News);
+        assert_eq!((watchers_of(1), watchers_of(2)), (vec![7, 8], vec![8]));
+        (7..=9).for_each(|node| feeds.forget(node));
+        feeds.keep((7, 1), answered);
+        assert!(feeds.watchers.lock().is_empty() && feeds.index.lock().is_empty());
+    }
 
     #[test]
     fn a_node_is_with_the_leader_if_it_reaches_it_and_both_a_majority() {

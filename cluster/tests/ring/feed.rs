@@ -135,6 +135,7 @@ async fn a_pulled_feed_has_a_room_from_the_moment_it_is_wanted_and_only_the_posi
         let (event, left_out) = next_said(&mut feed).await;
         assert_eq!(event.seq, end.rooms[0].seq + 1);
         assert!(left_out < event.row.pos, "no position covers what is still to come");
+        assert_eq!(holder.cluster.watchers_of(&FeedTopic::Room(ROOM)), [listener.node_id()]);
 
         listener.forgo_topic(FeedTopic::Room(ROOM));
         let (forgone, mut complete_at) = (Instant::now(), listener.feed_complete_at(shard).unwrap());
