@@ -61,6 +61,8 @@ pub struct Ground {
 /// Running nodes. Dropping it kills them all and removes what they wrote; their logs stay if the test fails.
 pub struct TestCluster {
     members: Vec<ClusterMember>,
+    /// They are no nodes: what is done to all nodes passes them by.
+    gateways: Vec<ClusterMember>,
     /// For nodes that are added.
     disks: Vec<Disk>,
     network: Option<Network>,
@@ -122,6 +124,7 @@ impl TestCluster {
             .collect();
         Self {
             members,
+            gateways: Vec::new(),
             disks: disks.collect(),
             network: ground.network,
             settings,
@@ -133,8 +136,45 @@ impl TestCluster {
 
     /// One more node, not started, whose seeds are the others. It gets the next host and disk if there are any.
     pub fn add_node(&mut self) -> &mut ClusterMember {
+        assert!(self.gateways.is_empty(), "the hosts of the gateways follow those of the nodes");
+        let (index, disk) = (self.len(), self.disks.pop());
+        let node = self.next_member(disk);
+        self.members.push(node);
+        self.node_mut(index)
+    }
+
+    /// Starts so many gateways, and waits until they are ready. They get the next hosts if there are any.
+    pub async fn add_gateways(&mut self, gateways: usize) {
+        for _ in 0..gateways {
+            let mut gateway = self.next_member(None);
+            gateway.set("MADANG_GATEWAY__ENABLED", "true");
+            gateway.start();
+            self.gateways.push(gateway);
+        }
+        self.wait_for_gateways().await;
+    }
+
+    /// Waits until all gateways are ready. Panics when one has ended by itself.
+    pub async fn wait_for_gateways(&mut self) {
+        for gateway in &mut self.gateways {
+            gateway.wait_ready(WHOLE_WITHIN).await;
+            ask_until("the gateway is ready", WHOLE_WITHIN, async || gateway.is_ready().await).await;
+        }
+    }
+
+    /// One gateway, counted from 0, to do something to it.
+    pub fn gateway_mut(&mut self, index: usize) -> &mut ClusterMember {
+        &mut self.gateways[index]
+    }
+
+    /// The gateways, and where clients find them. In a record their numbers follow those of the nodes.
+    pub fn gateways(&self) -> Vec<(NodeIndex, String)> {
+        (self.len()..).map(NodeIndex).zip(self.gateways.iter().map(ClusterMember::url)).collect()
+    }
+
+    fn next_member(&self, disk: Option<Disk>) -> ClusterMember {
         let seeds: Vec<String> = self.members.iter().map(ClusterMember::peer).collect();
-        let index = self.len();
+        let index = self.len() + self.gateways.len();
         let network = self.network.as_ref().filter(|network| index < network.hosts());
         let birth = member::Birth {
             index,
@@ -145,10 +185,9 @@ impl TestCluster {
             settings: &self.settings,
             home: self.home.path(),
             logs: &self.logs,
-            disk: self.disks.pop(),
+            disk,
         };
-        self.members.push(birth.member());
-        self.node_mut(index)
+        birth.member()
     }
 
     /// The id of a node, as the node `asked` knows it.
@@ -336,11 +375,12 @@ impl TestCluster {
         .await;
     }
 
-    /// Nodes that ended although nobody ended them, since the last call: a sentence each. They are started
+    /// Nodes and gateways that ended although nobody ended them, since the last call: a sentence each. They are started
     /// again, as a supervisor would.
     pub fn restart_ended(&mut self) -> Vec<String> {
         let mut sentences = Vec::new();
-        for member in self.members.iter_mut().filter(|member| !member.is_outside()) {
+        for member in self.members.iter_mut().chain(&mut self.gateways).filter(|member| !member.is_outside())
+        {
             if let Some(sentence) = member.ended_by_itself() {
                 sentences.push(sentence);
                 member.start();

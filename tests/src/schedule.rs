@@ -2,7 +2,7 @@
 //!
 //! In text, episodes are separated by `;`, each `at <ms> for <ms> <fault>`, with nodes counted from 1:
 //! `4 nodes; at 500 for 1200 kill 2; at 2900 for 800 cut 1 to 3; at 4000 for 0 join 5`. Without the first part, three
-//! nodes are there at the beginning.
+//! nodes are there at the beginning. Gateways are counted apart: `3 nodes; 2 gateways; at 500 for 0 kill gateway 2`.
 
 mod fault;
 mod generate;
@@ -12,7 +12,7 @@ mod seeded_random;
 use std::str::FromStr;
 
 pub use fault::{Fault, Kind};
-pub use generate::{Terms, generate};
+pub use generate::{Terms, generate, with_gateways};
 pub use run::{run, run_by};
 pub use seeded_random::Dice;
 
@@ -32,6 +32,8 @@ pub struct Episode {
 pub struct Schedule {
     /// How many nodes form the cluster. Those that join have the next numbers.
     pub nodes: usize,
+    /// How many gateways there are.
+    pub gateways: usize,
     /// The episodes.
     pub episodes: Vec<Episode>,
 }
@@ -46,6 +48,9 @@ impl Schedule {
 impl std::fmt::Display for Schedule {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} nodes", self.nodes)?;
+        if self.gateways > 0 {
+            write!(f, "; {} gateways", self.gateways)?;
+        }
         for Episode { at_ms, lasts_ms, fault } in &self.episodes {
             write!(f, "; at {at_ms} for {lasts_ms} {fault}")?;
         }
@@ -59,12 +64,15 @@ impl FromStr for Schedule {
     /// Errors: a sentence with the episode that cannot be read.
     fn from_str(text: &str) -> Result<Self, String> {
         let mut episodes = text.split(';').map(str::trim).filter(|episode| !episode.is_empty()).peekable();
-        let nodes = episodes.peek().and_then(|first| first.strip_suffix(" nodes")?.parse().ok());
-        episodes.next_if(|_| nodes.is_some());
+        let [nodes, gateways] = [" nodes", " gateways"].map(|what| {
+            let count = episodes.peek().and_then(|first| first.strip_suffix(what)?.parse::<usize>().ok());
+            episodes.next_if(|_| count.is_some());
+            count
+        });
         let episodes: Result<Vec<Episode>, String> = episodes
             .map(|episode| read_episode(episode).ok_or_else(|| format!("{episode:?} is no episode")))
             .collect();
-        Ok(Self { nodes: nodes.unwrap_or(3), episodes: episodes? })
+        Ok(Self { nodes: nodes.unwrap_or(3), gateways: gateways.unwrap_or(0), episodes: episodes? })
     }
 }
 
@@ -80,9 +88,9 @@ mod tests {
 
     #[test]
     fn a_schedule_is_read_back_as_it_was_printed() {
-        for seed in 0..50 {
-            let schedule =
-                generate(seed, &Terms { nodes: 3..=5, lasts_ms: 60_000, kinds: Kind::ALL.to_vec() });
+        for seed in 0..50_u64 {
+            let terms = Terms { nodes: 3..=5, lasts_ms: 60_000, kinds: Kind::ALL.to_vec() };
+            let schedule = with_gateways(generate(seed, &terms), usize::from(seed % 3 > 0) * 2, seed, &terms);
             assert!(!schedule.episodes.is_empty());
             assert_eq!(schedule.to_string().parse(), Ok(schedule));
         }
@@ -90,7 +98,14 @@ mod tests {
 
     #[test]
     fn what_is_no_schedule_is_refused_and_the_episode_named() {
-        for text in ["kill 2", "at 1 for 2", "at 1 for 2 kill", "at 1 for 2 kill 0", "at 1 for 2 dance 1"] {
+        for text in [
+            "kill 2",
+            "at 1 for 2",
+            "at 1 for 2 kill",
+            "at 1 for 2 kill 0",
+            "at 1 for 2 dance 1",
+            "at 1 for 2 join gateway 1",
+        ] {
             let error = format!("at 5 for 5 kill 1; {text}").parse::<Schedule>().unwrap_err();
             assert!(error.contains(text), "{error}");
         }

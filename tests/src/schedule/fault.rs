@@ -5,6 +5,8 @@
 pub enum Fault {
     /// Something that happens to one node.
     Node(Kind, usize),
+    /// One of [`Kind::OF_GATEWAYS`], which happens to one gateway.
+    Gateway(Kind, usize),
     /// What one node sends to another gets lost; the other way it still gets there.
     CutOneWay {
         /// Who sends.
@@ -92,6 +94,9 @@ impl Kind {
         Self::MoreShards,
     ];
 
+    /// What can happen to a gateway. [`Kind::Wipe`] replaces it, and [`Kind::CutLink`] cuts it from the first node.
+    pub const OF_GATEWAYS: [Self; 5] = [Self::Kill, Self::Wipe, Self::Pause, Self::Isolate, Self::CutLink];
+
     /// Whether it destroys a copy of data for good. A majority survives one of these, not two.
     pub fn is_destructive(self) -> bool {
         matches!(self, Self::FlipBit | Self::Wipe)
@@ -157,7 +162,7 @@ impl Fault {
     /// What kind it is.
     pub fn kind(&self) -> Kind {
         match self {
-            Self::Node(kind, _) | Self::All(kind) => *kind,
+            Self::Node(kind, _) | Self::Gateway(kind, _) | Self::All(kind) => *kind,
             Self::CutOneWay { .. } => Kind::CutOneWay,
             Self::CutLink { .. } => Kind::CutLink,
             Self::MoreShards(_) => Kind::MoreShards,
@@ -172,7 +177,7 @@ impl Fault {
                 [*one, *other].contains(&node)
             }
             Self::All(_) => true,
-            Self::MoreShards(_) => false,
+            Self::Gateway(..) | Self::MoreShards(_) => false,
         }
     }
 
@@ -183,6 +188,9 @@ impl Fault {
         match rest {
             [] if kind.is_for_all() => Some(Self::All(kind)),
             [more] if kind == Kind::MoreShards => more.parse().ok().map(Self::MoreShards),
+            ["gateway", gateway] if Kind::OF_GATEWAYS.contains(&kind) => {
+                Some(Self::Gateway(kind, read_node(gateway)?))
+            }
             [from, "to", to] if kind == Kind::CutOneWay => {
                 Some(Self::CutOneWay { from: read_node(from)?, to: read_node(to)? })
             }
@@ -205,6 +213,7 @@ impl std::fmt::Display for Fault {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Node(kind, node) => write!(f, "{} {}", kind.name(), node + 1),
+            Self::Gateway(kind, gateway) => write!(f, "{} gateway {}", kind.name(), gateway + 1),
             Self::CutOneWay { from, to } => write!(f, "cut {} to {}", from + 1, to + 1),
             Self::CutLink { one, other } => write!(f, "cut-link {} and {}", one + 1, other + 1),
             Self::All(kind) => f.write_str(kind.name()),

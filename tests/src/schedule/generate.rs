@@ -10,6 +10,8 @@ use super::{Episode, Schedule};
 
 /// Quiet before the first episode, so that there is something to lose.
 const LEAD_MS: u64 = 1_000;
+/// Keeps the dice of the gateways apart from those of the nodes.
+const GATEWAY_STREAM: u64 = u64::from_be_bytes(*b"gateways");
 
 /// What a schedule is to be like.
 #[derive(Clone, Debug)]
@@ -57,7 +59,32 @@ pub fn generate(seed: u64, terms: &Terms) -> Schedule {
         let (next, fault) = (dice.pick(&firsts), Fault::MoreShards(dice.pick(&[2, 4, 8])));
         episodes.insert(next, Episode { at_ms: episodes[next].at_ms, lasts_ms: 0, fault });
     }
-    Schedule { nodes, episodes }
+    Schedule { nodes, gateways: 0, episodes }
+}
+
+/// Adds so many gateways, and faults that strike one of them at a time. The faults of the nodes stay as they are.
+pub fn with_gateways(mut schedule: Schedule, gateways: usize, seed: u64, terms: &Terms) -> Schedule {
+    let (mut dice, mut at_ms) = (Dice::new(seed ^ GATEWAY_STREAM), LEAD_MS);
+    while gateways > 0 && at_ms < terms.lasts_ms {
+        // Within a lease, beyond it, and until the gateway has sent its clients away.
+        let lasts_ms = dice.pick(&[500, 2_500, 5_000]);
+        // Two faults of the network would repair each other.
+        let is_network_taken = schedule.episodes.iter().any(|other| {
+            other.fault.kind().needs_network()
+                && other.at_ms <= at_ms + lasts_ms
+                && at_ms <= other.at_ms + other.lasts_ms
+        });
+        let is_possible =
+            |kind: &Kind| terms.kinds.contains(kind) && !(is_network_taken && kind.needs_network());
+        let kinds: Vec<Kind> = Kind::OF_GATEWAYS.into_iter().filter(is_possible).collect();
+        if !kinds.is_empty() {
+            let fault = Fault::Gateway(dice.pick(&kinds), dice.pick(&Vec::from_iter(0..gateways)));
+            schedule.episodes.push(Episode { at_ms, lasts_ms, fault });
+        }
+        at_ms += lasts_ms + dice.between(2_000, 5_000);
+    }
+    schedule.episodes.sort_by_key(|episode| episode.at_ms);
+    Schedule { gateways, ..schedule }
 }
 
 /// What may happen next. A kind that stands there twice is twice as likely.
@@ -156,10 +183,25 @@ mod tests {
     }
 
     #[test]
+    fn gateways_meet_each_of_their_faults_and_change_nothing_else_of_a_schedule() {
+        let mut struck = Vec::new();
+        for seed in 0..50 {
+            let schedule = generate(seed, &terms());
+            assert_eq!(with_gateways(schedule.clone(), 0, seed, &terms()), schedule);
+            let all = with_gateways(schedule.clone(), 2, seed, &terms()).episodes.into_iter();
+            let (own, others): (Vec<Episode>, Vec<Episode>) =
+                all.partition(|episode| matches!(episode.fault, Fault::Gateway(..)));
+            assert_eq!(others, schedule.episodes);
+            struck.extend(own.iter().map(|episode| episode.fault.kind()));
+        }
+        assert!(Kind::OF_GATEWAYS.iter().all(|kind| struck.contains(kind)), "{struck:?}");
+    }
+
+    #[test]
     fn there_are_always_three_to_five_nodes_and_only_these_are_struck() {
         let mut sizes = std::collections::BTreeSet::new();
         for seed in 0..500 {
-            let Schedule { nodes, episodes } = generate(seed, &terms());
+            let Schedule { nodes, episodes, .. } = generate(seed, &terms());
             let mut inside = Vec::from_iter(0..nodes);
             for Episode { fault, .. } in episodes {
                 if let Fault::Node(Kind::Join, node) = fault {

@@ -57,6 +57,7 @@ pub async fn run_by(clock: RecordClock, schedule: &Schedule, cluster: &mut TestC
     odd.extend(cluster.restart_ended());
     cluster.heal_all();
     cluster.wait_whole(WHOLE_WITHIN).await;
+    cluster.wait_for_gateways().await;
     eprintln!("{:>12}  whole again", clock.now().to_string());
     odd
 }
@@ -85,6 +86,23 @@ async fn strike(episode: Episode, cluster: &mut TestCluster) {
         Fault::CutOneWay { from, to } => network(cluster).cut_one_way(End::Host(from), End::Host(to)),
         Fault::CutLink { one, other } => network(cluster).cut(End::Host(one), End::Host(other)),
         Fault::Node(kind, node) => strike_node(kind, node, episode.lasts_ms, cluster).await,
+        Fault::Gateway(kind, gateway) => strike_gateway(kind, gateway, cluster),
+    }
+}
+
+fn strike_gateway(kind: Kind, gateway: usize, cluster: &mut TestCluster) {
+    let host = cluster.len() + gateway;
+    match kind {
+        Kind::Pause => cluster.gateway_mut(gateway).pause(),
+        Kind::Isolate => network(cluster).isolate(host),
+        Kind::CutLink => network(cluster).cut(End::Host(host), End::Host(cluster.inside()[0].0.0)),
+        _ => {
+            let member = cluster.gateway_mut(gateway);
+            member.kill();
+            if kind == Kind::Wipe {
+                member.wipe();
+            }
+        }
     }
 }
 
@@ -137,6 +155,14 @@ async fn repair(fault: Fault, cluster: &mut TestCluster) {
         Fault::MoreShards(_) => {}
         Fault::CutOneWay { .. } | Fault::CutLink { .. } | Fault::Node(Kind::Isolate | Kind::Flap, _) => {
             network(cluster).heal();
+        }
+        Fault::Gateway(kind, _) if kind.needs_network() => network(cluster).heal(),
+        Fault::Gateway(_, gateway) => {
+            let member = cluster.gateway_mut(gateway);
+            member.heal();
+            if !member.is_started() {
+                member.start();
+            }
         }
         Fault::Node(Kind::Join, node) => cluster.node_mut(node).wait_ready(WHOLE_WITHIN).await,
         Fault::Node(Kind::Leave, node) => {

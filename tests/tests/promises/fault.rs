@@ -1,6 +1,6 @@
 //! Promise: through kills, cuts, freezes, failing disks, lost power, splits and nodes that join and leave no acked
 //! message or file is lost or doubled, everybody reads one order, `ok` means all, and ended means ended. Schedules come
-//! from seeds, run against three to five real nodes while people chat, and what these were told is checked.
+//! from seeds, run against three to five real nodes and up to two gateways while people chat, and what these were told is checked.
 //!
 //! `CONTRIBUTING.md` has the variables that choose the schedules. That broken promises would be noticed is shown in
 //! `control.rs` and `checker`.
@@ -20,7 +20,7 @@ use madang_tests::cluster::{Ground, TestCluster};
 use madang_tests::disk::Disk;
 use madang_tests::network::Network;
 use madang_tests::record::{ChatRecord, ClientResume, ReadBack, RecordClock};
-use madang_tests::schedule::{Kind, Schedule, Terms, generate, run_by};
+use madang_tests::schedule::{Fault, Kind, Schedule, Terms, generate, run_by, with_gateways};
 use madang_tests::syscall::Failing;
 use madang_tests::workload::{Chat, Workload};
 
@@ -55,7 +55,8 @@ async fn possible_kinds(missing: &mut BTreeSet<String>) -> Vec<Kind> {
 fn ground(name: &str, schedule: &Schedule) -> Ground {
     let nodes = schedule.nodes + schedule.spares();
     let has = |needs: fn(Kind) -> bool| schedule.episodes.iter().any(|episode| needs(episode.fault.kind()));
-    let network = has(Kind::needs_network).then(|| Network::try_new(nodes).expect("a network"));
+    let network =
+        has(Kind::needs_network).then(|| Network::try_new(nodes + schedule.gateways).expect("a network"));
     let disks = if has(Kind::needs_disks) { nodes } else { 0 };
     let disks = (0..disks).map(|_| Disk::try_new(DISK_MIB).expect("a disk")).collect();
     let (admin, shards) = (Workload::host_of(name), std::env::var("MADANG_FAULT_SHARDS").ok());
@@ -85,9 +86,14 @@ async fn judge(name: &str, schedule: &Schedule) -> (Verdict, Vec<String>) {
         // The schedule's time stands still while it waits for replicas to move.
         cluster.node(0).operate(&["tune", "moves_at_once=8"]);
     }
+    cluster.add_gateways(schedule.gateways).await;
     eprintln!("{name}: logs in {}", cluster.logs().display());
     let chat = Chat { followers: setting("MADANG_FAULT_FOLLOWERS").unwrap_or(6), ..Chat::default() };
-    let chat = Workload::begin_by(RecordClock::start(), &cluster.urls(), schedule.spares(), name, chat).await;
+    let gateways = cluster.gateways();
+    let urls: Vec<String> =
+        cluster.urls().into_iter().chain(gateways.iter().map(|(_, url)| url.clone())).collect();
+    let later = (schedule.spares(), schedule.gateways);
+    let chat = Workload::begin_with_gateways(RecordClock::start(), &urls, later, name, chat).await;
     let mut wrong = run_by(chat.clock(), schedule, &mut cluster).await;
     let mut settled = chat.settle(SETTLED_WITHIN).await;
     wrong.extend(settled.unanswered.iter().map(|send| format!("without an answer: {send}")));
@@ -98,7 +104,7 @@ async fn judge(name: &str, schedule: &Schedule) -> (Verdict, Vec<String>) {
     if differ != 0 {
         wrong.push(format!("nodes whose rows differ from the others': {differ}"));
     }
-    let logs = settled.read_back(&nodes).await;
+    let logs = settled.read_back(&[nodes, gateways].concat()).await;
     settled.record.first_shards = Some(cluster.first_shards());
     let verdict = checker::check(&settled.record, &logs);
     if verdict.coverage.answered(ClientResume::Reset) > 0 {
@@ -152,7 +158,8 @@ impl Tally {
         self.acked += verdict.acked;
         self.coverage.add(&verdict.coverage);
         for episode in &schedule.episodes {
-            *self.struck.entry(episode.fault.kind().to_string()).or_default() += 1;
+            let whom = if matches!(episode.fault, Fault::Gateway(..)) { " gateway" } else { "" };
+            *self.struck.entry(format!("{}{whom}", episode.fault.kind())).or_default() += 1;
         }
         for (kind, count) in &verdict.kinds {
             *self.violations.entry(kind.clone()).or_default() += count;
@@ -228,7 +235,10 @@ async fn no_schedule_of_faults_costs_anybody_a_message() {
         // Four nodes, so that each lacks some replicas: two kills, a cut link and splits.
         let first: u64 = setting("MADANG_FAULT_SEED").unwrap_or(18);
         for seed in first..first + setting("MADANG_FAULT_SCHEDULES").unwrap_or(1) {
-            summary.run(&format!("seed{seed}"), &generate(seed, &terms), Some(seconds)).await;
+            let gateways =
+                setting("MADANG_FAULT_GATEWAYS").unwrap_or_else(|| usize::try_from(seed % 3).unwrap());
+            let schedule = with_gateways(generate(seed, &terms), gateways, seed, &terms);
+            summary.run(&format!("seed{seed}"), &schedule, Some(seconds)).await;
         }
         let gaps = summary.total.coverage.gaps();
         summary.failed.extend(gaps.iter().map(|gap| format!("the run is not much of a test: {gap}")));
@@ -238,4 +248,13 @@ async fn no_schedule_of_faults_costs_anybody_a_message() {
     if !missing.is_empty() {
         skip(Vec::from_iter(missing).join("; "));
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn gateways_that_are_frozen_killed_and_replaced_cost_nobody_a_message() {
+    let schedule = "3 nodes; 2 gateways; at 1000 for 2500 pause gateway 1; at 2000 for 0 more-shards 2; \
+        at 4000 for 500 kill gateway 2; at 5500 for 1000 kill 1; at 6000 for 0 wipe gateway 1";
+    let (verdict, wrong) = judge("gateways", &schedule.parse().unwrap()).await;
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(verdict.acked > 0, "not much of a test: {verdict}");
 }
